@@ -1,4 +1,4 @@
-/** Everything that can happen to a node. Nothing else changes it. */
+/** The events that a runtime passes to a node's `step`. */
 
 import type { Micros, NodeId, VaultRequest, WalIndex } from '@fourtwelve/protocol'
 import type { PeerMessage } from './messages/peer-message.ts'

@@ -1,4 +1,4 @@
-/** Handles messages from other nodes: those of Raft, and calls from standbys. */
+/** Handles the messages from other nodes. */
 
 import { NO_INDEX, type NodeId } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit, receive } from '@fourtwelve/raft'

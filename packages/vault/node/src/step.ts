@@ -137,7 +137,7 @@ export const beginTurn = (
   prepareAuditFile,
 })
 
-/** Puts the entries written in this turn before everything else, and sets the timer. */
+/** Emits the entries written in this turn, ahead of the effects that depend on them, and sets the timer. */
 export function endTurn(turn: Turn): readonly Effect[] {
   const { node, effects } = turn
   emitAppend(turn, 0)

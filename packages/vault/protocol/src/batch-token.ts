@@ -64,7 +64,8 @@ export function readBatchBlob(token: string): BatchBlob | null {
 }
 
 /**
- * Decrypts a batch token. Returns null if the token is not from this cluster, or its key is newer than `lastKeyTerm`.
+ * Decrypts a batch token. Returns null if this cluster's key cannot open it, or its key term is newer than
+ * `lastKeyTerm`.
  */
 export function openBatchToken(
   crypto: CryptoPort,

@@ -1,4 +1,4 @@
-/** UTF-8, hexadecimal and base64. A decoder returns null for any text that its encoder would not write. */
+/** UTF-8, hexadecimal and base64. A `from...` function returns null for any input that its encoder would not write. */
 
 const encoder = new TextEncoder()
 // `ignoreBOM` keeps the byte order mark in the text. Without it, two arrays of bytes would decode to the same text.

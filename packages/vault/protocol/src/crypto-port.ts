@@ -61,7 +61,7 @@ export function sealText(crypto: CryptoPort, text: string): string {
   return base64Url(nonce, crypto.seal(utf8(text), nonce))
 }
 
-/** Reverses `sealText`. Null if it was sealed with another key. */
+/** Reverses `sealText`. Returns null if the text is damaged, or was sealed with another key. */
 export function openText(crypto: CryptoPort, sealed: string): string | null {
   const bytes = fromBase64Url(sealed)
   if (bytes === null) return null

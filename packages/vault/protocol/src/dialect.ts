@@ -39,9 +39,9 @@ export interface Dialect {
   readonly encodeToken: (crypto: CryptoPort, inner: string, index: WalIndex, epoch: Epoch) => string
   /** The responses that have X-Vault-Index. */
   readonly indexOn: 'writes' | 'successes'
-  /** When a node checks X-Vault-Index: after it has decided not to forward, or before everything else. */
+  /** When a node checks X-Vault-Index: after the forwarding headers, or before all checks except the rate limit. */
   readonly indexCheck: 'after-forwarding' | 'first'
-  /** How a standby rejects a token whose index it has not applied: with the reply `behind`, or as an invalid token. */
+  /** How a standby rejects a token whose index it has not applied: with the reply `behind`, or with a 403. */
   readonly newToken: 'behind' | 'denied'
   /** What a standby does with a token that it cannot find. */
   readonly unknownToken: 'denied' | 'forwarded'

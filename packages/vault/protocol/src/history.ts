@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - Times never decrease, and a `reply` follows its `call`.
- * - A history has no tokens, only what cannot be turned back into one: the index, a digest, the salted id.
+ * - A token is recorded only by what cannot be turned back into it: the index, a digest, the salted id.
  */
 
 import type { DialectName } from './dialect.ts'

@@ -6,7 +6,7 @@ export type Micros = number & { readonly Micros: unique symbol }
 export const MICROS_PER_MS = 1_000
 export const MICROS_PER_SECOND = 1_000_000
 
-/** Rounds to whole microseconds. Throws if the result is not finite or above 2^53-1. */
+/** Rounds to whole microseconds. Throws if the result is not a safe integer. */
 export function micros(value: number): Micros {
   // Adding 0 turns -0 into 0.
   const rounded = Math.round(value) + 0
@@ -35,7 +35,10 @@ const UNIT_MICROS: Readonly<Record<string, number>> = {
 
 const DURATION_PART = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h|d)/y
 
-/** Parses a Go duration, such as `1h30m`, `250ms`, `-5s` or `0`; null if it is invalid. */
+/**
+ * Parses a Go duration, such as `1h30m`, `250ms`, `-5s` or `0`, and also days (`2d`). Returns null if it is invalid or
+ * too long.
+ */
 export function parseDuration(text: string): Micros | null {
   const sign = text.startsWith('-') ? -1 : 1
   const body = text.startsWith('-') || text.startsWith('+') ? text.slice(1) : text

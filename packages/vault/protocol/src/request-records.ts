@@ -158,7 +158,7 @@ function grantIn(body: JsonValue): TokenGrant {
   }
 }
 
-/** Matches the path of a KV version 2 secret. */
+/** Matches the path of a KV version 2 secret whose mount has a single segment. */
 const SECRET_PATH = /^[^/]+\/data\/./
 
 /** The current version of a secret, if the reply has it. A write returns it in `data`, a read in `data.metadata`. */

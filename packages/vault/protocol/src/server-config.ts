@@ -13,7 +13,9 @@ export interface ReplicationStanza {
   readonly allow_forwarding_via_header: boolean
   readonly allow_forwarding_via_token: '' | 'new_token'
   readonly best_effort_wal_wait_duration: Micros
-  /** How many log entries are kept for standbys. A standby that needs older entries gets a snapshot. */
+  /**
+   * At most this many log entries are kept for standbys that lag. A standby that needs older entries gets a snapshot.
+   */
   readonly logshipper_buffer_length: number
   /**
    * How often the active node writes its clock, so that standbys know how far they lag; 0 is never. Vault's default is

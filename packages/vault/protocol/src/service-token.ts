@@ -87,7 +87,7 @@ export const DECIMAL_INDEX_FIELD = 50
 export const readDecimalIndex = (fields: readonly ProtoField[]): Uint64 | null =>
   parseUint64(fromUtf8(bytesField(fields, DECIMAL_INDEX_FIELD)) ?? '')
 
-/** Whether this cluster signed the token. The MAC does not cover the version, so it is compared too. */
+/** Whether the token was signed with this cluster's key. The MAC does not cover the version, so it is compared too. */
 export const hasValidMac = (crypto: CryptoPort, token: ServiceToken): boolean =>
   token.version === TOKEN_VERSION && constantTimeEqual(token.mac, crypto.mac(token.signed))
 

@@ -52,8 +52,8 @@ const lacksIndex = (read: StorageAccess, write: StorageAccess): boolean =>
     : (read.primaryApplied ?? Infinity) < write.lastWritten
 
 /**
- * Extracts the storage access from a request's records in a history. Histories before format 5 do not record storage
- * keys, so the request's path is used as its only key.
+ * Extracts the storage access from a request's records in a history. If a 2xx or 404 has no storage keys, as in
+ * histories before format 5, the request's path is used as its only key.
  */
 export function readAccess({ node, path }: Pick<CallRecord, 'node' | 'path'>, reply: ReplyRecord): StorageAccess {
   const { servedBy = node, applied, lastWritten = NO_INDEX, status } = reply
@@ -84,7 +84,7 @@ const KEYS_MAX = 200_000
  */
 const WRITES_OF_KEY_MAX = 32
 
-/** Remembers the acknowledged writes of all clients, and decides which reads are stale. */
+/** Remembers the most recent acknowledged writes of all clients, and decides which reads are stale. */
 export class StaleReads {
   #newer = new Map<number, AcknowledgedWrite[]>()
   #older = new Map<number, AcknowledgedWrite[]>()

@@ -1,4 +1,4 @@
-/** Reads durations as people type them in flags and files. Vault's API keeps the strict notation of Go. */
+/** Reads durations as people type them in flags and files. Vault's API does not accept these spellings. */
 
 import { parseDuration, type Micros } from './micros.ts'
 
@@ -13,7 +13,7 @@ const UNIT_WORDS: readonly (readonly [RegExp, string])[] = [
 
 const shortenUnit = (word: string): string => UNIT_WORDS.find(([words]) => words.test(word))?.[1] ?? word
 
-/** Parses `300ms`, and also `300MS`, `300 ms`, `2sec` and `1 min 30 s`. Returns null for anything else. */
+/** Parses what `parseDuration` does, and also spellings such as `300MS`, `300 ms`, `2sec` and `1 min 30 s`. */
 export const parseTypedDuration = (text: string): Micros | null =>
   parseDuration(
     text

@@ -17,7 +17,7 @@ export interface VaultReply {
   readonly status: number
   /** `X-Vault-Index`, or null. */
   readonly index: string | null
-  /** Null is an empty body. */
+  /** The JSON body, or null if there is none. */
   readonly body: JsonObject | null
   /** A body that is not JSON, with its content type; `body` is null then. */
   readonly text?: { readonly type: string; readonly body: string }
@@ -32,16 +32,16 @@ export interface VaultReply {
  */
 export const FORWARD_CAUSES = [
   'header', // X-Vault-Forward: active-node
-  'inconsistent-header', // X-Vault-Inconsistent: forward-active-node, and a required index is not applied here
+  'inconsistent-header', // a required index is not applied here, and X-Vault-Inconsistent leads to forwarding
   'new-token', // allow_forwarding_via_token, and the token's index is not applied here
   'limited-use', // the token has a use count
   'unknown-entity', // the token's entity is not known here
   'unknown-token', // OpenBao: the token is not known here
   'missing-header', // OpenBao: consistency_missing_header_forward, and the request has neither header
-  'always', // only the active node handles this path
+  'always', // only the active node handles this path, or OpenBao's response wrapping
   'plain-standby', // the node is not a performance standby
   'write', // only the active node writes
-  'rpc', // the active node was only asked to store a new token, a wrapped response or a lease
+  'rpc', // the active node was asked for only a part of the request, such as storing a new token
   'primary', // a performance secondary sent a write of replicated data to the primary cluster
 ] as const
 export type ForwardCause = (typeof FORWARD_CAUSES)[number]
@@ -53,7 +53,7 @@ export const WARNING_HEADER = 'X-Fourtwelve-Warning'
 export interface ServeInfo {
   /** The node that received the request. */
   readonly node: NodeId
-  /** The node that handled the request, which is the active node if the request was forwarded. */
+  /** The node that handled the request. For an RPC, or if forwarding failed, this is still the standby. */
   readonly servedBy: NodeId
   /**
    * The applied index of `servedBy`, against which it checked the request. Reads saw the same state, except with Consul
@@ -77,7 +77,7 @@ export interface ServeInfo {
   readonly keys?: readonly number[] | undefined
   /** For a read in a performance secondary: how far `servedBy` had copied the log of the primary. */
   readonly primaryApplied?: WalIndex | undefined
-  /** Whether `node` responded before it had applied the writes (`best_effort_wal_wait_duration`). */
+  /** Whether `node` gave up waiting for replication before it responded (`best_effort_wal_wait_duration`). */
   readonly waitTimedOut: boolean
   /**
    * The feature that the request needs but that is not simulated, such as `pki` or `auth/ldap`. The error is then not

@@ -61,13 +61,11 @@ export const NO_BODY: RequestBody = { kind: 'none' }
 
 type InconsistentFields = Pick<VaultRequest, 'inconsistent' | 'inconsistentLines'>
 
-/** Returns all values of X-Vault-Inconsistent. */
 export const inconsistentValues = ({ inconsistent, inconsistentLines }: InconsistentFields): readonly string[] =>
   inconsistentLines ?? (inconsistent === '' ? NO_VALUES : [inconsistent])
 
 const NO_VALUES: readonly string[] = []
 
-/** Converts the values of X-Vault-Inconsistent to the fields of a request. */
 export function inconsistentFields(values: readonly string[]): InconsistentFields {
   const [inconsistent = ''] = values
   return values.length > 1 || values[0] === '' ? { inconsistent, inconsistentLines: values } : { inconsistent }

@@ -1,8 +1,8 @@
 /**
  * The write-ahead log, and the names of the nodes that replicate it.
  *
- * Invariant: indexes start at 1 and have no gaps. Each storage write is an entry of its own, so a
- * standby can have a token without its lease. Values are absolute, so a checkpoint can be written in parts.
+ * Invariant: indexes start at 1 and have no gaps. One request can write several entries, so a standby can have a token
+ * without its lease. Values are absolute, so a checkpoint can be written in parts.
  */
 
 import type { Micros } from './micros.ts'

@@ -36,14 +36,17 @@ export function receiveEntries(turn: RaftTurn, prevIndex: WalIndex, entries: rea
 }
 
 /**
- * Returns whether the log has another leader's entry at this index. Compacted entries are applied, so they never
+ * Returns whether the log has another leader's entry at this index. Compacted entries are committed, so they never
  * conflict.
  */
 function isConflicting(log: Log, { index, term }: WalEntry): boolean {
   return index >= log.firstIndex && index <= log.lastIndex && termAt(log, index) !== term
 }
 
-/** Replaces the log with the leader's snapshot. Reads see the old state until the snapshot is applied. */
+/**
+ * Replaces the log with the leader's snapshot, unless the log already covers it. Reads see the old state until the
+ * snapshot is applied.
+ */
 export function receiveSnapshot(turn: RaftTurn, snapshot: Snapshot): void {
   const { raft, effects } = turn
   const { log } = raft
@@ -64,7 +67,7 @@ function matchThrough(raft: RaftState, index: WalIndex): void {
   raft.matchedInTerm = raft.term
 }
 
-/** Acknowledges the persisted entries to the leader, and applies those that are committed and released. */
+/** Acknowledges the entries that are persisted and match the leader's log. */
 export function acknowledge(turn: RaftTurn): void {
   const { log, leader, term } = turn.raft
   const matchIndex = walIndex(Math.min(log.persisted, log.matched))

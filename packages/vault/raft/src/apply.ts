@@ -23,9 +23,9 @@ export function learnCommit(turn: RaftTurn, through: WalIndex, commitTime: Micro
 }
 
 /**
- * Ends `isCatchingUp` once the node has everything that was committed when the current leader first committed an entry
- * of its own term. Until then, a restarted node or former leader must not serve reads, because it may earlier have
- * applied more than it now knows to be committed.
+ * Ends `isCatchingUp` once the node has persisted the log up to a commit of the current leader's term. Until then, a
+ * restarted node or former leader must not serve reads, because it may earlier have applied more than it now knows to
+ * be committed.
  */
 export function catchUp(turn: RaftTurn): void {
   const { raft } = turn
@@ -46,7 +46,6 @@ export function release(turn: RaftTurn, through: WalIndex): void {
   applyReleased(turn)
 }
 
-/** Applies the entries that are committed, persisted and released (their replication lag has passed). */
 export function applyReleased(turn: RaftTurn): void {
   const { log, config } = turn.raft
   const limit = config.appliesOnCommit ? log.committed : Math.min(log.released, log.committed)

@@ -20,11 +20,9 @@ export function randomDelay(raft: RaftState, least: number, spread: number): Mic
   return micros(Math.floor(least + (raft.random / 2 ** 32) * spread))
 }
 
-/** Returns a random duration between one and two election timeouts. */
 export const randomTimeout = (raft: RaftState): Micros =>
   randomDelay(raft, raft.config.electionTimeout, raft.config.electionTimeout)
 
-/** Restarts the timer with a new random timeout. */
 export function resetElectionTimer({ raft, monotonicNow }: RaftTurn): void {
   raft.electionTimeout = randomTimeout(raft)
   raft.lastContactAt = monotonicNow

@@ -4,7 +4,7 @@
  * Invariants:
  * - A node never votes for a candidate whose log is behind its own.
  * - A node that hears from a leader votes for no other node, except in a leadership transfer.
- * - A pre-vote changes no state, so a partitioned node does not disrupt the cluster when it returns.
+ * - A pre-vote raises no voter's term, so a partitioned node does not disrupt the cluster when it returns.
  */
 
 import { micros, term as asTerm, type NodeId, type Term, type WalIndex } from '@fourtwelve/protocol'
@@ -23,19 +23,18 @@ import { persistHardState, type RaftTurn } from './turn.ts'
 const RETRY_AFTER = 0.1
 const RETRY_SPREAD = 0.5
 /**
- * When a whole cluster starts, a follower that is connected to a quorum but has no leader campaigns within this
- * fraction of the election timeout.
+ * With quick elections, a follower without a leader campaigns within this fraction of the election timeout after it has
+ * connected to a quorum.
  */
 const COLD_START_SPREAD = 0.02
 
-/** With quick elections, campaigns early if a new connection completes a quorum and there is no leader to wait for. */
+/** With quick elections, campaigns early if this node can reach a quorum and there is no leader to wait for. */
 export function hastenElection({ raft, monotonicNow }: RaftTurn): void {
   if (!electsQuickly(raft) || raft.role !== 'follower' || raft.leader !== null || !canReachQuorum(raft)) return
   const soon = monotonicNow + randomDelay(raft, 0, raft.config.electionTimeout * COLD_START_SPREAD)
   setElectionDeadline(raft, Math.min(raft.electionDeadline, soon))
 }
 
-/** Starts a pre-vote when the election timeout has passed. */
 export function campaignIfTimedOut(turn: RaftTurn): void {
   const { raft, monotonicNow } = turn
   if (raft.role === 'leader' || monotonicNow < raft.electionDeadline) return
@@ -134,7 +133,7 @@ export function receiveVoteResponse(
   else becomeLeader(turn)
 }
 
-/** Whether a log with this last entry has everything that this node's log has (thesis, 3.6.1). */
+/** Whether a log with this last entry is at least as up to date as this node's log (thesis, 3.6.1). */
 function isLogUpToDate({ log }: RaftState, lastLogTerm: Term, lastLogIndex: WalIndex): boolean {
   const own = lastTerm(log)
   return lastLogTerm > own || (lastLogTerm === own && lastLogIndex >= log.lastIndex)

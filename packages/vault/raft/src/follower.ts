@@ -1,7 +1,8 @@
 /**
  * Terms, and which leader a node follows.
  *
- * Invariant: a term never goes back. Messages from an old term are ignored, and their sender learns the current one.
+ * Invariant: a term never goes back. A leader's message from an old term is ignored, and its sender learns the current
+ * term.
  */
 
 import { walIndex, type NodeId, type Term } from '@fourtwelve/protocol'

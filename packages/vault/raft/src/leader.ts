@@ -94,7 +94,9 @@ export function stepDown(turn: RaftTurn): void {
   effects.push({ kind: 'resign', term: raft.term, index: log.applied, chain: log.chain })
 }
 
-/** Steps down in favor of the follower with the longest log, then does not campaign for `pause`. */
+/**
+ * Steps down in favor of the connected follower with the longest log, then starts no election of its own for `pause`.
+ */
 export function transferLeadership(turn: RaftTurn, pause: Micros): void {
   const { raft, effects, monotonicNow } = turn
   if (raft.role !== 'leader' || raft.voters.length === 1) return

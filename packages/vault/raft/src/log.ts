@@ -3,8 +3,8 @@
  *
  * Invariants:
  * - It holds the entries from `firstIndex` to `lastIndex`, without a gap.
- * - A follower applies an entry when it is persisted, committed and matched. It may learn of a commit before it has the
- *   entries.
+ * - A follower applies an entry only after it is persisted, committed and matched. It may learn of a commit before it
+ *   has the entries.
  * - A leader applies its entries when it appends them.
  */
 
@@ -104,7 +104,7 @@ export function entriesBetween(log: Log, after: WalIndex, through: WalIndex): re
   return log.entries.slice(offset + after + 1, offset + through + 1)
 }
 
-/** The term of the entry at `index`; null when it is not in the log. */
+/** Returns the term at an index from `firstIndex - 1` to `lastIndex`, and null for any other index. */
 export function termAt(log: Log, index: WalIndex): Term | null {
   if (index === log.firstIndex - 1) return log.prevTerm
   if (index < log.firstIndex || index > log.lastIndex) return null
@@ -135,7 +135,6 @@ export function truncate(log: Log, after: WalIndex): void {
 /** The array of entries is copied to drop its compacted elements only when there are at least this many. */
 const COMPACTED_MAX = 1024
 
-/** Removes the entries up to `through`. */
 export function compact(log: Log, through: WalIndex): void {
   if (through < log.firstIndex) return
   log.prevTerm = termAt(log, through) ?? log.prevTerm

@@ -23,7 +23,7 @@ import type { RaftTurn } from './turn.ts'
 /** An entry without its place in the log. */
 type Proposal = Omit<WalEntry, 'term' | 'index' | 'digest'>
 
-/** Uncommitted entries that a leader may have. */
+/** A leader with this many uncommitted entries accepts no more requests that write. */
 export const UNCOMMITTED_MAX = 100_000
 
 /**

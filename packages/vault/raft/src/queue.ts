@@ -1,4 +1,4 @@
-/** A first-in first-out queue. Invariant: `take` costs the same, however long the queue is. */
+/** A first-in first-out queue. On average, `take` costs the same however long the queue is. */
 
 export class Queue<T> {
   /**

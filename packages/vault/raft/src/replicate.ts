@@ -15,13 +15,11 @@ import { committedState } from './snapshot.ts'
 import { nthHighest, quorum, type Progress, type RaftState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
-/** Sends newly persisted entries to the followers, and advances the commit index. */
 export function replicate(turn: RaftTurn): void {
   for (const peer of turn.raft.peers.values()) replicateTo(turn, peer)
   advanceCommit(turn)
 }
 
-/** Records that a follower has persisted everything up to `matchIndex`. */
 export function receiveAppendResponse(turn: RaftTurn, from: NodeId, matchIndex: WalIndex): void {
   const peer = turn.raft.peers.get(from)
   if (peer === undefined || matchIndex <= peer.matchIndex) return

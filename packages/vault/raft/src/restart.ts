@@ -23,7 +23,7 @@ export interface PersistedLog extends LogPosition {
   readonly entries: Iterable<WalEntry>
   /** The last commit index that was persisted; the log may be committed further. */
   readonly committed: WalIndex
-  /** Null when the node has never voted. */
+  /** Null if no term or vote was ever persisted. */
   readonly hardState: HardState | null
 }
 

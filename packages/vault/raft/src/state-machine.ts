@@ -16,7 +16,10 @@ export interface StateMachine<Turn> {
   /** Replaces all keys and values. */
   restore(turn: Turn, values: Iterable<readonly [string, StoredValue]>): void
 
-  /** `entries` were applied. Also called without entries, when only `released` has changed, and after a rollback. */
+  /**
+   * Called after Raft has tried to apply entries, and after a rollback, so `entries` may be empty. `propose` does not
+   * call it.
+   */
   onApplied(turn: Turn, entries: readonly WalEntry[]): void
   /** Called on the leader when everything up to `through` is committed. */
   onCommitted(turn: Turn, through: WalIndex): void
@@ -25,6 +28,9 @@ export interface StateMachine<Turn> {
   /** Called before uncommitted entries are undone. */
   onSteppedDown(turn: Turn): void
   onLeaderFound(turn: Turn): void
-  /** The leader is disconnected or replaced, so it will not answer what it was sent. Called before `leader` changes. */
+  /**
+   * The leader is disconnected, silent or replaced, so it may never answer what it was sent. Called before `leader`
+   * changes.
+   */
   onLeaderLost(turn: Turn): void
 }

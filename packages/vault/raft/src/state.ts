@@ -1,9 +1,7 @@
 /**
  * The state of one Raft node, and what it knows of its peers.
  *
- * Invariants:
- * - Only the functions in this folder change it.
- * - All times are monotonic: setting a node's clock shifts no timeout and no lease.
+ * Invariant: all times are monotonic, so setting a node's clock shifts no timeout and no lease.
  */
 
 import { micros, NO_INDEX, type Micros, type NodeId, type Term, type WalIndex } from '@fourtwelve/protocol'
@@ -40,12 +38,15 @@ export interface RaftState {
   readonly votes: Set<NodeId>
   readonly log: Log
   readonly peers: ReadonlyMap<NodeId, Progress>
-  /** How many applied entries are kept for followers that lag. A follower that lacks older ones gets a snapshot. */
+  /**
+   * The limit on committed entries that are kept for followers that lag. A follower that lacks older ones gets a
+   * snapshot.
+   */
   trailingLogs: number
   /** The index up to which all secondary clusters have copied the log, or null if no cluster copies it. */
   copiedIndex: WalIndex | null
 
-  /** When this node last heard from the leader. */
+  /** When this node last heard from the leader, or reset its election timer. */
   lastContactAt: Micros
   /** This node's random timeout, which is drawn again for each new leader and each vote. */
   electionTimeout: Micros
@@ -53,20 +54,23 @@ export interface RaftState {
   electionDeadline: Micros
   /** All nodes have started together, and this one has not seen a leader yet. */
   isClusterStart: boolean
-  /** The node does not campaign before this time, because it has handed over its leadership or has restarted. */
+  /**
+   * The election timer is not set to fire before this time, because the node has handed over its leadership or has
+   * restarted.
+   */
   noCampaignUntil: Micros
   /** Whether this node may become the leader. It votes and acknowledges entries in any case. */
   canCampaign: boolean
   /**
-   * The node votes for no other node until this time, because a leader's lease may rely on its last heartbeat response
-   * or vote.
+   * Except in a leadership transfer, the node votes in no newer term until this time, because a leader's lease may rely
+   * on its last heartbeat response or vote.
    */
   noVoteUntil: Micros
   campaignStartedAt: Micros
   /** The state of the random generator for timeouts. Never 0. */
   random: number
 
-  /** The end of the leader's lease. No other node can be elected before this time. */
+  /** The end of the leader's lease. No other node can be elected before this time, except in a leadership transfer. */
   leaseEnd: Micros
   /** When the leader sends its next heartbeats. */
   nextHeartbeatAt: Micros
@@ -95,9 +99,12 @@ export interface Progress {
   /** A snapshot that the leader sends before any further entries, once it has persisted the snapshot's index. */
   pendingSnapshot: Snapshot | null
   sentIndex: WalIndex
-  /** The last entry that the peer has persisted. */
+  /** The last entry that the peer is known to have persisted. */
   matchIndex: WalIndex
-  /** When the leader sent the last heartbeat that the peer has answered. */
+  /**
+   * When the leader sent the last heartbeat that the peer has answered. Before the first answer, it is the start of the
+   * lease.
+   */
   lastContactAt: Micros
 }
 
@@ -112,7 +119,6 @@ interface RaftOptions {
   readonly seed: number
 }
 
-/** Creates a node with an empty log. */
 export function createRaft({ id, voters, leader, term, config, trailingLogs, seed }: RaftOptions): RaftState {
   const never = micros(0)
   return {

@@ -10,7 +10,10 @@ export type StorageKey<T> = string & { readonly valueType?: T }
 export interface StorageReader {
   get<T extends object>(key: StorageKey<T>): T | undefined
   has(key: string): boolean
-  /** Returns the names directly below a prefix, sorted. A name with more below it ends in `/`. */
+  /**
+   * Returns the names directly below a prefix, sorted. A name with more below it ends in `/`. `limit` applies before
+   * the sorting.
+   */
   list(prefix: string, limit?: number): readonly string[]
   /** Returns keys at any depth below a prefix. */
   keysUnder(prefix: string, limit: number): readonly string[]
@@ -40,7 +43,9 @@ export interface PluginContext {
   readonly isActive: boolean
   readonly isLockoutEnabled: boolean
   readonly isLocked: (alias: string) => boolean
-  /** Returns the keys that this cluster publishes at a URL, or null if the URL is another server's. */
+  /**
+   * Returns the identity token keys that this cluster publishes at a URL, or null if it does not publish keys there.
+   */
   readonly keysPublishedAt: (url: string) => readonly PublicKey[] | null
   /** Notifies subscribers once the request's writes are committed. Call it after the last `storage.put`. */
   readonly sendEvent: (event: PluginEvent) => void

@@ -1,9 +1,10 @@
 /**
  * The fields of a request's query or body, with Vault's loose types and error texts
- * (docs/vault/http.md#field-validation).
- * A path declares its fields as a table of readers: `fields: { token: readString, increment: readSeconds }`.
- * Invariant: the fields of a request are validated once, before the handler of its path, which then reads them with
- * `fieldsOf` and needs no checks.
+ * (docs/vault/http.md#field-validation). A path declares its fields as a table of readers:
+ * `fields: { token: readString, increment: readSeconds }`.
+ *
+ * Invariant: the types of a request's fields are validated before the handler of its path, which then reads them with
+ * `fieldsOf`.
  */
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'

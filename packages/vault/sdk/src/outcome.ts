@@ -27,7 +27,7 @@ export type Content =
       readonly leaseDuration?: number
       readonly status?: number
     }
-  /** 200 with names, or 404 when there are none. */
+  /** 200 with names, or 404 when there are neither names nor warnings. */
   | { readonly kind: 'keys'; readonly keys: readonly string[] }
   /**
    * A 204, or a 200 if there are warnings. `status` replaces the 200. A `note` is fourtwelve's own warning, and keeps

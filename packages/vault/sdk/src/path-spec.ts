@@ -1,7 +1,4 @@
-/**
- * Describes a path of the API. Only this says whether a standby handles an operation itself
- * (docs/vault/requests.md#where-handled).
- */
+/** Describes a path of the API, including which nodes handle its operations (docs/vault/requests.md#where-handled). */
 
 import type { CryptoPort, JsonObject, KeySource } from '@fourtwelve/protocol'
 import type { PluginContext, StorageReader } from './context.ts'
@@ -50,7 +47,7 @@ export interface RequestPreview extends Pick<PluginContext, 'now' | 'params'> {
 export interface InputTraits {
   /** The path's fields and their types. Other fields cause a warning. Without this table, any field is accepted. */
   readonly fields?: FieldTable
-  /** Needs no token. A write to such a path is a login. */
+  /** The path needs no token. Every login path has this trait. */
   readonly unauthenticated?: true
   /**
    * A standby rejects requests to this path for a second after the mount becomes KV version 2
@@ -66,7 +63,9 @@ export interface InputTraits {
  */
 export type PathOperation = 'read' | 'list' | 'write' | 'delete' | 'patch'
 
-/** Returns whether Vault accepts the text as a name in a path. A path with an invalid name matches no route. */
+/**
+ * Returns whether Vault accepts the text as a name in a path. A `:name` segment of a pattern matches only such a text.
+ */
 export const isName = (text: string): boolean => /^\w(?:[\w.-]*\w)?$/.test(text)
 
 /** A path as a key prefix: empty, or ending in `/`. Clients list `app` and `app/` alike. */

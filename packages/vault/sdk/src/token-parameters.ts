@@ -1,6 +1,5 @@
 /**
  * The `token_*` parameters that roles and users of auth methods have in common (docs/vault/auth.md#token-parameters).
- * Invariant: stored parameters do not contradict each other.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'

@@ -33,7 +33,7 @@ export const defineToolPaths = <Context extends { readonly data: JsonObject }>(
 const RANDOM_BYTES_MAX = 128 * 1024
 const SOURCES: ReadonlySet<string> = new Set(['', 'platform', 'seal', 'all'])
 
-/** The path has a source, a number of bytes, or both. There is only one source here. */
+/** The path may have a source, a number of bytes, or both. All sources are the same here. */
 function createRandom(data: JsonObject, crypto: CryptoPort): Content {
   const { source = '', urlbytes, bytes, format = 'base64' } = fieldsOf(data, RANDOM_FIELDS)
   const inPath = urlbytes ?? (SOURCES.has(source) ? undefined : source)

@@ -1,7 +1,7 @@
 /**
- * Marks a field that Vault acts on and fourtwelve does not. The mark gives a warning to each request that sets the
- * field, and a row in docs/compatibility.md#stored-settings. `test/fields/` fails for a field that has neither an
- * effect nor a mark.
+ * Marks a field that Vault acts on and fourtwelve does not. A marked field is reported to a client that sets it, and
+ * has a row in docs/compatibility.md#stored-settings. `test/fields/` fails for a field that has neither an effect nor a
+ * mark.
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -73,7 +73,7 @@ const isZero = (value: JsonValue): boolean =>
 const findKey = (value: JsonValue, part: string): JsonValue | undefined =>
   part === '' ? value : isJsonObject(value) ? value[part] : undefined
 
-/** Returns a warning for each marked field that a request sets. */
+/** Returns a warning for each marked field that a request sets to something other than a zero value. */
 export function findFieldWarnings(table: FieldTable, given: JsonObject): readonly FieldWarning[] {
   const warnings: FieldWarning[] = []
   for (const field of Object.keys(given)) {

@@ -58,7 +58,6 @@ export function describeRequest(turn: Turn, request: ResolvedRequest, device: Au
   })
 }
 
-/** Returns the host and the port of a URL. */
 const findHost = (url: string): string => url.split('/')[2] ?? url
 
 /**

@@ -27,7 +27,6 @@ const asIs: Hash = (text) => text
 export const TRUE: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True'])
 export const FALSE: ReadonlySet<string> = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False'])
 
-/** Replaces the given fields, if they are texts. */
 export const hashFields = (fields: JsonObject, hashes: Readonly<Record<string, Hash>>): JsonObject =>
   Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
@@ -44,7 +43,6 @@ interface DataHashing {
   readonly hashesNumbers: boolean
 }
 
-/** Hashes all texts in a value, at any depth. */
 export function hashData(value: JsonValue, how: DataHashing): JsonValue {
   if (typeof value === 'string' || (typeof value === 'number' && how.hashesNumbers)) return how.hash(String(value))
   if (typeof value !== 'object' || value === null) return value

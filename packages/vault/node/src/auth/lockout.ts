@@ -52,7 +52,6 @@ export function failedLogin(context: RequestContext, name: string, response: Con
   return { kind: 'call-active', call: { kind: 'lock-user', user, failures }, content: response }
 }
 
-/** Returns how often the user has failed, this time included. */
 export function countFailure(
   { loginFailures }: NodeState,
   user: LoginAlias,
@@ -70,7 +69,7 @@ export function countFailure(
   return failures
 }
 
-/** Stores a lock on the active node, with the failures that any node has counted. */
+/** Stores a lock on the active node. `failures` is the count of the node that asked for the lock. */
 export function lockUser(
   turn: Turn,
   request: RequestId,

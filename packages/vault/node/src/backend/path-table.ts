@@ -23,7 +23,7 @@ export interface PathMatch {
   readonly params: Readonly<Record<string, string>>
 }
 
-/** Throws on two specs of the same path, because that is a bug. */
+/** Throws if a path without parameters has two specs, because that is a bug. */
 export function compilePaths(specs: readonly PathSpec[]): PathTable {
   const fixed = new Map<string, PathSpec>()
   const patterns: Pattern[] = []

@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - The active node sends an event only after its write is committed. Replication lag does not delay the event.
- * - If there are no subscribers, a write creates no event, uses no random bytes and sends no message.
+ * - If the active node knows of no subscribers, a write creates no event, uses no random bytes and sends no message.
  */
 
 import type { NodeId, WalIndex } from '@fourtwelve/protocol'

@@ -50,7 +50,6 @@ interface FoundAlias {
   readonly entity: Entity
 }
 
-/** Finds an alias by id within the request's namespace. */
 export function findAlias({ turn, mount }: RequestContext, id: string): FoundAlias | undefined {
   for (const entity of entitiesIn(turn.node, mount.namespace)) {
     const alias = entity.aliases.find((one) => one.id === id)

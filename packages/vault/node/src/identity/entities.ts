@@ -82,7 +82,6 @@ export const ENTITIES_PATHS: readonly PathSpec[] = [
   entityPath('entity/name/:name*', byName),
 ]
 
-/** Finds an entity by id within the request's namespace. */
 export function entityIn({ turn, mount }: RequestContext, id: string): Entity | undefined {
   const entity = entityOf(turn.node, id)
   return entity?.id === id && entity.namespace === mount.namespace ? entity : undefined

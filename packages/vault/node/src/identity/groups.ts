@@ -50,7 +50,6 @@ export const GROUPS_PATHS: readonly PathSpec[] = [
   groupPath('group/name/:name*', byName),
 ]
 
-/** Returns the groups in the request's namespace. */
 export const groupsIn = ({ turn, mount }: RequestContext): readonly Group[] =>
   groupIndex(turn.node).all.filter(({ namespace }) => namespace === mount.namespace)
 

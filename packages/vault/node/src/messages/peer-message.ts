@@ -1,5 +1,5 @@
 /**
- * What nodes send each other: messages of Raft, and calls to the active node. Plain data, so that it can cross threads.
+ * What nodes send each other. Messages are plain data, so that they can cross threads.
  *
  * Invariant: messages of one lane arrive in the order in which they were sent. Between lanes there is no order: a reply
  * may arrive before the entries that it refers to.
@@ -119,6 +119,6 @@ export interface PeerReply extends Pick<ServeInfo, 'keys' | 'primaryApplied'> {
   readonly epoch: Epoch
   /** The last index that the request wrote; 0 for none. */
   readonly lastWritten: WalIndex
-  /** The last index of the active node's log. The response to a forwarded request waits for it. */
+  /** The last index of the active node's log, which `relay` may wait for. */
   readonly head: WalIndex
 }

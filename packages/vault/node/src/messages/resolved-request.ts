@@ -35,7 +35,10 @@ export interface ResolvedRequest {
    * time.
    */
   readonly primary?: Omit<Work, 'forwarded'> & { readonly isLate: boolean }
-  /** Whether this node lacks the state that the request's X-Vault-Index values require. */
+  /**
+   * Whether this node lacks the state that the request's X-Vault-Index values require. It is false in OpenBao's
+   * dialect.
+   */
   readonly isStateMissing: boolean
   /** The feature that the request needs but that is not simulated, if any. */
   readonly unsupported: Unsupported | null
@@ -89,7 +92,7 @@ export type RequestedOperation = PathOperation | 'help' | 'unsupported' | 'bad-l
 
 /** What a path declares about its requests and responses. */
 export interface PathTraits extends InputTraits {
-  /** Each node answers this path itself, without a token and before all checks. */
+  /** Each node answers this path itself, without a token and without the checks in `serve`. */
   readonly nodeLocal?: true
   /** The Go struct into which Vault decodes the body. Such a path does not convert a field that has the wrong type. */
   readonly struct?: string

@@ -76,7 +76,6 @@ export type MountTable = 'secret' | 'auth'
 
 export const AUTH_PREFIX = 'auth/'
 
-/** Removes the namespace from the beginning of a path. */
 export const pathWithin = (namespace: string, path: string): string => path.slice(namespace.length)
 
 export const isAuthMount = ({ namespace, path }: Mount): boolean => path.startsWith(AUTH_PREFIX, namespace.length)

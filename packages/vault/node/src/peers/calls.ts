@@ -77,8 +77,8 @@ function finish(turn: Turn, request: ResolvedRequest, content: Content): void {
 }
 
 /**
- * Service tokens are created on the active node. Batch tokens are sealed here, once their user has an entity whose
- * alias and groups are up to date.
+ * Service tokens are created on the active node. A Vault standby seals a batch token itself, once the user has an
+ * entity whose alias and groups are up to date.
  */
 function completeLogin(turn: Turn, request: ResolvedRequest, draft: LoginDraft): void {
   const isForwarded = turn.node.role !== 'active' && !dialectOf(turn.node.config).callsActive
@@ -128,9 +128,8 @@ const contentOf = (result: ActiveResult): Content =>
   result.kind === 'entity' || result.kind === 'done' ? { kind: 'done' } : result
 
 /**
- * Sends a whole request to the active node. A client that forbids it with X-Vault-No-Request-Forwarding gets the active
- * node's address, unless the node notices the write only while it handles the request
- * (docs/vault/requests.md#no-request-forwarding).
+ * Sends a whole request to the active node, or redirects the client there. Vault ignores X-Vault-No-Request-Forwarding
+ * if it notices a write only while it handles the request (docs/vault/requests.md#no-request-forwarding).
  */
 export function forward(turn: Turn, request: ResolvedRequest, cause: ForwardCause): void {
   const active = knownActive(turn.node)
@@ -179,9 +178,9 @@ export function receiveReply(turn: Turn, call: number, peerReply: PeerReply): vo
 }
 
 /**
- * The whole request was handled on the active node. The response waits until this node has applied the writes of the
- * request, or, if it was forwarded for another reason, the whole log of the active node, without a warning
- * (docs/vault/replication.md#wait-warning).
+ * Passes on the active node's response to a forwarded request. A Vault performance standby first waits to apply the
+ * request's writes. If the request was not forwarded as a write, the switch `forwarded_reply_wait` makes it wait for
+ * the active node's whole log, without a warning (docs/vault/replication.md#wait-warning).
  */
 function relay(
   turn: Turn,

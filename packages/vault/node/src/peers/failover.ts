@@ -34,7 +34,6 @@ const LOADING_TIME: Micros = milliseconds(10)
 /** gRPC's first pause after a connection has failed. */
 const RECONNECT_BACKOFF: Micros = seconds(1)
 
-/** Hands the leadership over, after a teardown. */
 export function stepDown(turn: Turn): void {
   const { node, raft, monotonicNow } = turn
   if (electsQuickly(raft)) return transferLeadership(turn, STEP_DOWN_PERIOD)
@@ -94,8 +93,8 @@ export function abandonTransition(turn: Turn): void {
 }
 
 /**
- * Refuses a call if this node is not active or is in a transition, and returns whether it did. During a teardown, the
- * refusal is sent when the teardown ends.
+ * Returns whether a failover makes this node refuse the call. If so, sends the refusal, or queues it until a teardown
+ * ends.
  */
 export function refusesCall(turn: Turn, from: NodeId, call: number): boolean {
   const {

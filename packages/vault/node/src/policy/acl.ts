@@ -61,8 +61,7 @@ export function compileAcl(policies: readonly Policy[], entity: PolicyEntity | n
 
 /**
  * Whether a request is allowed (docs/vault/policies.md#policies). `path` is without `/v1/`, and leading slashes are
- * ignored.
- * `data` is the body and the query. `wrapTtl` is the TTL of response wrapping, null for none.
+ * ignored. `data` has the request's parameters. `wrapTtl` is the TTL of response wrapping, null for none.
  */
 export function decide(
   acl: Acl,

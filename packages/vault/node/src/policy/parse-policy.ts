@@ -97,7 +97,6 @@ function parseRules(text: string): readonly PathRule[] | string {
   return rules
 }
 
-/** Parses the text as JSON if it begins with a brace, and otherwise as HCL. */
 const parseDocument = (text: string): HclDocument =>
   /^[\t\n\v\f\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]*\{/.test(text)
     ? parseHclJson(text)

@@ -21,7 +21,7 @@ import { itemOf, type Store } from '../storage/store.ts'
 const READINGS_KEPT = 8192
 
 export interface DecodedToken {
-  /** This is null for a token that has no index. */
+  /** This is null for a token that does not have the form of a consistent token. */
   readonly decoded: ServiceToken | TokenError | null
   readonly isSigned: boolean
   /** The salted inner id, or the salted whole token if it has no inner id. */
@@ -69,6 +69,9 @@ const GENERATION = itemOf(GENERATION_KEY, null)
 export const epochIn = (values: Iterable<readonly [string, StoredValue]>): Epoch =>
   epoch((new Map(values).get(GENERATION_KEY) as GenerationCounter | undefined)?.counter ?? 0)
 
-/** The epoch that this node has applied; 0 before the first promotion. An index of an older epoch means nothing. */
+/**
+ * Returns the epoch that this node has applied, or 0 if none is stored. An index of an older epoch refers to another
+ * log.
+ */
 export const epochOf = ({ store }: { readonly store: Store }): Epoch =>
   epoch(store.getIn<GenerationCounter>(GENERATION.prefix, GENERATION.name)?.counter ?? 0)

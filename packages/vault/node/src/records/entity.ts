@@ -59,7 +59,6 @@ interface Stored {
   readonly store: Store
 }
 
-/** Null until this node has applied the first login of the alias. */
 export const findEntityId = (node: Stored, alias: LoginAlias): string | null =>
   node.store.get<StoredAlias>(aliasKey(alias.mountAccessor, alias.name))?.entityId ?? null
 

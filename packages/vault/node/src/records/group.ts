@@ -75,7 +75,6 @@ export function groupsOf(node: GroupSource, entityId: string): Membership {
   return { direct, inherited: [...found].slice(direct.length) }
 }
 
-/** Returns the group with the next modify index and a new update time. */
 export const changedGroup = (group: Group, now: Micros): Group => ({
   ...group,
   modifyIndex: group.modifyIndex + 1,

@@ -1,7 +1,8 @@
 /**
  * Leases: how long a token or a secret is valid (docs/vault/secrets.md#leases). Both kinds are stored alike, and expire
  * alike.
- * Invariant: a lease belongs to one token, its owner, and ends with it at the latest. TTLs are whole seconds.
+ *
+ * Invariant: a lease is revoked with the token that owns it. TTLs are whole seconds.
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
@@ -21,7 +22,7 @@ export interface Lease {
   readonly renewable: boolean
   /** Uses that a token was created with: the response to a renewal shows them. 0 for a secret. */
   readonly numUses: number
-  /** The last granted TTL in seconds. A token that is renewed without an increment gets it again. */
+  /** The last granted TTL in seconds. */
   readonly grantedTtl: number
   /** The maximum TTL in seconds that the auth method or secrets engine has set, or 0 for none. */
   readonly maxTtl: number

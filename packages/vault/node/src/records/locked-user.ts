@@ -3,7 +3,7 @@
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import type { LockoutSettings, Mount } from '../mounts/mount.ts'
 
-/** The failed logins of a user since the last successful one. */
+/** How many logins of a user have failed since the count was reset, and when the last one failed. */
 export interface LoginFailures {
   readonly count: number
   readonly last: Micros
@@ -22,7 +22,6 @@ const DEFAULTS: LockoutSettings = {
 export const readFailures = (lock: LockedUser): LoginFailures =>
   'until' in lock ? { count: DEFAULTS.threshold, last: micros(lock.until - DEFAULTS.duration) } : lock
 
-/** Returns the settings that apply, with the defaults filled in. */
 export const resolveLockout = ({ lockout = DEFAULTS }: Pick<Mount, 'lockout'>): LockoutSettings => ({
   threshold: lockout.threshold || DEFAULTS.threshold,
   duration: lockout.duration || DEFAULTS.duration,

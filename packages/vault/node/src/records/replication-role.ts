@@ -54,9 +54,6 @@ export const isSecondary = (node: Replicated): boolean => replicationRole(node)?
 export const primaryPosition = ({ others, store }: Replicated): PrimaryPosition | null =>
   others.length === 0 ? null : (store.get<PrimaryPosition>(PRIMARY_POSITION_KEY) ?? null)
 
-/**
- * In a secondary, returns its primary and how much of the primary's log this node has applied. Otherwise returns null.
- */
 export function followedPrimary(
   node: Replicated,
 ): { readonly cluster: ClusterName; readonly applied: WalIndex } | null {

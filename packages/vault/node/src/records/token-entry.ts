@@ -16,7 +16,7 @@ export interface TokenEntry {
   readonly namespace: string
   /** The salted id. Empty for a batch token, which is not stored. */
   readonly saltedId: string
-  /** 24 base62 characters; empty for a batch token. */
+  /** 24 base62 characters, followed by the namespace's `idSuffix`. The accessor of a batch token is empty. */
   readonly accessor: string
   /** Salted id of the parent; empty for an orphan. */
   readonly parent: string
@@ -28,7 +28,7 @@ export interface TokenEntry {
   /** The number of remaining uses. 0 means no limit, and REVOCATION_PENDING means that none is left. */
   readonly numUses: number
   readonly creationTime: Micros
-  /** The TTL in seconds. A token with a TTL of 0 never expires. */
+  /** The TTL at creation, in seconds. A token with a TTL of 0 never expires. */
   readonly ttl: number
   readonly explicitMaxTtl: number
   readonly period: number
@@ -48,7 +48,7 @@ export interface AccessorEntry {
 export const CHILD_ENTRY: object = {}
 
 /**
- * The `numUses` of a token that is being revoked or has no use left. Lookups do not find such a token
+ * The `numUses` of a token that is being revoked or has no use left. Only a lookup with `tainted` finds such a token
  * (docs/vault/tokens.md#token-ttl).
  */
 export const REVOCATION_PENDING = -1
@@ -56,7 +56,7 @@ export const REVOCATION_PENDING = -1
 export const isRoot = (entry: TokenEntry): boolean => entry.policies.includes('root')
 
 /**
- * Such a token is valid without a lease. The first root token has none, and later ones have a lease that never expires.
+ * A root token that never expires is valid without a lease. Those from `sys/init` and `sys/generate-root` have none.
  */
 export const isNonExpiringRoot = (entry: TokenEntry): boolean =>
   entry.ttl === 0 && entry.policies.length === 1 && entry.policies[0] === 'root'
@@ -76,7 +76,7 @@ export interface PresentedToken {
    */
   readonly presented: string
   readonly entry: TokenEntry
-  /** Null for batch tokens and for the first root token. */
+  /** Null if the token has no stored lease, such as a batch token or the root token from `sys/init`. */
   readonly lease: Lease | null
 }
 
@@ -86,6 +86,6 @@ export interface NewToken extends Omit<TokenEntry, 'saltedId' | 'accessor' | 'cr
   /** The auth method's maximum TTL for renewals in seconds, or 0 for none. */
   readonly maxTtl: number
   readonly renewable: boolean
-  /** Whether the token gets a lease. The first root token and batch tokens do not. */
+  /** Whether the token gets a lease. Batch tokens and generated root tokens do not (see `mintRootToken`). */
   readonly leased: boolean
 }

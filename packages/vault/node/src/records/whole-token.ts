@@ -85,10 +85,7 @@ export function findCreatedToken(entries: readonly WalEntry[], at: number, like:
   return isWhole ? token : null
 }
 
-/**
- * Returns the stored token with this salted id, or null if one of its keys is missing. Reuses the model `like` if it
- * fits.
- */
+/** Returns a stored token, or null if its keys do not form a `WholeToken`. Reuses the model `like` if it fits. */
 export function findStoredToken(
   store: Store,
   saltedId: string,

@@ -1,12 +1,12 @@
 /**
  * The secondary: its active node copies the log of the primary into its own.
  *
- * It asks all nodes of the primary once a second, and the active one answers, so that a lost message or a failover on
- * either side costs a second. What arrives waits until the replication lag between the clusters has passed.
+ * It asks all nodes of the primary once a second, and the active one answers, so that replication resumes after a lost
+ * message or a failover on either side. What arrives waits until the replication lag between the clusters has passed.
  *
  * Invariants:
- * - Entries are copied in order. The position is written with the last of them, so what a node has applied is the state
- *   of its primary at that position.
+ * - Entries are copied in order. The position is written with the last of them, so a node that has applied a position
+ *   has everything up to it.
  * - At most ENTRIES_WAITING_MAX entries wait.
  */
 
@@ -78,7 +78,6 @@ function ask({ node, monotonicNow, effects }: Turn, nodes: readonly NodeId[]): v
   for (const to of nodes) effects.push({ kind: 'send', to, message: { kind: 'wal-request', log, received, room } })
 }
 
-/** Forgets the primary's active node, and fails the pending calls to it. */
 function losePrimary(turn: Turn): void {
   turn.node.primaryFeed.active = null
   failPrimaryCalls(turn)

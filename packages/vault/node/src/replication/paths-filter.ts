@@ -34,7 +34,8 @@ export function changesFor(node: NodeState, secondary: ClusterName): (change: Ke
   return (change) => {
     const { key, value } = change
     if (!isReplicated(change) || prefixes.some((prefix) => key.startsWith(prefix))) return false
-    // Deletions are always sent, because deleting a key that the secondary never had does no harm.
+    // The deletion of a hidden mount or namespace is sent, because deleting a key that the secondary never had does no
+    // harm.
     if (key.startsWith(MOUNT_PREFIX)) return value === null || !isHidden(filter, value as Mount)
     return value === null || !key.startsWith(NAMESPACE_PREFIX) || !namespaces.includes((value as Namespace).path)
   }

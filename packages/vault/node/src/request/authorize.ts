@@ -1,6 +1,7 @@
 /**
  * Checks a token's policies, by this node's own state (docs/vault/policies.md#create-or-update).
- * Invariant: permission is checked before existence, so a 403 reveals nothing about a path.
+ *
+ * Invariant: a token without permission gets a 403 instead of a 404, so it cannot find out which paths exist.
  */
 
 import { errorList } from '@fourtwelve/vault-sdk/formats'

@@ -118,8 +118,8 @@ function readOrList(list: string | readonly string[] | undefined): RequestedOper
 const CHANGES: ReadonlySet<RequestedOperation> = new Set(['write', 'delete', 'patch'])
 
 /**
- * Classifies a request, so that the simulation can choose its service time. Logins are a kind of their own, because
- * they check credentials.
+ * Classifies a request, so that the simulation can choose its service time. A write that needs no token counts as a
+ * login, which is a kind of its own because it checks credentials.
  */
 export function workKind(node: NodeState, http: VaultRequest): 'read' | 'write' | 'login' {
   if (!CHANGES.has(operationOf(http))) return 'read'

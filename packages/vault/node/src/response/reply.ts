@@ -1,8 +1,9 @@
 /**
  * From the content of a response to the reply that a client receives: envelope, errors, warnings, X-Vault-Index
  * (docs/vault/http.md#envelope).
- * Invariant: envelope keys are in Vault's order; every error is `{"errors": [...]}`; Vault's X-Vault-Index is on
- * successful replies to requests that wrote, and nowhere else (docs/vault/replication.md#index-on-responses).
+ *
+ * Invariant: envelope keys are in Vault's order. In Vault's dialect, only a successful reply to a request that wrote
+ * can have X-Vault-Index (docs/vault/replication.md#index-on-responses).
  */
 
 import {
@@ -49,7 +50,6 @@ function withLatestIndex({ node, crypto }: Turn, { route }: ResolvedRequest, rep
   return { ...reply, index: dialectOf(config).encodeIndex(crypto, cluster, index, NO_INDEX) }
 }
 
-/** Adds X-Vault-Index to a successful reply. */
 export function withIndex(turn: Turn, request: ResolvedRequest, reply: VaultReply, wrote: WalIndex): VaultReply {
   if (wrote === 0 && (request.primary?.lastWritten ?? NO_INDEX) === 0) return reply
   if (reply.status >= 400 || turn.node.config.switches.edition === 'community') return reply

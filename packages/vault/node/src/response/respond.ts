@@ -126,7 +126,6 @@ export function respondWith(
   )
 }
 
-/** Returns the result of a call to the standby that has made it. */
 export function respondToStandby(turn: Turn, to: NodeId, call: number, result: PeerReply['result']): void {
   const { node } = turn
   const { lastIndex } = node.raft.log
@@ -134,14 +133,13 @@ export function respondToStandby(turn: Turn, to: NodeId, call: number, result: P
   sendWhen(turn, { kind: 'peer', to, call, reply: { result, ...work, keys: turn.changed, head: lastIndex } }, 'commit')
 }
 
-/** The maximum length of each queue of waiting requests or responses. */
+/** The length at which a queue of calls, held requests or waiting responses counts as full. */
 export const WAITING_MAX = 100_000
 /** The queue of deadlines is cleaned up when its ended waits outnumber the pending ones by more than this. */
 const ENDED_KEPT_MAX = 1_024
 /** Vault's text for a request in progress when its node stops being active. */
 export const LEADERSHIP_LOST = 'active context canceled after getting state lock'
 
-/** Sends a response when what it waits for has happened. */
 export function sendWhen(turn: Turn, ready: PendingReply, waitFor: WaitFor): void {
   if (waitFor === 'nothing') leave(turn, ready)
   else if (waitFor === 'commit') sendAfterCommit(turn, ready)
@@ -216,7 +214,6 @@ export function timeOutWaits(turn: Turn): void {
   }
 }
 
-/** Marks a response whose wait for an index has timed out, and adds Vault's warning if `warn` is set. */
 function timedOut(turn: Turn, ready: PendingReply, warn: boolean): PendingReply {
   if (ready.kind === 'peer') return ready
   const reply = warn ? withWaitWarning(turn, ready.reply) : ready.reply

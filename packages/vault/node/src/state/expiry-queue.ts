@@ -1,6 +1,8 @@
 /**
  * When leases expire: a binary heap by time, for the active node's timer.
- * Invariant: each lease is in it once, with its stored expire time. A lease that never expires is not in it.
+ *
+ * Invariant: a lease is in the queue at most once, with its stored expire time. A lease that never expires is not in
+ * it.
  */
 
 import type { Micros } from '@fourtwelve/protocol'

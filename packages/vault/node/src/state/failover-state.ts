@@ -1,4 +1,4 @@
-/** Where a node is in a failover. Unused with the switch `failover: quick`. */
+/** Where a node is in a failover. With the switch `failover: quick`, there are no transitions. */
 
 import { micros, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 import { Queue } from '@fourtwelve/raft'

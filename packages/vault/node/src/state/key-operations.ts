@@ -3,7 +3,7 @@
  * node's memory, so a new active node starts over.
  */
 
-/** The seal configuration. It is stored at SEAL_KEY only if it differs from that of a new cluster. */
+/** The seal configuration. It is stored at SEAL_KEY by `sys/init` or a rekey. */
 export interface SealConfig {
   readonly shares: number
   /** The number of shares that are needed to unseal. */

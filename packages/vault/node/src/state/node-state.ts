@@ -1,5 +1,5 @@
 /**
- * Everything that one node knows. Only `step` changes it.
+ * Everything that one node knows.
  *
  * Invariant: what is not in `raft` or `store` may be lost in a restart without losing an acknowledged write.
  */

@@ -31,7 +31,7 @@ export interface Waiting {
   readonly commits: Queue<CommitWait>
   /** The responses that wait for this standby to apply an index, sorted by that index. */
   readonly applies: ApplyWait[]
-  /** The waits of `applies`, sorted by deadline. */
+  /** The waits of `applies` in the order of their deadlines. Ended waits are removed lazily. */
   readonly deadlines: Queue<ApplyWait>
   /** The unanswered calls to the active node, oldest first. */
   readonly calls: Map<number, PendingCall>
@@ -58,7 +58,7 @@ export const createWaiting = (): Waiting => ({
   nextCall: 1,
 })
 
-/** Null when nothing waits. */
+/** Ignores `waiting.states`, whose deadlines are in monotonic time. */
 export function nextDeadline(waiting: Waiting): Micros | null {
   let next: Micros | null = waiting.commits.peek()?.deadline ?? null
   const state = waiting.deadlines.peek()

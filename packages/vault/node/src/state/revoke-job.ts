@@ -12,10 +12,7 @@ import type { Lease } from '../records/lease.ts'
 import { LEASE_PREFIX, ownedLeasePrefix } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
-/**
- * The maximum number of revocations in progress. At the limit, a request gets a 503, and the node postpones its own
- * revocations.
- */
+/** The maximum number of revocations in progress. At the limit, a request to revoke gets a 503. */
 export const REVOCATIONS_MAX = 10_000
 /** The maximum size of a job's stack. Above it, the older half is dropped, and later found again from the root. */
 export const REVOKE_FRAMES_MAX = 4_096
@@ -122,9 +119,7 @@ export const canRevoke = ({ revocations }: Revocations): boolean => revocations.
 
 export const TOO_MANY_REVOCATIONS: Content = errorOutcome(503, `${REVOCATIONS_MAX} revocations are under way`)
 
-/**
- * Queues a token and its descendants for revocation. If the queue is full, the token is skipped, and found again later.
- */
+/** Queues a token and its descendants for revocation, unless the token is queued already or the queue is full. */
 export function queueRevocation(node: Revocations, saltedId: string): void {
   const waits = node.revocations.some((job) => job.root?.kind === 'token' && job.root.saltedId === saltedId)
   if (!waits && canRevoke(node)) node.revocations.push(createRevokeJob(saltedId, false, null))

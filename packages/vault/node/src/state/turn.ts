@@ -40,7 +40,7 @@ export type Effect =
     }
   /** Append a line to an audit log. `file` may be `stdout` or `discard`; `mode` is for a new file. */
   | { readonly kind: 'audit'; readonly file: string; readonly mode: number; readonly line: string }
-  /** Send the event `timer` at this time, once. Replaces the last `wake`, which was later. */
+  /** Send the event `timer` at this time, once. Replaces the last `wake`. */
   | { readonly kind: 'wake'; readonly at: Micros }
   /** Send the event `continue` after all others that are due. */
   | { readonly kind: 'continue' }

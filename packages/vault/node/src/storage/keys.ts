@@ -1,7 +1,8 @@
 /**
- * The keys of everything that is stored, named as in Vault. Each pattern has one writer.
+ * The keys of everything that is stored, most of them named as in Vault. All keys of one pattern have the same type of
+ * value.
  *
- * Invariant: token ids appear only salted, so files contain no token.
+ * Invariant: a token's id appears in a key only in its salted form.
  */
 
 import type { StorageScope } from '@fourtwelve/protocol'
@@ -68,7 +69,7 @@ export const SEAL_KEY = 'core/seal-config'
 /** The encryption key of the barrier: its term and age. */
 export const KEYRING_KEY = 'core/keyring'
 
-/** The clock of the active node, written once a second (docs/vault/system.md#canary). */
+/** The clock of the active node, by default written once a second (docs/vault/system.md#canary). */
 export const CANARY_KEY = 'core/replication/canary'
 
 /** The generation counter of consistent tokens (docs/vault/replication.md#epoch). */

@@ -31,15 +31,14 @@ export class Store {
   /** A prefix is removed from this map when its last name is deleted. */
   readonly #byPrefix = new Map<string, Names>()
   #size = 0
-  /** Gets each key that is read, and the prefix of each listing. */
+  /** Gets each key that is read, and the prefix of each listing. `items` and `entries` do not call it. */
   onRead: ((key: string) => void) | null = null
 
-  /** The number of keys. */
   get size(): number {
     return this.#size
   }
 
-  /** The caller names the type: each key pattern has one writer (`keys.ts`). */
+  /** The caller names the type, which follows from the pattern of the key (`keys.ts`). */
   get<T extends StoredValue>(key: string): T | undefined {
     const { prefix, name } = itemOf(key, null)
     return this.getIn(prefix, name)
@@ -164,7 +163,6 @@ export class Store {
     for (const [name, value] of this.#byPrefix.get(prefix) ?? []) if (value !== undefined) yield { prefix, name, value }
   }
 
-  /** Adds a prefix and any of its parent prefixes that are missing. */
   #addPrefix(added: string): Names {
     const names: Names = new Map()
     this.#byPrefix.set(added, names)
@@ -181,7 +179,6 @@ export class Store {
     return names
   }
 
-  /** Removes an empty prefix and any of its parent prefixes that become empty. */
   #removePrefix(removed: string): void {
     for (let path = removed; this.#byPrefix.get(path)?.size === 0;) {
       this.#byPrefix.delete(path)

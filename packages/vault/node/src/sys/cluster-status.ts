@@ -61,7 +61,6 @@ function readHaStatus({ turn }: RequestContext): Outcome {
   return { kind: 'data', data: { nodes } }
 }
 
-/** Returns the gauges that a standby last sent to the active node. */
 function gaugesFrom(node: NodeState, id: NodeId): JsonObject {
   const { echo_duration_ms, clock_skew_ms, replication_primary_canary_age_ms } =
     node.echo.standbys.get(id)?.gauges ?? NO_GAUGES
@@ -124,7 +123,7 @@ function readAutopilot({ turn }: RequestContext): Outcome {
 }
 
 /**
- * Makes the node step down after it has responded. A cluster of one node keeps its leader
+ * Makes the node step down after the current event. A cluster of one node keeps its leader
  * (docs/vault/failover.md#election).
  */
 function stepDown({ turn }: RequestContext): Outcome {

@@ -33,7 +33,6 @@ export const ENTERPRISE_PATHS: readonly PathSpec[] = [
   },
 ]
 
-/** Makes a handler return 404 unless the server is Vault Enterprise. */
 export function onEnterprise(handle: (context: RequestContext) => Outcome): (context: RequestContext) => Outcome {
   return (context) =>
     isEnterprise(context.turn.node.config) ? handle(context) : wrappedErrorOutcome(404, 'unsupported path')

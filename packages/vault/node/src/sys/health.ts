@@ -128,7 +128,6 @@ function flag(raw: JsonValue | undefined): boolean | null {
   return 'error' in read ? null : read.value
 }
 
-/** The first value of a parameter counts. */
 function first(raw: JsonValue | undefined): string | undefined {
   const value: JsonValue | undefined = Array.isArray(raw) ? raw[0] : raw
   return value === undefined || value === null ? undefined : goText(value)

@@ -144,7 +144,6 @@ function list({ turn: { node }, data, mount: { namespace }, sudo }: RequestConte
 
 const NONE: ReadonlySet<string> = new Set()
 
-/** The lease that a request names; null when it names none. */
 function leaseOf({ turn, data }: RequestContext): { readonly found: FoundLease | undefined } | null {
   const { lease_id, url_lease_id } = fieldsOf(data, ID_FIELDS)
   const id = lease_id || url_lease_id || ''
@@ -177,7 +176,6 @@ function revokePrefix(context: RequestContext, isForced: boolean): Outcome {
   return revokeAll(context, namespaceOver(node, path) === namespace ? leasesUnder(node.store, path, now) : [], isForced)
 }
 
-/** With `sync: false` the response does not wait for the revocation. */
 function revokeAll(
   context: RequestContext,
   roots: Iterable<NonNullable<RevokeJob['root']> | null>,

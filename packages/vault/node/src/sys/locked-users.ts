@@ -75,7 +75,7 @@ const countLocked = (mounts: readonly LockedOnMount[]): number =>
   mounts.reduce((sum, { names }) => sum + names.length, 0)
 const byCounts = (a: { readonly counts: number }, b: { readonly counts: number }): number => b.counts - a.counts
 
-/** An unlock writes even if there is no lock, so that every node forgets the failures that it has counted. */
+/** An unlock writes even if there is no lock, so that nodes call `forgetFailures` when they apply it. */
 function unlock(context: RequestContext): Outcome {
   const { mount_accessor: accessor = '', alias_identifier: name = '' } = fieldsOf(context.data, UNLOCK_FIELDS)
   const mount = mountWithAccessor(context.turn.node, accessor)
@@ -114,7 +114,6 @@ export function tuneLockout(given: JsonObject, mount: Mount): LockoutSettings | 
   }
 }
 
-/** Converts a string or number to text. Returns an empty string for a missing value, and null for any other type. */
 const readText = (raw: JsonValue = null): string | null =>
   raw === null ? '' : typeof raw === 'string' || typeof raw === 'number' ? String(raw) : null
 

@@ -1,8 +1,9 @@
 /**
  * `sys/metrics`: the gauges of this node under Vault's names, as JSON or as Prometheus text
  * (docs/vault/system.md#metrics).
- * Invariant: it needs a token and is never forwarded. What is stored is counted on the active node only, in one pass
- * per request.
+ *
+ * Invariant: the path needs a token and is never forwarded. Only the active node counts tokens, leases and entities,
+ * which it does for each request.
  */
 
 import { micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
@@ -164,7 +165,6 @@ function autopilotRows(node: NodeState, now: Micros): readonly GaugeRow[] {
 
 type GaugeRow = readonly [name: string, value: number, labels?: Readonly<Record<string, string>>]
 
-/** The counts for one namespace. */
 interface Counts {
   tokens: number
   entities: number

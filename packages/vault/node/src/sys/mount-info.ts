@@ -165,7 +165,6 @@ function hasMountAccess(acl: Acl, path: string): boolean {
 
 const allowsAnything = ({ capabilities: held }: Permissions): boolean => held.size > 0 && !held.has('deny')
 
-/** Whether a pattern can match something in the mount. */
 function reaches(pattern: WildcardPattern, path: string): boolean {
   if (pattern.segments === null) return pattern.path.startsWith(path)
   const mount = path.slice(0, -1).split('/')

@@ -38,7 +38,7 @@ const TOKEN_TYPES: ReadonlyMap<string, Mount['tokenType']> = new Map([
 
 const TEXTS = ['default_lease_ttl', 'listing_visibility', 'max_lease_ttl', 'plugin_version', 'token_type']
 
-/** Whether the settings in `config` have the right types. Unlike other fields, Vault does not convert them. */
+/** Whether Vault can decode the settings in `config`. It converts fewer types there than in other fields. */
 export function hasRightTypes(config: JsonObject): boolean {
   const isText = (value: JsonValue): boolean => typeof value === 'string' || typeof value === 'number'
   const isList = (value: JsonValue): boolean =>

@@ -20,7 +20,7 @@ import type { Turn } from '../state/turn.ts'
 import { isEnterprise } from '../state/version.ts'
 import { pathsFilterKey, PRIMARY_POSITION_KEY, REPLICATION_ROLE_KEY } from '../storage/keys.ts'
 
-/** Every node answers for itself, without a token. */
+/** The status of replication needs no token. */
 const statusPath = (path: string, statusOf: (context: RequestContext) => JsonObject): PathSpec => ({
   path,
   unauthenticated: true,

@@ -81,7 +81,10 @@ const USED_TWICE = wrappedErrorOutcome(
   "error decrementing wrapping token's use-count: invalid token entry provided for use count decrementing",
 )
 
-/** Uses the wrapping token up, if another token authenticated the request. */
+/**
+ * Uses up a wrapping token that is in the request's body. `authenticate` has already counted the use of the request's
+ * own token.
+ */
 function useToken(context: RequestContext, handle: (found: Wrapped, context: RequestContext) => Outcome): Outcome {
   const found = findWrapped(context)
   if (found === undefined) return NOTHING_WRAPPED

@@ -110,7 +110,6 @@ export function findByAccessor(
   return found === undefined ? null : findBySaltedId(node, now, found.saltedId, options)
 }
 
-/** Returns the salted inner id of a consistent token, or the salted text of any other token. */
 const saltedIdOf = (node: NodeState, crypto: CryptoPort, presented: string): string =>
   decodeToken(node.tokenCache, tokenCrypto(node, crypto), presented).saltedId
 

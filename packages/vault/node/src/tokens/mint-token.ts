@@ -40,7 +40,6 @@ export interface MintedToken {
   /** The token as the client receives it. */
   readonly presented: string
   readonly entry: TokenEntry
-  /** Null for a batch token, and for the first root token. */
   readonly lease: Lease | null
   /** The index of the last write that created the token, or 0 for a batch token. */
   readonly index: WalIndex

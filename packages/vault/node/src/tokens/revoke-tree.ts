@@ -1,8 +1,9 @@
 /**
  * Revokes tokens with their children and their secrets: leaves first, one token at a time, in slices
  * (docs/vault/tokens.md#revocation). Also revokes single secrets.
+ *
  * Invariant: the first write of a token's revocation makes it pending, and so invalid. A token is not started while it
- * has children. The response leaves after the last write. At most REVOKE_SLICE_WRITES per turn.
+ * has children. A job's request is answered after the last write. A slice has at most REVOKE_SLICE_WRITES writes.
  */
 
 import type { StoredValue } from '@fourtwelve/protocol'
@@ -58,8 +59,8 @@ export interface Revocation {
 
 /**
  * Starts a revocation on the active node. A small one is done when this returns; a large one continues with the event
- * `continue`. Check `canRevoke` before, if there is a request. The node's own work is skipped when there is no room,
- * and found again later.
+ * `continue`. Check `canRevoke` before, if there is a request. Without a request, the revocation is skipped when the
+ * queue is full.
  */
 export function startRevocation(turn: Turn, { saltedId, orphanChildren, request }: Revocation): void {
   if (request === null && !canRevoke(turn.node)) return
@@ -187,7 +188,6 @@ function* ownedLeases(store: Store, prefix: string): Generator<Write> {
   }
 }
 
-/** Yields a deletion for each of the keys that exists. */
 function* deletionsOf(store: Store, keys: readonly string[]): Generator<Write> {
   for (const key of keys) if (store.has(key)) yield { key, value: null }
 }

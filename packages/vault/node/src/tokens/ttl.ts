@@ -1,8 +1,8 @@
 /**
- * Vault's one function for the TTL of a token that is created, issued by a login, or renewed
- * (docs/vault/tokens.md#token-ttl).
- * Invariant: no token is valid longer than the maximum after it was issued. Only an explicit maximum limits a periodic
- * token.
+ * Vault's one function for the TTL of a token or lease that is created or renewed (docs/vault/tokens.md#token-ttl).
+ *
+ * Invariant: a granted TTL ends within the maximum TTL, counted from the time of issue. For a periodic token, only an
+ * explicit maximum limits the total lifetime.
  */
 
 import { formatDuration, seconds, wholeSeconds, type Micros, type ServerConfig } from '@fourtwelve/protocol'

@@ -1,7 +1,8 @@
 /**
  * Wraps a response: the active node stores it in the cubbyhole of a new token, and the client gets that token
  * (docs/vault/secrets.md#response-wrapping).
- * Invariant: errors are never wrapped, nor is a response without a body.
+ *
+ * Invariant: errors are never wrapped, nor is a 204.
  */
 
 import { isJsonObject, openText, orderKeys, sealText, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -39,10 +40,7 @@ export interface WrapInfo {
   readonly creation_ttl: number
 }
 
-/**
- * Returns the call that wraps a response, if the client asks for that and the response can be wrapped. Otherwise
- * returns `content`.
- */
+/** Returns the call that wraps a response, or `content` itself if the response is not to be wrapped. */
 export function wrapIfWanted(turn: Turn, request: ResolvedRequest, content: Content): Outcome {
   const ttl = wrapSecondsOf(request.http)
   if (ttl === 0 || request.route?.spec?.nodeLocal === true || !isWrappable(content)) return content
@@ -95,7 +93,6 @@ export function readWrapped({ node, crypto }: Turn, { saltedId }: TokenEntry): s
   return stored === undefined ? undefined : (openText(crypto, stored.sealed) ?? undefined)
 }
 
-/** Rebuilds a wrapped response from its stored JSON. */
 export function openResponse(response: string): Content {
   const body = JSON.parse(response) as JsonObject
   const { http_raw_body: raw, http_status_code: status } = isJsonObject(body['data']) ? body['data'] : NO_DATA

@@ -11,6 +11,8 @@ export const loginPath = (fields: FieldTable, handle: (context: PluginContext) =
   operations: { write: { on: 'shared', handle } },
 })
 
-/** Whether the address of the client is one that its tokens are bound to. AppRole does not check it. */
+/**
+ * Whether the bound CIDRs of the new token, if any, contain the client's address. AppRole does not check this at login.
+ */
 export const mayLogInFrom = ({ remoteAddress }: PluginContext, { boundCidrs }: TokenParameters): boolean =>
   boundCidrs.length === 0 || isInBlocks(remoteAddress, boundCidrs)

@@ -45,7 +45,6 @@ const PARAMETERS: Readonly<Record<OlderName, Parameter>> = {
 
 export const ALL_OLDER_NAMES: readonly OlderName[] = Object.keys(PARAMETERS) as OlderName[]
 
-/** Returns the fields for all `token_*` parameters, and for the given older names. */
 export const parameterFields = (names: readonly OlderName[]): FieldTable => ({
   ...Object.fromEntries(names.map((name) => [name, PARAMETERS[name].read])),
   ...TOKEN_PARAMETER_FIELDS,

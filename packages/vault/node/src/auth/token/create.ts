@@ -1,7 +1,8 @@
 /**
  * `auth/token/create`, `create-orphan` and `create/:role_name` (docs/vault/tokens.md#token-create).
- * Invariant: a standby checks everything on its own state. Then it seals a batch token itself, or calls the active node
- * for a service token, which checks everything again.
+ *
+ * Invariant: a standby checks everything on its own state, and can seal a batch token itself. For a service token or a
+ * new entity it needs the active node, which checks the request again.
  */
 
 import {

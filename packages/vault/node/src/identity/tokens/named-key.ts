@@ -1,7 +1,7 @@
 /**
- * A named key, which signs identity tokens (docs/vault/system.md#identity-tokens).
- *
- * Invariant: a key is published before it signs, and stays published as long as its tokens may be valid.
+ * A named key, which signs identity tokens (docs/vault/system.md#identity-tokens). Its next key pair is published
+ * before a rotation, and the old one stays published for a while afterwards, so that clients can verify tokens
+ * throughout.
  */
 
 import { micros, MICROS_PER_SECOND, type CryptoPort, type Micros } from '@fourtwelve/protocol'
@@ -69,7 +69,6 @@ export function replaceRing(crypto: CryptoPort, key: NamedKey, algorithm: Signin
   return { ...newRing(crypto, algorithm), retired: retired.slice(0, RETIRED_MAX) }
 }
 
-/** Returns the current key, the next key, and the retired keys that have not expired. */
 export function verifyingKeys({ ring }: NamedKey, now: Micros): readonly SigningKey[] {
   if (ring === null) return []
   const { current, next, retired } = ring

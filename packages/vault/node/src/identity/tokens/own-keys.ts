@@ -9,7 +9,10 @@ import { publishedKeys } from './token-role.ts'
 
 const PUBLISHED = /^(?<issuer>(?<address>https?:\/\/[^/]+)\/v1\/(?<path>.*identity\/)oidc)(?:\/\.well-known\/keys)?\/?$/
 
-/** Returns the public keys for an issuer URL or a JWKS URL, or null if the URL does not belong to this cluster. */
+/**
+ * Returns the public keys for the issuer URL or JWKS URL of one of this cluster's identity mounts, or null for any
+ * other URL.
+ */
 export function keysPublishedAt(node: NodeState, url: string, now: Micros): readonly PublicKey[] | null {
   const { issuer = '', address = '', path = '' } = PUBLISHED.exec(url)?.groups ?? {}
   const mount = mountAt(node, path)

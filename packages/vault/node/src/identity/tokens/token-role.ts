@@ -24,7 +24,6 @@ interface Stored {
   readonly store: Store
 }
 
-/** Returns the roles that use a key, each with its name. */
 export const rolesWith = (node: Stored, mount: Mount, key: string): readonly (readonly [string, TokenRole])[] =>
   TOKEN_ROLES.names(node, mount).flatMap((name) => {
     const role = TOKEN_ROLES.find(node, mount, name)

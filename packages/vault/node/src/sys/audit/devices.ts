@@ -51,7 +51,6 @@ const pathOf = ({ params }: RequestContext): string => sanitizePath(params['path
 
 const INVALID = 'invalid configuration'
 
-/** A new device gets a test entry first. */
 function enableDevice(context: RequestContext): Outcome {
   const { turn, data } = context
   const given = fieldsOf(data, DEVICE_FIELDS)

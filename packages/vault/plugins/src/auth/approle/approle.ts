@@ -1,7 +1,8 @@
 /**
  * The AppRole auth method: programs log in with a role id and a secret id (docs/vault/auth.md#approle).
- * Invariant: a login needs no token. A standby checks it on its own copy of role and secret id, and forwards it only if
- * a use of the secret id must be counted.
+ *
+ * Invariant: a login needs no token. A standby checks it on its own copy of role and secret id, and forwards it if a
+ * use of the secret id must be counted.
  */
 
 import { boundAddresses, goQuote, isInBlocks } from '@fourtwelve/vault-sdk/formats'

@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - Only the salted form of a secret id is stored.
- * - Its accessor is written before it and deleted before it, so a secret id without one is being deleted.
+ * - Its accessor is written before it, so a secret id without an accessor is being deleted.
  */
 
 import { micros, MICROS_PER_SECOND, randomUuid, type JsonObject, type Micros } from '@fourtwelve/protocol'
@@ -15,7 +15,7 @@ export interface SecretId {
   readonly accessor: string
   /** Uses left; 0 for no limit. */
   readonly numUses: number
-  /** The TTL in seconds, or 0 for no limit. */
+  /** The requested TTL in seconds, or 0 for no limit. The mount's maximum TTL can make `expirationTime` earlier. */
   readonly ttl: number
   readonly creationTime: Micros
   /** This is null if the secret id never expires. */

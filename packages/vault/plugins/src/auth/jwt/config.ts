@@ -34,7 +34,7 @@ export interface JwtConfig {
 
 const NO_REQUESTS = quietly('only jwks_url and oidc_discovery_url are fetched')
 
-/** These fields are stored as the client sent them. */
+/** These fields are stored in `JwtConfig.remote`. */
 const REMOTE_FIELDS = {
   jwks_ca_pem: readString,
   oidc_discovery_ca_pem: readString,

@@ -1,7 +1,8 @@
 /**
  * `config/:name`: how to reach a database (docs/vault/secrets.md#database). Nothing is connected to: the details are
  * only kept.
- * Invariant: responses have no password.
+ *
+ * Invariant: responses omit the fields `password` and `private_key`.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
@@ -62,7 +63,6 @@ const DETAIL_FIELDS = {
 
 const CONNECTIONS: Entries<Connection> = entriesBelow('config/', 'any')
 
-/** Returns the connection, or Vault's error text if it does not exist. */
 export function findConnection(storage: StorageReader, name: string): Result<Connection> {
   const value = CONNECTIONS.get(storage, name)
   return value === undefined ? { error: `failed to find entry for connection with name: ${goQuote(name)}` } : { value }

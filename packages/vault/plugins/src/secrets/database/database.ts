@@ -1,7 +1,8 @@
 /**
  * The database secrets engine: a new user for each client, with a lease (docs/vault/secrets.md#database).
- * Invariant: it knows no database. A user exists only in the response and in its lease, so creating one never fails and
- * revoking one is deleting its lease.
+ *
+ * Invariant: no database is contacted. A user exists only in the response and in its lease, so revoking a user only
+ * deletes the lease.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'

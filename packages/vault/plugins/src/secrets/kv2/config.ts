@@ -20,7 +20,7 @@ export interface Kv2Config {
   readonly maxVersions: number
   readonly casRequired: boolean
   /**
-   * A version is deleted after this many seconds, unless the value is 0. DELETE_VERSION_AFTER_DISABLED also overrides
+   * The mount's `delete_version_after` in seconds, or 0 if it is not set. DELETE_VERSION_AFTER_DISABLED also overrides
    * the settings of individual secrets.
    */
   readonly deleteVersionAfter: number

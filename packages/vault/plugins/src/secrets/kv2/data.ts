@@ -1,7 +1,8 @@
 /**
  * `data/:path`: reads, writes, patches and deletes a secret (docs/vault/secrets.md#kv2).
+ *
  * Invariant: a version's data is written before the metadata that names it, and old versions are pruned last, so a
- * standby between these writes has the data of every version that its metadata names.
+ * standby between these writes can read every version that its metadata shows as readable.
  */
 
 import {
@@ -88,7 +89,6 @@ function patch(context: PluginContext): Outcome {
 /** Vault returns no body here. */
 const NOTHING_TO_PATCH: Outcome = { kind: 'plain', status: 404, body: null }
 
-/** Marks the current version as deleted. Writes nothing if there is none, or it is deleted. */
 function remove(context: PluginContext): Outcome {
   const before = metadataOf(context)
   const current = before?.versions[before.currentVersion]
@@ -128,7 +128,6 @@ function checkAndSet(options: JsonObject | undefined, config: Kv2Config, metadat
     : errorOutcome(400, 'check-and-set parameter did not match the current version')
 }
 
-/** Writes the version and the metadata, and prunes old versions. */
 function writeVersion(
   context: PluginContext,
   before: SecretMetadata,

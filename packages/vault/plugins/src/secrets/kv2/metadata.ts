@@ -152,7 +152,6 @@ function writeSettings(context: PluginContext, after: SecretMetadata, eventType:
 
 const CAS_MANDATED = '"cas_required" set to false, but is mandated by backend config. This value will be ignored.'
 
-/** Deletes the data of every version, and then the metadata. */
 function remove(context: PluginContext): Outcome {
   const metadata = metadataOf(context)
   if (metadata === undefined) return { kind: 'done' }
@@ -173,7 +172,7 @@ const MAX_VALUE_LENGTH = 512
 
 const FAILED = 'custom_metadata validation failed'
 
-/** The error is a 400 text that lists everything that is invalid. */
+/** An error is the whole text of a 400. */
 function readCustomMetadata(raw: JsonObject): Result<Readonly<Record<string, string>>> {
   const texts = new Map<string, string>()
   for (const [key, value] of Object.entries(raw)) {

@@ -1,6 +1,6 @@
 /**
  * How KV version 2 stores a secret: its metadata, and the data of each version, each under its own key. So a write is
- * two entries, and a standby may have applied only the first.
+ * at least two entries, and a standby may have applied only the first.
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
@@ -9,14 +9,17 @@ import type { PluginContext, StorageKey } from '@fourtwelve/vault-sdk'
 export interface SecretMetadata {
   /** 0 before the first write. */
   readonly currentVersion: number
-  /** 0 until versions have been pruned. */
+  /** A new secret has 0 here until it reaches its limit of versions. */
   readonly oldestVersion: number
   readonly createdTime: Micros
   readonly updatedTime: Micros
-  /** With 0, the mount's setting applies. */
+  /** The higher of this limit and the mount's applies. 0 means not set. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** A version is deleted after this many seconds. With 0, the mount's setting applies. */
+  /**
+   * The seconds after which a new version is deleted, or 0 if not set. `deletionTime` combines this with the mount's
+   * setting.
+   */
   readonly deleteVersionAfter: number
   /** Null for none, as in Vault's responses. */
   readonly customMetadata: Readonly<Record<string, string>> | null
@@ -60,6 +63,5 @@ export const secretPath = (context: PluginContext): string => context.params['pa
 export const metadataOf = (context: PluginContext): SecretMetadata | undefined =>
   context.storage.get(metadataKey(secretPath(context)))
 
-/** Whether a version is deleted or destroyed. */
 export const isGone = (version: VersionMetadata, now: Micros): boolean =>
   version.destroyed || (version.deletionTime !== null && version.deletionTime <= now)

@@ -11,7 +11,6 @@ import type { Key } from './key.ts'
 const BATCH_ITEMS_MAX = 5_000
 const PUBLIC_KEY_BATCH_ITEMS_MAX = 100
 
-/** Checks the size of a batch for a key that encrypts or signs. */
 export function checkBatchSize(items: readonly unknown[], key?: Key): void {
   const isSlow = key !== undefined && KEY_TYPES[key.type].kind !== 'symmetric'
   const limit = isSlow ? PUBLIC_KEY_BATCH_ITEMS_MAX : BATCH_ITEMS_MAX

@@ -219,7 +219,10 @@ function isPkcs1(key: Key, scheme: string | undefined, field: string): boolean {
   return scheme === 'pkcs1v15'
 }
 
-/** A batch with a failed item has the status of that failure, unless the client chose one for partial success. */
+/**
+ * A batch with failed items gets a 400 or 500, unless the client chose a status for partial success. An `OptionFailure`
+ * does not count.
+ */
 function showWithStatus(
   { data: fields }: PluginContext,
   items: readonly CipherItem[],

@@ -30,7 +30,6 @@ export function attempt<T>(run: () => T): T | Failure {
   }
 }
 
-/** Turns the failure of a handler into its response. */
 export const respondingToFailure =
   (handle: (context: PluginContext) => Outcome) =>
   (context: PluginContext): Outcome => {

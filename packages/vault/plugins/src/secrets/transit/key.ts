@@ -14,7 +14,7 @@ export type KeyVersion = {
   readonly secret: string
   /** The HMAC key in base64. */
   readonly hmacKey: string
-  /** The public key as responses show it. It is empty for a symmetric key. */
+  /** The public key in PEM, or in base64 for Ed25519. It is empty for a symmetric or HMAC key. */
   readonly publicKey: string
   readonly rsa?: RsaJwk
 }
@@ -35,7 +35,7 @@ export type Key = {
   readonly autoRotatePeriod: number
   readonly latest: number
   readonly minDecryption: number
-  /** 0 allows every version. */
+  /** 0 sets no minimum. */
   readonly minEncryption: number
   /** Versions below this one have been deleted. It is 0 until the key is trimmed. */
   readonly minAvailable: number
@@ -62,7 +62,6 @@ export const listUsableVersions = (key: Key): readonly (readonly [string, KeyVer
 export const findVersion = (key: Key, number: number): KeyVersion =>
   (number >= key.minDecryption ? key.versions[number] : undefined) ?? reject('no such key version')
 
-/** Returns the number of the version that encrypts or signs. */
 export function chooseVersion(key: Key, requested: number, use: 'encryption' | 'signing'): number {
   if (requested === 0) return key.latest
   const start = `requested version for ${use} is`

@@ -38,7 +38,6 @@ export function showKey(context: PluginContext, key: Key, extras: Extras = {}): 
   return { kind: 'data', data, ...(warnings.length > 0 && { warnings }) }
 }
 
-/** The fields that a response and a backup have in common. */
 export const showSettings = (key: Key): JsonObject => ({
   allow_plaintext_backup: key.allowPlaintextBackup,
   deletion_allowed: key.deletionAllowed,

@@ -1,4 +1,4 @@
-/** Signatures in Vault's format: `vault:v1:`, then the signature in base64. */
+/** Signatures in Vault's format: `vault:v1:`, then the signature in base64 or base64url. */
 
 import { base64, base64Url, constantTimeEqual, type CryptoPort } from '@fourtwelve/protocol'
 import {

@@ -27,7 +27,6 @@ export function boundAddress(text: string): Result<string> {
   return { error: `error parsing address ${goQuote(text)}: ${reason}` }
 }
 
-/** Normalizes each address, or returns the error for the first invalid one. */
 export function boundAddresses(texts: readonly string[]): Result<readonly string[]> {
   const values: string[] = []
   for (const text of texts) {
@@ -49,7 +48,6 @@ export function isInBlocks(address: string, blocks: readonly string[]): boolean 
   return inner !== null && blocks.some((text) => contains(parseBlock(text), inner))
 }
 
-/** Whether each of `inner` is within one of `outer`. */
 export const areWithin = (inner: readonly string[], outer: readonly string[]): boolean =>
   inner.every((text) => isInBlocks(text, outer))
 

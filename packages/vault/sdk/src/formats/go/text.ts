@@ -92,7 +92,10 @@ function calendarOf(second: number): string {
 
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/
 
-/** Parses a time with millisecond precision. Returns null for another format, and for a time before 1970. */
+/**
+ * Parses a time with millisecond precision. Returns null for another format, and for a time before 1970 or too late for
+ * `Micros`.
+ */
 export function parseRfc3339(text: string): Micros | null {
   // oxlint-disable-next-line no-restricted-globals -- parses a given time; reads no clock
   const value = RFC_3339.test(text) ? Date.parse(text) * MICROS_PER_MS : Number.NaN

@@ -82,7 +82,7 @@ class JsonParser {
     }
   }
 
-  /** Booleans and lists within a list are ignored, and commas are optional. */
+  /** Booleans and the `[` of a nested list are skipped, and commas are optional. */
   #list(depth: number): HclNode | Halt {
     if (depth >= MAX_NESTING) return failed(`nesting deeper than ${MAX_NESTING} levels`)
     const elements: HclNode[] = []

@@ -1,6 +1,7 @@
 /**
  * The syntax tree of policy texts, HCL and JSON alike: tokens, literals, lists, objects, items.
- * Invariant: a tree has at most MAX_NESTING levels, so recursion is safe.
+ *
+ * Invariant: MAX_NESTING bounds the depth of a tree, so recursion is safe.
  */
 
 /** Real policies need four levels. */

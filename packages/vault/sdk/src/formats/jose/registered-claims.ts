@@ -55,7 +55,7 @@ const DEFAULT_SKEW = 60
 
 const leewayOf = (given: number, byDefault: number): number => (given === 0 ? byDefault : Math.max(0, given))
 
-/** A time that is missing is derived from the others. */
+/** A missing `exp` or `nbf` is derived from the other times. */
 function timeError(claims: JsonObject, expected: ExpectedClaims, now: Micros): string | null {
   const timeAt = (name: string): number => Number(claims[name] ?? 0)
   const [issued, notBefore, expires] = [timeAt('iat'), timeAt('nbf'), timeAt('exp')]

@@ -14,7 +14,6 @@ export const encodeRsaJwk = (numbers: Readonly<Record<string, bigint>>): RsaJwk 
   ...Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, base64Url(numberToVarBytesBE(value))])),
 })
 
-/** Returns one of the numbers of a key, such as `n`. */
 export const readRsaNumber = (key: RsaJwk, name: string): bigint =>
   bytesToNumberBE(fromBase64Url(key[name] ?? '') ?? new Uint8Array())
 
@@ -49,7 +48,7 @@ const fits = (block: Uint8Array, n: bigint): boolean =>
 /** The average distance between primes of 2048 bits is 1,420. */
 const PRIME_DISTANCE_MAX = 1_000_000
 
-/** The next prime from a random number on. Its highest two bits are set, so that a product of two has full length. */
+/** Returns a random prime. Its highest two bits are set, so that a product of two has full length. */
 function randomPrime(crypto: CryptoPort, bits: number): bigint {
   const highBits = 3n << BigInt(bits - 2)
   const ready = crypto.rsa?.takePrime(bits)
