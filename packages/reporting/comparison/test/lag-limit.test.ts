@@ -66,3 +66,8 @@ it('calls the limit unknown if a standby can forward the encryption and answer t
   expect(await sticky([LOGIN, ENCRYPT, DECRYPT])).toMatchObject({ isLimitUnknown: true })
   expect(await sticky([ENCRYPT, DECRYPT])).toEqual({ limit: 'any' })
 })
+
+it('calls the limit unknown if the last retry can reach a killed node', async () => {
+  const file = withCut({ do: 'kill', target: 'n2', at: '1s', for: '500ms' })
+  expect(await findLimit(file)).toMatchObject({ isLimitUnknown: true })
+})

@@ -33,7 +33,7 @@ test('an unknown limit is not called safe, and is not blamed on a log', async ()
     { put: 'secret/data/db', body: { options: { cas: '${v}' }, data: {} } },
   ]
   const [text] = await print(jobs([], { client: { flow, arrival: { rate: '1/s' } } }), { only: 'go' })
-  expect(text).toMatch(/unknown.*Not confirmed: go.*jobs that share data may fail each other/)
+  expect(text).toMatch(/unknown.*Not confirmed: go.*shared data or an outage may still fail a job/)
 })
 
 const CHECK_AND_SET = [

@@ -10,7 +10,7 @@ import { listInterruptions } from './interrupted-jobs.ts'
 import { listTestsTogether } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import type { LimitTest, Weakness } from './limit-test.ts'
-import { listOutageTests } from './outage-jobs.ts'
+import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
 import type { JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
 import { planWorstCaseJobs } from './worst-case-jobs.ts'
@@ -39,7 +39,7 @@ export interface FoundLimit {
   readonly limit: LagLimit
   /** What makes a job fail above the limit. The field is absent if the limit is `any`. */
   readonly weakness?: Weakness
-  /** Whether jobs failed a test whose timing real jobs may never have, so that the true limit may be lower. */
+  /** Whether jobs may fail in a way that no limit test settles, so that the true limit may be lower. */
   readonly isLimitUnknown?: true
 }
 
@@ -67,6 +67,8 @@ export async function findLagLimit(scenario: Scenario, search: LimitSearch): Pro
     if (test.isHypothetical === true) return { ...found, isLimitUnknown: true }
     found = { limit: await searchBelow(found.limit, holdsAt), weakness: test.weakness }
   }
+  const hasFewRetries = found.limit !== 'any' && found.limit > 0 && found.limit < SEARCHED_LAG_MAX
+  if (hasFewRetries && mayRetryOnStoppedNode(scenario)) found = { ...found, isLimitUnknown: true }
   const isStranded = found.limit !== 'any' && found.weakness !== 'outage' && strandsClients(scenario)
   return isStranded ? { ...found, weakness: 'step-down' } : found
 }

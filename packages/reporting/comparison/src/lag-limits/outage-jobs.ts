@@ -47,6 +47,16 @@ export function listOutageTests(scenario: Scenario, client: ClientLoad): readonl
   })
 }
 
+/**
+ * Returns whether a job can spend its retries on a lagging standby, and then send its last attempt to a node that is
+ * down. The outage tests keep all attempts on one node, so they do not cover that.
+ */
+export const mayRetryOnStoppedNode = (scenario: Scenario): boolean =>
+  scenario.clients.some(({ routing }) => routing.kind !== 'active-only') &&
+  listOutages(scenario)
+    .flat()
+    .some(({ fault }) => ['kill', 'restart', 'condition'].includes(fault.kind))
+
 /** Returns when the last fault ends. The scenario's duration ends all faults, and a shorter run saves time. */
 function findEnd({ duration }: Scenario, faults: readonly TimedFault[]): Micros {
   const last = Math.max(...faults.map(({ at }) => at)) + JUST_AFTER

@@ -15,7 +15,7 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
   outage: { reason: 'an outage in the file can fail a job', condition: 'during an outage in the file' },
 }
 
-export const UNKNOWN_LIMIT = 'jobs that share data may fail each other'
+export const UNKNOWN_LIMIT = 'shared data or an outage may still fail a job'
 
 /** Returns the words that say when a job fails above the row's limit, such as `with unlucky timing`. */
 export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].condition
