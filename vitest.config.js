@@ -16,7 +16,7 @@ const SLOW = '**/*.slow.test.ts'
 /** Slow tests that only compute. CI runs them with a low priority, in the time in which the other slow tests wait. */
 const BUSY = [
   'packages/{reporting/*,checking/*}/test/**/*.slow.test.ts',
-  'packages/fourtwelve/test/**/{check-heap,compare,fuzz-file,fuzz-wide,openbao-advice,reports,suggested-commands,sweep}.slow.test.ts',
+  'packages/fourtwelve/test/**/{check-heap,compare,compare-warnings,fuzz-file,fuzz-wide,openbao-advice,reports,suggested-commands,sweep}.slow.test.ts',
   'packages/tools/importer/test/real-log.slow.test.ts',
   'test/{oracle,statistics}/*.slow.test.ts',
   'test/corpus/simulate*.slow.test.ts',

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { acrossClusters, jobs, load, LOGIN, READ, run, WRITE } from './run-comparison.ts'
 
 const FEW = { duration: '1s' }
-const asRoot = ({ token: _, ...request }) => request
+const asRoot = ({ token: _token, ...request }) => request
 
 /** Returns the CPU time in microseconds that one job costs the active node and the busiest standby. */
 async function measure(workload) {

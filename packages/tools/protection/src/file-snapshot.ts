@@ -8,7 +8,7 @@ import * as fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { findKind } from './user-commands.ts'
 
-export interface SavedFile {
+interface SavedFile {
   readonly bytes: Buffer
   readonly mode: number
   readonly modified: Date
