@@ -44,8 +44,8 @@ export interface ClusterControl {
    */
   history(onRecords: (records: readonly HistoryRecord[]) => void): void
   /**
-   * Reads the records that arrived after `position`, for readers that follow the history. If the position is null or no
-   * longer available, the result is the `run` record and the newest records.
+   * Reads the next batch of records after `position`, for readers that follow the history. If the position is null or
+   * no longer available, the result is the `run` record and the newest records.
    */
   recordsAfter(position: string | null, onPart: (part: HistoryPart) => void): void
 }
@@ -63,7 +63,7 @@ export interface ClusterState {
   readonly dialect?: DialectName
   /** With performance replication, this lists all clusters. `cluster` is the id of the first. */
   readonly clusters?: readonly ReplicatedClusterState[]
-  /** The root token, or null if it is unknown because the cluster was loaded from disk, which holds only its hash. */
+  /** The root token, or null if it is unknown. For example, a data directory holds only its hash. */
   readonly rootToken: string | null
   readonly nodes: readonly NodeControlState[]
   readonly links: readonly LinkControlState[]

@@ -68,7 +68,7 @@ export function activeNode(
   return found?.node ?? null
 }
 
-/** Explains that no election can succeed if fewer than a majority of the nodes can vote. Otherwise, returns null. */
+/** Returns an explanation if too few nodes can vote to elect a leader, and otherwise null. */
 export function explainLostMajority(
   nodes: readonly { readonly running: boolean; readonly paused: boolean }[],
 ): string | null {

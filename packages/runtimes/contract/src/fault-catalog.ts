@@ -172,7 +172,7 @@ export interface FaultSpec {
    * injecting it again with parameters that have no effect, such as `by: 0s`.
    */
   readonly endedBy: FaultName | null
-  /** Example parameters in the syntax of scenario files. Help texts show the first example, and the fuzzer uses all. */
+  /** Example parameters in the syntax of scenario files, for help texts and the fuzzer. */
   readonly examples: readonly [Example, ...Example[]]
 }
 type Example = Readonly<Record<string, JsonValue>>

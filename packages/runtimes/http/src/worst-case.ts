@@ -15,9 +15,8 @@ export const isRead = (method: string): boolean => READ_METHODS.has(method)
 const HEALTH_CHECK = /^\/v1\/sys\/health(?:\?|$)/
 
 /**
- * Returns the active node for a write or a health check. For any other request, it returns the performance standby that
- * is furthest behind, among those that can serve. Falls back to any running node, and then to null. Only the first
- * cluster is used, because a service token works only in its own cluster.
+ * Prefers the active node for a write or a health check, and otherwise the performance standby that is furthest behind.
+ * Only the first cluster is used, because a service token works only in its own cluster.
  */
 export function chooseWorstNode(
   state: ClusterState,

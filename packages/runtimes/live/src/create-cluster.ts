@@ -1,6 +1,6 @@
 /**
- * Creates new clusters: their keys, their first log entries, and the history records of those entries. The keys are
- * always new, so tokens of earlier clusters are rejected.
+ * Creates new clusters: their keys, their first log entries, and the history records of those entries. It also starts a
+ * new log for an existing cluster, after a promotion or a restore.
  */
 
 import {
@@ -41,12 +41,12 @@ export const FIRST_TERM: Term = term(1)
 export interface NewCluster {
   readonly identity: ClusterIdentity
   /**
-   * The root token is null if the cluster waits for `sys/init`, or was loaded from a data directory, which stores only
+   * The root token is null if the cluster started uninitialized, or was loaded from a data directory, which stores only
    * the token's hash.
    */
   readonly rootToken: string | null
   /**
-   * The unseal key is null if the cluster waits for `sys/init`, or was loaded from a data directory, where the key may
+   * The unseal key is null if the cluster started uninitialized, or was loaded from a data directory, where the key may
    * have been replaced.
    */
   readonly unsealKey: string | null

@@ -12,12 +12,12 @@ export interface LiveCluster {
   /** The nodes of all clusters, cluster by cluster. */
   readonly nodes: readonly NodeId[]
   /**
-   * The root token is null if the cluster waits for `sys/init`, or was loaded from a data directory, which stores only
+   * The root token is null if the cluster started uninitialized, or was loaded from a data directory, which stores only
    * the token's hash.
    */
   readonly rootToken: string | null
   /**
-   * The unseal key is null if the cluster waits for `sys/init`, or was loaded from a data directory, where the key may
+   * The unseal key is null if the cluster started uninitialized, or was loaded from a data directory, where the key may
    * have been replaced.
    */
   readonly unsealKey: string | null

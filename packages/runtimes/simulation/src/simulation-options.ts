@@ -13,9 +13,9 @@ export interface SimulationOptions {
   readonly lag: LagPlan
   readonly network: {
     readonly client: Distribution
-    /** The delay of log entries, acknowledgements and all other messages between nodes that are not requests. */
+    /** The delay of Raft's messages, and of the log that a primary cluster sends to a secondary. */
     readonly replication: Distribution
-    /** The delay of forwarded requests and RPCs. */
+    /** The delay of all other messages between nodes, such as forwarded requests, RPCs and their replies. */
     readonly forwarding: Distribution
   }
   readonly flush: Distribution

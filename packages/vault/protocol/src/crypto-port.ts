@@ -36,7 +36,7 @@ export interface KeySource {
 export interface FetchedKeys {
   /** The keys from the last fetch that succeeded. */
   readonly keys: readonly { readonly id: string; readonly pem: string }[]
-  /** Why the last fetch failed. `isRemote` means that no fetch was tried, because the address is not loopback. */
+  /** Why the last fetch failed. `isRemote` means that it refused to contact an address that is not loopback. */
   readonly failure: { readonly stage: KeySource['kind']; readonly reason: string; readonly isRemote: boolean } | null
 }
 

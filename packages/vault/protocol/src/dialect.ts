@@ -1,6 +1,6 @@
 /**
- * A dialect is the server whose rules a cluster follows: Vault or OpenBao (docs/openbao.md).
- * Invariant: only `isBehind` knows which replies mean that a node lacks an index.
+ * A dialect is the server whose rules a cluster follows: Vault or OpenBao (docs/openbao.md). Use `isBehind` to
+ * recognize the reply of a node that lacks an index, because the dialects differ in it.
  */
 
 import type { CryptoPort } from './crypto-port.ts'
@@ -57,7 +57,7 @@ export interface Dialect {
    * OpenBao's standbys forward both requests, and only the active node then resets its count.
    */
   readonly standbyResetsFailures: boolean
-  /** Whether a standby holds the response to a forwarded write until it has applied that write. */
+  /** Whether a standby waits, for a limited time, to apply a forwarded write before it relays the response. */
   readonly waitsForWrites: boolean
   /** Whether a standby goes on serving reads when it has lost the active node. */
   readonly readsAlone: boolean

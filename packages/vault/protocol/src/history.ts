@@ -46,7 +46,7 @@ export interface RunRecord {
    * another.
    */
   readonly switches: Switches
-  /** What the `replication` stanza allows a standby to forward. Absent if unknown. */
+  /** What the `replication` stanza allows a standby to forward. Absent for OpenBao, and if unknown. */
   readonly forwarding?: ForwardingAllowed
   /** If the dialect is absent, it is Vault. */
   readonly dialect?: DialectName
@@ -115,7 +115,10 @@ export interface CallRecord {
   readonly tampered?: true
 }
 
-/** The response to an attempt. Histories of other servers lack the fields of ServeInfo. */
+/**
+ * The result of an attempt. A lost attempt has the status 0, and lacks the fields of ServeInfo, as do all replies in
+ * histories of other servers.
+ */
 export interface ReplyRecord extends Partial<ServeInfo> {
   readonly kind: 'reply'
   readonly t: Micros
@@ -254,7 +257,7 @@ export interface RecoverRecord {
   readonly chain: number
 }
 
-/** The log starts again from index 1 on every node, with a copy of the state. */
+/** The log starts again from index 1 on every node of the first cluster, with a copy of the state. */
 export interface RenumberRecord {
   readonly kind: 'renumber'
   readonly t: Micros
@@ -262,7 +265,7 @@ export interface RenumberRecord {
   readonly epoch: Epoch
 }
 
-/** The state of a node after the cooldown, when all faults have ended. */
+/** The state of a node at the end of a run, for the invariant that the nodes converge. */
 export interface FinalStateRecord {
   readonly kind: 'final-state'
   readonly t: Micros
@@ -285,6 +288,6 @@ export interface FaultRecord {
   readonly fault: string
   /** The target is empty if the fault affects the whole cluster. */
   readonly target: NodeId | LinkId | ''
-  /** The fault's parameters as readable text. */
+  /** Details for people, such as the fault's parameters. */
   readonly note: string
 }

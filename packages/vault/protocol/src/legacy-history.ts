@@ -77,7 +77,7 @@ export function createHistoryUpgrader(): (record: unknown) => unknown {
   }
 }
 
-/** Returns the record in format 2, for functions that only release 0.1.0 had. */
+/** Returns the record in format 2, for functions that only release 0.1.0 had. Today's keys stay as well. */
 export function downgradeRecord(record: HistoryRecord): LegacyRecord {
   const versioned = record.kind === 'run' ? { ...record, version: LEGACY_HISTORY_VERSION } : record
   return downgradeNames(versioned, LEGACY_RECORD, 'keys') as LegacyRecord

@@ -63,7 +63,7 @@ export interface ServerConfig {
   readonly enable_response_header_hostname?: boolean
   /** Whether responses name a node in `X-Vault-Raft-Node-ID`, which needs integrated storage. */
   readonly enable_response_header_raft_node_id?: boolean
-  /** The version in sys/health and similar responses. */
+  /** The version in sys/health and similar responses. Some behavior depends on it too. */
   readonly version: string
 }
 

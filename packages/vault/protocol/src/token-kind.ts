@@ -11,7 +11,7 @@ import {
 
 export type TokenKind =
   | { readonly kind: 'consistent'; readonly token: ServiceToken }
-  /** `hvs.` + 24 characters: a root token, or the inner form of a service token. It has no index. */
+  /** An `hvs.` token that is too short to have an index, such as a root token or the inner form of a service token. */
   | { readonly kind: 'short-service'; readonly inner: string }
   | { readonly kind: 'batch'; readonly keyTerm: number; readonly version: number }
   | { readonly kind: 'recovery' }

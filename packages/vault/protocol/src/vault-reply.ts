@@ -66,13 +66,13 @@ export interface ServeInfo {
   readonly required: WalIndex
   /** The index epoch of `servedBy`. */
   readonly epoch: Epoch
-  /** Why `node` forwarded the request, even if that failed; null if it did not. */
+  /** Why `node` forwarded the request, even if no reply came back; null if it sent nothing. */
   readonly forwarded: ForwardCause | null
   /** The last index that the request wrote; 0 for none. */
   readonly lastWritten: WalIndex
   /**
-   * Digests of the storage keys and listings that a write has changed, or that a read has consulted (`stale-reads.ts`).
-   * Absent for a read on a node that cannot lack a write.
+   * Digests of up to ACCESSED_KEYS_MAX storage keys and listings that a write has changed, or that a read has consulted
+   * (`stale-reads.ts`). Absent for a read on a node that cannot lack a write.
    */
   readonly keys?: readonly number[] | undefined
   /** For a read in a performance secondary: how far `servedBy` had copied the log of the primary. */

@@ -25,7 +25,7 @@ export interface VaultRequest {
   readonly inconsistentLines?: readonly string[]
   /** The first value of `X-Vault-Forward`; empty when absent. */
   readonly forward: string
-  /** Whether there is an `X-Vault-No-Request-Forwarding`, with any value. */
+  /** Whether `X-Vault-No-Request-Forwarding` has a value that is not empty. Even `false` counts. */
   readonly noForwarding: boolean
   readonly remoteAddress: string
   /** The port and the user agent are only for the audit log. A simulated client has neither. */
@@ -47,7 +47,7 @@ export interface VaultRequest {
 /** The login request that OpenBao performs before the request itself, or the reason why its headers are invalid. */
 export type InlineAuth = Pick<VaultRequest, 'method' | 'path' | 'headerNamespace' | 'body'> | { readonly error: string }
 
-/** `bad` is anything but a JSON object: Vault returns 400 `error parsing JSON`. */
+/** A `bad` body could not be read as a JSON object. Vault returns 400 `error parsing JSON` for it. */
 export type RequestBody =
   | { readonly kind: 'none' }
   | { readonly kind: 'json'; readonly value: JsonObject }

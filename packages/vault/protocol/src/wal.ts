@@ -27,7 +27,7 @@ export const clusterOf = (node: NodeId): ClusterName => clusterName(node.slice(0
 export type LinkId = `${string}->${string}`
 export const linkId = (from: NodeId, to: NodeId): LinkId => `${from}->${to}`
 export const clusterLink = (primary: ClusterName, secondary: ClusterName): LinkId => `${primary}->${secondary}`
-/** Returns the two nodes of a link. The link must not be one between clusters. */
+/** Returns the two ends of a link. For a link between clusters, they are cluster names, despite their type. */
 export const linkEnds = (link: LinkId): readonly [from: NodeId, to: NodeId] => link.split('->') as [NodeId, NodeId]
 
 /** A position in the log. 0 is before the first entry. */
@@ -40,8 +40,8 @@ export type Term = number & { readonly Term: unique symbol }
 export const term = (value: number): Term => value as Term
 
 /**
- * The index epoch of consistent tokens: increases when a DR secondary is promoted
- * (docs/vault/replication.md#dr-promotion).
+ * The index epoch of consistent tokens. It increases when a DR secondary is promoted
+ * (docs/vault/replication.md#dr-promotion), and by default when a backup is restored.
  */
 export type Epoch = number & { readonly Epoch: unique symbol }
 export const epoch = (value: number): Epoch => value as Epoch

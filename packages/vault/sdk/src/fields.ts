@@ -99,7 +99,7 @@ const readSignedSecondsOf = (raw: JsonValue): Result<number | undefined> =>
 
 export const readSignedSeconds: FieldReader<number> = fieldReader(readSignedSecondsOf)
 
-/** Reads a list of strings, and trims each. A single string becomes a list of one, even if it contains commas. */
+/** Reads a list of strings, and trims each. Unlike `readStringList`, it does not split a string at its commas. */
 export const readStrings: FieldReader<readonly string[]> = fieldReader((raw) => stringsOf(raw))
 
 /** A list of texts, or one text with commas. Each is trimmed. */

@@ -8,7 +8,7 @@ export type Outcome =
   | Content
   /** The node creates a token. `login`, `failed-login` and `lease` need an operation with `on: 'shared'`. */
   | ({ readonly kind: 'login' } & Login)
-  /** The node counts the failure toward the lockout of the user. */
+  /** If lockout is enabled, the node counts the failure toward the lockout of the user. */
   | { readonly kind: 'failed-login'; readonly alias: string; readonly response: Content }
   /** The node stores a lease for the secret. */
   | ({ readonly kind: 'lease' } & CreatedSecret)

@@ -27,7 +27,7 @@ export interface PathSpec<Context = PluginContext, Result = Outcome> extends Inp
   readonly operations: Partial<Readonly<Record<PathOperation, OperationSpec<Context, Result>>>>
   /** Whether a write updates something that exists on this node. Without it, every write is an update. */
   readonly exists?: (context: Context) => boolean
-  /** The size of the RSA key that a request will generate, or 0. A live node finds the primes beforehand. */
+  /** The size of the RSA key that a request may generate, or 0. A live node finds the primes beforehand. */
   readonly newRsaBits?: (request: RequestPreview) => number
   /**
    * Returns where to fetch the public keys that a write needs, or null if no fetch is needed. A live node fetches them
@@ -39,13 +39,13 @@ export interface PathSpec<Context = PluginContext, Result = Outcome> extends Inp
 /** A request that has not been checked yet: neither its token nor its fields. */
 export interface RequestPreview extends Pick<PluginContext, 'now' | 'params'> {
   readonly storage: StorageReader
-  /** Null unless the request is a write. */
+  /** The body is null unless the request is a POST or a PUT. */
   readonly body: JsonObject | null
 }
 
 /** What a path asks of its requests. */
 export interface InputTraits {
-  /** The path's fields and their types. Other fields cause a warning. Without this table, any field is accepted. */
+  /** The path's fields, whose types are checked before the handler runs. A response may warn of other fields. */
   readonly fields?: FieldTable
   /** The path needs no token. Every login path has this trait. */
   readonly unauthenticated?: true

@@ -3,9 +3,7 @@
 import { wrappedErrorOutcome, type ErrorResult } from './outcome.ts'
 import type { PathOperation } from './path-spec.ts'
 
-/**
- * Returns Vault's error if the path contains `..`, or else null. Engines that use the path as a storage key call this.
- */
+/** Returns Vault's error if the path contains `..`, or else null. */
 export function refuseRelativePath(operation: PathOperation, path: string): ErrorResult | null {
   if (!path.includes('..')) return null
   if (operation === 'write') return wrappedErrorOutcome(500, 'internal error')

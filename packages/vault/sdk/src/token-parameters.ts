@@ -53,8 +53,8 @@ const FIELDS = {
 export const TOKEN_PARAMETER_FIELDS: FieldTable = FIELDS
 
 /**
- * The values of `token_type`. `default-service` and `default-batch` are meant for mounts, so they are converted with a
- * warning.
+ * The values of `token_type`. `default-service` and `default-batch` are meant for mounts, so a role that accepts them
+ * converts them with a warning.
  */
 const TYPES: ReadonlyMap<string, GivenType> = new Map<string, GivenType>([
   ['', { type: 'default' }],

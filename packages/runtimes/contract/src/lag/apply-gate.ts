@@ -43,8 +43,7 @@ export interface ApplyGate {
   /** Ends a hold, and makes every known commit due at once, even if its lag has not elapsed. */
   catchUp(): void
   /**
-   * Changes the lag. Commits that wait get a new lag, counted from their commit time: with a lag of 0, all of them are
-   * due.
+   * Changes the lag. Commits that wait get a new lag, counted from their commit time.
    * @throws Error when the model is invalid; the gate is then unchanged.
    */
   setLag(model: LagModel, now: Micros): void

@@ -220,7 +220,6 @@ function parameterError(name: string, parameter: DistributionParameter, value: u
   }
 }
 
-/** Returns why a value is not a valid lag, or null if it is valid. */
 export function timeError(name: string, value: unknown): string | null {
   if (Number.isInteger(value) && Number(value) >= 0 && Number(value) <= MAX_LAG) return null
   const shown = Number.isSafeInteger(value) ? formatDuration(micros(Number(value))) : String(value)

@@ -68,7 +68,7 @@ export function createControlServer(options: ControlServerOptions): ControlServe
  * "east/n0->east/n1", "east->west".
  *
  * A POST returns the new status, or {"errors": ["..."]}: 400 for an invalid command, 409 for one that is impossible
- * now, 403 for a browser, 404, 405 or 413.
+ * now, 403 for a foreign Origin or Host, 404, 405 or 413.
  */
 async function serve(
   request: IncomingMessage,

@@ -74,8 +74,8 @@ const faultJson = (fault: Fault): FaultStatusJson => ({
 })
 
 /**
- * Explains that there is no active node, what each node is doing, and what the user can do. It recommends waiting only
- * if an election can succeed. `alternative` is a further remedy, such as `name a node`.
+ * Explains that there is no active node, what each node is doing, and what the user can do. `alternative` is a further
+ * remedy, such as `name a node`.
  */
 export function explainNoActiveNode({ nodes, links }: ClusterState, alternative: string | null): string {
   const activities = nodes.map((state) => `${state.node} ${describeActivity(state)}`).join(', ')

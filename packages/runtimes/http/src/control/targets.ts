@@ -33,7 +33,7 @@ interface Targets {
 
 const ROLES = ['active', 'standby'] as const
 
-/** For each fault that ends another, the flag of `LinkControlState` that it clears. */
+/** The flag of `LinkControlState` that each of these faults clears. */
 const MARKS: Readonly<Partial<Record<FaultName, 'held' | 'cut'>>> = { release: 'held', heal: 'cut' }
 
 /**

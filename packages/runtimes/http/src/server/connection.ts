@@ -4,8 +4,8 @@
  * Invariants:
  * - Requests are handled one after the other, as in Go, so responses are in their order.
  * - A client always gets a response, or its connection is closed. A response after the timeout is ignored.
- * - After an error, the server reads for at most LINGER_MS more, so that the client can receive it. What it sends is
- *   ignored.
+ * - After rejecting a request that it cannot read, the server discards input for about LINGER_MS before it closes, so
+ *   that the client can receive the error.
  */
 
 import type { Socket } from 'node:net'
@@ -86,7 +86,6 @@ export class Connection {
   #served = 0
   /** Whether the client has closed its side of the connection. */
   #hasEnded = false
-  /** Whether the server will close the connection after the current response. */
   #isClosing = false
 
   constructor(socket: Duplex & Partial<Pick<Socket, 'remoteAddress' | 'remotePort'>>, options: ConnectionOptions) {

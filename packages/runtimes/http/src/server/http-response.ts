@@ -56,7 +56,6 @@ export const redirectToClean = (location: string, isGet: boolean): HttpResponse 
   body: isGet ? `<a href="${escapeHtml(location)}">Moved Permanently</a>.\n\n` : null,
 })
 
-/** Writes a response with its own headers and `commonHeaders`, which is a list of alternating names and values. */
 export function writeResponse(
   to: Writable,
   { status, headers, body }: HttpResponse,

@@ -142,7 +142,7 @@ function readBodyFor(kind: BodyKind, path: string, bytes: Buffer, contentType: s
   return kind === 'json' ? readJson(bytes.toString('utf8')) : readBody(bytes, contentType)
 }
 
-/** What Go's server and Vault's outer layers return for a target that is not an API path. */
+/** Returns the response of Go's server or Vault's outer layers to a target that does not reach the node. */
 function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean): HttpResponse {
   switch (target.kind) {
     case 'malformed':

@@ -139,10 +139,7 @@ export const HANDLED_FIRST: ReadonlySet<string> = new Set([
   'sys/unseal',
 ])
 
-/**
- * Prefixes the path with the namespace from the header, as nodes expect. A namespace that does not exist has no mounts,
- * so the node returns 403, or 404 `no handler for route "ns1/secret/data/app". route entry not found.`
- */
+/** Prefixes the path with the namespace from the header, as nodes expect, except for the paths in HANDLED_FIRST. */
 export function pathInNamespace(namespace: string | null, path: string): string {
   if (namespace === null || HANDLED_FIRST.has(path)) return path
   const name = namespace.replace(/^\//, '').replace(/\/$/, '')

@@ -15,7 +15,7 @@ export type Target =
   | { readonly kind: 'unprintable' }
   /** The path is not below `/v1/`. */
   | { readonly kind: 'elsewhere' }
-  /** The path contains `//`, `/./` or `/../`, or is `/v1/sys`, and is redirected to `location`. */
+  /** The path is not in its normal form, as with `//` or `/../`, and is redirected to `location`. */
   | { readonly kind: 'unclean'; readonly location: string }
 
 export const API_PREFIX = '/v1/'

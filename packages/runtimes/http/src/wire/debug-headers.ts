@@ -46,10 +46,7 @@ export function debugHeaders(served: ServeInfo): readonly string[] {
   return headers
 }
 
-/**
- * Parses the headers that `debugHeaders` writes. `header` looks up a value by its lowercase name. A response without
- * these headers comes from the node's HTTP server itself.
- */
+/** Parses the headers that `debugHeaders` writes. `header` looks up a value by its lowercase name. */
 export function parseDebugHeaders(node: NodeId, header: (name: string) => string | undefined): ServeInfo {
   const number = (name: string): number => Number(header(`x-fourtwelve-${name}`) ?? NO_INDEX)
   const forwarded = header('x-fourtwelve-forwarded')

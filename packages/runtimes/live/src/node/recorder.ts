@@ -1,6 +1,6 @@
 /**
- * Keeps the newest history records of a node until they are asked for. They are kept as bytes: as objects, they take
- * several times the memory, and the garbage collector copies each of them twice.
+ * Buffers the history records of a node until they are sent to the parent thread. They are packed into bytes: as
+ * objects, they take several times the memory, and the garbage collector copies each of them twice.
  */
 
 import {
@@ -31,7 +31,7 @@ export interface Recorder {
   /** This function is null if recording is off, so that `record?.(...)` skips building the record. */
   readonly record: ((record: Draft) => void) | null
   readonly recordEntries: (t: Micros, node: NodeId, entries: readonly WalEntry[]) => void
-  /** Sends all buffered records in batches, and lets the node handle events in between. */
+  /** Sends all buffered records. With `asked`, it lets the node handle events between batches. */
   send(): Promise<void>
   /** Sends all buffered records synchronously. */
   flush(): void

@@ -3,7 +3,7 @@
  * several clusters, each has a directory for its nodes, and one file describes all: they are created together.
  *
  * Invariants:
- * - Only the owner can read it.
+ * - Only the owner can read its files, if the file system has modes.
  * - A directory with an unknown format or other nodes is never changed.
  * - `cluster.json` is written atomically.
  * - The disks of nodes are removed only while the directory is marked as unfinished.

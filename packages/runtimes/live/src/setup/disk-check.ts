@@ -1,6 +1,6 @@
 /**
  * Checks the database file of a node before this process opens it: LMDB maps it into memory, and a damaged file would
- * crash the process. It changes no file.
+ * crash the process. The check does not change the database.
  */
 
 import { execFile } from 'node:child_process'

@@ -56,10 +56,7 @@ export interface NodeSetup {
  */
 export type Recording = 'off' | 'asked' | 'always'
 
-/**
- * Identifies a cluster. Its keys are shared only with the clusters that it replicates with, so it rejects the tokens
- * and index headers of any other cluster.
- */
+/** Identifies a cluster. Its keys are shared only with the clusters that it replicates with. */
 export interface ClusterIdentity {
   /** The dialect is omitted if it is `vault`. */
   readonly dialect?: DialectName

@@ -1,7 +1,7 @@
 /**
  * The entry point of the child process in which `disk-check.ts` reads whole disks. Its arguments are the format number
- * and the files. It prints an empty line for each intact file. At the first damaged file, it exits with an error,
- * printing the reason if known, or crashes.
+ * and the files. It prints `started`, and then an empty line for each intact file. At the first damaged file, it exits
+ * with an error, printing the reason if known, or crashes.
  */
 
 import { writeSync } from 'node:fs'

@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - All writes are in one environment, in order, so a crash leaves a prefix of them.
- * - The record that names a checkpoint follows its slices, and the log is cut after that record.
+ * - The record that names a checkpoint follows its slices, and old rows are removed only once it is flushed.
  * - Only the checkpoint that started last is written. An earlier one has no effect.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Encodes service tokens compactly for log rows, checkpoints and the history. A token is written as one value instead
- * of four keys, and omits what it shares with the previous token. This takes a sixth of the bytes.
+ * of three or four keys, and omits what it shares with the previous token. This takes a sixth of the bytes.
  */
 
 import {
@@ -43,7 +43,7 @@ export class TokenPacker {
     return { model, saltedId, accessor, creationTime }
   }
 
-  /** Packs the entries from position `at` that create a token. Returns null if they do not create one. */
+  /** Packs the entries from position `at`, or returns null unless they create a token that fits the compact form. */
   packCreation(entries: readonly WalEntry[], at: number): PackedCreation | null {
     const first = entries[at]
     const token = findCreatedToken(entries, at, this.#model)

@@ -1,4 +1,4 @@
-/** Caches the encoded rows of the in-memory log, so that entries are encoded only once for the disk and all links. */
+/** Caches the encoded rows of the in-memory log, so that the disk and the links can use the same bytes. */
 
 import type { WalEntry, WalIndex } from '@fourtwelve/protocol'
 import { packRow, unpackRow, type Row } from './rows.ts'

@@ -3,7 +3,7 @@
 import { isInBlocks } from '@fourtwelve/vault-sdk/formats'
 import type { FieldTable, Outcome, PathSpec, PluginContext, TokenParameters } from '@fourtwelve/vault-sdk'
 
-/** Where clients log in: every node checks the credentials. */
+/** Defines the path `login`, for which a standby can check the credentials itself. */
 export const loginPath = (fields: FieldTable, handle: (context: PluginContext) => Outcome): PathSpec => ({
   path: 'login',
   unauthenticated: true,
@@ -11,8 +11,6 @@ export const loginPath = (fields: FieldTable, handle: (context: PluginContext) =
   operations: { write: { on: 'shared', handle } },
 })
 
-/**
- * Whether the bound CIDRs of the new token, if any, contain the client's address. AppRole does not check this at login.
- */
+/** Checks the client's address against the bound CIDRs of the new token. AppRole does not check this at login. */
 export const mayLogInFrom = ({ remoteAddress }: PluginContext, { boundCidrs }: TokenParameters): boolean =>
   boundCidrs.length === 0 || isInBlocks(remoteAddress, boundCidrs)

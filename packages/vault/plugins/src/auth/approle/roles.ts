@@ -34,7 +34,6 @@ export interface Role extends NamedParameters {
    */
   readonly key: string
   readonly bindSecretId: boolean
-  /** The list is null until it is set. */
   readonly secretIdBoundCidrs: readonly string[] | null
   /** The use limit of new secret ids, or 0 for none. */
   readonly secretIdNumUses: number

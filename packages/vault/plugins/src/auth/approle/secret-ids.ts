@@ -22,7 +22,7 @@ export interface SecretId {
   readonly expirationTime: Micros | null
   readonly lastUpdatedTime: Micros
   readonly metadata: Readonly<Record<string, string>>
-  /** The CIDR blocks from which a client may log in with this secret id. An empty list allows all addresses. */
+  /** The CIDR blocks from which a client may log in with this secret id. An empty list adds no restriction. */
   readonly cidrList: readonly string[]
   /** If this list is not empty, tokens from this secret id are bound to it instead of to the role's blocks. */
   readonly tokenBoundCidrs: readonly string[]
@@ -102,7 +102,7 @@ export function useSecretId(context: PluginContext, role: Role, found: FoundSecr
   context.storage.put(secretIdKey(role, saltedId), used)
 }
 
-/** This many secret ids are checked for expiry whenever one is created, so that deletion can outpace creation. */
+/** Up to this many secret ids are checked for expiry whenever one is created, so that deletion can outpace creation. */
 const CHECKED_PER_CREATION = 4
 
 /**

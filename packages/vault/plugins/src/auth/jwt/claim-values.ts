@@ -2,7 +2,7 @@
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 
-/** Returns a claim by its name or by a JSON pointer such as `/user/name`, or undefined if it is missing. */
+/** Returns a claim by its name or by a JSON pointer such as `/user/name`. A claim that is null counts as missing. */
 export function claimAt(claims: JsonObject, name: string): JsonValue | undefined {
   if (!name.startsWith('/')) return fieldOf(claims, name)
   let value: JsonValue | undefined = claims
@@ -18,7 +18,6 @@ export function claimAt(claims: JsonObject, name: string): JsonValue | undefined
 const fieldOf = (object: JsonObject, name: string): JsonValue | undefined =>
   Object.hasOwn(object, name) ? (object[name] ?? undefined) : undefined
 
-/** A single value counts as a list of one; null for an object. */
 export function listOf(value: JsonValue): readonly JsonValue[] | null {
   if (Array.isArray(value)) return value as readonly JsonValue[]
   return value === null || typeof value === 'object' ? null : [value]

@@ -22,7 +22,7 @@ export interface KubernetesRole extends NamedParameters {
   readonly namespaces: readonly string[]
   /** If the audience is empty, any is accepted. */
   readonly audience: string
-  /** What names the entity of a service account: its uid, or `<namespace>/<name>`. */
+  /** What names the entity alias of a service account: its uid, or `<namespace>/<name>`. */
   readonly aliasSource: 'serviceaccount_uid' | 'serviceaccount_name'
 }
 

@@ -39,7 +39,7 @@ export const userpass: AuthMethod = { type: 'userpass', paths: () => PATHS, rene
 const INVALID_CREDENTIALS = errorOutcome(400, 'invalid username or password')
 
 function login(context: PluginContext, name: string): Outcome {
-  // Everything below `login/` needs no token, so a wrong name is not a 403.
+  // Everything below `login/` needs no token, so a malformed name gets a 404 instead of a 403.
   if (!isName(name)) return errorOutcome(404, 'unsupported path')
   if (context.isLocked(name)) return errorOutcome(403, 'permission denied')
   const { password = '' } = fieldsOf(context.data, { password: readString })

@@ -90,7 +90,7 @@ function write(context: PluginContext): Outcome {
   return settings.value === null ? { kind: 'done' } : writeSettings(context, settings.value, 'kv-v2/metadata-write')
 }
 
-/** Custom metadata is merged: null removes a key, or all of them. */
+/** Custom metadata is merged: a null value removes its key, and `custom_metadata: null` removes all keys. */
 function patch(context: PluginContext): Outcome {
   const before = metadataOf(context)
   const settings = readSettings(context, before ?? emptyMetadata(context.now), (given, custom) => {
@@ -118,7 +118,7 @@ function patchError(context: PluginContext): Outcome | null {
 
 type CustomMetadata = SecretMetadata['customMetadata']
 
-/** The metadata with the settings of the request; null when it has none. */
+/** Applies the request's settings to the metadata. The value is null if the request has no settings. */
 function readSettings(
   context: PluginContext,
   before: SecretMetadata,

@@ -1,13 +1,13 @@
 /**
- * How KV version 2 stores a secret: its metadata, and the data of each version, each under its own key. So a write is
- * at least two entries, and a standby may have applied only the first.
+ * How KV version 2 stores a secret: its metadata, and the data of each version, each under its own key. So writing a
+ * new version takes at least two log entries, and a standby may have applied only the first.
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import type { PluginContext, StorageKey } from '@fourtwelve/vault-sdk'
 
 export interface SecretMetadata {
-  /** 0 before the first write. */
+  /** The current version is 0 until the first version is written. */
   readonly currentVersion: number
   /** A new secret has 0 here until it reaches its limit of versions. */
   readonly oldestVersion: number

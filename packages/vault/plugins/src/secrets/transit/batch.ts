@@ -74,7 +74,7 @@ export const toTexts = (item: JsonObject): LooseItem =>
     }),
   )
 
-/** Reads items whose values must all be texts, also those of unknown fields. */
+/** Reads items as maps of texts. A boolean, list or map is an error, even in an unknown field. */
 export const readLooseItems = (raw: JsonValue): readonly LooseItem[] =>
   readMaps(raw, fail, (item, at) =>
     Object.entries(item).flatMap(([field, value]) => listTextErrors(`[${at}][${field}]`, value)),

@@ -126,7 +126,7 @@ function verifyItems({ data }: PluginContext, key: Key | undefined): Outcome {
   return { kind: 'data', data: showResults(items, results, { valid: false }) }
 }
 
-/** The fields of an item that must be texts, with their names in Vault's errors. */
+/** The fields of an item that must be convertible to text, with their names in Vault's errors. */
 const VERIFIED_TEXTS = { input: 'input', context: 'context', signature: 'signature as a string' } as const
 
 const PROOFS = ['signature', 'hmac', 'cmac'] as const

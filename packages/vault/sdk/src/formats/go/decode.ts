@@ -50,7 +50,6 @@ export const weakFloat: WeakDecoder<number> = (name, raw) => {
   return Number.isFinite(value) ? { value } : { error }
 }
 
-/** A single value is a list of one. */
 export const weakStringList: WeakDecoder<readonly string[]> = (name, raw) => weakList(name, raw, weakString)
 
 export function weakList<T>(name: string, raw: JsonValue, decode: WeakDecoder<T>): Result<readonly T[]> {

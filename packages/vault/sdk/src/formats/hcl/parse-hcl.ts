@@ -1,5 +1,6 @@
 /**
- * Parses HCL 1 as Vault does: it accepts the same texts, and its errors have the same words.
+ * Parses HCL 1 as Vault does: up to a depth of MAX_NESTING, it accepts the same texts, and its errors have the same
+ * words.
  * Invariant: parsing ends and never throws.
  */
 

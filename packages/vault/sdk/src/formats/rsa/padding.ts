@@ -12,7 +12,7 @@ const PKCS1_FILLER_MIN = 8
 /** The encoded object identifier of SHA-1, which is the only one that the library lacks. */
 const SHA1_ID = '06052b0e03021a'
 
-/** For a signature: `00 01 ff..ff 00`, then the digest with the name of its hash. Without a hash, the digest alone. */
+/** Pads a digest for a signature: `00 01 ff..ff 00`, the identifier of `hash` unless that is null, and the digest. */
 export function padPkcs1Signature(digest: Uint8Array, hash: Hash | null, length: number): Uint8Array | null {
   const content = hash === null ? digest : nameDigest(digest, hash)
   const filler = length - content.length - 3
