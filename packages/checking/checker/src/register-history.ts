@@ -2,7 +2,7 @@
  * Turns a history into operations on registers, for linearizability checkers that do not know Vault, such as Porcupine.
  *
  * A register is a secret of KV version 2, and its value is the current version: 0 if the secret does not exist. A write
- * creates the next version, and deleting all versions writes 0. So two acknowledged writes never have the same value.
+ * creates the next version, and deleting all versions writes 0.
  *
  * | outcome of a request (`outcome.ts`) | operation |
  * |---|---|
@@ -137,7 +137,7 @@ export class RegisterHistory {
     if (record.kind === 'reply') this.#finish(record)
   }
 
-  /** Emits the writes that are still open. */
+  /** Emits the open writes that may have been carried out. */
   end(): RegisterSummary {
     if (this.#through === null) this.#endAt('end')
     return { operations: this.#operations, open: this.#open, through: this.#through ?? 'end' }

@@ -89,8 +89,8 @@ export type IndexPolicy =
 
 /**
  * How a client merges a new index into its memory. `go` merges like the Go client, which can lose a requirement, and
- * `lossless` does not lose any. `highest-local` keeps the value with the highest local index. `last` keeps the newest
- * value, as OpenBao's Go client does.
+ * `lossless` loses none of a cluster that it remembers. `highest-local` keeps the value with the highest local index.
+ * `last` keeps the value that arrived last, as OpenBao's Go client does.
  */
 export type MergeRule = 'go' | 'lossless' | 'highest-local' | 'last'
 

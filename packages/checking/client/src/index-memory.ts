@@ -1,9 +1,8 @@
 /**
  * The index memory of a client, for read-your-writes: the X-Vault-Index values of earlier responses, to be required of
  * the next node.
- *
- * A memory is for one cluster, or for clusters that replicate each other. A node that does not know the cluster of a
- * value returns 412 forever. Values are kept as received: only servers have the key for their MAC
+ * A memory is for one cluster, or for clusters that replicate each other. A Vault node that does not know the cluster
+ * of a value may return 412 forever. Values are kept as received: only servers have the key for their MAC
  * (docs/vault/formats.md#index-header-format).
  */
 
@@ -25,8 +24,9 @@ const MERGES: Readonly<Record<MergeRule, (memory: IndexMemory, header: string) =
 
 /**
  * The memory after a response with this X-Vault-Index. Null or empty means none, as in Vault's responses to reads and
- * errors (docs/vault/replication.md#index-on-responses). Call it with the final response of a call, whatever its
- * status. The Go client ignores the responses before a retry, but those are errors and have no index.
+ * errors (docs/vault/replication.md#index-on-responses).
+ * It can be called with every response, whatever its status. The Go client ignores the responses before a retry, but
+ * those are errors and have no index.
  */
 export function remember(policy: IndexPolicy, memory: IndexMemory, header: string | null): IndexMemory {
   if (policy.kind === 'forget' || header === null || header === '') return memory

@@ -82,8 +82,8 @@ interface Program {
    */
   readonly best?: { readonly retry: RetryPreset; readonly index?: RetryPreset }
   /**
-   * The problems that the snippet of `best.retry` solves, and for which `grade` therefore prints it. For `own-write`,
-   * `grade` prints the snippet of `best.index` instead. This is absent if `grade` has its own snippet for the program.
+   * The problems that the snippet of `best.retry` solves, and for which `grade` therefore prints it. If the program
+   * also failed the trial `own-write`, `grade` prefers the snippet of `best.index`.
    */
   readonly fixes?: readonly Trouble[]
   /**

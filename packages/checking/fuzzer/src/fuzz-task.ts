@@ -36,7 +36,10 @@ export interface FuzzTotals {
   readonly scenarios: number
   readonly events: number
   readonly operations: number
-  /** The number of runs that threw an error. Their history is checked up to that point. */
+  /**
+   * The number of runs that threw an error or reached the limit of simulated time. Their history is checked up to that
+   * point.
+   */
   readonly unfinished: number
   /** The names of the violated invariants, without duplicates. */
   readonly violated: readonly string[]

@@ -1,6 +1,7 @@
 /**
- * Generates a cluster: nodes, lag, network, disks and switches. Each seed changes only a few settings (swarm testing),
- * so that none hides the effects of another in every run. Timeouts and buffers are smaller than in production.
+ * Generates a cluster: nodes, lag, network, disks and switches.
+ * Each seed changes only a few settings (swarm testing), so that none hides the effects of another in every run.
+ * Timeouts and buffers are often smaller than in production.
  */
 
 import { SWITCHES, type JsonObject, type JsonValue, type SwitchName } from '@fourtwelve/protocol'

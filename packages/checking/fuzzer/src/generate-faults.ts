@@ -121,8 +121,8 @@ const SEQUENCES: Readonly<Partial<Record<FaultName, readonly Sequence[]>>> = {
 const standbysOf = (standbys: number): readonly string[] => Array.from({ length: standbys }, (_, at) => `n${at + 1}`)
 
 /**
- * Returns steps that isolate the active node, to test whether it can still write after the others have elected a new
- * one.
+ * Returns steps that isolate `n0`, the first active node, to test whether it can still write after the others have
+ * elected a new one.
  */
 function partition(dice: Dice, standbys: number): readonly FileRow[] {
   const value = dice.between(1, 99)

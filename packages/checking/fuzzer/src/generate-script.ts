@@ -64,7 +64,7 @@ export function generateScript(
   return { steps, forgeries }
 }
 
-/** The initial state of every generated scenario: a policy for all that scripts and loads do, users, a secret. */
+/** The policy, users and secret that generated scenarios start with. `fuzz --wide` extends them. */
 export const GIVEN: JsonObject = {
   policies: {
     app: 'path "secret/*" { capabilities = ["create", "read", "update", "delete", "list"] } path "auth/token/*" { capabilities = ["create", "read", "update", "sudo"] }',

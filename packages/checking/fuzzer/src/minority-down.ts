@@ -11,9 +11,10 @@ const STANDBYS_MIN = 2
 
 /**
  * Returns the scenario with extra faults that kill a minority of each cluster's nodes permanently. A cluster with fewer
- * than two standbys is enlarged to two. If the scenario has clients, the nodes are killed while the clients are sending
- * requests. If it is a script of steps, they are killed after the last step, because a step may wait for any node, and
- * a write to each cluster follows. The script's other faults are still active at that point.
+ * than two standbys is enlarged to two.
+ * If the scenario has clients, the nodes are killed while the clients are sending requests. If it is a script of steps,
+ * they are killed after the last step, because a step may wait for any node, and a write to each cluster follows. The
+ * script's other faults may still be active at that point.
  */
 export function withMinorityDown({ file, forgeries }: Draft, streams: Streams): Draft {
   const dice = diceOf(streams('minority'))

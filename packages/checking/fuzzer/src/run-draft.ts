@@ -11,9 +11,9 @@ import { readScenarioFile, tryScenarioFile, type ScenarioFile } from './scenario
 
 export interface RunOutcome {
   readonly verdicts: readonly InvariantResult[]
-  /** The finished run, or null if it threw an error. */
+  /** The finished run, or null if it threw an error or reached the limit of simulated time. */
   readonly run: ScenarioRun | null
-  /** The message of the error that the run threw, or null. */
+  /** The error that the run threw, with its stack trace if it has one, or null. */
   readonly threw: string | null
   readonly events: number
   readonly operations: number

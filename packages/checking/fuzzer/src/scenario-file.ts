@@ -24,7 +24,6 @@ export interface FileClient {
   readonly flow: readonly FileRow[]
 }
 
-/** The fields are listed in the order in which a file has them. */
 export interface ScenarioFile {
   readonly question: string
   readonly answer?: string

@@ -68,7 +68,7 @@ export function lifetimeOf({ dice }: Script): JsonObject {
   ])
 }
 
-/** Creates a token and returns its name. */
+/** Adds a step that creates a token, and returns the name under which the token is saved. */
 export function create(script: Script, body: JsonObject, parent: string | null, node: string = script.node()): string {
   const name = script.name('t')
   const { dice } = script

@@ -1,6 +1,6 @@
 /**
- * Shrinks a draft that violates an invariant: applies each reduction after which it still does.
- * Invariant: no draft runs twice, and at most `triesMax` run.
+ * Shrinks a draft that violates an invariant, by trying reductions and keeping only those after which it still does.
+ * Invariant: no draft is tried twice, and at most `triesMax` are tried.
  */
 
 import type { Draft } from './generate-scenario.ts'

@@ -66,7 +66,7 @@ export function inTwoClusters(dice: Dice, file: ScenarioFile): ScenarioFile {
  */
 export const RENUMBERS: ReadonlySet<unknown> = new Set(['promote', 'restore'])
 
-/** The faults that can affect the link between two clusters. */
+/** The faults that the generator injects into the link between two clusters. */
 const LINK_FAULTS: readonly FaultName[] = ['lag', 'spike', 'hold', 'cut']
 
 function linkFault(dice: Dice): { readonly name: FaultName; readonly parameters: JsonObject } {

@@ -1,6 +1,6 @@
 /**
- * Runs random scenarios with each mutant until its invariant is violated, and many more with the unmodified node.
- * Each run has its own thread, so that mutants cannot affect each other.
+ * Runs random scenarios with each mutant until its invariant is violated, and also with the unmodified node. Each
+ * mutant has its own thread, so that mutants cannot affect each other.
  */
 
 import {
@@ -31,7 +31,8 @@ export interface MutationTestOptions {
   readonly shrinks: boolean
   readonly onProgress: (progress: MutationTestProgress) => void
   /**
-   * Runs a task in a thread that loads the task's mutant before the node. Resolves with null if it finds no violation.
+   * Runs a task in a thread that loads the task's mutant before the node. Resolves with the violation that ended the
+   * task, or null.
    */
   readonly runTask: RunTask
 }

@@ -20,8 +20,8 @@ const LOGICAL: PathChecks = { index: true, token: 'checked' }
 /** These paths are handled before either index is checked (docs/vault/requests.md#node-local-paths). */
 const NODE_LOCAL: PathChecks = { index: false, token: 'unchecked' }
 /**
- * These paths need no token, so servers either skip the token's check or leave it to the handler. A standby that does
- * not know an auth mount yet checks a login like any other request.
+ * For these paths, servers either skip the token's check or leave it to the handler. A standby that does not know an
+ * auth mount yet checks a login like any other request.
  */
 const OPEN: PathChecks = { index: true, token: 'unsure' }
 /** If CORS is enabled, the server answers an OPTIONS request before any check. */

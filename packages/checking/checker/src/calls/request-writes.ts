@@ -1,6 +1,6 @@
 /**
- * Groups log entries by the request that wrote them, ignoring the uncommitted entries of a former leader.
- *
+ * Groups log entries by the request that wrote them, ignoring what a former leader appends after a newer one has
+ * written.
  * Live nodes assign their own request ids, which differ from the ids of calls. Such a request is found through the
  * index in its reply instead.
  */

@@ -16,7 +16,7 @@ export const isSecretPath = ({ path }: Pick<CallRecord, 'path'>): boolean =>
 const REMOVED_MAX = 65_536
 
 const METADATA = /^([^/]+)\/metadata\/(.+)$/
-/** Requests that move or remove whole mounts, or restore a backup. */
+/** Matches the paths at which a request can move or remove a whole mount, or restore a backup. */
 const REPLACES_SECRETS = /^sys\/(?:mounts|remount|storage\/raft\/snapshot)/
 /**
  * Matches requests after which secrets may be missing: a promoted secondary lacks its primary's last writes, and a

@@ -90,7 +90,10 @@ export class Replication<Facts extends OtherCluster> {
     return this.#others.length > 0
   }
 
-  /** The cluster whose log this one copies whenever it is a secondary. It can also be set for a current primary. */
+  /**
+   * The cluster whose log this one copies whenever it is a secondary, if that is known. It can also be set for a
+   * current primary.
+   */
   get primary(): Facts | null {
     return this.#mayHaveNewRole && this.#others.length > 1 ? null : this.#primary
   }

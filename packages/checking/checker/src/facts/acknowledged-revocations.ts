@@ -1,10 +1,8 @@
 /**
  * Tracks the revocations that were acknowledged to clients, for histories that have only calls and replies.
- *
  * A reply must reflect a revocation in these cases:
  * - The active node served it, because the request had `X-Vault-Forward` or wrote a secret.
- * - The request had an `X-Vault-Index` that was returned after the revocation.
- *
+ * - The request's `X-Vault-Index` required an index that is known to include the revocation.
  * A standby's earlier rejection of the token proves nothing, because the standby may have forwarded that request.
  */
 

@@ -6,7 +6,7 @@
  * | 2xx; 404 to a read | `ok` |
  * | other 4xx; 3xx of a node that forwarded nothing | `failed`: it was not carried out |
  * | none, other 3xx, 5xx, to a read | `failed`: it changed nothing |
- * | none, other 3xx, 5xx, to a write | `committed` if the log has an entry of the request, else `unknown` |
+ * | none, other 3xx, 5xx, to a write | `committed` if the committed log has its change, else `unknown` |
  */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'

@@ -215,7 +215,7 @@ export class RunFacts {
   }
 
   /**
-   * Whether standbys check the index in a token. With other storage than raft, they do not
+   * Whether standbys check the index in a token. With Consul storage, a switch decides that
    * (docs/vault/replication.md#consul-storage).
    */
   get standbysCheckTokens(): boolean {

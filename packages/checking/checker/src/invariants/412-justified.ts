@@ -1,10 +1,8 @@
 /**
  * Checks each 412, or OpenBao's 429, against everything that may have caused it: the index in the token, the index in a
- * token in the body, or an `X-Vault-Index` value. What counts is the node's state when the request arrived, or when its
- * wait ended. If that state is unknown, only requests without any index are checked.
- *
- * An election changes nothing: issued indexes are committed, so the new active node has them. A former active node is
- * checked like a standby.
+ * token in the body, or an `X-Vault-Index` value.
+ * What counts is the node's state when the request arrived, or when its wait ended. An election changes nothing: issued
+ * indexes are committed, so the new active node has them. A former active node is checked like a standby.
  */
 
 import { hasBodyToken, type CallRecord, type ReplyRecord, type TokenRecord } from '@fourtwelve/protocol'

@@ -2,7 +2,7 @@
  * Checks batch tokens, which are not in storage (docs/vault/tokens.md#batch-tokens):
  * - Creating one writes no token. It may write the user's entity, and count a use of the parent.
  * - Renewing or revoking one fails, and so does creating a child.
- * - An orphan works everywhere until it expires. Any other works until its parent is revoked.
+ * - An orphan works everywhere until it expires. Any other stops working when its parent is revoked.
  */
 
 import { MICROS_PER_SECOND, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'

@@ -9,6 +9,7 @@
  * | missing-header | `consistency_missing_header_forward` is on, and it has neither header of this cluster |
  * | unknown-token | the dialect is OpenBao; whether the standby knew the token is not checked |
  * | limited-use | the token has a use limit |
+ * | primary | the request is not a read |
  * | write | the request is not a read; where a standby makes no RPCs, as for `rpc` |
  * | rpc | the request is not a read, or stored something: a wrapped response, a lease |
  * | always, plain-standby, unknown-entity | not checked, because the history does not say enough |

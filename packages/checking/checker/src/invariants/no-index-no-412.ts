@@ -1,4 +1,4 @@
-/** Checks every request without X-Vault-Index whose tokens have no index (docs/vault/formats.md#short-tokens). */
+/** Checks requests without X-Vault-Index whose tokens have no index (docs/vault/formats.md#short-tokens). */
 
 import { hasBodyToken, type CallRecord, type TokenRecord } from '@fourtwelve/protocol'
 import { isIndexError } from '../calls/reply-evidence.ts'

@@ -1,9 +1,8 @@
 /**
  * Checks what a secondary copies, with the primary's committed log: that it is committed there when it is copied, that
- * the position never goes back, and that every secret is the same at that position.
- *
+ * the position never goes back, and that every replicated secret has the same version at that position.
  * Not checked: after the primary's log was renumbered, because copies of the old log may still arrive; the order of
- * positions after a demotion; and secrets that the primary may hide (`paths-filter`).
+ * positions after a promotion or a demotion; and secrets that the primary may hide (`paths-filter`).
  */
 
 import type { EntryFact, EntryRecord } from '@fourtwelve/protocol'

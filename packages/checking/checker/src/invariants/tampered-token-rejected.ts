@@ -1,7 +1,8 @@
 /**
  * Checks requests with a token that a test has modified, or that has the id of a known token with another index, epoch
- * or MAC. Servers reject such a token in different ways (switch `invalid_token`), so any error will do. With
- * `accepted`, nothing is checked.
+ * or MAC.
+ * Servers reject such a token in different ways (switch `invalid_token`), so only a reply that proves its acceptance is
+ * a violation. With `accepted`, nothing is checked.
  */
 
 import { provesTokenAccepted } from '../calls/reply-evidence.ts'

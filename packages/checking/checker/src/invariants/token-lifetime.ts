@@ -1,10 +1,9 @@
 /**
  * Checks when a token was accepted, and how often; and in the committed log, that no lease passes the explicit max TTL,
  * and that uses are counted one by one.
- *
- * A node uses the lease that it has applied, so a standby may end a renewed token early, but never late. TTLs are whole
- * seconds. If servers do not report their state, a token's TTL and uses are those of its creation, unless a request may
- * have renewed it.
+ * A node uses the lease that it has applied, so a standby may end a renewed token early. TTLs are whole seconds. If
+ * servers do not report their state, a token's TTL and uses are those of its creation, unless a request may have
+ * renewed it.
  */
 
 import {

@@ -11,8 +11,8 @@ import { DIGEST_START, mixNumber, type EntryRecord } from '@fourtwelve/protocol'
 import type { Leadership } from './leaderships.ts'
 
 /**
- * The number of recent indexes whose chain is kept, at 4 bytes each. A standby gets a snapshot long before it lags this
- * far.
+ * The number of recent indexes whose chain is kept, at 4 bytes each. By default, a standby gets a snapshot long before
+ * it lags this far.
  */
 const CHAIN_WINDOW = 262_144
 const CHAIN_WINDOW_AT_START = 1024
@@ -73,7 +73,10 @@ export class Branch {
   #chains: number[]
   #removed = 0
 
-  /** `head` is the leader's last index when it took over, and the last item of `chains` is the chain at that index. */
+  /**
+   * `head` is the leader's last index when it took over. Unless `chains` is empty, it ends with the chain at that
+   * index.
+   */
   constructor(leadership: Leadership, head: number, chains: number[]) {
     this.leadership = leadership
     this.#head = head

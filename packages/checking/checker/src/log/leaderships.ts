@@ -1,11 +1,10 @@
 /**
  * Who leads, according to the history.
- *
  * Invariants:
  * - The node that writes the first entry of a log leads without a `lead` record: this is how a cluster is bootstrapped.
- *   Every other leadership starts with a `lead` record.
+ *   Any other leadership without that record is a violation.
  * - Several may exist at once: a former leader writes in its old term until it hears of a higher one, and a paused node
- *   may count its votes late. Only the one with the highest term matters.
+ *   may count its votes late.
  */
 
 import type {

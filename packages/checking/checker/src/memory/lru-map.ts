@@ -22,7 +22,7 @@ export class LruMap<Key, Value> {
     this.#fresh.set(key, value)
   }
 
-  /** Whether no key was ever removed. */
+  /** Whether it is certain that no key was ever removed. */
   get isComplete(): boolean {
     return this.#rounds < 2
   }

@@ -53,7 +53,9 @@ export class TokenLifecycle {
     this.#leases.push({ entry, ends: ttl === null ? null : micros(entry.t + ttl) })
   }
 
-  /** Returns the token's lease as of entry `index`, or undefined if it had none or that lease is no longer kept. */
+  /**
+   * Returns the last lease that was written up to entry `index`, or undefined if there is none or it is no longer kept.
+   */
   leaseAt(index: number): Lease | undefined {
     let at = this.#leases.length - 1
     while (at >= 0 && (this.#leases[at]?.entry.index ?? 0) > index) at--

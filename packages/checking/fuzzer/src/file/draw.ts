@@ -82,8 +82,8 @@ function drawTime(dice: Dice, { min, max }: TimeRange): Micros {
 }
 
 /**
- * Returns a random route for a client's flow. Most routes start on the active node and then switch to one standby,
- * because lag does the most harm when a request to a standby follows a write.
+ * Returns a random route for a client's flow. It favors routes that start on the active node and then switch to one
+ * standby, because lag does the most harm when a request to a standby follows a write.
  */
 function drawRoute(dice: Dice, scenario: Scenario, client: ClientLoad): readonly NodeId[] {
   if (dice.happens(0.4))

@@ -29,7 +29,7 @@ export interface FileTotals {
   readonly jobs: number
   readonly wrong_jobs: number
   readonly operations: number
-  /** The number of operations that a standby handled without forwarding them to the active node. */
+  /** The number of operations that did not end with a response in which the active node had a part. */
   readonly on_standbys: number
   /** The Vault features that requests needed but that are not simulated. */
   readonly unsupported: readonly string[]
@@ -66,8 +66,8 @@ export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): S
   const parsed = simulator.parse(addConditions(trial.file, scenario, trial.conditions))
   if (typeof parsed === 'string') return parsed
   const simulated = simulateOnce(parsed, simulator)
-  // With fixed routes, ignore thresholds on a rate or a percentile, which are meaningless if all jobs take the same
-  // route.
+  // With fixed routes, check only the thresholds that a single job can break. Others, such as `rate<0.05`, are
+  // meaningless if all jobs take the same route.
   const isPinned = Object.keys(trial.conditions.routes).length > 0
   const skipped = parsed.expect.thresholds.flatMap((one) => (isPinned && !isAbsolute(one) ? one.text : []))
   const broken = simulated.broken.filter(({ name }) => !skipped.includes(name))
@@ -134,7 +134,7 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
     ['No run has sent a request.', (trial) => count(trial, 'operations', null) > 0],
     [
       `No run had a lag of ${formatDuration(bounds.lag.max)} on all standbys: run more seeds.`,
-      // A run with fixed routes counts only if it checks all thresholds, and it skips those on a rate or a percentile.
+      // A run with fixed routes counts only if it skips none of the thresholds.
       ({ conditions: { lags, changes, routes } }) =>
         (Object.keys(routes).length === 0 || scenario.expect.thresholds.every(isAbsolute)) &&
         changes === null &&

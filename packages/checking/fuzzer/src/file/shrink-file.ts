@@ -40,8 +40,7 @@ export function shrinkFile(subject: Subject, first: SimulatedTrial, broken: Brok
       clients: listRows(first.file['clients']).map((client) => without(client, 'observed')),
     },
   })
-  // Keep all jobs for a threshold on a rate or a percentile. With only one job left, its failure would break any such
-  // threshold.
+  // Keep all jobs for a threshold such as `rate<0.05`. With only one job left, its failure would break that threshold.
   const mayLoseJobs = threshold === undefined || isAbsolute(threshold)
   let before: SimulatedTrial | null = null
   for (let round = 0; round < ROUNDS_MAX && before !== search.best; round += 1) {

@@ -27,7 +27,10 @@ interface FileRun {
 export interface Simulator {
   /** Parses a scenario file. If the file is invalid, returns a description of its problems instead. */
   parse(file: JsonObject): Scenario | string
-  /** Runs a scenario. If an error stops the run, returns the error's message instead of the result. */
+  /**
+   * Runs a scenario. A string result is the message of an error that stopped the run, and counts as a violation. An
+   * error in the user's input is thrown instead.
+   */
   run(
     scenario: Scenario,
     listeners: { readonly observe: (record: HistoryRecord) => void; readonly onJob: (job: FinishedJob) => void },

@@ -32,8 +32,8 @@ export function trimFile(search: Search): void {
   const isOfKind = (broken: Broken): boolean => broken.kind === kind
   const controls = CONTROLS.filter((control) => !search.shows(control(search.best), isOfKind))
   const isFair = (trial: Trial): boolean => controls.every((control) => !search.shows(control(trial), isOfKind))
-  // If the scenario fails under all conditions, only cut requests from the end. Otherwise, a failure caused by removing
-  // a write could not be told from the user's original failure.
+  // If the scenario fails under all conditions, only cut requests from the end, because a failure caused by removing a
+  // write would look like the user's original failure.
   const lists = controls.length === 0 ? [listEnds] : [listEnds, listFewerRequests, listLessData]
   for (const list of lists)
     while (

@@ -1,4 +1,4 @@
-/** The active node does not check the token of a forwarded request. */
+/** The active node accepts the invalid token of a forwarded request, if it has accepted that token before. */
 
 import type { NodeState } from '@fourtwelve/vault-node'
 import { defineMutant, type Mutant } from '../definition/mutant.ts'

@@ -1,4 +1,6 @@
-/** A standby measures the TTL of a token from when it applied it. */
+/**
+ * A standby measures the TTL of a token from when it first looks up the lease, which stands in for when it applied it.
+ */
 
 import type { NodeState } from '@fourtwelve/vault-node'
 import { defineMutant, type Mutant } from '../definition/mutant.ts'

@@ -22,7 +22,6 @@ export interface FinishedJob {
   readonly nth: number
   readonly outcome: JobOutcome
   readonly began: Micros
-  /** The time at which the job got its last response. */
   readonly ended: Micros
   /** The IDs of the job's operations, in order. They match the `op` field of the history's records. */
   readonly operations: readonly number[]

@@ -25,7 +25,7 @@ export interface MeasuredLag {
    * How often the lag dropped by at least FALL_REPORTED_FROM, because the node applied a backlog of commits at once.
    */
   readonly falls: number
-  /** The largest drop of the lag and when it ended, or null if there was none. */
+  /** The largest of the drops that `falls` counts, and when it ended. It is null if `falls` is 0. */
   readonly longestFall: { readonly by: Micros; readonly at: Micros } | null
 }
 

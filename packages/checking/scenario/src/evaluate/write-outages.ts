@@ -1,10 +1,8 @@
 /**
  * Measures write outages: times in which no client could write.
- *
  * Only the active node writes. A write that hangs or fails on a standby shows an outage only while there is no active
- * node, or when the active node has the write and cannot commit it. Otherwise other clients can write.
- *
- * A rejected write (403, 404, ...) neither starts nor ends an outage.
+ * node, or when the active node has the write and cannot commit it. Otherwise other clients can write. A 400, 403 or
+ * 404 neither starts nor ends an outage.
  */
 
 import {

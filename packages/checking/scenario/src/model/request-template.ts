@@ -19,8 +19,8 @@ export interface RequestTemplate {
    */
   readonly inconsistent: string | readonly string[]
   /**
-   * The TTL for `X-Vault-Wrap-TTL`. It is omitted unless the file sets it, so that the scenario's digest still matches
-   * saved partial results.
+   * The TTL for `X-Vault-Wrap-TTL`. It is omitted unless the file sets it, because the partial results of earlier
+   * releases have a digest of the parsed scenario.
    */
   readonly wrapTtl?: Micros
   /** The client's IP address, or null for the loopback address. */

@@ -36,9 +36,7 @@ export interface Scenario {
   /** The faults are in the file's order, which need not be the order of their times. */
   readonly faults: readonly FaultRow[]
   readonly expect: Expectation
-  /**
-   * The user's programs, platform and constraints, if the file describes them. Only `compare` and `sweep` read this.
-   */
+  /** The user's programs, platform and constraints, if the file describes them. */
   readonly situation?: Situation
   /** What the access log of a real cluster shows. Only `compare` reads it. */
   readonly observed?: { readonly requests: number; readonly http412: number }
@@ -48,7 +46,7 @@ export interface Scenario {
    */
   readonly lagErrors?: readonly LoggedLagError[]
   readonly unsimulatedReads?: readonly UnsimulatedRead[]
-  /** The number of samples that the probed lag rests on. It is absent if there were enough. */
+  /** The number of samples that the probed lag rests on. `import` states it only if there were too few. */
   readonly lagSamples?: number
 }
 
@@ -104,8 +102,8 @@ export interface Situation {
   /** The share of its time that the active node spends on other traffic. */
   readonly activeBusy: number
   /**
-   * The platform is omitted unless the file states it, so that the scenario's digest still matches saved partial
-   * results.
+   * The platform is omitted unless the file states it, because the partial results of earlier releases have a digest of
+   * the parsed scenario.
    */
   readonly platform?: Platform
   /** The address of the Kubernetes Service for the active node. */
@@ -274,7 +272,7 @@ export type PlannedFault = Fault<NodeTarget, LinkTarget>
 
 export type FaultRow = TimedFault | RepeatedFault
 
-/** A fault at one time. It ends after `for`. */
+/** A fault that is injected once, at a fixed time. */
 export interface TimedFault {
   readonly kind: 'once'
   readonly at: Micros
@@ -293,7 +291,10 @@ export const lastingOf = (planned: Pick<TimedFault, 'for' | 'forever'>): Lasting
 /** Random faults, one at a time. */
 export interface RepeatedFault {
   readonly kind: 'repeated'
-  /** The mean interval between the starts of two faults. Each interval is drawn from 0.5 to 1.5 times this value. */
+  /**
+   * The interval between the starts of two faults is drawn from 0.5 to 1.5 times this value. It is extended if the
+   * first fault lasts longer.
+   */
   readonly every: Micros
   /** The first fault starts one interval after this time. */
   readonly from: Micros

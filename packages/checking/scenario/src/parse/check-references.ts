@@ -146,7 +146,7 @@ function tooManyFlows({ clients }: Scenario, duration: number): Finding[] {
   })
 }
 
-/** Reports faults that would start too late, because all faults end at `duration`, before the cooldown. */
+/** Reports faults that would start at or after `duration`, when the cooldown may already have begun. */
 function lateFaults({ faults }: Scenario, duration: number): Finding[] {
   return faults.flatMap((fault, row): Finding[] => {
     const [time, key] = fault.kind === 'once' ? [fault.at, 'at'] : [fault.from, 'from']

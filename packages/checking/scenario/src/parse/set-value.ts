@@ -56,7 +56,7 @@ export function applySettings(
   return { value: current, applied, problems }
 }
 
-/** Removes the lags of standbys that no longer exist after the number of standbys was reduced. */
+/** Removes the lag of a link such as `n0->n3` if the new number of standbys leaves no such node. */
 function dropLagsAbove(file: JsonValue, standbys: JsonValue): JsonValue {
   const written = isJsonObject(file) ? file['lag'] : undefined
   const links = isJsonObject(written) ? written['links'] : undefined

@@ -29,10 +29,7 @@ import { clusterOfTarget, resolveFault } from './resolve-target.ts'
 
 export interface FaultRunner {
   start(rows: readonly FaultRow[]): void
-  /**
-   * Injects a fault now, and ends it after `lasting`. Returns null if it is skipped, because no node matches its target
-   * or `endAll` was already called.
-   */
+  /** Injects a fault now, and schedules its end if `lasting` is a duration. Returns null if the fault is skipped. */
   inject(planned: PlannedFault, lasting: Lasting): Fault | null
   isPaused(node: NodeId): boolean
   /** Whether the node was killed with `for: forever`, and nothing has restarted it since. */
@@ -71,10 +68,6 @@ export function createFaultRunner(
     active.remove(fault)
   }
 
-  /**
-   * Resolves the fault's roles to nodes. Returns null if no node has a role, or if the fault needs a running node and
-   * its target is down.
-   */
   const resolved = (planned: PlannedFault): Fault | null => {
     const statuses = cluster.state()
     const fault = resolveFault(planned, { statuses, random })

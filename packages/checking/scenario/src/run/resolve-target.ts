@@ -1,6 +1,5 @@
 /**
- * Resolves the roles `active`, `standby` and `random` to nodes.
- *
+ * Resolves roles, such as `active` or `random`, to nodes.
  * Invariant: a role resolves only to a running node. Only random targets draw from the random stream, in a fixed order
  * for the two ends of a link.
  */

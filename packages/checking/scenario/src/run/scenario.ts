@@ -1,7 +1,6 @@
 /**
  * Runs the steps, clients and faults of a scenario on a cluster, simulated or live.
- * The run is over after the last step and client, and the cooldown, in which no fault is active. Only a
- * node that was killed with `for: forever` stays down.
+ * The run ends with the scenario's cooldown, in which no fault is active except a kill with `for: forever`.
  */
 
 import { activeNode, constantLag, type Cluster, type SendResult } from '@fourtwelve/runtime-contract'
@@ -181,8 +180,8 @@ const ELECTION_WAIT_MAX: Micros = seconds(60)
 const CONVERGENCE_WAIT_MAX: Micros = seconds(10)
 
 /**
- * The wait for a majority lasts up to this many election timeouts. A bare majority can fail many elections, because
- * each needs the vote of every node that is left.
+ * The wait for a majority allows this many election timeouts for electing a leader. A bare majority can fail many
+ * elections, because each needs the vote of every node that is left.
  */
 const MAJORITY_TIMEOUTS_MAX = 40
 

@@ -48,7 +48,7 @@ export function clusterNamed({ topology }: SchemaContext): z.ZodType<ClusterName
     })
 }
 
-/** An error if one of the words looks like a node but does not exist. Null if there is none. */
+/** Returns an error for the first word that looks like a node's name but is not in the topology, or else null. */
 export function missingNode(words: readonly string[], context: SchemaContext): string | null {
   const missing = words.find((word) => /^(.+\/)?n\d+$/.test(word) && !context.nodes.some((node) => node === word))
   return missing === undefined ? null : unknownNode(missing, context)

@@ -150,7 +150,6 @@ function tokenChoice(word: string): RequestTemplate['token'] {
   return word === 'root' || word === 'none' ? { kind: word } : { kind: 'saved', name: word }
 }
 
-/** Numbers and booleans become text. */
 const queryValue: z.ZodType<string | string[]> = union<string | string[]>(
   [z.array(z.string()), z.union([z.string(), z.number(), z.boolean()]).transform(String)],
   (value) =>

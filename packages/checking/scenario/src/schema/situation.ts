@@ -106,7 +106,8 @@ export function refusePlatform(zod: z.RefinementCtx, { platform }: WrittenSituat
 
 /**
  * Collects the keys that describe the user's situation, and `version`, into a `situation` field with defaults. If none
- * of them is set, the field is left out, so that the scenario's digest still matches the one in saved partial results.
+ * of them is set, the field is left out, because the partial results of earlier releases have a digest of the parsed
+ * scenario.
  */
 export function readSituation(
   written: WrittenSituation,

@@ -53,8 +53,8 @@ function rolesIn<R extends string>({ topology }: SchemaContext, roles: readonly 
 }
 
 /**
- * `n0->n1`, `active->n1`, `random->standby`; `random` alone is a link between any two nodes. `east->west` is the link
- * between two clusters.
+ * Returns the schema of a link, such as `n0->n1`, `active->n1` or `random->standby`. `random` alone means
+ * `random->random`, and `east->west` is the link between two clusters.
  */
 export function linkTarget(context: SchemaContext): z.ZodType<LinkTarget> {
   const end = patternOf(NODE_ROLES)

@@ -20,7 +20,7 @@ export interface Listeners {
   readonly observe?: (record: HistoryRecord) => void
   /** Receives each job when it ends. */
   readonly onJob?: (job: FinishedJob) => void
-  /** Gets each request of a client with its response. */
+  /** Receives each request of a client with its result. */
   readonly onExchange?: OnExchange | undefined
   /** Gets Vault's warnings about the `given` data. */
   readonly warn?: (warning: string) => void
