@@ -31,7 +31,7 @@ export interface VaultConfig {
   readonly storage: string | null
   /** The files do not settle which storage is used. `server` then has integrated storage, on which lag does harm. */
   readonly isStorageGuessed: boolean
-  /** The servers' container image, if a file for Kubernetes shows one of Vault or OpenBao. */
+  /** The servers' container image, as far as the files for Kubernetes state or imply it. */
   readonly image: ServerImage | null
   /** The number of standbys, derived from the number of replicas, or else from the `retry_join` blocks. */
   readonly standbys: number | null

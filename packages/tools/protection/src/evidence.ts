@@ -45,7 +45,7 @@ export class Evidence {
     return this.#combine([...this.#expectedCalls, ...calls], handedOver.map(resolveLinks))
   }
 
-  /** Returns all evidence since the start of the run, which may belong to another process. */
+  /** Returns the evidence from all tokens and calls since the start of the run. The run may be another process's. */
   readAll(): HasWritten {
     return this.#combine(this.#readCalls(), readPaths(this.#directory, RUN_FILES.expected))
   }

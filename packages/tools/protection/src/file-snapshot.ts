@@ -76,7 +76,7 @@ function readLink(path: string): string | null {
 
 export const readEntry = (path: string): SavedEntry | undefined => takeSnapshot([path]).get(path)
 
-/** Returns the path without symbolic links. The last parts of the path need not exist. */
+/** Resolves the symbolic links in a path. The last parts of the path need not exist. */
 export function resolveLinks(path: string): string {
   try {
     return fs.realpathSync(path)

@@ -19,7 +19,9 @@ export interface OtherRun {
   readonly uses: HasWritten
   /** Returns the content that the run is going to restore, or null if the run has ended in the meantime. */
   readUsersEntry(path: string): SavedEntry | undefined | null
-  /** Leaves the restoring of a path to the run. Returns false if the run has already begun to end. */
+  /**
+   * Leaves the restoring of a path to the run. Returns false if that fails, as when the run has already begun to end.
+   */
   handOver(path: string): boolean
 }
 

@@ -38,8 +38,8 @@ export interface ProtectionPlan {
 const MESSAGE_COLUMNS = 68
 
 /**
- * Works out which Terraform state the user's commands could change. Throws UserError if a command would change state in
- * a remote backend, unless `allowsRemoteState` is set.
+ * Works out which Terraform state the user's commands could change. Throws UserError if a direct call of Terraform
+ * would change state in a remote backend, unless `allowsRemoteState` is set.
  */
 export function planProtection(
   commands: UserCommands,

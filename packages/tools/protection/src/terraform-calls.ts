@@ -33,8 +33,8 @@ const SUBCOMMAND =
 export const isTerraform = (program: string): boolean => PROGRAM.test(nameProgram(program))
 
 /**
- * Finds a call of Terraform or OpenTofu in a command line, or returns null if there is none. The program may follow a
- * wrapper, as in `timeout 60 tofu apply`.
+ * Finds a call of Terraform or OpenTofu with a known subcommand, or returns null. The program may follow a wrapper, as
+ * in `timeout 60 tofu apply`.
  */
 export function findTerraformCall({ words, directory, env }: ProgramCall): TerraformCall | null {
   for (const [at, word] of words.entries()) {

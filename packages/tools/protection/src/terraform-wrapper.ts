@@ -15,7 +15,10 @@ const VARIABLES = ['TF_DATA_DIR', 'TF_CLI_ARGS', 'TF_CLI_ARGS_apply', 'TF_CLI_AR
 /** Every field in the log ends with a zero byte, and every call ends with this field. */
 const END_OF_CALL = 'fourtwelve:end'
 
-/** Writes a wrapper for each installed program into `folder`, and returns the variables that activate the wrappers. */
+/**
+ * Writes a wrapper for each installed program into `folder`, and returns the variables that activate the wrappers.
+ * Windows gets no wrappers.
+ */
 export function installWrappers(folder: string, log: string, env: Environment): Environment {
   const searchPath = env['PATH']
   if (searchPath === undefined || process.platform === 'win32') return {}

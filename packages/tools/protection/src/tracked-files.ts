@@ -16,7 +16,7 @@ interface Sources {
 }
 
 export class TrackedFiles {
-  /** The newest content of each file that no run of fourtwelve has written. */
+  /** For each file, the newest content that came from the user and not from a run of fourtwelve. */
   readonly users: Map<string, SavedEntry>
   /** The content of each file when it was last examined or replaced. */
   readonly current: Map<string, SavedEntry>

@@ -24,8 +24,8 @@ export function predictWorkspaces(calls: readonly TerraformCall[]): readonly Ter
 }
 
 /**
- * Lists the files and directories that a call writes, without symbolic links. A state also stands for its backups. The
- * call's `TF_WORKSPACE` must name the workspace that it runs in.
+ * Lists the files and directories that a call writes, with symbolic links resolved. A state also stands for its
+ * backups. The call's `TF_WORKSPACE` must name the workspace that it runs in.
  */
 export function listWrittenPaths(call: TerraformCall): readonly string[] {
   return [

@@ -1,6 +1,5 @@
 /**
- * Connects to a real Vault or OpenBao cluster, and limits its requests so that the cluster's other clients are not
- * affected.
+ * Connects to a real Vault or OpenBao cluster, and limits the rate of requests to protect the cluster's other clients.
  */
 
 export { discoverCluster, LOOKS, sampleRoles, type Cluster } from './discover.ts'

@@ -1,6 +1,5 @@
 /**
- * Lists the known errors of `explain` that occur when a node starts, is unsealed or joins a cluster, or when
- * replication is set up.
+ * Lists the known errors of `explain` that concern operating a cluster, such as starting, unsealing or joining a node.
  */
 
 import { MAYBE_EXECUTED, type KnownError } from './known-error.ts'

@@ -74,10 +74,7 @@ export interface ErrorContext {
   readonly status: number | null
 }
 
-/**
- * Returns the name that release 1.1.0 reported for this error, or null if that release recognized neither its message
- * nor its status.
- */
+/** Returns the name that release 1.1.0 reported for this error, or null if that release had none for it. */
 export function findLegacyName(error: KnownError, context: ErrorContext | undefined): string | null {
   const status = context?.status ?? error.status
   if (LEGACY_NAMES.has(error.name) && status === error.status) return error.name

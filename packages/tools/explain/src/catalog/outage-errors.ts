@@ -1,6 +1,6 @@
 /**
- * The errors that `explain` knows for a node that temporarily cannot serve requests, because of a failover, overload or
- * its seal.
+ * The errors that `explain` knows for a node that temporarily cannot serve requests, as during a failover or an
+ * overload.
  */
 
 import { MAYBE_EXECUTED, NOT_EXECUTED, type KnownError } from './known-error.ts'

@@ -38,7 +38,7 @@ export interface AccessLog {
    * The number of requests to paths below /v1/, not counting health checks. Each `share` is relative to this number.
    */
   readonly requests: number
-  /** Whether any request has a path, host or backend name that is typical of Vault. */
+  /** Whether any request below /v1/ has a path, host or backend name that is typical of Vault. */
   readonly is_vault: boolean
   readonly minutes: number
   readonly statuses: readonly StatusCount[]

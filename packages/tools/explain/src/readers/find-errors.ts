@@ -102,8 +102,8 @@ export function findErrors(text: string, counted: readonly FoundError[]): FoundE
     const { source, status, subject } = sighting
     const sign = 'sign' in source ? source.sign : null
     const quoted = quote(sighting.text)
-    // Count lines that differ only in their numbers as one error. Messages with the same status from the same other
-    // service are also counted as one.
+    // Numbers in the message are left out of the key, so that repetitions count as one error. Errors of another service
+    // are grouped by their status and their sign.
     const key = `${source.kind} ${status} ${sign !== null && (sign.startsWith('<') || isKeyInConsul(sign)) ? '' : (sign ?? dropNumbers(quoted))}`
     const kept: Map<string, LooseLine> = sighting.loose !== undefined ? loose : unrecognized
     const known = kept.get(key)

@@ -115,8 +115,8 @@ export function findSource({ line, response, around }: MessageContext): Source {
 
 function findSign(text: string): Source | null {
   if (isAboutVault(text)) return { kind: 'vault' }
-  // Do not blame another service if the text has a URL with /v1/. A word such as "aws" may then be part of Vault's own
-  // path (/v1/aws/creds) or host name.
+  // If the text has a URL with /v1/, a word such as "aws" may be part of Vault's own path (/v1/aws/creds) or host name.
+  // Consul and Nomad are the exceptions, because their APIs use /v1/ too.
   if (/:\/\/[\w.-]{1,200}(?::443)?\/v1\//.test(text) && !/consul|nomad/i.test(text)) return null
   const sign = OTHER_SERVICE.exec(text)?.[0]
   return sign === undefined ? null : { kind: 'other', sign }

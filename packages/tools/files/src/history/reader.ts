@@ -30,7 +30,7 @@ interface Chunk {
 /** Finds the next record. Null if it is incomplete. */
 type NextChunk = (bytes: Buffer, isEnd: boolean) => Chunk | null
 
-/** Throws UserError with the number of the line or record. `warn` is called with one line. */
+/** Throws UserError if the file is not a valid history. */
 export function* readHistory(
   path: string,
   parts: Iterable<Uint8Array>,

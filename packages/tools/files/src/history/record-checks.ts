@@ -1,6 +1,6 @@
 /**
- * Checks for the fields of records, which can be combined.
- * They run on every field of a file, so a check of a valid value allocates nothing.
+ * Checks for the fields of records, which can be combined. They run on every field of a file, so they avoid allocating
+ * memory for a valid value.
  */
 
 interface FieldError {

@@ -19,7 +19,7 @@ import { TokenUses } from './token-uses.ts'
 export interface LagErrorKind {
   readonly role: string
   readonly method: Method
-  /** The path of the requests, with `*` for each segment in which they differ. */
+  /** The path pattern of the requests, such as `pki/cert/*`. */
   readonly path: string
   /** The actions of these requests, such as `read` or `login`. */
   readonly actions: ReadonlySet<Action>
@@ -42,7 +42,7 @@ export interface LagErrorKind {
 export interface LagErrors {
   /** Whether the log shows which requests were answered by the active node and which by standbys. */
   readonly showsNodes: boolean
-  /** Whether the log has accepted requests, and no write among them. */
+  /** Whether the log has accepted requests, and none of them seems to have needed the active node. */
   readonly isReadOnly: boolean
   /**
    * The lag errors, grouped by role, method and path pattern. The certain groups come before the likely ones, and

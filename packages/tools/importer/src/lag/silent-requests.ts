@@ -19,7 +19,7 @@ import { describePath, groupRequests } from './request-kinds.ts'
 export interface SilentKind {
   readonly role: string
   readonly method: Method
-  /** The path of the requests, with `*` for each segment in which they differ. */
+  /** The path pattern of the requests, such as `pki/cert/*`. */
   readonly path: string
   readonly actions: ReadonlySet<Action>
   readonly silent: number

@@ -29,7 +29,7 @@ export class LogSources {
     period.entries += 1
   }
 
-  /** A file that begins soon after another file has ended counts as the same node. */
+  /** Counts the nodes. A file that seems to continue another file after a rotation does not add a node. */
   countNodes(): number {
     const latestOfNodes: Period[] = []
     for (const period of [...this.#periods.values()].toSorted((a, b) => a.from - b.from)) {

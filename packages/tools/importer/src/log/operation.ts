@@ -162,7 +162,7 @@ export const VERSIONED_KEY: RegExp =
 export const isKv = ({ engine, mount }: Operation): boolean =>
   engine === 'kv' || engine === 'generic' || (engine === '' && !mount.startsWith('auth/'))
 
-/** Whether an operation reads or writes the data of a KV version 2 secret. The response then has a version number. */
+/** Whether an operation is on the `data/` path of a KV version 2 secret. */
 export const isVersionedData = (operation: Operation): boolean => isKv(operation) && operation.key.startsWith('data/')
 
 /** Whether an operation deletes or destroys data, so that a later read may correctly find nothing. */
@@ -226,17 +226,14 @@ const TRANSIT_KEY_PATH =
 
 export interface TransitRequest {
   /**
-   * What the request does with the key, such as `encrypt` or `rotate`. The verb `keys` means that it reads or creates
-   * the key.
+   * What the request does with the key, such as `encrypt` or `rotate`. The verb is `keys` for the path `keys/NAME`
+   * itself.
    */
   readonly verb: string
   readonly name: string
 }
 
-/**
- * Returns the verb and the key name of a request that reads, creates, rotates or uses a transit key, or null for any
- * other request.
- */
+/** Returns the verb and the key name of a transit request, or null unless its path matches TRANSIT_KEY_PATH. */
 export function readTransitRequest({ engine, key }: Operation): TransitRequest | null {
   const [, verb, used, managed, rotates] = (engine === 'transit' ? TRANSIT_KEY_PATH.exec(key) : null) ?? []
   const name = used ?? managed

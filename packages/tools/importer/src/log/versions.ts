@@ -1,4 +1,4 @@
-/** Reads the version numbers of KV version 2 secrets, which an audit log does not hash. */
+/** Reads from audit entries which version of a KV version 2 secret a request asked for, and which version it got. */
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
 import { digest } from './digest.ts'

@@ -78,7 +78,7 @@ export function findDefaultLag(dialect: DialectName, probe: SavedProbe | null): 
   return slowest === null ? probe.lag : writeMeasuredLag(slowest, probe)
 }
 
-/** Returns the number of samples of the standby that has the fewest, or null if every standby has enough. */
+/** Returns the lowest number of samples among the measured standbys if it is below SAMPLES_MIN, and otherwise null. */
 export function countFewSamples(probe: SavedProbe | null): number | null {
   const fewest = Math.min(...(probe?.lag == null ? [] : listMeasuredLags(probe)).map(({ samples }) => samples))
   return fewest < SAMPLES_MIN ? fewest : null

@@ -42,7 +42,10 @@ export const STANDBYS_FORWARD: string =
   'The probed standbys serve no reads, so those of the scenario forward every request. Lag then causes no error and ' +
   'no stale read, and there is nothing to mitigate.'
 
-/** Returns the server settings of the scenario. What a probe has measured overrides the configuration files. */
+/**
+ * Returns the server settings of the scenario, which combine the configuration files with what the probe and the log
+ * show.
+ */
 export const chooseServer = (sources: Sources): JsonObject => ({
   ...Object.fromEntries(Object.entries(sources.config?.server ?? {}).filter(([key]) => key !== findRefuted(sources))),
   ...identifyServers(sources).settings,

@@ -14,6 +14,8 @@ export interface Sources extends LoggedWorkload {
   readonly accessLog: AccessLog | null
   /** The numbers of errors that lag has caused, or null if there is no audit log. */
   readonly lagCount: LagCount | null
-  /** A sentence that says why the audit log of some node seems to be missing, or null if none does. */
+  /**
+   * The result of `findMissingLog`: a sentence that says why the audit log of some node seems to be missing, or null.
+   */
   readonly missingLog: string | null
 }

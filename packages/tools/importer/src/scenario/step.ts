@@ -51,9 +51,8 @@ export const makeSecretId = ({ namespace, mount }: Operation, role: string, setu
 })
 
 /**
- * Generates the request for a step, and asks for a wrapped response if the logged request did. Logins and refused
- * requests are never wrapped. A request whose response may be empty or is needed later is either left unwrapped, or
- * replaced with a request that can be wrapped.
+ * Generates the request for a step, and where possible asks for a wrapped response if the logged request did. A request
+ * that cannot be wrapped is left unwrapped, or replaced with one that can.
  */
 export function writeWrappedStep(
   steps: readonly TypicalStep[],

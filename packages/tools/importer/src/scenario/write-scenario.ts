@@ -26,7 +26,7 @@ import { countFewSamples, findDefaultLag, findFasterLags, hasProbedRaftLag, need
 
 export interface WrittenScenario {
   readonly text: string
-  /** The engines and auth methods of the log that are not simulated, and were replaced with similar ones. */
+  /** The engines, auth methods and paths of the log that are not simulated, and were replaced with similar ones. */
   readonly replaced: readonly string[]
   /** The names of the made-up clients, which only send writes that other clients read. */
   readonly madeUp: readonly string[]

@@ -13,7 +13,7 @@ export interface CanaryPaths {
   readonly removal: string
 }
 
-/** Returns the path without slashes at its ends. Throws UserError. */
+/** Normalizes the path of `--write`. Throws UserError if it is invalid. */
 export function readCanaryPath(text: string): string {
   const path = text
     .trim()

@@ -63,7 +63,7 @@ const isUnsent = (reply: Reply | Failure): boolean => 'error' in reply && reply.
 const send = ({ endpoint, isShared }: Target, request: Request): Promise<Reply | Failure> =>
   endpoint.send({ ...request, isNewConnection: isShared })
 
-/** Asks one address after the other, until one has a final answer or the time is over. */
+/** Sends a request to one address after the other, and retries temporary failures for about `ms` milliseconds. */
 async function sendToAny(
   listTargets: () => readonly Target[],
   request: Request,

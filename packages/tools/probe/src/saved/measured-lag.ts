@@ -52,7 +52,10 @@ export function listMeasuredLags({
     .toSorted((a, b) => b.median - a.median)
 }
 
-/** Returns the first lag with the highest upper percentiles of all `lags`, or null if the list is empty. */
+/**
+ * Returns a copy of the first lag whose `p90`, `p99` and `max` are raised to the highest in `lags`, or null if the list
+ * is empty.
+ */
 export function combineLags(lags: readonly MeasuredLag[]): MeasuredLag | null {
   const [slowest] = lags
   const findHighest = (key: 'p90' | 'p99' | 'max'): number => Math.max(...lags.map((lag) => lag[key]))

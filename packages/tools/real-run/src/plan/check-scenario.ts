@@ -24,7 +24,7 @@ import { listUnjudgedReads, type MovedTemplate, type UnjudgedReads } from './rea
 const RUN_SECONDS_MAX = 1_800
 /** A run is stopped this many seconds after its planned end. */
 export const OVERTIME_SECONDS_MAX = 300
-/** The run's tokens last this much longer than the planned run, to cover the setup and any overtime. */
+/** This margin is added to the TTL of the run's tokens, to cover the setup and any overtime. */
 const TOKEN_MARGIN_SECONDS = 600
 const REFUSALS_SHOWN_MAX = 8
 /** A placeholder for a saved value that is not known before the run. No name of a mount or policy may have a tilde. */

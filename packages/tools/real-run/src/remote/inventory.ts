@@ -214,8 +214,8 @@ export class Inventory {
   }
 
   /**
-   * Removes everything that the run has created, and sets `error` if something remains. The promise never rejects. Call
-   * it only after all requests of the run have ended.
+   * Tries to remove what the run has created, and sets `error` if a removal does not succeed. The promise never
+   * rejects. Call it only after all requests of the run have ended.
    */
   async remove(operator: Operator): Promise<void> {
     if (this.#doubtedAt !== null) await sleep(Math.max(0, this.#doubtedAt + LATE_WRITE_MS - performance.now()))

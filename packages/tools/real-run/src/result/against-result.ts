@@ -90,7 +90,7 @@ export interface AgainstResult {
   /** The verdict of the real run, not of the simulation. */
   readonly verdict: Verdict
   readonly reason: string
-  /** Why a run without failed jobs or stale reads may prove nothing, or null if there is no such doubt. */
+  /** A warning about what the run does not prove, or null if none is needed. */
   readonly caveat: string | null
   readonly server: { readonly name: string; readonly product: string; readonly version: string }
   readonly nodes: readonly { readonly node: string; readonly address: string }[]

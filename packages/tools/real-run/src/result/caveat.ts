@@ -1,4 +1,4 @@
-/** Says why a run in which no job failed or read a stale value may prove nothing. */
+/** Says what a run on a real cluster does not prove. */
 
 import type { LagErrorCheck } from '@fourtwelve/comparison'
 import { describeUnreproduced, type RunReport } from '@fourtwelve/report'

@@ -165,7 +165,7 @@ export class Layout {
     return mount
   }
 
-  /** The mount that has this path of the real cluster. */
+  /** Returns the mount that contains this path of the real cluster, or null. Finding `secret` adds it to the plan. */
   findMount(path: string): Mount | null {
     const mount = [this.secret, ...this.mounts, ...this.#jobMounts.values()].find((one) =>
       `${path}/`.startsWith(`${one.path}/`),

@@ -1,6 +1,6 @@
 /**
- * Turns a request of a scenario into one that stays below the prefix of the run, or refuses it, and gives the names of
- * the scenario back to the response. The plan and the run use the same function, so each request is checked twice.
+ * Turns a request of a scenario into one that stays in the run's sandbox, or refuses it, and gives the names of the
+ * scenario back to the response. The plan and the run use the same function, so each request is checked twice.
  */
 
 import { isJsonObject, type JsonObject, type JsonValue, type VaultRequest } from '@fourtwelve/protocol'

@@ -87,7 +87,7 @@ export function readFlag(body: JsonObject, key: string): boolean {
   throw new Refusal(`${key} must be true or false`)
 }
 
-/** Caps a TTL at that of the run's tokens, which also replaces a missing or zero TTL. */
+/** Caps a TTL at that of the run's tokens. A missing or zero TTL becomes that maximum. */
 export function limitTtl(value: JsonValue | undefined, { tokenSeconds }: Layout): string {
   const parsed = parseSeconds(value ?? 0)
   if ('error' in parsed) throw new Refusal(`${JSON.stringify(value)} is not a TTL`)

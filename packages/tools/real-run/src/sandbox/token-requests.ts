@@ -81,7 +81,7 @@ function moveCreation(
   }
   if (hasJobPolicy) return { path: 'auth/token/create', body: { ...limited, no_parent: true }, sender: 'user' }
   return {
-    // `create-orphan` is used because, unlike `no_parent`, it needs no sudo.
+    // For the root token, `create-orphan` is used because, unlike `no_parent`, it needs no sudo.
     path: isOrphan && isRoot ? 'auth/token/create-orphan' : path,
     body: isOrphan && !isRoot ? { ...limited, no_parent: true } : limited,
     ...(isRoot ? { sender: 'parent' } : {}),
