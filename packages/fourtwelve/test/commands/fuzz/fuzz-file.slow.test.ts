@@ -202,7 +202,7 @@ describe('parts', () => {
     const merged = await command(['merge', 'two', 'one', '--json'], { files })
     expect([merged.code, merged.out]).toEqual([1, whole.out])
     expect(merged.files.get('failures/a-1.yaml')).toBe(JSON.parse(whole.out).finding.scenario)
-    const other = JSON.stringify({ ...JSON.parse(files.two), digest: '0' })
+    const other = JSON.stringify({ ...JSON.parse(files.two), digest: '0', earlier_digests: [] })
     expect((await command(['merge', 'one', 'other'], { files: { ...files, other } })).err).toContain('different files')
   })
 
