@@ -10,8 +10,13 @@ import { findTerraformCall, type TerraformCall } from './terraform-calls.ts'
 import { findKind, type Environment } from './user-commands.ts'
 
 const PROGRAMS = ['terraform', 'tofu']
+const INSTALLATION_FOLDERS = ['etc', 'lib', 'libexec', 'plugins', 'share']
 /** The wrapper records these variables besides the workspace, because they affect which files a call writes. */
-const VARIABLES = ['TF_DATA_DIR', 'TF_CLI_ARGS', 'TF_CLI_ARGS_apply', 'TF_CLI_ARGS_destroy', 'TF_CLI_ARGS_init']
+const VARIABLES = [
+  'TF_DATA_DIR',
+  'TF_CLI_ARGS',
+  ...['apply', 'destroy', 'import', 'init', 'refresh', 'taint', 'untaint'].map((name) => `TF_CLI_ARGS_${name}`),
+]
 /** Every field in the log ends with a zero byte, and every call ends with this field. */
 const END_OF_CALL = 'fourtwelve:end'
 
@@ -25,12 +30,21 @@ export function installWrappers(folder: string, log: string, env: Environment): 
   const wrappers = PROGRAMS.flatMap((name) => {
     const program = findProgram(name, searchPath)
     if (program === undefined) return []
-    const directory = join(folder, name)
+    const directory = join(folder, name, 'bin')
     fs.mkdirSync(directory, { recursive: true })
     fs.writeFileSync(join(directory, name), formatWrapper(program, directory, log), { mode: 0o700 })
+    linkInstallation(program, join(folder, name))
     return [directory]
   })
   return { PATH: [...wrappers, searchPath].join(delimiter) }
+}
+
+/** Links the program's other folders, because scripts find them as in `$(dirname "$(command -v tofu)")/../plugins`. */
+function linkInstallation(program: string, prefix: string): void {
+  for (const name of INSTALLATION_FOLDERS) {
+    const installed = resolve(fs.realpathSync(program), '..', '..', name)
+    if (findKind(installed) === 'directory') fs.symlinkSync(installed, join(prefix, name))
+  }
 }
 
 function formatWrapper(program: string, directory: string, log: string): string {
