@@ -4,7 +4,7 @@ import { findGaps, findWorstLag } from '@fourtwelve/comparison'
 import { statedLag } from '@fourtwelve/runtime-contract'
 import { parseScenario } from '@fourtwelve/scenario'
 import { describe, expect, test } from 'vitest'
-import { hash, importTexts, makeToken, send, writeSecret } from './made-up-log.ts'
+import { hash, importTexts, logIn, makeToken, send, writeSecret } from './made-up-log.ts'
 
 const [ci, other] = [makeToken('ci'), makeToken('other')]
 
@@ -136,4 +136,33 @@ test('few samples are recorded, until another lag replaces the probed one', asyn
   expect(await importScenario([probe])).toHaveProperty('lagSamples', 8)
   expect(await importScenario([probe], [['lag', '1s']])).not.toHaveProperty('lagSamples')
   expect(await importScenario([writeProbe()])).not.toHaveProperty('lagSamples')
+})
+
+test('a simulated read does not stand for another read of the job, whose write is not simulated', async () => {
+  const third = makeToken('third')
+  const attempt = { at: 0, operation: 'update', path: 'secret data/setup', error: 'please forward' }
+  const logs = [writeSecret(other, 3, 'setup', 2), send(other, attempt), []]
+  for (let job = 1; job <= 9; job++) {
+    const start = job * 20_000
+    const token = makeToken('ci', { at: start })
+    const describeRequest = (operation: string, engine: string, after: number) => ({
+      at: start + after,
+      operation,
+      engine,
+      path: `${engine} roles/r${job}`,
+      response: { data: { a: hash('a') } },
+    })
+    // A flow can wait for only one of these two writers.
+    logs[0].push(
+      ...logIn(token, start),
+      ...send(other, describeRequest('update', 'pki', 100)),
+      ...send(third, describeRequest('update', 'ssh', 920)),
+    )
+    logs[job % 3].push(
+      ...send(token, describeRequest('read', 'pki', 900)),
+      ...send(token, describeRequest('read', 'ssh', 940)),
+    )
+  }
+  const { lagErrors } = await importScenario([...logs.map((lines) => lines.join('\n')), writeProbe()])
+  expect(lagErrors).toMatchObject([{ request: 'GET ssh/roles/*', isSilent: true }])
 })

@@ -30,32 +30,30 @@ export const findUnsimulated = (kinds: readonly SilentKind[], flows: readonly Fl
 
 /**
  * Whether a flow's client represents jobs that send these requests after a write that they depend on and that passes
- * `isWanted`, and the flow simulates a dependent request with the same action.
+ * `isWanted`, and the flow simulates that step with its write. Jobs that were merged into the client have no steps in
+ * the flow, so a step with the same action and the same need stands for theirs.
  */
 export function simulatesDependency(
   { role, path, actions }: Pick<SilentKind, 'role' | 'path' | 'actions'>,
   { client, lines }: Flow,
   isWanted: (write: Operation | undefined) => boolean = () => true,
 ): boolean {
-  const hasRequest = [client.kind, ...client.others].some(
+  const simulated = lines.flatMap(({ at, hasSource, replaces, isSimilar }) => {
+    const step = client.kind.steps[at ?? -1]
+    if (step === undefined || !actions.has(step.operation.action) || hasSource !== true) return []
+    // A KV read that replaces another read is just as stale, so it counts. A replacement for a change does not,
+    // because it cannot be lost silently as the real change can.
+    return isRead(step.operation.action) || (replaces === undefined && isSimilar !== true) ? [step] : []
+  })
+  return [client.kind, ...client.others].some(
     (kind) =>
       kind.role === role &&
       kind.steps.some(
-        ({ operation, need, readsBack, follows }) =>
-          need !== null &&
-          matchesPath(path, operation) &&
-          isWanted(kind.steps[readsBack ?? -1]?.operation ?? follows?.write),
+        (step) =>
+          matchesPath(path, step.operation) &&
+          isWanted(kind.steps[step.readsBack ?? -1]?.operation ?? step.follows?.write) &&
+          simulated.some((own) => (kind === client.kind ? own === step : own.need === step.need)),
       ),
-  )
-  return (
-    hasRequest &&
-    lines.some(({ at, hasSource, replaces, isSimilar }) => {
-      const action = client.kind.steps[at ?? -1]?.operation.action
-      if (action === undefined || !actions.has(action) || hasSource !== true) return false
-      // A KV read that replaces another read is just as stale, so it counts. A replacement for a change does not,
-      // because it cannot be lost silently as the real change can.
-      return isRead(action) || (replaces === undefined && isSimilar !== true)
-    })
   )
 }
 
