@@ -54,7 +54,7 @@ test.each([
   [
     [passed, limited],
     { result: 'inconclusive', incomplete: ['overload'] },
-    'UNKNOWN  The client left out a request that --strict needs for overload.',
+    'UNKNOWN  The client was not fully tested in overload, which --strict requires.',
   ],
 ])('the last line says what a grade covers: %#', (trials, more, verdict) => {
   expect(gradeText(createReport(trials, more), PLAIN).trimEnd().split('\n').at(-1)).toBe(verdict)

@@ -45,7 +45,7 @@ export function writeGradeHeadline(report: GradeReport): string {
   if (report.incomplete.includes('baseline'))
     return 'The client sent a request only in its first run, so it is untested.'
   if (report.incomplete.length > 0)
-    return `The client left out a request that --strict needs for ${joinWords(report.incomplete)}.`
+    return `The client was not fully tested in ${joinWords(report.incomplete)}, which --strict requires.`
   const countResults = (wanted: string): number => trials.filter((trial) => describeResult(trial) === wanted).length
   const causes = groupByCause(report).length
   if (causes > 0) {
