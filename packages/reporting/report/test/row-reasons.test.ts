@@ -1,12 +1,16 @@
-import { comparisonMarkdown, comparisonText } from '@fourtwelve/report'
+import { comparisonJson, comparisonMarkdown, comparisonText } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { expect, test } from 'vitest'
 import { compare, jobs, READ } from '../../comparison/test/run-comparison.ts'
 
+async function createReport(source, flags) {
+  const { workload: scenario, ...comparison } = await compare(source, { only: 'none', duration: '2s', ...flags })
+  return { ...comparison, scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' }
+}
+
 /** Returns the output for the terminal and the Markdown, each as one line. */
 async function print(source, flags): Promise<readonly string[]> {
-  const { workload: scenario, ...comparison } = await compare(source, { only: 'none', duration: '2s', ...flags })
-  const report = { ...comparison, scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' }
+  const report = await createReport(source, flags)
   const texts = [comparisonText(report, PLAIN, { rows: 'named', isVerbose: false }), comparisonMarkdown(report)]
   return texts.map((text) => text.replaceAll(/\s+/g, ' '))
 }
@@ -57,4 +61,21 @@ test.each([
 ])('"no change" names the version of %s that it relies on', async (dialect, version) => {
   for (const text of await print('write-and-read', { dialect, client: 'terraform', lag: '100ms' }))
     expect(text).toMatch(new RegExp(`Recommended: no change.*${version}`))
+})
+
+test('the JSON has no limit where the table says unknown', async () => {
+  const file = jobs([], { client: { flow: [{ get: 'secret/data/db' }] }, guessed: ['nodes'] })
+  expect(comparisonJson(await createReport(file)).rows).toMatchObject([
+    { verdict: 'unconfirmed', holds_at_any_lag: false, holds_up_to_ms: null },
+  ])
+})
+
+test('"no change" gives the highest rate and the cores', async () => {
+  const [text] = await print(jobs([], { client: { flow: [{ get: 'secret/data/db' }] } }))
+  expect(text).toMatch(/Recommended: no change.*With 2 cores \(--cores\), .* is full at \d+ jobs\/s/)
+})
+
+test('the cost says which node crashes', async () => {
+  const [text] = await print('write-and-read', { only: 'active-only' })
+  expect(text).toContain('If the active node crashes, reads stop')
 })

@@ -83,7 +83,7 @@ export function summarizeFailover({ failover }: ComparisonReport): string {
   if (failover === null) return ''
   const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
   const before = today.startsWith('stop for') ? `today: ${today.replace('stop for about ', '')}` : `today they ${today}`
-  return today === then ? '' : `If it crashes, reads ${then} (${before}).`
+  return today === then ? '' : `If the active node crashes, reads ${then} (${before}).`
 }
 
 /**

@@ -21,7 +21,6 @@ import { formatDuration } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
-import { describeCapacity } from './load-text.ts'
 import { isRefutedByLog } from './own-clients.ts'
 
 /**
@@ -80,7 +79,7 @@ export function explainChoice(report: ComparisonReport, { best, verdict }: Recom
   const subject = isBaseline(best.mitigation) ? 'Today' : 'With this change'
   if (verdict === 'not-enough') return `${before}${subject}, ${describeHarm(best.totals)}.`
   if (verdict === 'no-margin' && isOverloaded(best, report.scenario))
-    return `${before}${subject}, the jobs work ${describeReach(best)}, but overload a node. ${isBaseline(best.mitigation) ? describeCapacity(best, report.scenario) : ''}`.trimEnd()
+    return `${before}${subject}, the jobs work ${describeReach(best)}, but overload a node.`
   if (verdict === 'no-margin')
     return `${before}${subject}, the jobs work only ${describeReach(best)}, which leaves no room for a stall.`
   if (verdict !== 'safe') return `${before}${subject}, no simulated job fails or reads a stale value.`

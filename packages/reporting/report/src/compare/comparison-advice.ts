@@ -167,8 +167,19 @@ function listReasons(report: ComparisonReport, recommendation: Recommendation): 
   )
   const reliance =
     isBaseline(mitigation) && requirement !== null && verdict !== 'not-enough' ? `This relies on ${requirement}.` : ''
+  // Advice to change nothing has no row for the cost, so its reason gives the capacity.
+  const capacity = isBaseline(mitigation) && verdict !== 'not-enough' ? describeCapacity(best, scenario) : ''
   const rows: Advice['reasons'] = [
-    ['Why', join(explainChoice(report, recommendation), reliance, ...caveats, explainChange(report, recommendation))],
+    [
+      'Why',
+      join(
+        explainChoice(report, recommendation),
+        reliance,
+        ...caveats,
+        capacity,
+        explainChange(report, recommendation),
+      ),
+    ],
     ['Cost', isBaseline(mitigation) ? '' : cost],
     ['Else', ...listAlternatives(report, recommendation)],
     ['Scope', verdict === 'not-enough' ? '' : describeScope(report, recommendation, true)],

@@ -77,7 +77,7 @@ export interface ComparisonRow extends Required<FigureRow>, SituationFigures {
   readonly by_client: readonly { readonly name: string; readonly jobs: number; readonly wrong_share: number }[]
   /**
    * The lag up to which no job fails, and none reads a stale value unless some did in the sample. It is null if jobs
-   * failed in the sample, or if `holds_at_any_lag` is true.
+   * failed in the sample, if the limit is unknown, or if `holds_at_any_lag` is true.
    */
   readonly holds_up_to_ms: number | null
   readonly holds_at_any_lag: boolean
@@ -102,7 +102,10 @@ export function comparisonRow(
   result: ComparedMitigation,
   { scenario, acrossClusters: across }: { readonly scenario: Workload; readonly acrossClusters: AcrossClusters | null },
 ): ComparisonRow {
-  const { mitigation, limit, totals } = result
+  const { mitigation, totals } = result
+  const verdict = judge(result, scenario)
+  // An unconfirmed limit is only an upper bound. A row that works by luck keeps it, as the reason for that verdict.
+  const limit = result.isUnconfirmed === true && verdict !== 'by-luck' ? null : result.limit
   const { name } = mitigation
   return {
     ...figureRow(result, scenario),
@@ -115,7 +118,7 @@ export function comparisonRow(
     }),
     holds_up_to_ms: limit === 'any' ? null : toMs(limit),
     holds_at_any_lag: limit === 'any',
-    verdict: judge(result, scenario),
+    verdict,
     obstacle: findObstacle(mitigation, scenario),
     clients:
       name === 'none' && scenario.clients.some((client) => client.mitigation !== name) ? null : clientsOf(mitigation),
