@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { deflateSync } from 'node:zlib'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
@@ -32,6 +33,25 @@ describe.skipIf(!hasBrowser())('the playground', () => {
     await page.locator('.stale').first().waitFor({ state: 'detached' })
     return page
   }
+
+  it.each([
+    ['n0', 'the active node'],
+    ['n1', 'a standby'],
+  ])('claims no success for jobs that overload %s', async (node, name) => {
+    const client = {
+      name: 'job',
+      arrival: { rate: '10000/s' },
+      flows_max: 10,
+      flow: [{ get: 'auth/token/lookup-self', node }],
+    }
+    const file = JSON.stringify({ topology: { standbys: 2 }, duration: '3ms', clients: [client] })
+    const page = await open(`#scenario=${deflateSync(file).toString('base64url')}`)
+    const row = page.locator('tr.chosen')
+    await row.getByText('can overload a node').waitFor()
+    expect(await row.innerText()).toContain(`${name} is full`)
+    expect(await page.locator('h1').innerText()).toContain(`the jobs overload ${name}`)
+    await page.close()
+  })
 
   it('changes to OpenBao and back, and keeps that in its address', async () => {
     const page = await open('#with=batch')

@@ -5,6 +5,7 @@ import { formatShare, formatTime } from '../frame/format.ts'
 import type { LagControl } from './lag-control.ts'
 import { countOutdated, type WrongJobs } from '../frame/fates.ts'
 import { Strip, type StripProps } from './strip.tsx'
+import { nameOverloadedNode, type NodeLoads } from './sweep-data.ts'
 
 export const FigureHeads = ({ hasHandOver }: { readonly hasHandOver: boolean }): JSX.Element => (
   <>
@@ -16,7 +17,7 @@ export const FigureHeads = ({ hasHandOver }: { readonly hasHandOver: boolean }):
 )
 
 /** The fields of WrongJobs are either counts or shares of jobs, whichever `format` expects. */
-interface FigureCellsProps extends WrongJobs {
+interface FigureCellsProps extends WrongJobs, NodeLoads {
   readonly hasHandOver: boolean
   readonly format: (jobs: number) => string
   /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
@@ -46,14 +47,22 @@ export const FigureCells = ({ time, busy, ...props }: FigureCellsProps): JSX.Ele
       <Figure text={time === null ? 'never' : formatTime(time)} isEstimate={props.isEstimate} />
       <ShareBar share={time === null ? 0 : time / TIME_MAX} />
     </td>
-    <td>
-      <span class="unit">active node </span>
-      <Figure text={busy === null ? '–' : formatShare(busy)} isEstimate={props.isEstimate} />
-      <span class="unit"> busy</span>
-      <ShareBar share={busy ?? 0} />
-    </td>
+    <BusyCell {...props} busy={busy} />
   </>
 )
+
+function BusyCell(props: Omit<FigureCellsProps, 'time'>): JSX.Element {
+  const { busy, isEstimate } = props
+  const overloaded = nameOverloadedNode(props)
+  return (
+    <td class={overloaded === null ? undefined : 'old'}>
+      <span class="unit">active node </span>
+      <Figure text={busy === null ? '–' : formatShare(busy)} isEstimate={isEstimate} />
+      <span class="unit"> busy</span>
+      {overloaded === null ? <ShareBar share={busy ?? 0} /> : <span class="missed"> ({overloaded} is full)</span>}
+    </td>
+  )
+}
 
 /** Shows the jobs that missed a write. With hand-overs, the cell says whose write, since the column's title cannot. */
 function OutdatedCell(props: Omit<FigureCellsProps, 'time' | 'busy'>): JSX.Element {

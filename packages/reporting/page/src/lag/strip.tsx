@@ -12,7 +12,7 @@ import { textWidth } from '../timeline/text-width.ts'
 import { OutcomeAreas, withStepsBetween } from './outcome-areas.tsx'
 import type { LagScale } from './lag-scale.ts'
 import type { WrongJobs } from '../frame/fates.ts'
-import { figuresAt, getShares, type Limit, type SweepData } from './sweep-data.ts'
+import { figuresAt, getShares, nameOverloadedNode, type Limit, type NodeLoads, type SweepData } from './sweep-data.ts'
 
 const WORDS = 13
 const WORDS_SIZE = 11.5
@@ -24,17 +24,17 @@ const NONE: WrongJobs = { failed: 0, oldValue: 0, missedHandOver: 0 }
 
 /**
  * What the chart's caption claims for lags up to the limit. `right` means that all jobs work, and `no failures` only
- * that none fails. The other two values mean that no job fails, but some read stale values or miss another job's write.
+ * that none fails. `overloaded` replaces the limit, because a node cannot keep up. The other two values mean that no
+ * job fails, but some read stale values or miss another job's write.
  */
-export type Claim = 'right' | 'no failures' | 'stale values' | 'missed hand-overs'
+export type Claim = 'right' | 'no failures' | 'overloaded' | 'stale values' | 'missed hand-overs'
 
-/** Returns the claim that names the kind of stale data that the jobs read, or `otherwise` if no job missed a write. */
-export const chooseClaim = (jobs: readonly WrongJobs[], otherwise: Claim): Claim =>
-  jobs.some(({ missedHandOver }) => missedHandOver > 0)
-    ? 'missed hand-overs'
-    : jobs.some(({ oldValue }) => oldValue > 0)
-      ? 'stale values'
-      : otherwise
+/** Returns the claim that names an overload or the kind of stale data that the jobs read, or else `otherwise`. */
+export function chooseClaim(jobs: readonly (WrongJobs & NodeLoads)[], otherwise: Claim): Claim {
+  if (jobs.some((loads) => nameOverloadedNode(loads) !== null)) return 'overloaded'
+  if (jobs.some(({ missedHandOver }) => missedHandOver > 0)) return 'missed hand-overs'
+  return jobs.some(({ oldValue }) => oldValue > 0) ? 'stale values' : otherwise
+}
 
 export interface StripProps {
   readonly sweep: SweepData
@@ -58,6 +58,7 @@ export function describeLimit(limit: Limit, claim: Claim): string {
   if (limit === null) return ''
   if (limit === 'unconfirmed') return 'safe lag unknown'
   if (limit === 0) return 'unsafe at any lag'
+  if (claim === 'overloaded') return 'can overload a node'
   const upTo =
     limit === 'any'
       ? 'at any lag'
@@ -74,7 +75,9 @@ function drawStrip({ sweep, answer, scale, width, limit, claim }: StripProps): J
     return { x: x(lag), ...(figures === null ? NONE : getShares(figures)) }
   })
   const fitting =
-    textWidth(describeLimit(limit, claim), WORDS_SIZE) <= width || claim === 'right' ? claim : 'no failures'
+    textWidth(describeLimit(limit, claim), WORDS_SIZE) <= width || claim === 'right' || claim === 'overloaded'
+      ? claim
+      : 'no failures'
   // Omit the caption "at any lag" if the chart shows failures. The search for the limit simulates only a few jobs, so
   // the chart is more reliable.
   const words = limit === 'any' && points.some(({ failed }) => failed > 0) ? '' : describeLimit(limit, fitting)

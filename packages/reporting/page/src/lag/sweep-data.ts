@@ -36,6 +36,8 @@ export interface SweepResult {
   readonly time: number | null
   /** The share of its time that the active node is busy. */
   readonly busy: number
+  /** The share of its time that the busiest standby is busy. It is stored only if that standby is overloaded. */
+  readonly standbyBusy?: number
   /** The shares after correcting for rare stalls, which a run simulates more often than they happen. */
   readonly weighed?: WrongJobs
 }
@@ -59,6 +61,7 @@ export function sweepResult({ recording: { jobs }, totals, simulated }: Finished
     fates: listFates(jobs),
     time: time === null ? null : Math.round(time / MICROS_PER_MS),
     busy: Math.round((getSituation(simulated).activeBusy + totals.activeLoad) * SHARE_DIGITS) / SHARE_DIGITS,
+    ...(totals.standbyLoad > 1 ? { standbyBusy: totals.standbyLoad } : {}),
     ...(totals.strata === undefined
       ? {}
       : {
@@ -70,6 +73,15 @@ export function sweepResult({ recording: { jobs }, totals, simulated }: Finished
         }),
   }
 }
+
+export interface NodeLoads {
+  readonly busy: number | null
+  readonly standbyBusy?: number | undefined
+}
+
+/** Names the node that cannot keep up with the jobs, or returns null if all nodes can. */
+export const nameOverloadedNode = ({ busy, standbyBusy = 0 }: NodeLoads): string | null =>
+  (busy ?? 0) > 1 ? 'the active node' : standbyBusy > 1 ? 'a standby' : null
 
 export const figuresOf = (result: SweepResult): Figures => ({
   ...result,

@@ -61,7 +61,8 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
   const isBest = typeof advice !== 'string' && advice.mitigation === answer.mitigation
   const isFileAsWritten = answer.key === 'none' && state.own.value !== null && findFlow(state) === null
   const isPossible = figures?.jobs !== 0
-  const limit = state.facts.value?.[answer.key]?.limit ?? null
+  // The limit appears only after the row's first run, which shows whether a node is overloaded.
+  const limit = figures === null ? null : (state.facts.value?.[answer.key]?.limit ?? null)
   const withinLimit = (sweep.answers[answer.key] ?? []).flatMap((result, at) =>
     result !== null && (limit === 'any' || (sweep.lags[at] ?? 0) <= (typeof limit === 'number' ? limit : 0))
       ? [figuresOf(result)]

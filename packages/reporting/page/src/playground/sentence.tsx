@@ -8,7 +8,7 @@ import type { Answer } from '../simulator/answers.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import { describeShownLag, type Playground } from './store.ts'
 import { countWrong } from '../frame/fates.ts'
-import type { Figures } from '../lag/sweep-data.ts'
+import { nameOverloadedNode, type Figures } from '../lag/sweep-data.ts'
 
 /** Returns a text such as `31 of 100 jobs fail`. */
 const failText = ({ failed, jobs }: Figures): string => `${failed} of ${jobs} jobs ${failed === 1 ? 'fails' : 'fail'}`
@@ -74,6 +74,13 @@ function Words({ lag, answer, figures, isEstimate, children }: WordsProps): JSX.
 
 function Result({ figures, isEstimate }: Pick<WordsProps, 'figures' | 'isEstimate'>): JSX.Element {
   const { jobs, failed } = figures
+  const overloaded = nameOverloadedNode(figures)
+  if (countWrong(figures) === 0 && overloaded !== null && !isEstimate)
+    return (
+      <>
+        <b class="old">the jobs overload {overloaded}</b>.
+      </>
+    )
   // An estimate never claims success, because success at another lag says nothing about this one.
   if (countWrong(figures) === 0)
     return isEstimate ? (

@@ -7,7 +7,7 @@ import type { ZoneKinds } from '../timeline/marks.ts'
 import type { ClientTableProps } from '../frame/client-table.tsx'
 import type { HandleLag } from '../lag/handle-lag.ts'
 import { countOutdated, type WrongJobs } from '../frame/fates.ts'
-import type { Limit, SweepData } from '../lag/sweep-data.ts'
+import { nameOverloadedNode, type Limit, type SweepData } from '../lag/sweep-data.ts'
 import { fitJob, measureLag, type JobWindow } from '../timeline/fit-window.ts'
 import { cutRecording, isSameJob, type JobName, type Recording } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
@@ -164,7 +164,7 @@ export type Group = 'right' | 'full' | 'old' | 'failed'
 export function groupOf(figures: RowFigures): Group {
   if (figures.failed > 0) return 'failed'
   if (countOutdated(figures) > 0) return 'old'
-  return Math.max(figures.busy ?? 0, figures.standbyBusy ?? 0) > 1 ? 'full' : 'right'
+  return nameOverloadedNode(figures) === null ? 'right' : 'full'
 }
 
 /** A report searches at most this many runs for a job that failed or read a stale value. */

@@ -87,8 +87,8 @@ export function createComparison(data: ComparisonData): ComparisonState {
       )
     )
       return row
-    const { jobs, time, busy } = found
-    return { ...getShares(found), jobs, time, busy, standbyBusy: row.standbyBusy }
+    const { jobs, time, busy, standbyBusy } = found
+    return { ...getShares(found), jobs, time, busy, standbyBusy }
   }
   const sortRows = (): Readonly<Record<Group, readonly ComparedRow[]>> => {
     const rows = rest.map((row) => ({ row, figures: figuresOf(row) }))
