@@ -58,7 +58,7 @@ export interface Log {
   readonly commitTimes: CommitTimes
   /** A leader keeps the values that its uncommitted entries have replaced. */
   readonly undoLog: UndoLog
-  /** The last entry that the runtime has released: its replication lag has passed. */
+  /** The last entry that no longer has to wait for the replication lag. */
   released: WalIndex
   applied: WalIndex
   /** The term of the entry at `applied`. */

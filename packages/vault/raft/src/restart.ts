@@ -59,7 +59,10 @@ export function startTimeouts(turn: RaftTurn): void {
 /** A restart reads and applies entries in batches of this size, so that a long log is never in memory as a whole. */
 const REPLAYED_AT_ONCE = 256
 
-/** The first election timeout after a start is longer by this factor (Vault's `initialTimeoutMultiplier`). */
+/**
+ * Without quick elections, the first election timeout after a restart is longer by this factor (Vault's
+ * `initialTimeoutMultiplier`).
+ */
 const FIRST_TIMEOUT_FACTOR = 3
 
 /**

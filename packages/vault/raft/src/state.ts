@@ -164,7 +164,7 @@ const createProgress = (id: NodeId): Progress => ({
   lastContactAt: micros(0),
 })
 
-/** The first election of a cluster is always quick: it is no failover. */
+/** The election that starts a cluster is always quick, because it is no failover. */
 export const electsQuickly = ({ config, isClusterStart }: RaftState): boolean => config.electsQuickly || isClusterStart
 
 export const quorum = ({ voters }: RaftState): number => Math.floor(voters.length / 2) + 1

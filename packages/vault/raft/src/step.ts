@@ -1,9 +1,10 @@
 /**
- * Everything that can happen to a Raft node. Raft is as in Ongaro's thesis (https://github.com/ongardie/dissertation),
- * whose sections are cited in this folder, with pre-vote, leader leases and leadership transfer.
+ * Handles the messages, timers, disk writes and connections of a Raft node. Raft is as in Ongaro's thesis
+ * (https://github.com/ongardie/dissertation), whose sections are cited in this folder, with pre-vote, leader leases and
+ * leadership transfer.
  *
- * Unlike etcd/raft, a leader applies its entries when it appends them, and undoes them if it loses its leadership. A
- * follower applies an entry only when the runtime releases it, which simulates replication lag.
+ * Unlike etcd/raft, a leader applies its entries when it appends them, and undoes them if it loses its leadership. The
+ * runtime can make a follower wait for `release` before it applies an entry, which simulates replication lag.
  */
 
 import type { NodeId, WalIndex } from '@fourtwelve/protocol'

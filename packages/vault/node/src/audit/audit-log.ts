@@ -2,7 +2,8 @@
  * Logs requests and their responses to the audit devices (docs/vault/system.md#audit).
  *
  * Invariants:
- * - Only the node that handles a request logs it. What a node answers about itself, and a 412, is not logged.
+ * - A standby may log a request before it forwards it, but does not log the response that it relays. What a node
+ *   answers about itself, and a 412, is not logged.
  * - Without devices, a request costs one look at an empty list.
  */
 

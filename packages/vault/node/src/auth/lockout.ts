@@ -1,5 +1,5 @@
 /**
- * Locks a user after too many failed logins, for every auth method (docs/vault/auth.md#user-lockout).
+ * Locks a user after too many failed logins (docs/vault/auth.md#user-lockout).
  * Invariant: each node counts in its own memory, and loses the counts in a restart. The lock is a storage write: the
  * node that counted rejects logins at once, the others when they have applied it. A node forgets its count when it
  * applies an unlock. A standby of OpenBao forwards the login that would store the lock, and resets no count, so it can

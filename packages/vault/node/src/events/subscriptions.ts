@@ -3,8 +3,8 @@
  * (docs/vault/events.md#policies).
  *
  * Invariants:
- * - Once a subscription has been confirmed to the client, every later write causes an event, unless a node or a link
- * fails.
+ * - Once a subscription has been confirmed to the client, every later event reaches the subscriber's node, unless a
+ *   node or a link fails.
  * - Before each event, the subscriber's token and its policies are checked against this node's own state.
  */
 

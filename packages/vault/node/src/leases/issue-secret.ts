@@ -78,9 +78,7 @@ export function storeSecret(turn: Turn, request: RequestId, secret: NewSecret): 
   }
 }
 
-/**
- * Returns an error if the owning token was revoked after a standby accepted it, or if this request was its last use.
- */
+/** Checks the owning token again, because it may have become invalid since the request was authenticated. */
 function ownerRejection({ node, now }: Turn, owner: string): ActiveResult | null {
   if (owner === '') return null
   const found = findBySaltedId(node, now, owner, { tainted: true })

@@ -92,7 +92,7 @@ export type RequestedOperation = PathOperation | 'help' | 'unsupported' | 'bad-l
 
 /** What a path declares about its requests and responses. */
 export interface PathTraits extends InputTraits {
-  /** Each node answers this path itself, without a token and without the checks in `serve`. */
+  /** Each node answers this path itself, without the checks in `serve`. */
   readonly nodeLocal?: true
   /** The Go struct into which Vault decodes the body. Such a path does not convert a field that has the wrong type. */
   readonly struct?: string

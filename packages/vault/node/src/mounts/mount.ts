@@ -8,7 +8,7 @@ import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import { MOUNT_PREFIX, mountKey } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
-/** Stored at `core/mounts/<path>`. */
+/** Stored at `mountKey(path)`. */
 export interface Mount {
   /** The path of the mount's namespace, such as `team/`. It is empty for the root namespace. */
   readonly namespace: string
@@ -87,7 +87,6 @@ export const isTokenStore = ({ type }: Mount): boolean => type === 'token' || ty
 export const nameIn = (table: MountTable, { namespace, path }: Mount): string =>
   pathWithin(namespace, path).slice(table === 'auth' ? AUTH_PREFIX.length : 0)
 
-/** A table's mounts in one namespace, sorted by path. */
 export const mountsIn = (node: MountSource, table: MountTable, namespace: string): readonly Mount[] =>
   allMounts(node).filter((mount) => mount.namespace === namespace && isAuthMount(mount) === (table === 'auth'))
 

@@ -79,7 +79,7 @@ export interface UnsupportedMount {
 
 /**
  * For a path that has no handler here, returns the feature that serves it in Vault, such as `pki` or `auth/ldap`.
- * Returns null if Vault has no such path either. `mount` is the mount that contains the path, if any.
+ * Returns null if no such feature is known. `mount` is the mount that contains the path, if any.
  */
 export function unsupportedPath(
   catalog: Catalog,

@@ -1,6 +1,6 @@
 /**
  * Namespaces: each has its own mounts, policies and tokens (docs/vault/system.md#namespaces).
- * Invariant: code refers to a namespace by its path, which never changes. Only what clients see has its id.
+ * Invariant: code refers to a namespace by its path, which never changes.
  */
 
 import { namespaceKey, NAMESPACE_PREFIX } from '../storage/keys.ts'

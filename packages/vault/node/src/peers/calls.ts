@@ -1,8 +1,8 @@
 /**
  * What only the active node can do for a standby: a whole request (forwarding), or a part of one
  * (docs/vault/requests.md#rpc).
- * Invariant: every call ends once: by its reply, by the loss of the connection, or after `max_request_duration`.
- * Whether a lost call was executed is unknown.
+ * Invariant: every call ends once, after `max_request_duration` at the latest. Whether a lost call was executed is
+ * unknown.
  */
 
 import {

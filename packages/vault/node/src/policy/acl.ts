@@ -98,7 +98,7 @@ export function allowsEvent(acl: Acl, path: string, type: string): boolean {
   return permissions?.capabilities.has('subscribe') === true && matchesGlob(permissions.subscribeEventTypes, type)
 }
 
-/** These objects are shared, so that `decide` allocates nothing. */
+/** These objects are shared, so that `decide` does not allocate its result. */
 const DECISIONS: Readonly<Record<'allowed' | 'allowedWithSudo' | 'denied' | 'deniedWithSudo', AclDecision>> = {
   allowed: { allowed: true, sudo: false },
   allowedWithSudo: { allowed: true, sudo: true },

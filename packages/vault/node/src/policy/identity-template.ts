@@ -28,7 +28,7 @@ interface PolicyAlias extends Named {
 
 export const isBalancedTemplate = (path: string): boolean => pieces(path) !== null
 
-/** Null if a template has no value for the entity. */
+/** Returns null if a template is malformed or has no value for the entity. */
 export function fillTemplate(path: string, entity: PolicyEntity | null): string | null {
   if (!path.includes('{{')) return path
   const parts = pieces(path)

@@ -2,7 +2,7 @@
  * Resumes a secondary's request after the primary has answered and its writes have been replicated back
  * (docs/vault/replication.md#wait-warning).
  *
- * Invariant: every call ends once: with its reply, with the loss of the connection, or at its deadline.
+ * Invariant: every call ends once, at its deadline at the latest.
  */
 
 import { micros, NO_INDEX, type VaultReply } from '@fourtwelve/protocol'

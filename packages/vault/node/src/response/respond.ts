@@ -103,8 +103,7 @@ export function respond(
 }
 
 /**
- * Responds with what a handler returned, after the commit of what was written for the request, if its path does not say
- * otherwise.
+ * Responds with what a handler returned. On most paths, an active node first waits until its current log is committed.
  */
 export function respondWith(
   turn: Turn,

@@ -1,4 +1,4 @@
-/** `sys/`: the paths that need a token, and those that every node answers about itself. */
+/** Collects the paths below `sys/`, including those that every node answers about itself. */
 
 import { defineToolPaths } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
@@ -72,7 +72,8 @@ export const system: Backend = { type: 'system', paths: () => PATHS }
 export const namespaceSystem: Backend = { type: 'system', paths: () => NAMESPACE_PATHS }
 
 /**
- * These paths work in every condition of the node, even when it is sealed (docs/vault/requests.md#node-local-paths).
+ * A node runs the handlers of these paths in every condition, even when it is sealed
+ * (docs/vault/requests.md#node-local-paths).
  */
 export const NODE_LOCAL_PATHS: PathTable = compilePaths(
   [HEALTH, LEADER, RAFT_JOIN, ...SEAL_PATHS, ...RECOVERY_TOKEN_PATHS].map((spec) => ({ ...spec, nodeLocal: true })),

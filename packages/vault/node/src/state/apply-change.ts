@@ -1,4 +1,4 @@
-/** Changes the store, and what is derived from it: the same on every node, for every applied entry. */
+/** Applies changes to a node's store, and updates what the node derives from the store. */
 
 import type { StoredValue } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'

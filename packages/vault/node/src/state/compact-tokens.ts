@@ -44,7 +44,10 @@ export class TokenCompactor {
     return { prefix: this.#text(prefix), name: owner, value: { ...value, owner } }
   }
 
-  /** Compacts a model without sharing its ids, because each token that uses the model has its own. */
+  /**
+   * Compacts the entry of a `TokenModel`, which is a template for many tokens. The salted id is left empty, because
+   * each of those tokens fills in its own.
+   */
   compactModel([entry, lease]: TokenModel): TokenModel {
     return [this.#entry(entry, { saltedId: '', accessor: '' }), lease]
   }

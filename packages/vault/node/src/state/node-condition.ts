@@ -2,7 +2,7 @@
  * How a node appears to its clients: sealed, in a DR secondary, or as its role says.
  *
  * Invariants:
- * - A condition never affects Raft, so a node that is normal again has the same log as without it.
+ * - A node takes part in Raft in every condition, so it keeps receiving the log.
  * - What was started before (a revocation, a response that waits) is finished.
  */
 

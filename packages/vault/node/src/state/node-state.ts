@@ -65,8 +65,8 @@ export class NodeState {
    */
   localIndex: WalIndex = NO_INDEX
   /**
-   * With the switch `index_after_election: unknown`, `localIndex` stays 0 until a client's write of the new term is
-   * applied.
+   * With the switch `index_after_election: unknown`, a standby's `localIndex` stays 0 until a client's write of the new
+   * term is applied.
    */
   isLocalIndexUnknown = false
   condition: NodeCondition = 'normal'

@@ -138,7 +138,7 @@ interface KnownNode {
   readonly lastContact: Micros
   /** Whether the node is within autopilot's thresholds for last contact and trailing logs. */
   readonly healthy: boolean
-  /** When the connection to the node was last made or lost. */
+  /** When the connection to the node was last made or lost, or else when this node became active. */
   readonly stableSince: Micros
 }
 

@@ -1,4 +1,4 @@
-/** Paths that only Enterprise has, or answers differently (docs/vault/system.md#metrics). */
+/** Reports the license, and restricts handlers to Vault Enterprise (docs/vault/system.md#metrics). */
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { wrappedErrorOutcome } from '@fourtwelve/vault-sdk'

@@ -1,7 +1,7 @@
 /**
  * `sys/namespaces`: creates, lists and deletes the namespaces directly below the one of the request
  * (docs/vault/system.md#namespaces).
- * Invariant: a deleted namespace is unreachable from the response on. What it contained is deleted afterwards.
+ * Invariant: a deleted namespace is unreachable from the response on. The deletion of its contents may take longer.
  */
 
 import { randomBase62, type JsonObject } from '@fourtwelve/protocol'

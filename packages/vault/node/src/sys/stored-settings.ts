@@ -1,6 +1,6 @@
 /**
  * Settings of Enterprise features that are not simulated: Sentinel policies, automated snapshots, lease count quotas.
- * They are stored and returned as they were written, and each write warns that they have no effect
+ * They are stored and can be read back, and each write warns that they have no effect
  * (docs/compatibility.md#stored-settings).
  */
 

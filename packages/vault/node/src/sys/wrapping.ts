@@ -1,5 +1,5 @@
 /**
- * `sys/wrapping/`: wraps any data, and looks up, opens and renews wrapped responses (docs/vault/secrets.md#unwrap).
+ * `sys/wrapping/`: wraps any data, and looks up, unwraps and rewraps responses (docs/vault/secrets.md#unwrap).
  * Invariant: a wrapping token can be used once.
  */
 
@@ -55,7 +55,6 @@ interface Wrapped {
   readonly info: WrapInfo
 }
 
-/** Undefined for a token that has become invalid since it was checked. */
 function findWrapped({ data, request, turn }: RequestContext): Wrapped | undefined {
   const { node, crypto, now } = turn
   const named = data['token'] ?? request.http.token

@@ -1,7 +1,7 @@
 /**
  * Creates tokens. A service token is written on the active node: accessor, parent index, entry and lease, in this
- * order. Its text contains the index of the last one (docs/vault/replication.md#token-index). A batch token is sealed
- * on the node that handles the request.
+ * order. A consistent token contains the index of the last one (docs/vault/replication.md#token-index). A batch token
+ * is sealed on the node that handles the request.
  * Invariant: a node that has applied a token's index has everything of the token. Its id is never stored, only the
  * salted form.
  */

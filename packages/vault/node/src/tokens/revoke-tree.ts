@@ -224,7 +224,8 @@ export function abandonRevocations(turn: Turn): void {
 
 /**
  * How many expired leases one timer event starts to revoke. The number is small, because responses wait for the commit
- * of these writes. It grows by one for each waiting response, so that leases end as fast as clients can create them.
+ * of these writes. It grows by one for each waiting response, up to EXPIRED_PER_TURN_MAX, so that leases end as fast as
+ * clients can create them.
  */
 const EXPIRED_PER_TURN = 16
 const EXPIRED_PER_TURN_MAX = 1_024

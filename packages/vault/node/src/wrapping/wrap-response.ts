@@ -40,7 +40,7 @@ export interface WrapInfo {
   readonly creation_ttl: number
 }
 
-/** Returns the call that wraps a response, or `content` itself if the response is not to be wrapped. */
+/** Returns the very object `content` if the response is not to be wrapped. */
 export function wrapIfWanted(turn: Turn, request: ResolvedRequest, content: Content): Outcome {
   const ttl = wrapSecondsOf(request.http)
   if (ttl === 0 || request.route?.spec?.nodeLocal === true || !isWrappable(content)) return content

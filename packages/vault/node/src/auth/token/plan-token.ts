@@ -17,7 +17,7 @@ import type { TokenRole } from './token-roles.ts'
 export interface CreateOptions {
   /** Path of the token's namespace; the parent may belong to one above it. */
   readonly namespace: string
-  /** The whole path of the request: it becomes the token's `path`. */
+  /** The whole path of the request, with which the token's `path` begins. */
   readonly path: string
   /** True for `create-orphan`, which creates an orphan regardless of `no_parent`. */
   readonly orphan: boolean

@@ -71,7 +71,7 @@ function renewByAccessor(context: RequestContext): Outcome {
   return forNamedAccessor(context, {}, (lookup) => withoutReason(renewFound(context, lookup, increment)))
 }
 
-/** `increment` is in seconds. With 0, the token gets the TTL of its auth method, or else the TTL of its last grant. */
+/** `increment` is in seconds, and 0 means that the client asks for no particular TTL. */
 function renewFound(context: RequestContext, lookup: TokenLookup, increment = 0): Outcome {
   if (lookup.kind !== 'found') return errorOutcome(400, 'token not found')
   if (lookup.token.entry.type === 'batch') return errorOutcome(400, 'batch tokens cannot be renewed')

@@ -9,7 +9,7 @@ import { RENEW_PATHS } from './renew.ts'
 import { REVOKE_PATHS } from './revoke.ts'
 import { TOKEN_ROLE_PATHS } from './token-roles.ts'
 
-/** `tidy` has nothing to remove, because a token and its accessor are deleted together. */
+/** `tidy` has nothing to remove, because the revocation of a token also deletes its accessor. */
 const TIDY: PathSpec = { path: 'tidy', operations: { write: { on: 'active', handle: () => TIDY_STARTED } } }
 
 const PATHS = compilePaths([

@@ -1,6 +1,6 @@
 /**
  * Creates a token from key shares, and encodes it with a one-time password (docs/vault/system.md#generate-root).
- * A sealed node forgets an operation when it is unsealed, and the other way round.
+ * Sealing or unsealing a node through the API cancels a generation in progress.
  */
 
 import { base64, randomBase62, randomUuid, utf8, type JsonObject } from '@fourtwelve/protocol'

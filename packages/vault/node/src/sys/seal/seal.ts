@@ -2,7 +2,7 @@
  * Seals, unseals and initializes a node: `sys/init`, `sys/seal`, `sys/unseal` and `sys/seal-status`
  * (docs/vault/system.md#seal-status).
  *
- * Invariant: a sealed node takes part in Raft, but does not become the leader.
+ * Invariant: a node that `sys/seal` has sealed takes part in Raft, but does not campaign.
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
