@@ -1,4 +1,4 @@
-/** Creates the view of each offline page, and the function that makes it interactive. */
+/** Creates the view of the playground or of a report, and the function that makes it interactive. */
 
 import { effect } from '@preact/signals'
 import type { App } from './frame/come-alive.ts'

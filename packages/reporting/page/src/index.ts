@@ -1,4 +1,4 @@
-/** The page: one HTML file with the simulator in it. */
+/** The HTML pages: the playground, the reports and the live console. Each page is a single file. */
 
 export { renderPage, APP_MARK, DATA_MARK } from './render-page.tsx'
 export type { PageData } from './page-data.ts'

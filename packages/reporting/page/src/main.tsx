@@ -1,4 +1,4 @@
-/** Entry of the pages that work offline. */
+/** Entry of the playground, and of all reports except that of `grade`. */
 
 import { createApp, type OfflineData } from './app.tsx'
 import { comeAlive } from './frame/come-alive.ts'

@@ -1,4 +1,4 @@
-/** Reports of runs and histories: text, JSON, JUnit XML and transcripts. */
+/** Formats the results of `run`, `check`, `compare`, `sweep` and `grade`, for people and for programs. */
 
 export { checkJsonLine, checkText, checkVerdict, type CheckReport } from './check/check-report.ts'
 export { comparisonCsv, comparisonJson, type ComparisonJson } from './compare/comparison-json.ts'

@@ -8,8 +8,9 @@ export interface LagErrorCheck extends LoggedLagError {
   /** The number of errors that the simulation predicts for as many requests as the log has. */
   readonly predicted: number
   /**
-   * Whether the simulation reproduces these errors, which means that the log does not have significantly more than
-   * `EXPLAINED_FACTOR_MAX` times the predicted number. If it does not, it cannot show which mitigation prevents them.
+   * Whether the simulation reproduces these errors. For that, the log must not have significantly more than
+   * `EXPLAINED_FACTOR_MAX` times the predicted number. Without the errors, the simulation cannot show which mitigation
+   * prevents them.
    */
   readonly isReproduced: boolean
 }

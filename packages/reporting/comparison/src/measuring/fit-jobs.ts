@@ -48,7 +48,7 @@ export const measureRound = (plan: LagPlan): number =>
     }),
   )
 
-/** Counts the jobs that start at a rate. */
+/** Estimates the number of jobs in a run from the clients' rates. */
 const countJobs = ({ clients, duration }: Scenario): number =>
   clients.reduce((sum, client) => {
     const { arrival, flowsMax } = client

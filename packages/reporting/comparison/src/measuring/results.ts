@@ -25,7 +25,7 @@ export interface JobTotals extends Load {
   readonly clients: Readonly<Record<string, JobCounts>>
   /** With rare stalls, shares and times come from runs with and without stalls, each by its weight. */
   readonly strata?: readonly Stratum[] | undefined
-  /** The durations of the jobs that did not fail, in increasing order. */
+  /** The durations of the jobs that did not fail, in increasing order. Waiting for a hand-over does not count. */
   readonly times: readonly Micros[]
   readonly operations: number
   /** The number of operations that the active node handled, completely or in part. */

@@ -33,7 +33,7 @@ export function thinSample(workload: Workload, jobs: number = SAMPLE_JOBS): Work
   }
 }
 
-/** Returns whether jobs would wait for each other if one node got all their requests. */
+/** Returns whether jobs might wait for each other if one node got all their requests. */
 function mayQueue({ clients, serviceTime: { read, write, login } }: Workload, rate: number): boolean {
   const jobTimes = clients.map(({ flow }) =>
     flow.reduce((sum, { method }) => sum + (method === 'GET' ? read : Math.max(write, login)), 0),

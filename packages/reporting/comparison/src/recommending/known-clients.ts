@@ -19,9 +19,8 @@ export interface ClientResult {
 }
 
 /**
- * Returns a row for each well-known client whose retry behavior was among the simulated mitigations. For a client
- * without retries, the result without any mitigation is used, but only if the scenario's own clients do not retry
- * either.
+ * Returns a row for each well-known client whose defaults and setting were both simulated. The result without any
+ * mitigation stands for a client without retries, but only if the scenario's own clients do not retry either.
  */
 export function clientResults(
   results: readonly MitigationResult[],

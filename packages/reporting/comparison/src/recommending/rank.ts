@@ -38,7 +38,7 @@ const timeOf = (totals: JobTotals): number => jobTime(totals, TIME_PERCENT) ?? N
 /** Shares of jobs that differ by less than this are not worth more runs to rank them. */
 const DIFFERENCE_MIN = 0.01
 
-/** Whether any two results could swap ranks in a larger sample, because their difference may be chance. */
+/** Whether any two results differ by at least DIFFERENCE_MIN, and could still swap ranks in a larger sample. */
 export const isUncertain = (ranked: readonly MitigationResult[]): boolean =>
   ranked.some(({ totals }, at) => ranked.slice(at + 1).some((later) => mayBeChance(totals, later.totals)))
 

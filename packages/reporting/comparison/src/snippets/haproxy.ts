@@ -1,7 +1,7 @@
 /**
- * The HAProxy configuration snippets that `compare` recommends. HAProxy's health checks use TLS only if the `server`
- * line has `ssl`, which it never has with TLS passthrough, and a check with the wrong protocol marks every server as
- * down. So each snippet has a comment that says what to change if the user's TLS setup differs.
+ * The HAProxy configuration snippets that `compare` recommends. By default, HAProxy's health checks use TLS only if the
+ * `server` line has `ssl`, which it never has with TLS passthrough, and a check with the wrong protocol marks every
+ * server as down. So each snippet has a comment that says what to change if the user's TLS setup differs.
  */
 
 import type { Snippet } from '@fourtwelve/client'

@@ -27,7 +27,6 @@ const GAPS = ['missing-log', 'lag-errors', 'stale-reads', 'unsimulated-reads'] a
 /** A gap is a reason why the simulation cannot show what standbys do to the jobs of an audit log. */
 export type Gap = (typeof GAPS)[number]
 
-/** Returns the gaps that the audit log leaves. */
 export function findGaps(workload: Workload, { logChecks, lagErrorChecks }: Evidence): readonly Gap[] {
   const isOpen: Readonly<Record<Gap, boolean>> = {
     'missing-log': getSituation(workload).guessed?.includes('nodes') === true && hasStandbyReads(workload),

@@ -1,4 +1,4 @@
-/** Completes the row of each candidate with the lag up to which it is safe. */
+/** Completes the rows of the candidates with their lag limits. */
 
 import type { Candidate } from './choose-candidates.ts'
 import { isUnconfirmed, type Evidence } from './check-evidence.ts'

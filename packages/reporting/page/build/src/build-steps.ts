@@ -36,7 +36,7 @@ function hashFiles({ inputs, outputs = [] }: BuildStep<unknown>, root: string): 
   return hash.digest('hex')
 }
 
-/** Returns the cached result of a build step, or null if the step has never run or one of its files has changed. */
+/** Returns the cached result of a build step, or null if the step must run again. */
 export function findStep<Result>(name: string, root: string = PAGE_FOLDER): BuildStep<Result> | null {
   try {
     const stored = JSON.parse(readFileSync(locateStep(name, root), 'utf8')) as StoredBuildStep<Result>

@@ -1,4 +1,4 @@
-/** The form for faults that have no button, and the list of such faults that are in effect. */
+/** The form for faults that have no button, and a list for ending the faults that no node's button ends. */
 
 import {
   explainMissingFault,

@@ -1,4 +1,4 @@
-/** The last seconds of the cluster: the log, its way to each standby, and all requests. The right edge is now. */
+/** The last seconds of the cluster: the log, its way to each standby, and the requests. The right edge is now. */
 
 import type { ClusterStatus } from '@fourtwelve/runtime-contract'
 import type { JSX } from 'preact'

@@ -41,7 +41,7 @@ export interface Console {
   readonly frame: ReadonlySignal<Frame>
   /** Seconds since the connection was lost. Null while there is one. */
   readonly lost: ReadonlySignal<number | null>
-  /** Why the last command was rejected. */
+  /** Why the last command failed, or null. */
   readonly error: Signal<string | null>
   send(command: Command): Promise<void>
   /** Connects to the cluster and starts drawing. Call this only in a browser. */

@@ -20,7 +20,7 @@ export const FigureHeads = ({ hasHandOver }: { readonly hasHandOver: boolean }):
 interface FigureCellsProps extends WrongJobs, NodeLoads {
   readonly hasHandOver: boolean
   readonly format: (jobs: number) => string
-  /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
+  /** The time within which 95% of the jobs finish, in milliseconds, or null if more than 5% fail. */
   readonly time: number | null
   readonly jobs: number
   /** The share of its time that the active node is busy, or null if a saved sweep lacks this figure. */

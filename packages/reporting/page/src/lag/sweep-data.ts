@@ -32,7 +32,7 @@ export type Limit = number | 'any' | 'unconfirmed' | null
 export interface SweepResult {
   /** One character of FATES for each job. The text is empty if the mitigation does not apply to the workload. */
   readonly fates: string
-  /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
+  /** The time within which 95% of the jobs finish, in milliseconds. It is null if too few jobs finish. */
   readonly time: number | null
   /** The share of its time that the active node is busy. */
   readonly busy: number

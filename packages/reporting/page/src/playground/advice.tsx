@@ -1,4 +1,4 @@
-/** The components that show the advice of `compare` on a page, in the same order as its text output. */
+/** The components that show the advice of `compare` on a page. */
 
 import type { Snippet } from '@fourtwelve/comparison'
 import { JOB_TERMS } from '@fourtwelve/text'

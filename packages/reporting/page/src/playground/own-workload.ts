@@ -1,4 +1,4 @@
-/** A scenario from the URL, which replaces the default workload. The page simulates its sweep in the background. */
+/** A workload without precomputed results, such as a scenario from the URL. The page simulates its sweep itself. */
 
 import type { Scenario } from '@fourtwelve/scenario'
 import { effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'

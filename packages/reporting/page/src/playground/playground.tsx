@@ -169,7 +169,7 @@ interface LagHandleProps {
   readonly story: Story
 }
 
-/** A handle for dragging the lag. It sits on the line of the job's first log entry, which follows the pointer. */
+/** A handle for dragging the lag. It sits on the line of a log entry, which follows the pointer. */
 function LagHandle({ state, geometry: { x, width, lanes }, story }: LagHandleProps): JSX.Element {
   const [zone] = story.zones
   const [lane] = lanes

@@ -58,8 +58,7 @@ export function keepSimulating(state: Playground, simulator: SimulatorClient): v
 }
 
 /**
- * Handles a failed run: falls back to no mitigation, since not all apply to a scenario, and then to the default
- * workload.
+ * After a failed run of a scenario, falls back to no mitigation, since not all apply, and then to the default workload.
  */
 function fail(state: Playground, task: Wanted, problems: readonly string[]): void {
   if (task.scenario === null) throw new Error(problems.join('\n'))

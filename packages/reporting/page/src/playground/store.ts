@@ -170,7 +170,7 @@ export function selectJob({ job, at }: Playground, selected: number): void {
   })
 }
 
-/** The timeline shows this much of a job of the default workload, from its start. */
+/** The usual length of the timeline, in milliseconds. */
 const SHOWN_MS = 7_100
 
 /** Moves the time cursor. The URL needs whole milliseconds, and rounding up keeps the cursor at or after a step. */
@@ -189,7 +189,7 @@ export function showUsualJob({ data, own, job, problem, lag, scale }: Playground
   })
 }
 
-/** Returns the name of the built-in workload in the address. Null for a file, and for the usual job. */
+/** Returns the name of the built-in workload that is shown. Null for a file, and for the precomputed default. */
 export function findFlow({ data, wanted }: Playground): string | null {
   const { scenario } = wanted.value
   return scenario !== null && Object.hasOwn(data.flows, scenario) ? scenario : null

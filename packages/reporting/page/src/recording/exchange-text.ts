@@ -20,7 +20,9 @@ const TOKEN = /\b(?:hv[sbr]\.[\w.-]{5,}|[sbr]\.\w{20}[\w.-]*)/g
 const TOKEN_FIELDS: ReadonlySet<string> = new Set(['client_token', 'token', 'secret_id'])
 const SHOWN_LENGTH = 8
 
-/** Shortens a token to `hvs.CAES…`. One without the prefix `hv` is hidden entirely, because it may be that short. */
+/**
+ * Shortens a token to `hvs.CAES…`. A token without the prefix `hv` is hidden entirely, because it may be very short.
+ */
 const shorten = (token: string): string => `${token.startsWith('hv') ? token.slice(0, SHOWN_LENGTH) : ''}…`
 
 function requestText(request: VaultRequest): string {

@@ -22,7 +22,7 @@ interface Response {
 export class MissedWrites {
   readonly #staleReads = new StaleReads()
   readonly #writers = new WeakMap<StorageAccess, number>()
-  /** Maps the ID of each write and each stale read to the storage keys that it accessed. */
+  /** Maps the operation number of each write and each stale read to the storage keys that it accessed. */
   readonly #accesses = new Map<number, StorageAccess>()
   readonly #missed = new Map<number, MissedWrite>()
   count = 0

@@ -49,13 +49,13 @@ export interface RecordedRequest {
   readonly error: string
   /** The field `behind` of the history's reply. Call `isRefused` instead of reading it. */
   readonly behind?: true
-  /** The index that the request required. `had` is the index that `node` had applied. */
+  /** The index that the request required, or 0 on a secondary. `had` is the index that `node` had applied. */
   readonly required: number
   readonly had: number
   readonly servedBy: NodeId
   /** Whether `node` forwarded the request, or a part of it. */
   readonly isForwarded: boolean
-  /** The last index that the request wrote, or 0 if it wrote nothing. */
+  /** The last index that the request wrote. It is 0 if the request wrote nothing, or if a secondary served it. */
   readonly wrote: number
   /** Whether the response has a new service token. In OpenBao, a token of the type `short` counts too. */
   readonly createsToken: boolean

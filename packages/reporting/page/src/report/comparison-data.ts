@@ -71,7 +71,7 @@ export function ticksOf(values: readonly number[]): readonly number[] {
 
 /** The fields of WrongJobs are shares of all jobs here, from 0 to 1. */
 export interface RowFigures extends WrongJobs {
-  /** The time within which 95% of the jobs finish, in milliseconds, or null if that many never finish. */
+  /** The time within which 95% of the jobs finish, in milliseconds, or null if more than 5% fail. */
   readonly time: number | null
   readonly jobs: number
   /** The share of its time that the active node is busy, or null if a saved sweep lacks this figure. */
@@ -90,7 +90,7 @@ export interface ComparedRow extends RowFigures {
   readonly cost: string
   /** The lag up to which the row's figures that are 0 remain 0. */
   readonly limit: Limit
-  /** The timeline of one job, which is the same job in every row. It is null in a sweep, and in a folded row. */
+  /** The timeline of one job, which is the same job in every row, or null if the command recorded none for this row. */
   readonly picture: RowPicture | null
   readonly curve: readonly CurvePoint[]
   /** The parts of a sweep's range in which a node is full. */

@@ -1,4 +1,4 @@
-/** The table of mitigations. Each row has a timeline of the same job, and a chart of all jobs at each lag. */
+/** The table of mitigations in the report of a comparison or a sweep. */
 
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'

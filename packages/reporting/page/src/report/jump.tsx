@@ -1,4 +1,4 @@
-/** A button that looks like a link: it shows another part of the run. */
+/** A button that looks like a link. */
 
 import type { JSX } from 'preact'
 

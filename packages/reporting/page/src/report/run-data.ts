@@ -15,7 +15,7 @@ export interface RunData {
   readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   /** The reason for the verdict. */
   readonly reason: string
-  /** The scenario, so that the page can simulate it again. It is null for a live run and for a history file. */
+  /** The scenario, or null if the page cannot simulate the run again, as with a live run or a history file. */
   readonly scenario: Scenario | null
   /** The mitigation of the original run. One that the user selects on the page replaces it. */
   readonly mitigation?: string
@@ -28,7 +28,7 @@ export interface RunData {
   readonly unit: 'job' | 'request'
   readonly violation: { readonly name: string; readonly text: string; readonly at: number } | null
   readonly recording: Recording
-  /** The command that repeats the run, or null if no option can express its lag. */
+  /** The command that repeats the run or the check, or null if there is none. */
   readonly command: string | null
 }
 

@@ -29,7 +29,7 @@ const EDGE_SPACE = 4
 
 export interface Lane {
   readonly node: NodeId
-  /** Whether the node is active at the left edge of the timeline. */
+  /** Whether the lanes are arranged around this node as the active one. */
   readonly isActive: boolean
   readonly top: number
   readonly height: number

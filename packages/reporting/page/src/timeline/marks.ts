@@ -25,7 +25,7 @@ export interface Flag {
   readonly x: number
   /** The lane of the node that wrote the entry. */
   readonly lane: Lane
-  /** The flag's text, or null if the previous flag is so close that its text covers both. */
+  /** The flag's text, or null if the previous flag is too close. */
   readonly text: string | null
 }
 

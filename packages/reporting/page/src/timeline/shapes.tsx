@@ -94,7 +94,7 @@ export function LaneHead({ lane, recording, cursor, lag, role }: LaneHeadProps):
 }
 
 const POLE = 27
-/** The width of the longest flag. */
+/** The width that is kept free for a flag, in pixels. */
 export const FLAG_WIDTH = 100
 
 const isFlagBelow = (lane: Lane): boolean => lane.top < POLE

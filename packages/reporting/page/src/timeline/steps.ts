@@ -85,7 +85,6 @@ const MISSED_WORDS: Readonly<Record<MissedWrite['kind'], string>> = {
   unknown: 'a newer write',
 }
 
-/** Returns one sentence, or nothing for a read that is not stale. */
 export function explainStaleRead(read: RecordedRequest, recording: Recording): string {
   const { servedBy, node, had, missed } = read
   if (missed === undefined) return ''

@@ -19,7 +19,7 @@ export interface StillProps {
   readonly window: TimeWindow
   readonly size: TimelineSize
   readonly kinds: ZoneKinds
-  /** A lag in milliseconds to draw instead of the recorded one, as a preview while that lag is being simulated. */
+  /** A lag in milliseconds to draw instead of the recorded one, for example while that lag is being simulated. */
   readonly lag?: number | null
   /** Where the names of the nodes are drawn: left of their lanes, inside them, or nowhere. */
   readonly heads?: 'left' | 'inside' | 'none'

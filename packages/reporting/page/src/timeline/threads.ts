@@ -30,7 +30,7 @@ export const darknessOf = ({ length }: readonly Thread[]): number =>
 const THREADS_MAX = 500
 
 interface ThreadOptions {
-  /** Draws every entry with this lag, as a preview while it is being simulated. Null draws the recorded times. */
+  /** Draws every entry with this lag. Null draws the recorded times. */
   readonly lag?: number | null
   /** Returns the share of the way to its standby that is drawn for an unapplied entry of this age. */
   readonly progress?: (age: number) => number

@@ -67,7 +67,7 @@ export interface ComparisonJson {
   /** Has one element for each kind of request in which lag has caused errors in an audit log. */
   readonly lag_errors: readonly LagErrorJson[]
   readonly gaps: readonly Gap[]
-  /** The recommendation is null if the command exits with 2. */
+  /** If there is no recommendation, the command exits with 2. */
   readonly recommendation: RecommendationJson | null
   readonly command: string
 }

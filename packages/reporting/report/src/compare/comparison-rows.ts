@@ -91,7 +91,7 @@ export interface ComparisonRow extends Required<FigureRow>, SituationFigures {
   readonly rejections: Readonly<Record<string, number>>
   /**
    * Whether a performance secondary accepts tokens of the primary, or jobs read there what they wrote in the primary.
-   * Null with `--live`.
+   * Null if that was not measured, as with `--live` or OpenBao.
    */
   readonly works_across_clusters: boolean | null
   /** The run's fingerprint, which the playground also shows. It is null for several runs, and with `--live`. */

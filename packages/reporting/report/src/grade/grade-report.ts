@@ -98,7 +98,7 @@ export interface GradeReport {
   readonly strict: boolean
   /** The trials that make a `--strict` grade inconclusive, because they could not test a request. Usually empty. */
   readonly incomplete: readonly TrialName[]
-  /** Whether the client used the root token, and no other token, in the run without faults. */
+  /** Whether the client used only the root token in the run without faults, apart from logins and status requests. */
   readonly only_root_token: boolean
   readonly trials: readonly GradedTrial[]
   /**
@@ -128,7 +128,7 @@ export interface GradedTrial {
    * faults.
    */
   readonly differences: readonly GradedDifference[]
-  /** The client's exit code, or null if `grade` stopped the client before it exited. */
+  /** The client's exit code, or null if there is none, as when `grade` stopped the client. */
   readonly exit_code: number | null
   readonly timed_out: boolean
   readonly duration_ms: number
@@ -148,7 +148,9 @@ export interface GradedTrial {
   readonly requests: readonly GradedRequest[]
   /** The last part of what the client printed. */
   readonly output: string
-  /** The line of the output that states the error, or null unless the trial failed without the exit code 0. */
+  /**
+   * The line of the output that states the error, or null. Only a failed trial whose exit code is not 0 can have one.
+   */
   readonly error_line: string | null
   readonly fix: GradeFix | null
   /** The command that runs this trial again. */

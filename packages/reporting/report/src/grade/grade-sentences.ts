@@ -1,4 +1,4 @@
-/** The sentences that all outputs of `grade` share: the terminal, Markdown, JUnit XML and the HTML page. */
+/** The sentences that the outputs of `grade` share: the terminal, Markdown, JUnit XML and the HTML page. */
 
 import { dialectOf } from '@fourtwelve/protocol'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
@@ -109,7 +109,7 @@ const isFailoverTrial = ({ name }: GradedTrial): boolean => name === 'step-down'
 export const nameRequest = (request: string, occurrence: number): string =>
   occurrence === 1 ? request : `${request} #${occurrence}`
 
-/** The maximum number of waits between retries that the report lists. */
+/** The maximum number of waits that the note on retries lists. */
 const WAITS_SHOWN = 8
 
 /**
@@ -165,10 +165,7 @@ export const listRequestCells = (request: GradedRequest): readonly string[] => [
   request.status === 0 ? 'no response' : `${request.status} ${request.error}`.trim(),
 ]
 
-/**
- * The maximum number of requests that are shown for a failed trial. Up to `SHOWN_BEFORE` of them are from before the
- * fault. If no request got a fault, the last ones are shown.
- */
+/** The maximum number of requests that `selectRequests` returns. Up to `SHOWN_BEFORE` of them precede the fault. */
 const REQUESTS_SHOWN = 10
 const SHOWN_BEFORE = 2
 

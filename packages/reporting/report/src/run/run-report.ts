@@ -1,4 +1,4 @@
-/** The result of a run: the input of all reports. */
+/** The result of a run, from which its reports are written. */
 
 import type { RunEvaluation, Scenario, ScenarioRun } from '@fourtwelve/scenario'
 
