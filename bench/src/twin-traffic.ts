@@ -32,7 +32,7 @@ export interface Traffic {
   readonly title: string
   /** The roles that the jobs use. The first is the role that reads, and can therefore get a stale value. */
   readonly roles: readonly [string, ...string[]]
-  /** Runs one job, and returns false if it read a stale value. */
+  /** Runs one job, and returns false if its read missed the write. */
   readonly runJob: (context: JobContext) => Promise<boolean>
 }
 

@@ -15,9 +15,11 @@ export interface Version {
   /** The path of the package's tarball. */
   readonly file: string
   readonly bin: string
-  /** It has no other variables than PATH and directories inside the project. NODE_EXTRA_CA_CERTS slows every start. */
+  /**
+   * The environment has only PATH, HOME and TMPDIR, because a variable such as NODE_EXTRA_CA_CERTS slows every start.
+   */
   readonly env: NodeJS.ProcessEnv
-  /** Removes all that commands have written since the installation, so that the next start has no cache. */
+  /** Removes the files that were added to the project since the installation, so that the next start has no cache. */
   forgetCaches(): void
 }
 

@@ -66,7 +66,7 @@ export function readIfBuilt(path) {
 }
 
 /**
- * Returns the checksums of the projects under `packages/` as JSON. The benchmarks are left out, because they are not in
+ * Returns the checksums of the projects under `packages/` as JSON. The project `bench` is left out, as it is not in
  * the bundle.
  * @type {(sources: Sources) => string}
  */

@@ -28,7 +28,10 @@ export interface Row {
 
 export interface TableOptions {
   readonly style: TextStyle
-  /** The column at which the paragraphs below a row start. Default: indented by two spaces. */
+  /**
+   * The index of the table column under which a row's paragraphs start, if there is room. By default, they are indented
+   * by two spaces.
+   */
   readonly indentAt?: number
 }
 

@@ -1,8 +1,7 @@
 /**
- * `npm run release` writes the npm package into the folder `release`, or into the one that it is given: the command
- * line and `startCluster`, with all packages of this repository in it.
- *
- * What is native or large stays a dependency. The rest is bundled, because one file loads faster than hundreds.
+ * `npm run release` writes the npm package into the folder `release`, or into the one that it is given. The package has
+ * the command line and the library. Its code is bundled, because one file loads faster than hundreds, but what is
+ * native or large stays a dependency.
  */
 
 import { collectLicenses } from '@fourtwelve/page/licenses'

@@ -39,7 +39,7 @@ export interface ServeFlags extends TlsChoice, DialectFlag {
   readonly allowRemoteKeys?: true
   readonly config?: string
   readonly set?: readonly Setting[]
-  /** A failover is quick, unless `config` or `set` asks for the real one. */
+  /** If this is true, failovers are quick by default. */
   readonly isForTests?: boolean
   readonly dataDir?: string
   readonly storage?: StorageMode

@@ -1,6 +1,6 @@
 /**
- * Validates everything that `fourtwelve serve` needs.
- * Invariant: no thread has started yet, because a process that exits while its threads load native code can crash.
+ * Validates the flags, files and ports of a live cluster before it starts, because a process that exits while its
+ * threads load native code can crash.
  */
 
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'

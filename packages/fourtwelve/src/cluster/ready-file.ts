@@ -17,10 +17,11 @@ export interface Ready {
   /** With performance replication: all clusters. `cluster_id` and `vault_addr` are those of the first. */
   readonly clusters?: readonly { readonly cluster: string; readonly cluster_id: string; readonly vault_addr: string }[]
   /**
-   * The root token of all clusters. It is null before `sys/init`, or if only a data directory's hash of it is known.
+   * The root token of all clusters. It is null with `--uninitialized`, or if only a data directory's hash of it is
+   * known.
    */
   readonly root_token: string | null
-  /** The unseal key, or null before `sys/init` and for a cluster from an existing data directory. */
+  /** The unseal key, or null with `--uninitialized` and for a cluster from an existing data directory. */
   readonly unseal_key: string | null
   /** For VAULT_ADDR: the load balancer if there is one, otherwise the first active node. */
   readonly vault_addr: string

@@ -44,7 +44,7 @@ interface SweepProgress {
 }
 
 /**
- * Returns a point's values on the axes. They can differ: a point has the total rate, and the axis the rate per client.
+ * Returns a point's values on the axes. The point itself has the total rate, whereas the axis has the rate per client.
  */
 export type CoordinatesOf = (point: SweepPoint) => Coordinates
 

@@ -39,7 +39,7 @@ export interface FileResult extends Part, FileTotals {
   readonly seeds_failed: number
   /** The lowest seeds that failed, in ascending order. At most `SEEDS_LISTED_MAX` are listed. */
   readonly failing_seeds: readonly number[]
-  /** The shrunk counterexample of the lowest seed that failed, or null if there is none. */
+  /** The shrunk counterexample of the lowest seed that failed, if any. It is set only when the search has finished. */
   readonly finding: FileFinding | null
 }
 

@@ -24,11 +24,13 @@ import { runAndCheck } from '../runners/simulate-scenario.ts'
 const SHRINK_TRIES = 500
 /** Once `sizeOf` a counterexample is at most this, no other seeds are searched for a smaller one. */
 const STEPS_WANTED = 10
-/** This many following seeds are tried as scripts (scenarios with only steps), to replace a large counterexample. */
+/**
+ * Up to this many following seeds are tried as scripts (scenarios with only steps), to replace a large counterexample.
+ */
 const SCRIPTS_TRIED = 120
 /** The share of the budget for shrinking a scenario with clients. The rest is left for trying scripts. */
 const LOAD_SHARE = 0.4
-/** Shrinking gets at least this long, even if the search has used up its time. */
+/** A time budget for shrinking is at least this long, even if the search has used up its time. */
 const SHRINK_MS = 8_000
 /** The budget in simulated events, which take about as long as SHRINK_MS. */
 const SHRINK_EVENTS = 300_000

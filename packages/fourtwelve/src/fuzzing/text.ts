@@ -66,7 +66,7 @@ const formatPass = (style: TextStyle): readonly string[] => ['', ...formatVerdic
 export const describeFinding = ({ seed, invariant, explanation, repro }: SeedFinding & FindingFile): string =>
   `seed ${seed} violates ${invariant}: ${explanation}\n${repro}`
 
-/** The text shows this many seeds for each invariant. The JSON lists more. */
+/** The text shows at most this many seeds for each invariant. */
 const SEEDS_SHOWN = 5
 
 function describeViolations({ invariant, count: all, seeds }: SeedRangeJson['violations'][number]): string {

@@ -16,7 +16,6 @@ export interface LoadOptions {
   readonly warn?: ((warning: string) => void) | undefined
 }
 
-/** Returns the scenario, or one message for each error in the file. */
 export function loadScenario(
   file: string,
   { set, seed, readText, warn }: LoadOptions,

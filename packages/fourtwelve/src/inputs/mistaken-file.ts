@@ -4,7 +4,7 @@ import { explainMistake, INPUT_BYTES_MAX } from '@fourtwelve/files'
 import { UserError } from '@fourtwelve/text'
 import type { Io } from '../terminal/io.ts'
 
-/** Matches file names, but no valid lag or address. */
+/** Matches the usual names of Vault's files, but no valid lag or address. */
 const FILE_NAME = /^(?!https?:).*\.(?:json|hcl|log)$/i
 
 /** If `word` names a file from a real Vault, throws a UserError that says what the file is and what to run. */

@@ -8,7 +8,6 @@ import { Tinypool } from 'tinypool'
 import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
 
 export interface WorkloadRunner {
-  /** Rejects with UserError if the workload is invalid. */
   run(scenario: Scenario): Promise<JobTotals>
   stop(): Promise<void>
 }

@@ -14,7 +14,7 @@ export interface Output {
 export interface TextSink {
   /** Text is written as UTF-8. */
   write(part: string | Uint8Array): void
-  /** Finishes the file, which appears at its path only now. If a write has failed, the file does not appear. */
+  /** Finishes the file. A regular file appears at its path only now, and not at all if a write has failed. */
   close(): void
   /** Leaves the path as it was. Devices and pipes are only closed. */
   discard(): void
@@ -38,7 +38,7 @@ export interface Io {
   dirError(path: string): string | null
   /** Reads a file of any size. Throws UserError if it cannot be read. */
   readChunks(path: string): Iterable<Uint8Array>
-  /** Reads standard input to its end. */
+  /** Reads standard input to its end. Throws UserError if it is too large. */
   readonly readInput: () => Promise<string>
   /** Reads standard input of any size. */
   readInputChunks(): AsyncIterable<Uint8Array>

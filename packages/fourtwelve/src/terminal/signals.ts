@@ -1,9 +1,8 @@
 /**
  * Handles the signals that end a command.
- *
- * Invariant: a command has no signal listener while it does a long computation in the main thread, because Node.js
- * could not call the listener then. The signal's default action ends such a command. That is safe, because result files
- * are written only when they are complete (see result-file.ts).
+ * Node.js cannot call a signal listener during a long computation in the main thread, so commands such as a simulated
+ * `run` leave signals to their default action. That is safe, because result files are written only when they are
+ * complete (see result-file.ts).
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'

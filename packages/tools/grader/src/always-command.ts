@@ -18,7 +18,7 @@ const INTERVAL_MS = 100
 export class AlwaysWatch {
   hasSucceeded = false
   isBroken = false
-  /** Whether the `--until` command removed the daemon's result before the `--always` command could see that result. */
+  /** Whether the `--until` command may have removed the daemon's result before the `--always` command could see it. */
   #mayHaveMissedResult = false
   #isArmed = false
   #isOver = false

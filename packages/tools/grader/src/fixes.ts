@@ -73,9 +73,7 @@ export function findCause(trial: TrialName, { cause, met }: Verdict, dialect: Di
 interface Remedy {
   readonly advice: string
   readonly trouble: Trouble | null
-  /**
-   * Whether a Vault Proxy can provide this fix. If so, a Proxy is recommended when there is no snippet for the client.
-   */
+  /** Whether a Vault Proxy can provide this fix. */
   readonly isDoneByProxy: boolean
 }
 

@@ -1,5 +1,5 @@
 /**
- * Grades a client by running the trials one after another, and resets the server before each run. The client sends its
+ * Grades a client by running the trials one after another, and resets the server between runs. The client sends its
  * requests to a gateway in front of the nodes, so that the current trial can inject a fault before a node sees the
  * request.
  */

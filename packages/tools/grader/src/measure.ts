@@ -64,7 +64,7 @@ export const listWaits = (completed: CompletedTrial): readonly number[] =>
     .slice(1)
     .map(({ waitMs }) => Math.round(waitMs))
 
-/** Returns the longest lag that the client's retries outlast, or null if the trials do not show it. */
+/** Returns the longest lag that the client's retries were seen to outlast, or null if the trials do not show it. */
 export function measureLag(trials: ReadonlyMap<TrialName, CompletedTrial>): LagSurvived | null {
   const stuck = trials.get('stuck-standby')
   if (stuck === undefined || stuck.verdict.met.length === 0) return null

@@ -13,7 +13,7 @@ export interface ProcessTree {
    * command and all its descendants are killed.
    */
   signalCommand(name: NodeJS.Signals): void
-  /** Sends the signal to the command and to every process that it has started. */
+  /** Sends the signal to the command, and to those of its processes that can be found. */
   signal(name: NodeJS.Signals): void
   /** Returns whether a process that the command has started is known to be running. */
   hasSurvivors(): boolean

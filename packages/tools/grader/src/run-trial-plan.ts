@@ -17,7 +17,7 @@ import { describeBadEnd } from './trials/verdicts.ts'
 
 export interface CompletedTrial {
   readonly verdict: Verdict
-  /** The run of the client that best illustrates the verdict, or null if the trial did not have to run the client. */
+  /** The run of the client that best illustrates the verdict, if there is one. */
   readonly run: Run | null
   /** The outcome of each request that the fault can affect, in the order in which the baseline sent them. */
   readonly outcomes: readonly RequestVerdict[]

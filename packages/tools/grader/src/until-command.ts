@@ -19,8 +19,8 @@ export interface Until {
 const NOT_FOUND_CODE = 127
 const INTERVAL_MS = 100
 /**
- * The shortest time for which the grader waits after a daemon's work is done. The daemon may not have sent its first
- * token renewal yet.
+ * The extra time that a running daemon gets after its work is done, because it may not have sent its first token
+ * renewal yet.
  */
 const LINGER_MS = 500
 /**
@@ -28,7 +28,10 @@ const LINGER_MS = 500
  * this time.
  */
 const LINGER_MS_MAX = 20_000
-/** With `--always` or `--strict`, the longest time that the grader waits for a daemon's next poll or renewal. */
+/**
+ * With `--always` or `--strict`, the longest time that the grader waits for a daemon's next poll or renewal. Each new
+ * fault restarts this time.
+ */
 const AWAITED_MS_MAX = 12_000
 
 /** The hooks with which `--always` and `--strict` change how `UntilWatch` watches a daemon. */

@@ -34,10 +34,7 @@ export function explainUnrepeatable(run: Run, words: readonly string[]): string 
   return problem === null ? null : `It is not repeatable: another run without faults failed. ${problem}`
 }
 
-/**
- * Returns why a run cannot be graded, or null if it can. A run is unusable if the client sent no request, or if
- * `--until` succeeded before the client got any response.
- */
+/** Returns why a run cannot be graded, if the likely cause is something that an earlier run has left behind. */
 export function explainUnusableRun({ ending, output, breakdown }: Run, words: readonly string[]): string | null {
   if (ending.until === 'stale') return STALE_UNTIL
   if (ending.exchanges.length > 0 || breakdown !== null) return null

@@ -10,8 +10,8 @@ import { deliverSignals } from '../../terminal/signals.ts'
 export type Words = readonly [file: string, ...rest: string[]]
 
 /**
- * How long, in milliseconds, the command's child processes may keep running after a signal has ended the command,
- * before they are killed. This gives Terraform time to write its state.
+ * How long the command's child processes may outlive it after fourtwelve was interrupted, before they are killed. This
+ * gives Terraform time to write its state.
  */
 const SURVIVOR_MS_MAX = 5_000
 const POLL_INTERVAL_MS = 50

@@ -21,7 +21,6 @@ interface ExecOptions {
   readonly protection: ProtectionPlan
 }
 
-/** Returns the exit code of the command, unless it succeeds without the 412 that is required. */
 export function runWithCluster(
   words: Words,
   plan: ServePlan,

@@ -48,7 +48,7 @@ interface FileOptions extends PrintOptions {
  */
 const SEEDS_SINCE = '1.2.0'
 const PROGRESS_INTERVAL_MS = 250
-/** A seed that simulates more jobs than this takes several seconds or longer, so the user gets a warning. */
+/** A seed that simulates more jobs than this can take long, so the user gets a warning. */
 const QUICK_JOBS_MAX = 20_000
 
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {

@@ -31,7 +31,10 @@ interface SeedRangeOptions extends PrintOptions {
   readonly dialect: DialectName
 }
 
-/** Each seed has generated the same scenario since this release, so later releases can continue its saved parts. */
+/**
+ * Without `--wide`, each seed has generated the same scenario since this release, so later releases can continue its
+ * saved parts.
+ */
 const SEEDS_SINCE = '1.0.0'
 const WIDE_SEEDS_SINCE = '1.2.0'
 

@@ -29,7 +29,6 @@ interface TimedFuzzOptions {
   readonly junit?: string
 }
 
-/** Runs seed after seed until an invariant is violated, or the time ends. */
 export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Promise<ExitCode> {
   const { jobs, json, mutant, out, seed, shard, time } = options
   const signal = io.untilSignal().then(() => 'interrupted' as const)
@@ -83,7 +82,7 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
   return finding === null ? EXIT.pass : EXIT.fail
 }
 
-/** Threads take turns with the seeds of a shard, so every seed below the lowest next one is done. */
+/** Threads take turns with the seeds of a shard, so all of its seeds below the lowest next one are done. */
 function seedsOf(threads: readonly { readonly first: number; readonly scenarios: number }[], step: number): SeedsRun {
   const first = Math.min(...threads.map((thread) => thread.first))
   const next = Math.min(...threads.map((thread) => thread.first + thread.scenarios * step))

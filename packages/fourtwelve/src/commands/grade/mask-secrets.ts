@@ -71,8 +71,7 @@ const SECRETS: readonly RegExp[] = [
 const IS_VARIABLE = /^\$\{?[A-Z_][A-Z\d_]*\}?$/
 const IS_SCRIPT_FLAG = /^-[a-z]*[ce]$/
 /**
- * The length, in characters, from which a known secret is masked wherever it appears. A shorter secret is masked only
- * after its name or as a whole argument, because elsewhere it may be an ordinary word or number.
+ * The minimum length of a known secret that texts are searched for. A shorter one may be an ordinary word or number.
  */
 const SEARCHED_LENGTH_MIN = 6
 
@@ -82,9 +81,8 @@ export interface Mask {
 }
 
 /**
- * Creates functions that mask secrets. They remember the secrets in `command` and `given`, and every secret that they
- * find later. A remembered secret of at least `SEARCHED_LENGTH_MIN` characters is masked anywhere in a text. A shorter
- * one is masked only after a name such as `password=`, or as a whole argument.
+ * Creates functions that mask secrets. They remember the secrets in `command` and `given`, and those that they find
+ * later, in order to mask them also where no name precedes them.
  */
 export function createMask(command: readonly string[], given: unknown): Mask {
   const known = new Set(listSecrets(given))

@@ -87,7 +87,7 @@ function findStats(path: string): Stats | null {
   }
 }
 
-/** Checks `--output` before a long log is read, and throws UserError if it cannot be used. */
+/** Checks what already exists at the path of `--output`, so that a conflict is reported before a long log is read. */
 function checkOutput(paths: readonly string[], { output, force }: ImportOptions): 'replace' | 'refuse' {
   const existing = output === undefined ? null : findStats(output)
   if (existing === null) return 'refuse'

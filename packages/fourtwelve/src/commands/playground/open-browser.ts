@@ -5,9 +5,7 @@ import type { Io } from '../../terminal/io.ts'
 
 type Opener = readonly [program: string, ...words: string[]]
 
-/**
- * Returns the program that opens a URL, or null without a display. It is never a shell, which would cut the URL at `&`.
- */
+/** Chooses the program that opens a URL. It is never a shell, which would cut the URL at `&`. */
 export function chooseOpener(platform: NodeJS.Platform, env: Io['env']): Opener | null {
   if (platform === 'darwin') return ['open']
   if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler']

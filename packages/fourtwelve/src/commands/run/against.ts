@@ -85,7 +85,8 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
   } finally {
     connection?.close()
     const why = 'it did not run to its end'
-    // After an error the file is replaced, so that CI does not show an earlier pass.
+    // Unless the user has withheld consent or interrupted, the file is replaced even after an error, so that CI does
+    // not show an earlier pass.
     if (lacksConsent || (interruption.signal.aborted && suites.size === 0)) junit?.discard()
     else {
       junit?.write(junitXml(files.map((file, at) => suites.get(at) ?? { kind: 'not-run', file, why })))

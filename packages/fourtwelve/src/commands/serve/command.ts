@@ -99,7 +99,6 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
       const plan = await planServe(flags, io)
       // The node threads load their modules while this thread loads its own.
       prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
-      // This module is imported on demand, because other commands need no threads, disks or HTTP.
       const { serveUntilSignal } = await import('./until-signal.ts')
       finish(await serveUntilSignal({ ...plan, defaultRootToken: readDevRootToken(plan, io) }, io))
     })

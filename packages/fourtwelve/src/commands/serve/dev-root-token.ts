@@ -6,10 +6,7 @@ import type { ServePlan } from '../../cluster/plan.ts'
 
 const VARIABLES = ['VAULT_DEV_ROOT_TOKEN_ID', 'BAO_DEV_ROOT_TOKEN_ID']
 
-/**
- * Returns the root token that the environment sets for a new cluster, and prefers the variable of the cluster's
- * dialect. An invalid value causes only a warning, because the variable may be meant for another program.
- */
+/** An invalid token in the environment causes only a warning, because the variable may be meant for another program. */
 export function readDevRootToken({ flags, served }: ServePlan, { env, stderr }: Io): string | undefined {
   if (flags.rootToken !== undefined || flags.uninitialized === true) return undefined
   const variables = served.config.dialect === 'openbao' ? VARIABLES.toReversed() : VARIABLES

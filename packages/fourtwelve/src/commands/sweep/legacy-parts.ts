@@ -55,8 +55,8 @@ export function isSameLegacyWork(earlier: Part, { name, scenario, written }: Wor
 }
 
 /**
- * A continued part keeps the release that began it. It also keeps its earlier digests, so that it still merges with the
- * parts that were not continued.
+ * A continued part keeps the release that began it. A part that names no release keeps its earlier digests instead, so
+ * that it still merges with the parts that were not continued.
  */
 export function continueHead(fresh: SweepHead, earlier: SweepHead | null): SweepHead {
   if (earlier === null) return fresh

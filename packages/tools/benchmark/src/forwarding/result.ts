@@ -75,7 +75,7 @@ export interface CapacityRow {
   /** The name of the mitigation in `compare`. */
   readonly mitigation: string
   readonly standbys: number
-  /** The rate of jobs at which the first node is busy all the time. */
+  /** The rate of jobs at which the busiest node is busy all the time. */
   readonly jobsPerSecond: number
   /** `both` means that the active node and a standby are full at about the same rate. */
   readonly fullFirst: 'active' | 'standby' | 'both'

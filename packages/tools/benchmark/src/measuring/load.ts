@@ -137,7 +137,7 @@ function sendWhile(
 }
 
 /**
- * Returns the response's total length in bytes, null while its headers are incomplete, or NaN without Content-Length.
+ * Returns the response's total length in bytes, null while its headers are incomplete, or NaN if the length is unknown.
  */
 function responseLength(received: string): number | null {
   const headersEnd = received.indexOf('\r\n\r\n')

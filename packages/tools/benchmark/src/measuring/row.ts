@@ -52,7 +52,6 @@ function isMet(row: Row): boolean | null {
   return 'ratioAtMost' in target ? ratio <= target.ratioAtMost : ratio >= target.ratioAtLeast
 }
 
-/** Returns the median and the quartiles of `own`, and the median of `rival` if that has values. */
 export function figuresOf(
   own: readonly number[] = [],
   rival: readonly number[] = [],

@@ -1,4 +1,6 @@
-/** The processes and folders of a benchmark. None outlives it, also if it fails or is interrupted. */
+/**
+ * Tracks the processes and folders of a benchmark, and removes them at exit, also after an error, SIGINT or SIGTERM.
+ */
 
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import { once } from 'node:events'

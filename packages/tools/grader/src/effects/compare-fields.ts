@@ -1,8 +1,9 @@
 /**
  * Compares the fields that a run with faults has written at one path with those of the baselines (the runs without
- * faults). A value that is equal in all baselines is a constant, and the run must write the same value. Any other value
- * is considered generated: it must keep its type, must not become empty, and must come from a Vault response if it did
- * in the baselines.
+ * faults).
+ * A value that is equal in all baselines is a constant, unless it may be a counter, and the run must write the same
+ * value. Any other value is considered generated: it must keep its type, must not become empty, and must come from a
+ * Vault response if it did in the baselines.
  */
 
 import { count } from '@fourtwelve/text'

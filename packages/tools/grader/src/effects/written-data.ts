@@ -41,8 +41,8 @@ interface PathState {
 }
 
 /**
- * Matches the paths that manage tokens, leases and response wrapping. Writes to these paths are not compared, because a
- * program may renew or revoke its tokens and leases at any time.
+ * Matches the paths for the upkeep of existing tokens and leases, and for response wrapping. Writes to these paths are
+ * not compared, because a program may renew or revoke its tokens and leases at any time.
  */
 const UPKEEP = /(?:^|\/)(?:auth\/token\/(?:renew|revoke|lookup)|sys\/(?:leases|renew|revoke|wrapping)(?:\/|$))/
 const KV2_PATH = /^(.+?)\/(data|metadata|delete|undelete|destroy)\/(.+)$/

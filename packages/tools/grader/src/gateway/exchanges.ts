@@ -100,8 +100,8 @@ const LOGIN_PATH = /(?:^|\/)auth\/(?!token\/).+\/login(?:\/[^/]*)?$/
 const STATUS_PATH = /^sys\/(?:health|seal-status|leader|init)$/
 
 /**
- * Whether a later, identical request counts as a retry. A plain 403 or 404 does not, except for a login, because a
- * client may expect it and ask again later for another reason.
+ * Whether a request has failed, so that a later one with its method and path counts as a retry. A plain 403 or 404 is
+ * no failure, except for a login, because a client may expect it and ask again later for another reason.
  */
 export const isFailure = (exchange: Exchange): boolean =>
   exchange.isBehind ||

@@ -27,7 +27,10 @@ export interface Stage {
    * again lets it catch up once more.
    */
   hold(standby: NodeId): Promise<void>
-  /** Sets how a node responds. A `plain-standby` node returns 500, and an `overloaded` node returns 503 for writes. */
+  /**
+   * Sets how a node responds. The active node returns 500 as a `plain-standby`, and 503 for writes if it is
+   * `overloaded`.
+   */
   setCondition(node: NodeId, condition: 'normal' | 'plain-standby' | 'overloaded'): Promise<void>
   /**
    * Turns the rate limit on or off. After it is turned on, the active node must return 429 for at least the next

@@ -1,6 +1,6 @@
 /**
- * Manages the real servers of one `grade` command, in a temporary directory. The main server gets all requests. Further
- * servers run on older copies of its storage, and supply the stale responses of lagging standbys.
+ * Manages the real servers of one `grade` command, in a temporary directory. The main server has the current data.
+ * Further servers run on older copies of its storage, and supply the stale responses of lagging standbys.
  */
 
 import { UserError } from '@fourtwelve/text'

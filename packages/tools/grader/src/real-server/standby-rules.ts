@@ -32,7 +32,7 @@ export interface EmulatedNode {
   /** The last index that the node has applied. */
   readonly localIndex: WalIndex
   readonly signer: Pick<CryptoPort, 'mac'>
-  /** Returns the index of the write that created a token, or 0 if every node knows the token. */
+  /** Returns the index of the write that created a token, or 0 if no such write was recorded. */
   readonly findTokenIndex: (token: string) => number
 }
 

@@ -1,8 +1,7 @@
 /**
  * Implements the kind of run that most trials use: a fault is injected into each targeted request, and the client must
  * complete its work anyway.
- *
- * Invariant: a request passes only if the fault really affected it.
+ * Unless the trial amends the verdict, a request passes only if the fault really affected it.
  */
 
 import { formatWait, nameRequest } from '@fourtwelve/report'

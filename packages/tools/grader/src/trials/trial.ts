@@ -87,8 +87,8 @@ interface Destination {
 }
 
 /**
- * Passes the client's request to a node, and returns the request with its response. The client gets the response at
- * once, without waiting for the trial's handler to finish.
+ * Answers the client's request as `to` says, and returns the request with its response. The client gets the response
+ * without waiting for the trial's handler to finish.
  */
 export type Send = (to?: Destination) => Promise<Exchange>
 

@@ -55,7 +55,9 @@ export interface ServeOptions extends Listening {
   readonly keepsHistory: boolean
   /** Receives the records of the nodes instead of the history. The caller records its clients itself. */
   readonly onRecords?: (records: readonly HistoryRecord[]) => void
-  /** Receives every record as it is made, in addition to the history, which keeps only the newest. */
+  /**
+   * Receives the records of the nodes as they arrive, in addition to the history. It is ignored if `onRecords` is set.
+   */
   readonly watchRecords?: ((records: readonly HistoryRecord[]) => void) | undefined
   /** The file in which the nodes record the tokens that clients obtain or look up. */
   readonly tokenLog?: string | undefined
@@ -80,7 +82,7 @@ export interface RunningCluster {
   /** For VAULT_ADDR: the load balancer, or the first active node. */
   readonly vaultAddress: string
   /**
-   * Returns null if the token is unknown: the cluster waits for `sys/init`, or the data directory has only its hash.
+   * Returns null if the token is unknown: the cluster started uninitialized, or the data directory has only its hash.
    */
   rootToken(): string | null
   /** Whether the data directory already contained the cluster. `given` was not applied then. */

@@ -33,7 +33,7 @@ export function lockDataDir(directory: string): () => void {
   }
 }
 
-/** Locks of this process. Any other lock with its id is from an earlier process: containers reuse ids. */
+/** The locks that this module holds. The process ID in a lock does not show that, because containers reuse IDs. */
 const held = new Set<string>()
 
 const LOCK_ATTEMPTS_MAX = 3

@@ -102,7 +102,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     return isAnyStopped
   }
 
-  /** Ends all faults, except those that end with the process of their node. */
+  /** Ends the faults that would outlast a restart of all nodes. */
   const endFaults = async (): Promise<void> => {
     for (const fault of active.all()) {
       const end = endOfFault(fault, options.lagOf)

@@ -1,10 +1,9 @@
 /**
  * The history of a live cluster.
  * Invariants:
- * - It has the newest records, at most HISTORY_RECORDS_MAX.
+ * - It returns the newest records, at most HISTORY_RECORDS_MAX besides the first, which describes the run.
  * - `records` returns them by time, although the records of different threads arrive in any order.
- * - The first record describes the run.
- * - A reader that follows it gets every record once, or starts again. It costs nothing while there is none.
+ * - A reader that follows it with `after` gets each later record once, or starts again near the end.
  */
 
 import type { HistoryPart } from '@fourtwelve/runtime-contract'

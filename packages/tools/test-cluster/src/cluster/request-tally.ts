@@ -23,9 +23,9 @@ export interface RequestCounts {
    */
   readonly tokenWrites: number
   readonly rejectedWrites: number
-  /** The reads that a node served without an acknowledged write to the keys that they read. */
+  /** The reads that were served by a node that had not yet applied an acknowledged write to their keys. */
   readonly stale: number
-  /** Requests that a standby forwarded because it lacked their index. */
+  /** Requests that a standby forwarded because it lacked their index or their token. */
   readonly forwarded: number
 }
 

@@ -38,10 +38,7 @@ export function injectPlannedFaults(cluster: ClusterOfRun, plans: readonly Fault
   }
 }
 
-/**
- * Starts a planned node fault, and schedules its end. Does nothing if the target node is down, or if the target is
- * `active` and no node is active.
- */
+/** Starts a planned node fault, and schedules its end if it has a duration. */
 function inject({ simulation, state }: ClusterOfRun, plan: FaultPlan): void {
   if (!isNodeFault(plan.fault)) return
   const { nodes, faults } = simulation

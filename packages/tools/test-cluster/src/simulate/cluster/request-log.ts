@@ -31,7 +31,9 @@ export interface LoggedRequest {
   isUnsupported: boolean
   /** The fields that a write sends, or that a read has returned. */
   fields: Readonly<Record<string, unknown>> | null
-  /** Whether a node has executed the request successfully, even if the response was then lost. */
+  /**
+   * Whether a node returned 200 or 204 while the client was still waiting, even if a fault then dropped that response.
+   */
   isExecuted: boolean
 }
 
@@ -100,10 +102,7 @@ export const publishRequests = (log: readonly LoggedRequest[]): readonly Simulat
       stale: isStale,
     }))
 
-/**
- * Returns whether the request `other` makes up for the request `failed`: it is a successful retry, a delete of the same
- * path, or a read that confirms the write.
- */
+/** Returns whether the request `other` makes up for the request `failed`, for example as a successful retry. */
 function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly LoggedRequest[]): boolean {
   // An earlier request also counts if it was still open when `failed` was sent, because a client may send two attempts
   // at once and cancel the slower one.

@@ -28,8 +28,9 @@ export interface SimulateOptions extends ClusterOptions {
   readonly latency?: string
   /**
    * Turns off checks that would fail the run. `timers` allows timers that are still pending when the program returns.
-   * `not-simulated` allows requests that need a feature that is not simulated. `failed-requests` allows those too, and
-   * requests that never succeed. The two checks of requests apply only if `route` is set.
+   * `not-simulated` allows requests that need a feature that is not simulated. `failed-requests` includes
+   * `not-simulated`, and also allows requests that never succeed. The two checks of requests apply only if `route` is
+   * set.
    */
   readonly allow?: readonly ('timers' | 'failed-requests' | 'not-simulated')[]
   /** The limits for detecting a program that never ends. The run fails if the program exceeds one of them. */
