@@ -1,6 +1,5 @@
 /** Writes the advice of `compare` in sentences, which the terminal, Markdown, JSON and HTML outputs share. */
 
-import { statedLag } from '@fourtwelve/runtime-contract'
 import {
   applyMitigation,
   BUSY_MAX,
@@ -11,7 +10,6 @@ import {
   findObstacle,
   findPlatform,
   findRequirement,
-  getStatedLag,
   INDEX_FROM_EVENTS,
   isBaseline,
   isOverloaded,
@@ -31,7 +29,7 @@ import {
   type Verdict,
   type Workload,
 } from '@fourtwelve/comparison'
-import { dialectOf, formatDuration, linkEnds, MICROS_PER_MS, seconds, type Micros } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
@@ -43,6 +41,7 @@ import { listOpenBaoWarnings } from './openbao-warnings.ts'
 import { describeDoubt } from './own-clients.ts'
 import { describeCondition, UNKNOWN_LIMIT } from './row-reasons.ts'
 import { listServerWarnings } from './server-warnings.ts'
+import { needsRepair } from './unhealthy-lag.ts'
 
 export interface Advice {
   /** The conclusion in a few words, such as `Recommended: active-only`. */
@@ -313,23 +312,6 @@ function listWarnings(
     ...listOpenBaoWarnings(scenario, best.mitigation),
     needsRepair(scenario) ? "A lag of seconds is unhealthy: check the standbys' disks and network." : '',
   ].filter((warning) => warning !== '')
-}
-
-const UNHEALTHY_LAG: Micros = seconds(1)
-const MEDIAN = 0.5
-
-/**
- * Returns whether the median lag of a standby is at least `UNHEALTHY_LAG`, which points to an unhealthy cluster.
- * Replication links between clusters are ignored, because distance alone can explain their lag.
- */
-function needsRepair(workload: Workload): boolean {
-  const { default: usual, links } = getStatedLag(workload)
-  const toStandbys = links.filter(({ link }) =>
-    workload.topology.every(({ name }) => `${name}` !== `${linkEnds(link)[1]}`),
-  )
-  return [usual, ...toStandbys.map(({ lag }) => lag)].some(
-    (model) => (statedLag(model)?.quantile(MEDIAN) ?? 0) >= UNHEALTHY_LAG,
-  )
 }
 
 /**
