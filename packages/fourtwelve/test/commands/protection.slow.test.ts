@@ -85,7 +85,7 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     const program = `${tofu} output value >> ~/seen; ${tofu} ${APPLY} value=run; ${READ}`
     const { code, err } = await run(['grade', '--only', 'step-down', '--setup', setup, '--', 'sh', '-c', program])
     context.expect([code, await digest(), read('../home/seen')]).toEqual([0, before, '"setup"\n"setup"\n"setup"\n'])
-    const kept = /wrote is in:\n +(.*)/.exec(err)?.[1]
+    const kept = /content is in:\n +(.*)/.exec(err)?.[1]
     context
       .expect(await shell(`tofu state list -state="$(find ${kept}/discarded-2 -name terraform.tfstate)"`))
       .toBe('terraform_data.x\n')

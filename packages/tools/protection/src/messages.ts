@@ -40,7 +40,7 @@ export function reportOutcome(outcome: Outcome, directory: string, say: Say): vo
   if (deleted.length > 0) say(`deleted ${nameFiles(deleted)}, which your command had created.`)
   if (handedOver.length > 0) say(`another run of fourtwelve will restore ${nameFiles(handedOver)} when it ends.`)
   const outside = outsideResource === undefined ? '' : `, with resources outside Vault such as ${outsideResource},`
-  if (hasDiscarded) say(`a copy of what your command wrote${outside} is in:`, directory)
+  if (hasDiscarded) say(`a copy of the discarded content${outside} is in:`, directory)
   for (const reason of new Set(left.map((file) => file.reason))) {
     const files = left.filter((file) => file.reason === reason)
     reportLeftFiles(files, reason, directory, say)
@@ -63,6 +63,15 @@ function reportLeftFiles(files: readonly LeftFile[], reason: string | null, dire
 function formatRestoreCommand(copy: string, path: string): string {
   const command = `cp ${shellQuote(copy)} ${shellQuote(path)}`
   return existsSync(dirname(path)) ? command : `mkdir -p ${shellQuote(dirname(path))} && ${command}`
+}
+
+/** Warns that a real apply would now start from what the setup has written over the user's state. */
+export function warnOfTemporaryState(written: readonly string[], original: FileSnapshot, say: Say): void {
+  const replaced = written.filter((path) => typeof original.get(path) === 'object' && !path.endsWith('.backup'))
+  if (replaced.length === 0) return
+  say(
+    `warning: the setup has replaced ${nameFiles(replaced)}. Do not run Terraform there for real until this run ends.`,
+  )
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   reportKilledRun,
   reportOutcome,
   warnOfOutsideResources,
+  warnOfTemporaryState,
   type LeftFile,
   type Say,
 } from './messages.ts'
@@ -114,7 +115,9 @@ class Protection {
     const isOurState = (path: string): boolean => ours.has(path) && !this.#tokenFiles.includes(path)
     if (this.#options.restoresState) this.#examine()
     // The setup's state is copied now, because it may be the only record of resources outside Vault.
-    this.#replacer.copy([...ours].filter(isOurState))
+    const written = [...ours].filter(isOurState)
+    this.#replacer.copy(written)
+    warnOfTemporaryState(written, this.#original, this.#options.say)
     this.#evidence.expect(this.#plan.parsedCalls.main)
     const afterSetup = new Map(current)
     return () => {
@@ -144,7 +147,7 @@ class Protection {
    * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
    */
   #restore(): readonly LeftFile[] {
-    const { users, current, ours } = this.#files
+    const { users, current, ours, mixed } = this.#files
     const { directory } = this.#copies
     appendPaths(directory, RUN_FILES.ending, [])
     this.#files.examine()
@@ -158,7 +161,13 @@ class Protection {
     )
 
     const left = [
-      ...listChanges(this.#original, users).flatMap((path) => this.#leave(path, this.#original, null)),
+      ...listChanges(this.#original, users).flatMap((path) =>
+        this.#leave(
+          path,
+          this.#original,
+          mixed.has(path) ? 'another process changed the file afterwards, so compare it with the copy' : null,
+        ),
+      ),
       ...kept.flatMap((path) => this.#leave(path, users, 'exec keeps the new state if there is no --setup')),
       ...disputed.flatMap((path) => this.#leave(path, users, 'another run of fourtwelve still uses it')),
       ...[...failures].flatMap(([path, reason]) => this.#leave(path, users, reason)),

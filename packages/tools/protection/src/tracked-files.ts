@@ -22,6 +22,8 @@ export class TrackedFiles {
   readonly current: Map<string, SavedEntry>
   /** The paths that our commands have changed since the user last did. */
   readonly ours: Set<string> = new Set()
+  /** The paths that somebody else has changed while they held what our commands had written. */
+  readonly mixed: Set<string> = new Set()
   readonly #sources: Sources
   /** The states that the user's Terraform had locked at the start of the interval, and may therefore have written. */
   #locked: ReadonlySet<string>
@@ -53,7 +55,7 @@ export class TrackedFiles {
     }
     for (const path of changedByOthers) {
       if (this.#learnFromOtherRun(path, runs)) continue
-      this.ours.delete(path)
+      if (this.ours.delete(path)) this.mixed.add(path)
       setEntry(this.users, path, now.get(path))
     }
     // A new lock on a state that our commands write is theirs, as when a Terraform that we have killed is still

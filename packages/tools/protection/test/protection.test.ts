@@ -147,13 +147,14 @@ describe('local files', () => {
   })
 
   test('a real apply after the setup stays, although the setup has written the same state', () => {
-    const { protect, write, read, listCopies } = createProject({ 'terraform.tfstate': 'mine' })
+    const { said, protect, write, read, listCopies } = createProject({ 'terraform.tfstate': 'mine' })
     const protection = protect('tofu apply', { main: 'pytest' })
     write('terraform.tfstate', 'setup')
     protection.endSetup()
     write('terraform.tfstate', 'real')
     protection.end()
     expect([read('terraform.tfstate'), listCopies()]).toEqual(['real', ['discarded-1 setup', 'original mine']])
+    expect(said.at(-1)).toMatch(/^your command's change .* another process changed the file afterwards/)
   })
 
   test('a real login comes back after a later trial has logged in', () => {
@@ -224,8 +225,9 @@ describe('local files', () => {
     expect(read('terraform.tfstate')).toBe(state('mine'))
     expect(listCopies()).toEqual(['setup', 'first', 'second'].map((run, at) => `discarded-${at + 1} ${state(run)}`))
     expect(said).toEqual([
+      expect.stringMatching(/^warning: the setup has replaced /),
       expect.stringMatching(/^restored /),
-      expect.stringMatching(/^a copy of what your command wrote is in:\n.*saved/),
+      expect.stringMatching(/^a copy of the discarded content is in:\n.*saved/),
     ])
   })
 
