@@ -65,6 +65,8 @@ export interface Written {
   readonly comment?: string
   /** Whether the request only resembles the one in the log, although its engine is simulated. */
   readonly isSimilar?: boolean
+  /** Whether the request works without the write that the logged request depends on. */
+  readonly ignoresSource?: boolean
   /** The name of the unsimulated engine or auth method that this request replaces, if any. */
   readonly replaces?: string
   readonly wrote?: Place
