@@ -76,6 +76,7 @@ describe.each([
       writeLogs('update transit encrypt/a', 'update transit encrypt/a', { every: 15 }),
     ],
     ['a pair that is simulated', writeLogs('create kv data/a/#', 'list kv metadata/a/')],
+    ['a read-back from a cubbyhole', writeLogs('update cubbyhole a', 'read cubbyhole a')],
     ['a read in another mount', writeLogs('update pki roles/a', 'read sys mounts')],
     ['a read by another token', writeLogs(...MOUNTING, { reader: other })],
     ['a read after the worst lag', writeLogs(...MOUNTING, { pause: 263 })],
@@ -89,6 +90,15 @@ describe.each([
 test('a read on the active node is a gap only if the log does not say which node answered', async () => {
   const logs = writeLogs(...MOUNTING, { nodes: 1 })
   expect([await listGaps(logs), await listGaps([logs.join('\n')])]).toEqual([[], ['unsimulated-reads']])
+})
+
+test.each([
+  ['update cubbyhole a/b', 'list cubbyhole a/'],
+  ['update cubbyhole a', 'delete cubbyhole a'],
+  ['delete cubbyhole a', 'read cubbyhole a'],
+])('%s, then %s, is reported as not simulated', async (first, second) => {
+  const { lagErrors = [], unsimulatedReads = [] } = await importScenario([...writeLogs(first, second), writeProbe()])
+  expect([...lagErrors, ...unsimulatedReads]).toHaveLength(1)
 })
 
 test('a read within a long stall is a gap', async () => {
@@ -165,4 +175,18 @@ test('a simulated read does not stand for another read of the job, whose write i
   }
   const { lagErrors } = await importScenario([...logs.map((lines) => lines.join('\n')), writeProbe()])
   expect(lagErrors).toMatchObject([{ request: 'GET ssh/roles/*', isSilent: true }])
+})
+
+test.each([
+  ['vault', { state: 'measured' }, false],
+  ['vault', { state: 'never-catches-up' }, false],
+  ['openbao', { state: 'measured', stale_reads: 5 }, false],
+  // Without --write, the probe measures the log of an OpenBao standby, which lags even if the standby serves no reads.
+  ['openbao', { state: 'measured', stale_reads: null }, true],
+])('after a probe of %s with %o, standby reads stay disabled: %s', async (product, found, isKept) => {
+  const setting = product === 'vault' ? 'disable_performance_standby' : 'disable_standby_reads'
+  const probe = writeProbe([{ ...standby(70, 182), ...found }], { product })
+  const { server, warnings } = await importTexts(`storage "raft" {}\n${setting} = true\n`, probe)
+  expect(setting in server).toBe(isKept)
+  expect(warnings.some((warning) => warning.includes(`has ${setting}, but the probe`))).toBe(!isKept)
 })

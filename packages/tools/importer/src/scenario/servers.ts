@@ -62,23 +62,36 @@ export function identifyServers(sources: Sources): Servers {
     guessed: sources.missingLog !== null ? [...servers.guessed, 'nodes'] : servers.guessed,
     warnings: [
       ...servers.warnings,
-      ...(refuted === undefined ? [] : [describeRefuted(refuted)]),
+      ...(refuted === undefined ? [] : [describeRefuted(refuted, sources)]),
       ...(sources.config?.lacksRegistration === true ? [NO_REGISTRATION] : []),
     ],
   }
 }
 
-/** Returns the setting that turns standby reads off, if the configuration has it and the log contradicts it. */
+/**
+ * Whether the probe found a standby that serves reads. Vault reports that in its status. On OpenBao, only a stale read
+ * proves it, because the log of a standby that forwards its reads lags too.
+ */
+const findsStandbyReads = (probe: SavedProbe | null): boolean =>
+  probe?.standbys.some(({ state, stale_reads: staleReads }) =>
+    probe.product === 'vault' ? state !== 'serves-no-reads' : (staleReads ?? 0) > 0,
+  ) === true
+
+/** Returns the configuration's setting that turns standby reads off, if the log or the probe contradicts it. */
 function findRefuted({ config, probe, log, lagCount }: Sources): string | undefined {
   // If the probe found that the standbys forward all reads, the setting has taken effect since the log was written.
-  if (log === null || findsForwarding(probe)) return undefined
-  if ((lagCount?.certain ?? 0) + countStale(log.observed) === 0) return undefined
+  if (findsForwarding(probe)) return undefined
+  const hasLoggedLag = log !== null && (lagCount?.certain ?? 0) + countStale(log.observed) > 0
+  if (!hasLoggedLag && !findsStandbyReads(probe)) return undefined
   return ['disable_standby_reads', 'disable_performance_standby'].find((key) => config?.server[key] === true)
 }
 
-const describeRefuted = (setting: string): string =>
-  `The configuration has ${setting}, but the log shows that standbys have answered from an old state, so the ` +
-  'scenario leaves that setting out. Check that each node was restarted with it, and import a newer log.'
+const describeRefuted = (setting: string, { probe }: Sources): string =>
+  findsStandbyReads(probe)
+    ? `The configuration has ${setting}, but the probe found standbys that serve reads, so the scenario leaves ` +
+      'that setting out. Check that each node was restarted with it, and probe again.'
+    : `The configuration has ${setting}, but the log shows that standbys have answered from an old state, so the ` +
+      'scenario leaves that setting out. Check that each node was restarted with it, and import a newer log.'
 
 /**
  * Determines the version and the edition. A probe overrides the image in a file, and evidence that standbys have served

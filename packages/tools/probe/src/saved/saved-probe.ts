@@ -27,6 +27,8 @@ export interface SavedStandby {
   readonly margin_ms?: number | null | undefined
   /** `measured`, `never-catches-up`, `serves-no-reads` or `no-writes`. */
   readonly state?: string | undefined
+  /** The number of stale reads, or null without `--write`. */
+  readonly stale_reads?: number | null | undefined
   /** Whether the address is a load balancer's, so that it stands for an unknown number of standbys. */
   readonly balancer?: boolean | undefined
 }
@@ -82,6 +84,7 @@ const SAVED: z.ZodType<SavedProbe> = z.object({
         .nullable(),
       margin_ms: time.nullable().optional(),
       state: z.string().optional(),
+      stale_reads: z.int().min(0).nullable().optional(),
       balancer: z.boolean().optional(),
     }),
   ),
