@@ -233,7 +233,9 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
     limit === 'any'
       ? 'at any lag'
       : `up to a lag of ${limit === SEARCHED_LAG_MAX ? 'at least ' : ''}${formatDuration(limit)}`
-  return [countOutdated(totals) > 0 ? `No job fails ${lag}, but reads can still be stale.` : `These jobs work ${lag}.`]
+  if (countOutdated(totals) > 0) return [`No job fails ${lag}, but reads can still be stale.`]
+  if (isOverloaded(best, workload)) return [`These jobs overload a node. With enough capacity, they work ${lag}.`]
+  return [`These jobs work ${lag}.`]
 }
 
 /** Says why a change is recommended if the jobs work without it, but only by luck or without a margin. */
