@@ -16,7 +16,7 @@ export function listReadsWithinLag(workload: Workload): readonly UnsimulatedRead
 }
 
 /** Lowers a confirmed limit to the shortest pause of such a read, because nothing is known about a longer lag. */
-export function capLimit(row: ComparedMitigation, workload: Workload): ComparedMitigation {
+export function capLimit<Row extends Omit<ComparedMitigation, 'totals'>>(row: Row, workload: Workload): Row {
   const { mitigation, limit, isUnconfirmed } = row
   const pause = Math.min(...(workload.unsimulatedReads ?? []).map((read) => read.pause))
   if (limit === null || isUnconfirmed === true || pause >= (limit === 'any' ? Infinity : limit)) return row

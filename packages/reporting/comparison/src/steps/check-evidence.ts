@@ -16,7 +16,7 @@ export interface Evidence {
   readonly lagErrorChecks: readonly LagErrorCheck[]
 }
 
-export async function checkEvidence(workload: Workload, samples: Samples): Promise<Evidence> {
+export async function checkEvidence(workload: Workload, samples: Pick<Samples, 'getUnmitigated'>): Promise<Evidence> {
   const hasLog = workload.lagErrors !== undefined || workload.clients.some(({ observed }) => observed !== undefined)
   const unmitigated = hasLog ? await samples.getUnmitigated() : NO_JOBS
   return { logChecks: checkAgainstLog(workload, unmitigated), lagErrorChecks: checkLagErrors(workload, unmitigated) }
@@ -38,7 +38,7 @@ export function findGaps(workload: Workload, { logChecks, lagErrorChecks }: Evid
 }
 
 export const isUnconfirmed = (
-  { mitigation, isLimitUnknown }: ComparedMitigation,
+  { mitigation, isLimitUnknown }: Pick<ComparedMitigation, 'mitigation' | 'isLimitUnknown'>,
   workload: Workload,
   evidence: Evidence,
 ): boolean =>

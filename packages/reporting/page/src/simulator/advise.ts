@@ -1,14 +1,18 @@
 /** Finds what `compare` says about a workload: its recommendation, and each mitigation's snippets and lag limit. */
 
 import {
+  capLimit,
+  checkEvidence,
   compareMitigations,
   findLagLimit,
   findObstacle,
   findReadOnlyFix,
+  isUnconfirmed,
   listMitigations,
   parseMitigation,
   dryRun,
   shareRuns,
+  simulateRun,
   tryMitigation,
   writeCode,
   type Snippet,
@@ -109,6 +113,7 @@ export async function findFacts(workload: Workload): Promise<Facts> {
   // Faults can add to the lag on the page's axis, so a limit on that axis would promise too much.
   const hasLimits =
     error === null && workload.faults.length === 0 && workload.steps.every(({ kind }) => kind !== 'fault')
+  const evidence = await checkEvidence(workload, { getUnmitigated: () => simulateRun(workload, 0, simulateWorkload) })
   const facts: Partial<Record<AnswerKey, AnswerFacts>> = {}
   for (const { key, mitigation: name } of listAnswers(workload.server.dialect)) {
     const mitigation = parseMitigation(name)
@@ -118,7 +123,9 @@ export async function findFacts(workload: Workload): Promise<Facts> {
     const found = hasLimits
       ? await findLagLimit(changed, { jobTime: time, run: simulateWorkload, allowsStale: true })
       : null
-    const limit = found === null || found.isLimitUnknown === true ? null : found.limit
+    const row = { mitigation, limit: found === null || found.isLimitUnknown === true ? null : found.limit }
+    const limit =
+      row.limit !== null && isUnconfirmed(row, workload, evidence) ? 'unconfirmed' : capLimit(row, workload).limit
     facts[key] = {
       code: writeCode(mitigation, workload),
       obstacle: findObstacle(mitigation, workload),
