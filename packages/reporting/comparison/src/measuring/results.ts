@@ -212,7 +212,7 @@ export const outdatedShare: Figure = (totals) => weigh(totals, (one) => share(co
 export const wrongShare: Figure = (totals) => weigh(totals, (one) => share(one.failed + countOutdated(one), one.jobs))
 export const countPerJob = (totals: JobTotals, name: keyof JobCounts): number =>
   weigh(totals, (one) => share(one[name], one.jobs))
-/** Returns the share of the attempts that failed, among those that stand for the lag error at this position. */
+/** Returns the share of simulated attempts that were rejected, for the kind of request in `lagErrors[at]`. */
 export const rejectedShare = (totals: JobTotals, at: number): number =>
   weigh(totals, ({ lagErrors }) => {
     const { rejected, attempts } = lagErrors[at] ?? NO_REJECTIONS

@@ -63,7 +63,7 @@ export interface Exchange extends Arrival {
   readonly error: string
   /** Whether the node refused the request because it lacked a required index. */
   readonly isBehind: boolean
-  /** Whether the response looks normal, although the node lacked a write that would have changed it. */
+  /** Whether a lagging standby returned a stale value, or a misleading error such as a 403 for a new token. */
   readonly isWrong: boolean
   readonly served: ServeInfo
   readonly createsToken: boolean

@@ -16,7 +16,7 @@ export interface MeasuredLag {
   readonly median: number
   readonly p90: number
   readonly p99: number
-  /** The longest lag plus `margin`. */
+  /** The longest lag between stalls plus `margin`, in milliseconds and rounded up. */
   readonly max: number
   readonly margin: number
   readonly samples: number
