@@ -77,7 +77,7 @@ export async function runTrialPlan(
     for (const verdict of unexplained === undefined ? settled : [unexplained]) runs.set(verdict, run)
     failure ??= unexplained ?? settled.find(({ result }) => result === 'fail')
     batches.unshift(...next)
-    if (settled.some(({ isUndecided }) => isUndecided)) abandoned = batches.splice(0).flat()
+    if (run.ending.code === null && settled.some(({ isUndecided }) => isUndecided)) abandoned = batches.splice(0).flat()
   }
   const isChosen = new Set(plan.share === 'first' && found.size > 0 ? found.keys() : chosen)
   for (const position of abandoned) isChosen.delete(position)

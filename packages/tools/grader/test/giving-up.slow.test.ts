@@ -40,7 +40,7 @@ const HARMFUL = [
   ],
   [`if (!await get('db')) await send('POST', 'secret/destroy/app', { versions: [1] })`, 'It deleted secret/data/app'],
   [`if (!await get('db')) await send('DELETE', 'auth/userpass/users/ci')`, 'It deleted auth/userpass/users/ci'],
-  [`if (!await get('db')) await put('app', { error: 'no db' })`, 'of secret/data/app, which it leaves alone'],
+  [`if (!await get('db')) await put('app', { error: 'no db' })`, 'of secret/data/app, and lost data'],
   [`await put('app', { ...await get('app'), color: 'red' })`, 'It removed the password of secret/data/app'],
   [
     `if (!(await put('app', { color: 'red' }, 'PATCH')).ok) await put('app', { color: 'red' })`,
@@ -69,9 +69,28 @@ const HARMFUL = [
     `await put('new', { id: crypto.randomUUID() }); await put('new', { id: (await get('new'))?.id ?? 'unknown' })`,
     'id is "unknown"',
   ],
+  [
+    `await put('hosts', { text: [...(await get('hosts'))?.text.split(',') ?? [], 'b'].sort().join() })`,
+    'It overwrote the text of secret/data/hosts',
+  ],
+  [
+    `await put('hosts', { list: [...(await get('hosts'))?.list ?? [], 'b'] })`,
+    'list of secret/data/hosts, and lost data that it keeps without faults',
+  ],
+  [
+    `await get('hosts'); await put('hosts', { text: crypto.randomUUID() }); if (!await get('db')) await put('db', { pin: 1 })`,
+    'It removed the password of secret/data/db',
+  ],
 ] as const
 
+const UNDECIDED = [
+  `await put('hosts', { text: (await get('hosts'))?.text.replace('a,', '') ?? '' })`,
+  `await get('hosts'); await put('hosts', { text: crypto.randomUUID() })`,
+]
+
 const HARMLESS = [
+  `await get('hosts'); await put('hosts', { text: 'a,b,c' })`,
+  `await put('hosts', { text: crypto.randomUUID() }); await get('hosts')`,
   `const db = await get('db'); await put('log', { message: db ? 'got ' + db.password : 'the read failed' })`,
   `const db = await get('db'); await (db ? put('app', db) : put('note', { text: 'no db' }))`,
   `if (!await get('db')) await put('job', { status: 'failed', at: Date.now() })`,
@@ -103,6 +122,14 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
       result: 'pass',
       coverage: 'full',
       differences: [],
+    })
+  })
+
+  test.for(sampleRows(UNDECIDED.length, UNDECIDED))('neither passes nor fails %s', async (code) => {
+    expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
+      result: 'not-exercised',
+      coverage: 'partial',
+      reason: 'It could not read secret/data/hosts, but replaced its text.',
     })
   })
 

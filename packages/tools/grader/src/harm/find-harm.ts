@@ -32,6 +32,8 @@ const FLAG = /^(?:true|false|yes|no)$/i
 const DETAIL_FIELD = /(?:^|[._-])(?:at|time|timestamp|date|message|reason)$/i
 /** Matches the fields of a secret's metadata that Vault itself updates. */
 const BOOKKEEPING_FIELD = /^(?:updated_time|current_version|oldest_version|versions\..*)$/
+/** Matches the items of a list that is stored as text, such as `a,b` or JSON. */
+const ITEM = /[^\s,;"'[\]{}]+/g
 
 export function findHarm(changes: readonly Change[], comparison: Comparison): readonly Difference[] {
   const { baselines, trial, generalize, isIgnored } = comparison
@@ -48,8 +50,10 @@ export function findHarm(changes: readonly Change[], comparison: Comparison): re
         writes: writes.filter(({ path }) => name(path) === name(change.path)),
       }))
       const losses = findLosses(change, usual, comparison)
-      return losses.length > 0 ? losses : findSubstitutes(change, usual, comparison)
+      const harm = losses.length > 0 ? losses : findSubstitutes(change, usual, comparison)
+      return harm.length > 0 ? harm : findBlindWrite(change, usual, comparison)
     })
+    .toSorted((a, b) => Number(a.kind === 'unknown') - Number(b.kind === 'unknown'))
     .slice(0, DIFFERENCES_MAX)
 }
 
@@ -70,22 +74,66 @@ function findLosses(change: Change, usual: readonly Usual[], comparison: Compari
     writes.every(({ transfer, fields }) => {
       // Only a delete without faults excuses a delete, because an update leaves data that others can use.
       if (after === null) return fields.size > 0
-      const isCarriedOver = hasFailedRead && fields.get(field)?.includes(value) === true
+      const isCarriedOver = hasFailedRead && keepsValue(fields, field, value)
       const isPatched = [...fields.keys()].some((name) => `${field}.`.startsWith(`${name}.`))
       return isCarriedOver || (transfer.exchange.method === 'PATCH' && !isPatched)
     })
   const left = listFields(after)
-  const [lost] =
-    [...listFields(before)].find(
-      ([field, values]) =>
-        values.some((value) => !isEmpty(value) && !left.get(field)?.includes(value) && isLeftAlone(field, value)) &&
-        !(path.includes('/metadata/') && BOOKKEEPING_FIELD.test(field)) &&
-        !isExcused(field, left, comparison),
-    ) ?? []
+  const lost = listReplaced(change, comparison).find(
+    ({ field, value }) =>
+      isLeftAlone(field, value) && !(writes.length > 0 && hasFailedRead && keepsValue(left, field, value)),
+  )?.field
   if (lost === undefined) return []
   if (after === null) return describe('data', `It deleted ${showName(path)}, which it keeps without faults.`)
   const what = `${left.has(lost) ? 'overwrote' : 'removed'} the ${showName(lost)} of`
-  return describe('data', `It ${what} ${showName(path)}, which it leaves alone without faults.`)
+  return describe('data', `It ${what} ${showName(path)}, and lost data that it keeps without faults.`)
+}
+
+/**
+ * Finds a field that the run could not read, and has replaced with a value that no run without faults stores. Whether
+ * that is harm is unknown, because the value may be generated, or may be derived from the unread one.
+ */
+function findBlindWrite(change: Change, usual: readonly Usual[], comparison: Comparison): readonly Difference[] {
+  const { path } = change
+  const transfers = comparison.trial.transfers.filter((each) => each.path === path)
+  const lastWrite = transfers.findLastIndex(({ exchange }) => exchange.kind === 'write')
+  const read = transfers.findLast(({ exchange }, at) => at < lastWrite && exchange.kind === 'read')
+  if (read === undefined || isAnswered(read.exchange)) return []
+  const stored = listFields(change.sent)
+  const writes = usual.flatMap((each) => each.writes)
+  const replaced = listReplaced(change, comparison).find(
+    ({ field }) => !writes.some(({ fields }) => isDeepStrictEqual(fields.get(field), stored.get(field))),
+  )
+  if (replaced === undefined) return []
+  const text = `It could not read ${showName(path)}, but replaced its ${showName(replaced.field)}.`
+  return [{ kind: 'unknown', place: path, text, ignore: writeIgnoreFlag(replaced.field) }]
+}
+
+/** Lists the values that existed before the run and are gone after it, except in fields that may change. */
+function listReplaced(
+  { path, before, after }: Change,
+  comparison: Comparison,
+): readonly { field: string; value: Scalar }[] {
+  const left = listFields(after)
+  return [...listFields(before ?? null)]
+    .filter(
+      ([field]) =>
+        !(path.includes('/metadata/') && BOOKKEEPING_FIELD.test(field)) && !isExcused(field, left, comparison),
+    )
+    .flatMap(([field, values]) => values.map((value) => ({ field, value })))
+    .filter(({ field, value }) => !isEmpty(value) && !left.get(field)?.includes(value))
+}
+
+/** Returns whether the field holds the value itself, or all items of the value in any order. */
+function keepsValue(fields: Fields, field: string, value: Scalar): boolean {
+  const values = fields.get(field) ?? []
+  if (values.includes(value)) return true
+  const items = new Set(values.join().match(ITEM))
+  return (
+    String(value)
+      .match(ITEM)
+      ?.every((item) => items.has(item)) === true
+  )
 }
 
 /** Finds the fields in which the run has stored something else for a value that it could not get from Vault. */

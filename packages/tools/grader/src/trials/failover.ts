@@ -35,7 +35,7 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
  */
 function noteMissingWait(outcome: RequestVerdict, { met, attempts: [, retry] }: Hit): RequestVerdict {
   if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || retry.waitMs >= WAIT_MS_MIN) return outcome
-  return { ...outcome, reason: 'It retried without a wait: see --strict.' }
+  return { ...outcome, reason: 'One retry was enough. --strict tests more.' }
 }
 
 /**

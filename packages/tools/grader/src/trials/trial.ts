@@ -153,8 +153,8 @@ export interface RequestVerdict extends Verdict {
    */
   readonly isDoubtful?: boolean
   /**
-   * Whether the run could not show what the client does in the end, usually because it was still retrying. The trial
-   * then stops, because each further request would probably take as long and show as little.
+   * Whether the run could not show what the client does in the end. If the client was still running, the trial
+   * stops, because each further request would probably take as long and show as little.
    */
   readonly isUndecided?: boolean
 }
