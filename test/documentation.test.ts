@@ -175,13 +175,13 @@ function writeHeadlineFigures(): string {
   }
   const start = ['start', 'serve, one node, warm'] as const
   const tokens = ['live', 'Vault in dev mode'] as const
-  return `${measuredOn('forwarding').replace(' -- --part forwarding', '')}
+  return `${measuredOn('forwarding').replace(' -- --part forwarding', '').replace(/:$/, ' or later:')}
 
 - At a lag of 100 ms, creating a token and reading with it takes ${quoteJob("the Go client's retries")} ms with the Go client's retries, ${quoteJob('allow_forwarding_via_token')} ms with
   forwarding, and ${quoteJob('batch tokens')} ms with a batch token.
 - An installed \`serve\` with one node answers after ${quote(...start)} ms (${quote('start', 'serve, one node, cold')} ms the first time), and \`vault server -dev\` after ${quote(...start, 'rival')} ms.
 - That node stores ${quote(...tokens)} service tokens a second on disk, and \`vault server -dev\` ${quote(...tokens, 'rival')} in memory.
-- \`compare\` without flags takes ${quote('start', 'compare, warm')} ms.
+- \`compare --lag 300ms..3s\` takes ${quote('start', 'compare --lag 300ms..3s, warm')} ms.
 `
 }
 
