@@ -24,7 +24,7 @@ import { origin, run } from './command.ts'
 import { measureLive, measureServer } from './live.ts'
 import { measureManyTokens } from './many-tokens.ts'
 import { checkRelease } from './release-check.ts'
-import { findWidth, printRows, showProgress, writeResult } from './result.ts'
+import { findWidth, printRows, showProgress, VERSION, writeResult } from './result.ts'
 import { measureStartUp } from './start-up.ts'
 import { installOwn, ROOT, type Version } from './versions.ts'
 
@@ -87,7 +87,7 @@ function report(name: string, { result, text, chart, usedFlags }: Measured, flag
   showProgress('')
   if (usedFlags.length > 0) console.log(`npm run bench -- --part ${name} ${usedFlags.join(' ')}\n`)
   console.log(text)
-  const files = [writeOut(flags, `${name}.json`, formatResult(result))]
+  const files = [writeOut(flags, `${name}.json`, formatResult(result, VERSION))]
   if (typeof chart === 'string') files.push(writeOut(flags, `${name}.svg`, chart))
   console.log(`Wrote ${files.join(' and ')}\n`)
 }

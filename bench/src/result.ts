@@ -4,13 +4,21 @@ import { formatResult, type Machine } from '@fourtwelve/benchmark/measuring/resu
 import { tableText, WIDTH, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { readFileSync, writeFileSync } from 'node:fs'
 
+export const VERSION: string = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).version
+
+interface Origin {
+  readonly version: string
+  readonly date: string
+  readonly machine: Machine
+}
+
 const fileOf = (name: string): URL => new URL(`../results/${name}.json`, import.meta.url)
 
 /** Writes bench/results/<name>.json, from which the manual takes its figures. */
-export const writeResult = (name: string, result: object): void => writeFileSync(fileOf(name), formatResult(result))
+export const writeResult = (name: string, result: object): void =>
+  writeFileSync(fileOf(name), formatResult(result, VERSION))
 
-export const readResult = <Result>(name: string): Result & { readonly date: string; readonly machine: Machine } =>
-  JSON.parse(readFileSync(fileOf(name), 'utf8'))
+export const readResult = <Result>(name: string): Result & Origin => JSON.parse(readFileSync(fileOf(name), 'utf8'))
 
 /**
  * On a terminal, replaces the progress line, which an empty text clears. Elsewhere, prints the text unless it is empty.

@@ -23,6 +23,7 @@ import type { CommandContext } from '../../terminal/command.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
+import { VERSION } from '../../terminal/version.ts'
 
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
 const PROGRESS_MS = 250
@@ -72,7 +73,7 @@ async function bench(flags: BenchFlags, io: Io): Promise<void> {
     file.close()
     return join(flags.out, name)
   }
-  write('forwarding.json', formatResult(result))
+  write('forwarding.json', formatResult(result, VERSION))
   const tables = write('forwarding.txt', `${repeat}\n\n${formatTables(result)}`)
   const svg = drawChart(result)
   const chart = svg === null ? undefined : write('forwarding.svg', svg)

@@ -22,8 +22,8 @@ const machine = (): Machine => ({
   load: loadavg()[0] ?? 0,
 })
 
-/** Formats a benchmark's result as JSON, with the date and a description of the machine added. */
-export function formatResult(result: object): string {
+/** Formats a benchmark's result as JSON, and adds the version of fourtwelve, the date and the machine. */
+export function formatResult(result: object, version: string): string {
   const date = new Date().toISOString().slice(0, 10)
-  return `${JSON.stringify({ date, machine: machine(), ...result }, null, 2)}\n`
+  return `${JSON.stringify({ version, date, machine: machine(), ...result }, null, 2)}\n`
 }
