@@ -1,4 +1,4 @@
-/** Conventions and layers (docs/architecture.md), checked on the source itself. */
+/** Conventions and layers (docs/development/architecture.md), checked on the source itself. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'

@@ -17,13 +17,13 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const FILES = [
   'README.md',
   'docs/tutorial.md',
-  'docs/writing-scenarios.md',
-  ...leaveRowsToLong(['docs/compare.md', 'docs/sweep.md']),
+  'docs/guides/scenarios.md',
+  ...leaveRowsToLong(['docs/guides/compare.md', 'docs/guides/sweep.md']),
   'docs/412.md',
-  'docs/explain.md',
-  'docs/live-cluster.md',
-  'docs/scenarios.md',
-  'docs/fuzzing.md',
+  'docs/guides/explain.md',
+  'docs/guides/live-cluster.md',
+  'docs/reference/scenarios.md',
+  'docs/guides/fuzzing.md',
 ]
 /** The commands of one file. */
 const TIMEOUT_MS = 1_800_000

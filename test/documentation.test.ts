@@ -140,7 +140,7 @@ const scenarioList = (numbers: readonly number[]): string =>
     .map((file) => {
       const scenario: unknown = parse(readFileSync(join(ROOT, 'scenarios', file), 'utf8'))
       const { question, answer } = scenario as { readonly question: string; readonly answer: string }
-      return `${wrapLines(`- ${file.slice(0, 2)}: [${question}](../scenarios/${file}) ${answer.trim()}`, COLUMNS)}\n`
+      return `${wrapLines(`- ${file.slice(0, 2)}: [${question}](../../scenarios/${file}) ${answer.trim()}`, COLUMNS)}\n`
     })
     .join('')
 
@@ -350,7 +350,7 @@ const PAGES = [
 ].filter((file) => file.endsWith('.md'))
 
 test('the manual explains every cause of forwarding', () => {
-  const text = readPage('docs/live-reference.md')
+  const text = readPage('docs/reference/live-cluster.md')
   expect(FORWARD_CAUSES.filter((cause) => !text.includes(`| ${code(cause)} |`))).toEqual([])
 })
 

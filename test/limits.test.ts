@@ -1,6 +1,7 @@
 /**
- * Checks that every figure in docs/limits.md equals the constant that defines it. In each row, an HTML comment after
- * the figure names the source file and the constant. A link would be dead in the npm package, which ships no source.
+ * Checks that every figure in docs/reference/limits.md equals the constant that defines it. In each row, an HTML
+ * comment after the figure names the source file and the constant. A link would be dead in the npm package, which ships
+ * no source.
  */
 
 import { micros, MICROS_PER_SECOND, milliseconds, seconds } from '@fourtwelve/protocol'
@@ -30,7 +31,7 @@ const UNITS_IN_NAMES: Record<string, number> = {
   DAYS: seconds(86_400),
 }
 
-const rows = readFileSync(new URL('docs/limits.md', ROOT), 'utf8')
+const rows = readFileSync(new URL('docs/reference/limits.md', ROOT), 'utf8')
   .split('\n')
   .filter((line) => line.startsWith('| ') && !line.startsWith('| What |'))
 

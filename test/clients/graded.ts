@@ -1,4 +1,7 @@
-/** The rows of the table in docs/clients.md: each client as it comes and with our fix, and what `grade` measured. */
+/**
+ * The rows of the table in docs/reference/clients.md: each client as it comes and with our fix, and what `grade`
+ * measured.
+ */
 
 import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import { SNIPPETS, writeSidecarSnippet } from '@fourtwelve/comparison'

@@ -1,5 +1,6 @@
 /**
- * The table in docs/clients.md shows grades.json, which all-grades.long.test.ts measures. To rewrite the table:
+ * The table in docs/reference/clients.md shows grades.json, which all-grades.long.test.ts measures. To rewrite the
+ * table:
  * `npx vitest run test/clients/table -u`
  */
 
@@ -10,7 +11,7 @@ import { expect, test } from 'vitest'
 import { versionOf } from './clients.ts'
 import { AS_IT_COMES, measuredOf, nameRow, readGrades, ROWS, type Measured } from './graded.ts'
 
-const PAGE = fileURLToPath(new URL('../../docs/clients.md', import.meta.url))
+const PAGE = fileURLToPath(new URL('../../docs/reference/clients.md', import.meta.url))
 const TRIALS = listTrials('vault').filter((name) => name !== 'baseline')
 const CELLS = { pass: '**pass**', fail: 'fail', 'not-exercised': 'not exercised' }
 

@@ -1,4 +1,6 @@
-/** Why a tool misses a bug. The table in docs/bugs-found.md shows a reason only while the tool misses that bug. */
+/**
+ * Why a tool misses a bug. The table in docs/reference/accuracy.md shows a reason only while the tool misses that bug.
+ */
 
 interface Reasons {
   /** Why `grade` misses the bug even with `--strict`. */

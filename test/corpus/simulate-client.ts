@@ -12,7 +12,7 @@ import type { CorpusClient } from './results.ts'
 type Options = Parameters<typeof simulate>[0]
 type Bounds = NonNullable<Parameters<typeof anyConditions>[0]>
 
-/** The number of runs of a property that docs/property-tests.md advises. */
+/** The number of runs of a property that docs/guides/property-tests.md advises. */
 const RUNS = 300
 const SEEDS = Array.from({ length: 10 }, (_, at) => 7919 * (at + 1))
 /** A bug counts as found if the property holds with at most this many seeds. */

@@ -1,4 +1,7 @@
-/** The tables in docs/bugs-found.md show the stored results. To rewrite them: `npx vitest run test/corpus/table -u` */
+/**
+ * The tables in docs/reference/accuracy.md show the stored results. To rewrite them: `npx vitest run test/corpus/table
+ * -u`
+ */
 
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -7,7 +10,7 @@ import { BUGS, CORRECT } from './clients/index.js'
 import { MISSES } from './misses.ts'
 import { isTrial, readResults, UNTESTED, type CorpusClient } from './results.ts'
 
-const PAGE = fileURLToPath(new URL('../../docs/bugs-found.md', import.meta.url))
+const PAGE = fileURLToPath(new URL('../../docs/reference/accuracy.md', import.meta.url))
 const TITLES = { grade: '`grade`', strict: '`grade --strict`', simulate: '`simulate`' }
 type Tool = keyof typeof TITLES
 type Bug = (typeof BUGS)[number]

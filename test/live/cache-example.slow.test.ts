@@ -1,4 +1,4 @@
-/** Runs the cache of docs/events.md against a live cluster. */
+/** Runs the cache of docs/guides/events.md against a live cluster. */
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { serve, type ServedCluster } from './serve-events.ts'
 
 const [, EXAMPLE] =
-  /^```js\n([^]*?)^```/m.exec(readFileSync(new URL('../../docs/events.md', import.meta.url), 'utf8')) ?? []
+  /^```js\n([^]*?)^```/m.exec(readFileSync(new URL('../../docs/guides/events.md', import.meta.url), 'utf8')) ?? []
 
 /** Changes the secret while the cache is subscribed at `node`, and returns what the cache prints. */
 async function changeSecret(cluster: ServedCluster, node: string): Promise<string> {

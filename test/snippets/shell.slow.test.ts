@@ -39,7 +39,7 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
       replication: { ...SHORT_WAIT, allow_forwarding_via_header: true },
     })
     await holdStandby(cluster)
-    const written = ['412', 'explain', 'mitigations']
+    const written = ['412', 'guides/explain', 'mitigations']
       .map((page) => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
       .join('')
       .replaceAll(/<!-- generated[^]*?<!-- end -->/g, '')

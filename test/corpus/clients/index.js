@@ -1,4 +1,4 @@
-/** All clients of the corpus (docs/bugs-found.md). */
+/** All clients of the corpus (docs/reference/accuracy.md). */
 
 import { CORRECT } from './correct.js'
 import { EFFECT_BUGS } from './effect-bugs.js'

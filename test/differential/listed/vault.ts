@@ -1,4 +1,7 @@
-/** Where fourtwelve differs from Vault 1.19.0. docs/compatibility.md#api-differences has each row, by its name. */
+/**
+ * Where fourtwelve differs from Vault 1.19.0. docs/reference/compatibility.md#api-differences has each row, by its
+ * name.
+ */
 
 import type { ListedDifference } from './row.ts'
 

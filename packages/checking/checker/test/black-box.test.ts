@@ -1,6 +1,6 @@
 /**
  * Histories of servers that do not report their state, such as real ones. Each invariant checks what it can, and
- * nothing else. docs/histories.md has the same table.
+ * nothing else. docs/reference/histories.md has the same table.
  */
 
 import { createHistoryChecker, INVARIANTS, type InvariantResult } from '@fourtwelve/checker'

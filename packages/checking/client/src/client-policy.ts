@@ -24,7 +24,7 @@ export interface ClientPolicy {
   readonly followRedirects: number
   /**
    * The time limit for the whole call, including all attempts and the waits between them
-   * (docs/clients.md#go-client-timeout).
+   * (docs/reference/clients.md#go-client-timeout).
    */
   readonly timeout: Micros
 }
@@ -59,8 +59,9 @@ interface RetriedErrors {
 }
 
 /**
- * What a client does with Retry-After (docs/clients.md#retry-after). `go`: after a 429 or a 503, it waits that long.
- * `urllib3`: it waits that long before any retry, unless that is 0, and also retries a 413, 429 or 503 that has it.
+ * What a client does with Retry-After (docs/reference/clients.md#retry-after). `go`: after a 429 or a 503, it waits
+ * that long. `urllib3`: it waits that long before any retry, unless that is 0, and also retries a 413, 429 or 503 that
+ * has it.
  */
 type RetryAfterRule = 'go' | 'urllib3'
 
@@ -75,7 +76,7 @@ export type IndexPolicy =
   | { readonly kind: 'forget' }
   /**
    * The client sends every remembered index with every request, to read its own writes
-   * (docs/clients.md#go-client-read-your-writes).
+   * (docs/reference/clients.md#go-client-read-your-writes).
    */
   | {
       readonly kind: 'remember'

@@ -57,7 +57,7 @@ const LINEAR_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
   maxWait: milliseconds(1500),
 }
 
-/** DefaultConfig of the Go client follows Retry-After since api 1.21 (docs/clients.md#retry-after). */
+/** DefaultConfig of the Go client follows Retry-After since api 1.21 (docs/reference/clients.md#retry-after). */
 const GO_RETRY: typeof LINEAR_RETRY = { ...LINEAR_RETRY, retryAfter: 'go' }
 
 /** The timeout in the Go client's DefaultConfig. */
@@ -94,7 +94,7 @@ const AGENT: ClientPolicy = { ...GO, retry: { ...LINEAR_RETRY, max: 12 }, index:
 const PROXY: ClientPolicy = { ...AGENT, index: { ...GO_READ_YOUR_WRITES, sharedBy: 'all' } }
 
 /**
- * Models OpenBao's Go client with DefaultStrongConsistency (docs/openbao-reference.md#clients). Without that option,
+ * Models OpenBao's Go client with DefaultStrongConsistency (docs/openbao.md#clients). Without that option,
  * the client behaves like the preset `go`.
  */
 const BAO_STRONG: ClientPolicy = {
@@ -109,8 +109,9 @@ const BAO_LIBRARY: ClientPolicy = {
 }
 
 export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { readonly help: string }>> = {
-  // Models hvac, node-vault, spring-vault, VaultSharp, vaultrs and most others (docs/clients.md#other-clients). Their
-  // timeouts vary widely, so this preset uses the Go client's, and differs from `go` only in retries and redirects.
+  // Models hvac, node-vault, spring-vault, VaultSharp, vaultrs and most others
+  // (docs/reference/clients.md#other-clients). Their timeouts vary widely, so this preset uses the Go client's, and
+  // differs from `go` only in retries and redirects.
   none: {
     help: 'No retries, like most client libraries: hvac, node-vault, Spring Vault.',
     ...LIBRARY,
@@ -118,14 +119,14 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
 
   // Models DefaultConfig(), as in vault-client-go, Vault Secrets Operator, the CSI provider, Concourse and bank-vaults.
   // After a 412, the first retry comes after at least 1 s, and the last after 3.0 to 4.5 s
-  // (docs/clients.md#other-clients).
+  // (docs/reference/clients.md#other-clients).
   go: {
     help: 'The Go client with its defaults. It retries a 412 twice, within 4.5 s.',
     ...GO,
   },
 
   // Models a bare `&Config{Address: ...}`, which GitLab Runner passes to OpenBao's fork of the client. MaxRetries and
-  // Timeout are then 0, because NewClient sets only the waits (docs/clients.md#go-client-bare-config).
+  // Timeout are then 0, because NewClient sets only the waits (docs/reference/clients.md#go-client-bare-config).
   'go-no-retry': {
     help: 'A Go client without DefaultConfig: no retries, like GitLab Runner.',
     ...GO,
@@ -133,7 +134,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     timeout: NO_TIMEOUT,
   },
 
-  // Terraform's provider always sets ReadYourWrites (docs/clients.md#go-client-read-your-writes).
+  // Terraform's provider always sets ReadYourWrites (docs/reference/clients.md#go-client-read-your-writes).
   'read-your-writes': {
     help: 'The Go client with ReadYourWrites, like Terraform: sends X-Vault-Index.',
     ...GO,
@@ -170,7 +171,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   },
 
   // `Retry(total=3, backoff_factor=0.1)` of urllib3, from the documentation of hvac. It retries neither POST nor LIST
-  // (docs/clients.md#hvac-recipe).
+  // (docs/reference/clients.md#hvac-recipe).
   'hvac-retry': {
     help: 'hvac configured as in its documentation. It retries three times within 0.6 s, but never retries a POST.',
     ...LIBRARY,
@@ -205,7 +206,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
   },
 
-  // with_retries(Vault::MissingRequiredStateError) of vault-ruby (docs/clients.md#other-clients).
+  // with_retries(Vault::MissingRequiredStateError) of vault-ruby (docs/reference/clients.md#other-clients).
   'vault-ruby-retry': {
     help: 'vault-ruby in a with_retries block. It retries twice, within 0.15 s.',
     ...LIBRARY,

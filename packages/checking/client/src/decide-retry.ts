@@ -34,9 +34,8 @@ export type Decision =
 const DONE: Decision = { kind: 'done' }
 
 /**
- * Decides in the order of `Do` in go-retryablehttp (docs/clients.md#go-client-retry): deadline, redirect, final
- * response, retries used up, wait.
- * @param unit a random number for this attempt, at least 0 and below 1.
+ * Decides in the order of `Do` in go-retryablehttp (docs/reference/clients.md#go-client-retry): deadline, redirect,
+ * final response, retries used up, wait. @param unit a random number for this attempt, at least 0 and below 1.
  */
 export function decide(policy: ClientPolicy, attempt: Attempt, unit: number): Decision {
   if (!Number.isInteger(attempt.number) || attempt.number < 1) {

@@ -36,7 +36,7 @@ export const FAST_RETRY: RetryPolicy = {
 
 /**
  * The retry policy of `withRetries(5, 1000)` in vault-java-driver: five retries, 1 s apart. The driver does not retry a
- * 429 (docs/clients.md#pitfalls).
+ * 429 (docs/reference/clients.md#pitfalls).
  */
 export const JAVA_RETRY: RetryPolicy = {
   kind: 'listed',

@@ -1,5 +1,5 @@
 /**
- * The Go client's MergeReplicationStates, with its bugs (docs/clients.md#merge-states; api/client.go).
+ * The Go client's MergeReplicationStates, with its bugs (docs/reference/clients.md#merge-states; api/client.go).
  *
  * - Two stored states that are both incomparable with a new one make three, and the next merge drops all three.
  * - A new state that one of them covers is stored if it is incomparable with the other, which makes three too.

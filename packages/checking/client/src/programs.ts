@@ -1,6 +1,7 @@
 /**
  * The table of well-known Vault client programs, keyed by the names that `--client` accepts. `compare`, `grade`,
- * `import` and the manual all take their facts from it. The sources are listed in docs/clients.md#other-clients.
+ * `import` and the manual all take their facts from it. The sources are listed in
+ * docs/reference/clients.md#other-clients.
  */
 
 import type { Dialect, DialectName } from '@fourtwelve/protocol'

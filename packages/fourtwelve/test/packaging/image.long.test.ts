@@ -92,7 +92,8 @@ describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
   })
 
   test.skipIf(lacks('vault', 'version'))('replaces the dev server in the Compose file of the manual', async () => {
-    const [, diff = ''] = /^```diff\n([^]*?)^```/m.exec(readFileSync(`${ROOT}docs/installation.md`, 'utf8')) ?? []
+    const [, diff = ''] =
+      /^```diff\n([^]*?)^```/m.exec(readFileSync(`${ROOT}docs/guides/installation.md`, 'utf8')) ?? []
     const { vault, setup } = parse(diff.replaceAll(/^(?:-.*\n|.)/gm, '')).services
     const options = Object.entries(vault.environment).map((pair) => `--env ${pair.join('=')}`)
     const { id, url } = await startContainer(options.join(' '), vault.command)

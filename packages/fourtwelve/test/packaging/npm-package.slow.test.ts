@@ -26,9 +26,12 @@ beforeAll(async () => {
   writePropertyTests()
 }, COMMAND_MS_MAX)
 
-/** The example of docs/property-tests.md for each runner. Each has it once more, with a client that does not retry. */
+/**
+ * The example of docs/guides/property-tests.md for each runner. Each has it once more, with a client that does not
+ * retry.
+ */
 function writePropertyTests(): void {
-  const page = readFileSync(new URL('../../../../docs/property-tests.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../../docs/guides/property-tests.md', import.meta.url), 'utf8')
   const example = /^```js\n([^]*?)^```/m.exec(page)?.[1] ?? ''
   const once = example.slice(example.indexOf('const given')).replace('RETRIES = 6', 'RETRIES = 0')
   const both = `${example.replace('(property)', '(property, { numRuns: 20 })')}\n{\n${once}}\n`
@@ -109,15 +112,15 @@ async function request(url, options) {
   }
 }`
 
-test('the first example of docs/testing-clients.md passes', async () => {
-  const text = readFileSync(new URL('../../../../docs/testing-clients.md', import.meta.url), 'utf8')
+test('the first example of docs/guides/testing-clients.md passes', async () => {
+  const text = readFileSync(new URL('../../../../docs/guides/testing-clients.md', import.meta.url), 'utf8')
   writeFileSync(join(folder, 'first.test.ts'), /^```ts\n([^]*?)^```/m.exec(text)?.[1] ?? '')
   writeFileSync(join(folder, 'my-client.js'), CLIENT)
   expect((await run('npx vitest run first.test.ts')).out).toMatch(/Tests +1 passed/)
 })
 
-test('the property "no harm" of docs/property-tests.md fails only for a job that hides an error', async () => {
-  const page = readFileSync(join(ROOT, 'docs/property-tests.md'), 'utf8')
+test('the property "no harm" of docs/guides/property-tests.md fails only for a job that hides an error', async () => {
+  const page = readFileSync(join(ROOT, 'docs/guides/property-tests.md'), 'utf8')
   const blocks = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code = '']) => code)
   const correct = blocks.find((code) => code.includes('no harm')) ?? ''
   const jobs = [

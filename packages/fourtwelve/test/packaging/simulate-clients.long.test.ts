@@ -1,4 +1,7 @@
-/** `simulate` in the packed package, with the clients that docs/property-tests.md names, on each version of Node.js. */
+/**
+ * `simulate` in the packed package, with the clients that docs/guides/property-tests.md names, on each version of
+ * Node.js.
+ */
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

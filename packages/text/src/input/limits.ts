@@ -1,6 +1,6 @@
 /**
- * Defines the limits on all YAML and JSON that users pass (docs/limits.md#files). Together with the size limit for each
- * kind of file, they bound the time and memory that parsing can take.
+ * Defines the limits on all YAML and JSON that users pass (docs/reference/limits.md#files). Together with the size
+ * limit for each kind of file, they bound the time and memory that parsing can take.
  */
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Runs the shell command of `--always` repeatedly while a daemon is graded. Once the command has succeeded, it must
- * keep succeeding until the run ends (docs/grade.md#daemons).
+ * keep succeeding until the run ends (docs/guides/grade.md#daemons).
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-/** Works out whether a trial tested a program fully, partly or not at all (docs/grade-reference.md#coverage). */
+/** Works out whether a trial tested a program fully, partly or not at all (docs/guides/grade.md#coverage). */
 
 import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
 import { showName } from './effects/difference.ts'

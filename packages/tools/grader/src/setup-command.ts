@@ -1,4 +1,6 @@
-/** Runs the command of `--setup`, and reads the variables that it leaves for the program (docs/grade.md#setup). */
+/**
+ * Runs the command of `--setup`, and reads the variables that it leaves for the program (docs/guides/grade.md#setup).
+ */
 
 import { readTextFile } from '@fourtwelve/files'
 import { UserError } from '@fourtwelve/text'

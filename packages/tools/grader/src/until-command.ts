@@ -1,5 +1,5 @@
 /**
- * Runs the shell command of `--until`, which succeeds when a daemon has done its work (docs/grade.md#daemons).
+ * Runs the shell command of `--until`, which succeeds when a daemon has done its work (docs/guides/grade.md#daemons).
  *
  * Invariant: a success of the command counts only if the command failed earlier in the same run, before the daemon got
  * its first response.

@@ -1,5 +1,5 @@
 /**
- * Protects the token file and local Terraform state while the user's commands run (docs/your-files.md).
+ * Protects the token file and local Terraform state while the user's commands run (docs/guides/your-files.md).
  * Invariants:
  * - A file is restored or deleted only with evidence that our commands wrote it, and only while it is not locked.
  * - A file is copied to the disk before any command starts, and no content is replaced without a copy and a message.

@@ -1,6 +1,6 @@
 /**
  * Keeps copies of the user's files on disk, in one directory for each run of `exec` or `grade`
- * (docs/your-files.md#where-the-copies-are). While a run is in progress, its directory also has the `RUN_FILES`.
+ * (docs/guides/your-files.md#where-the-copies-are). While a run is in progress, its directory also has the `RUN_FILES`.
  *
  * Invariant: a copy is removed only by the run that made it.
  */

@@ -20,7 +20,7 @@ const READ = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }]'
 const FAST = ['--rate', '1000', '--yes']
 const TIMEOUT = { timeout: 240_000 }
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8')
-const POLICY = /```hcl\n([^`]+)```/.exec(read('docs/against.md'))?.[1]
+const POLICY = /```hcl\n([^`]+)```/.exec(read('docs/guides/against.md'))?.[1]
 
 /** A token from a login, with only the policy of the manual. The cluster also has an `admin`, and a wide `default`. */
 async function logInOperator({ active }: RealCluster) {

@@ -138,7 +138,7 @@ test('the manual lists the shipped scenarios that can be run', () => {
       return []
     }
   })
-  const manual = readFileSync(new URL('../../../../docs/against-reference.md', import.meta.url), 'utf8')
+  const manual = readFileSync(new URL('../../../../docs/guides/against.md', import.meta.url), 'utf8')
   expect(/can be run:\s([^.]+)\./.exec(manual)?.[1]?.match(/\d+/g)).toEqual(runnable)
 })
 

@@ -1,4 +1,4 @@
-/** Where the node must differ from a recorded Vault 1.4 (docs/testing.md#recordings-of-vault). */
+/** Where the node must differ from a recorded Vault 1.4 (docs/development/testing.md#recordings-of-vault). */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { RecordedAnswer, RecordedStep } from './recording.ts'

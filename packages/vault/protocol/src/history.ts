@@ -1,6 +1,6 @@
 /**
- * The history of a run: its records in order, described in docs/histories.md. It is all that the checker knows of a
- * run.
+ * The history of a run: its records in order, described in docs/reference/histories.md. It is all that the checker
+ * knows of a run.
  *
  * Invariants:
  * - Times never decrease, and a `reply` follows its `call`.

@@ -5,7 +5,7 @@ import type { Micros } from './micros.ts'
 export const FALLBACK_BEHAVIORS = ['fail', 'forward-active-node'] as const
 export type FallbackBehavior = (typeof FALLBACK_BEHAVIORS)[number]
 
-/** The options of OpenBao's `listener` stanza that bear on standbys (docs/openbao-reference.md#options). */
+/** The options of OpenBao's `listener` stanza that bear on standbys (docs/openbao.md#options). */
 export interface ListenerStanza {
   /** How long a request with `await-state` waits for its index. */
   readonly consistency_max_index_wait: Micros

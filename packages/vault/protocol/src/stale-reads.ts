@@ -1,7 +1,7 @@
 /**
- * Defines and detects stale reads (docs/glossary.md#stale-read). A read is stale if the node that served it had not
- * applied a write that was acknowledged before the read began, and that write changed a key or a listing that the read
- * used.
+ * Defines and detects stale reads (docs/reference/glossary.md#stale-read). A read is stale if the node that served it
+ * had not applied a write that was acknowledged before the read began, and that write changed a key or a listing that
+ * the read used.
  */
 
 import { DIGEST_START, mixText } from './digest.ts'

@@ -1,6 +1,6 @@
 /**
  * Checks `await-state` requests that an OpenBao standby rejected or forwarded because it lacked their index
- * (docs/openbao-reference.md#await-state). `412-justified` and `forwarding-allowed` check whether the index was really
+ * (docs/openbao.md#await-state). `412-justified` and `forwarding-allowed` check whether the index was really
  * missing.
  */
 

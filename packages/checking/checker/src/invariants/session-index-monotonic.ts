@@ -2,8 +2,8 @@
  * Checks the `X-Vault-Index` that a session sends, if it remembers the values that it has received. Retries are exempt,
  * because they repeat the same request, as in the Go client.
  * Writing a secret raises both indexes in the header, and creating a token only the local one, so it can happen that
- * neither of two values covers the other. The Go client may forget one of these (docs/clients.md#merge-states). Until
- * one value covers all others, only the last value must be sent.
+ * neither of two values covers the other. The Go client may forget one of these
+ * (docs/reference/clients.md#merge-states). Until one value covers all others, only the last value must be sent.
  */
 
 import type { ReplyRecord } from '@fourtwelve/protocol'

@@ -25,7 +25,7 @@ Examples:
   $ fourtwelve check history.ndjson --report history.html
   $ fourtwelve check --list
 
-The format is described in docs/histories.md. A file can contain several runs.
+The format is described in docs/reference/histories.md. A file can contain several runs.
 
 Exit codes: 0 all invariants held, 1 an invariant was violated, 2 no invariant was exercised, 4 invalid history, \
 5 internal error. With several runs, it exits with the most severe code, in the order 5, 4, 1, 2, 0.

@@ -28,7 +28,7 @@ The command gets these environment variables:
   FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster
 
 VAULT_NAMESPACE, VAULT_AGENT_ADDR, VAULT_PROXY_ADDR and VAULT_HTTP_PROXY are removed, and so are the BAO_ equivalents of all these variables, because they point to another server.
-If the command logs in, your ~/.vault-token is restored afterwards. With --setup, so is local Terraform state that the commands change. Without --setup, the new state stays, and a copy of the earlier state is kept. See docs/your-files.md.
+If the command logs in, your ~/.vault-token is restored afterwards. With --setup, so is local Terraform state that the commands change. Without --setup, the new state stays, and a copy of the earlier state is kept. See docs/guides/your-files.md.
 With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.

@@ -1,6 +1,6 @@
 /**
  * Masks secrets in the reports of `grade` that users attach to tickets or publish in CI
- * (docs/grade-reference.md#secrets-in-reports).
+ * (docs/guides/grade.md#secrets-in-reports).
  */
 
 import type { GradeReport } from '@fourtwelve/report'

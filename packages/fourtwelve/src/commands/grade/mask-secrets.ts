@@ -1,4 +1,4 @@
-/** Hides what looks like a secret in a command and in its output (docs/grade-reference.md#secrets-in-reports). */
+/** Hides what looks like a secret in a command and in its output (docs/guides/grade.md#secrets-in-reports). */
 
 /** The replacement for a secret. It has no characters that are special in a shell or in Markdown. */
 const MASK = 'REDACTED'

@@ -306,8 +306,8 @@ describe('a file that is not a history', () => {
   })
 })
 
-describe('docs/histories.md', () => {
-  const text = readFileSync(new URL('../../../../../docs/histories.md', import.meta.url), 'utf8')
+describe('docs/reference/histories.md', () => {
+  const text = readFileSync(new URL('../../../../../docs/reference/histories.md', import.meta.url), 'utf8')
   const example = /^```\n(\{"kind":"run"[\s\S]*?)^```$/m.exec(text)?.[1] ?? ''
 
   it('has an example that violates no invariant', async () => {

@@ -13,7 +13,15 @@ const readFolder = (folder) =>
     .map(({ name }) => readFileSync(new URL(folder + name, ROOT), 'utf8'))
 
 const texts = [
-  ...['./', 'docs/', 'scenarios/', 'packages/fourtwelve/examples/'].flatMap(readFolder),
+  ...[
+    './',
+    'docs/',
+    'docs/guides/',
+    'docs/reference/',
+    'docs/development/',
+    'scenarios/',
+    'packages/fourtwelve/examples/',
+  ].flatMap(readFolder),
   (await command(['--help'])).out,
 ]
 const examples = new Set(

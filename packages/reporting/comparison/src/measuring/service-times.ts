@@ -1,5 +1,6 @@
 /**
- * The CPU time that a real server spends on one request. The method is in docs/performance.md#service-times-of-vault.
+ * The CPU time that a real server spends on one request. The method is in
+ * docs/reference/performance.md#service-times-of-vault.
  */
 
 import { micros, type DialectName, type Micros } from '@fourtwelve/protocol'

@@ -1,6 +1,6 @@
 /**
  * Describes for each platform how to send requests only to the active node, or keep each client on one node, or why the
- * platform cannot do that. docs/compare-reference.md#platforms has the sources.
+ * platform cannot do that. docs/guides/compare.md#platforms has the sources.
  */
 
 import type { Scenario } from '@fourtwelve/scenario'

@@ -1,6 +1,6 @@
 /**
  * Describes which consistency features each version and edition of Vault and OpenBao has.
- * docs/compare-reference.md#versions has the sources.
+ * docs/guides/compare.md#versions has the sources.
  */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'

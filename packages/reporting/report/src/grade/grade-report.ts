@@ -1,6 +1,6 @@
 /**
  * Defines the result of `grade`. It is also printed as JSON, so users' programs depend on these keys
- * (docs/grade-reference.md#json).
+ * (docs/reference/json.md#grade).
  */
 
 import type { ProgramName } from '@fourtwelve/client'

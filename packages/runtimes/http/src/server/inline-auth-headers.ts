@@ -1,5 +1,5 @@
 /**
- * Reads the login that a client of OpenBao sends in the headers of a request (docs/openbao-reference.md#inline-auth).
+ * Reads the login that a client of OpenBao sends in the headers of a request (docs/openbao.md#inline-auth).
  */
 
 import type { InlineAuth, JsonObject, JsonValue } from '@fourtwelve/protocol'

@@ -19,7 +19,7 @@ import type { ClusterIdentity } from './node-setup.ts'
 
 /**
  * The format version of the data directory. Increase it with every change to the files, and migrate the previous format
- * (docs/data.md).
+ * (docs/reference/data.md).
  */
 export const FORMAT = 4
 /** The oldest format that can be opened. No release has written an earlier format. */

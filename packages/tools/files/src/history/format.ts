@@ -21,7 +21,7 @@ const OTHER_FORMATS: readonly { readonly bytes: readonly number[]; readonly erro
 ]
 
 const JSON_LIST = 'it is a JSON list: use one line for each record, without brackets and commas'
-const UNKNOWN = 'use a file from `fourtwelve run --history` or `ctl history`, or see docs/histories.md'
+const UNKNOWN = 'use a file from `fourtwelve run --history` or `ctl history`, or see docs/reference/histories.md'
 
 /** Returns the format of a history, or why the file is not a history. `start` must have at least the first byte. */
 export function historyFormat(start: Uint8Array): HistoryFormat | { readonly error: string } {

@@ -1,6 +1,7 @@
 /**
- * Writes the operations on registers as NDJSON, for linearizability checkers (format: docs/histories.md#export-format).
- * Each run has a `run` line, its operations, and an `end` line with their number, so that a truncated file is detected.
+ * Writes the operations on registers as NDJSON, for linearizability checkers (format:
+ * docs/reference/histories.md#export-format). Each run has a `run` line, its operations, and an `end` line with their
+ * number, so that a truncated file is detected.
  */
 
 import { RegisterHistory, type RegisterSummary } from '@fourtwelve/checker'

@@ -1,6 +1,6 @@
 /**
  * Writes a history as NDJSON, or as MessagePack if the name of the file ends in .msgpack
- * (docs/histories.md). In MessagePack, each record follows its length (4 bytes, big-endian), so that a
+ * (docs/reference/histories.md). In MessagePack, each record follows its length (4 bytes, big-endian), so that a
  * reader needs memory for one record only.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Keeps the recordings of the baselines (the runs without faults), and compares the effects of a run with faults
- * against them (docs/grade.md#effects).
+ * against them (docs/guides/grade.md#effects).
  */
 
 import { compareAnswers } from './compare-answers.ts'

@@ -1,5 +1,5 @@
 /**
- * Finds the harm that a program has done after it gave up on a request (docs/grade-reference.md#harm).
+ * Finds the harm that a program has done after it gave up on a request (docs/guides/grade.md#harm).
  *
  * Invariant: a run that sends only some of the baseline's writes has done no harm.
  */

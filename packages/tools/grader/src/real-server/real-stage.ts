@@ -1,6 +1,6 @@
 /**
  * Implements `Stage`, the server that the trials run against, with the user's own `vault` or `bao` program
- * (docs/grade-real-server.md).
+ * (docs/guides/grade-real-server.md).
  */
 
 import { createProxy, jsonResponse, type HttpResponse } from '@fourtwelve/http'

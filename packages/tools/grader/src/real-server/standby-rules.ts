@@ -1,6 +1,6 @@
 /**
  * Decides whether a node rejects, forwards or serves a request, before it looks at its data
- * (docs/vault/requests.md#request-order, docs/openbao-reference.md#headers). The gateway has to decide this for a real
+ * (docs/vault/requests.md#request-order, docs/openbao.md#headers). The gateway has to decide this for a real
  * server, because a single server has no standbys.
  *
  * Invariant: the decisions match those of the simulated node. `standby-rules.test.ts` sends the same requests to both.

@@ -1,6 +1,6 @@
 /**
  * In the trial `long-outage`, one request gets a 503 however often the program retries it, while all other requests
- * succeed. The program may give up, but must do no harm afterwards (docs/grade-reference.md#harm).
+ * succeed. The program may give up, but must do no harm afterwards (docs/guides/grade.md#harm).
  */
 
 import { formatWait, nameRequest } from '@fourtwelve/report'

@@ -1,6 +1,6 @@
 /**
  * In the trial `own-write`, each targeted read goes to a standby that has not applied the client's earlier writes
- * (docs/glossary.md#stale-read).
+ * (docs/reference/glossary.md#stale-read).
  */
 
 import { missesWrite, type NodeId } from '@fourtwelve/protocol'

@@ -1,5 +1,5 @@
 /**
- * What an OpenBao standby does with a request whose index it lacks (docs/openbao-reference.md#await-state).
+ * What an OpenBao standby does with a request whose index it lacks (docs/openbao.md#await-state).
  * Invariant: a wait ends once: when the index is applied, when its time is over, or when the node's role changes.
  */
 

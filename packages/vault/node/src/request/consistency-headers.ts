@@ -1,6 +1,6 @@
 /**
  * Checks X-Vault-Index and X-Vault-Inconsistent as OpenBao does, before it serves a request
- * (docs/openbao-reference.md#headers).
+ * (docs/openbao.md#headers).
  * Invariant: every node refuses malformed headers, and only a standby that serves reads compares the index.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Performs the login that a request to OpenBao carries in its headers (docs/openbao-reference.md#inline-auth).
+ * Performs the login that a request to OpenBao carries in its headers (docs/openbao.md#inline-auth).
  * Invariant: the token is never stored. A standby therefore performs the login itself, unless the login has to write
  * something else, such as a new entity.
  */

@@ -283,7 +283,7 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
 
 /**
  * Whether a standby tries a handler that may write, as OpenBao does. If the handler ends without a write, its result is
- * final (docs/openbao-reference.md#without-headers). Most handlers of `sys/` are not tried, because they change more
+ * final (docs/openbao.md#without-headers). Most handlers of `sys/` are not tried, because they change more
  * than storage. Neither is a request that would generate an RSA key, which takes long and always has to be written.
  */
 const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, mount: Mount, spec: PathSpec): boolean =>

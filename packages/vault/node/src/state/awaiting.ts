@@ -1,5 +1,5 @@
 /**
- * Requests with `X-Vault-Inconsistent: await-state` that wait for an index (docs/openbao-reference.md#await-state).
+ * Requests with `X-Vault-Inconsistent: await-state` that wait for an index (docs/openbao.md#await-state).
  * Invariant: at most AWAITING_MAX wait, in the order of their arrival. All wait equally long.
  */
 

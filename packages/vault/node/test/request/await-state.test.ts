@@ -1,4 +1,4 @@
-/** How OpenBao's wait for an index ends (docs/openbao-reference.md#await-state). test/openbao has the other rules. */
+/** How OpenBao's wait for an index ends (docs/openbao.md#await-state). test/openbao has the other rules. */
 
 import {
   DEFAULT_SERVER_CONFIGS,

@@ -57,7 +57,7 @@ const computeDigest = (values: string): number => mixText(DIGEST_START, values)
 
 /**
  * Increase this number whenever stored data changes its form, and convert the previous format in `restore`
- * (docs/data.md).
+ * (docs/reference/data.md).
  */
 const FORMAT = 2
 /** A snapshot of format 1 has the same values as one of format 2, but no field `format`. */
