@@ -140,7 +140,8 @@ clients:
   })
 
   it('can be an invariant', async () => {
-    const { finding } = await fuzzJson(writeJobs('mitigation: fast-retry'), '--mutant', 'index-before-write')
+    const flags = ['--mutant', 'index-before-write', '--seeds', '1..3']
+    const { finding } = await fuzzJson(writeJobs('mitigation: fast-retry'), ...flags)
     expect(finding.sentence).toContain('to violate token-index-covers-write: ')
   })
 })
