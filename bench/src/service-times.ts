@@ -1,16 +1,19 @@
-/** Measures the CPU time that a real Vault spends on each kind of request. It needs Linux, and BAO=vault. */
+/** `npm run bench:service-times` measures the CPU time of a real Vault for each kind of request. It needs Linux. */
 
+import { median } from '@fourtwelve/benchmark/measuring/result'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import { writeResult } from './result.ts'
 
 const ROUNDS = 5
 /** Linux counts CPU time in ticks of 10 ms, so a round of 50 ticks is exact to 2%. */
 const TICK_MICROS = 10_000
 const ROUND_MICROS = 50 * TICK_MICROS
 
-const { active: server } = await startRealCluster(BAO, { standbys: 0 })
+const { active: server } = await startRealCluster(VAULT, { standbys: 0 })
+const cpuMicros: Record<string, number> = {}
 
 async function send(path: string, token: string, body?: object): Promise<string> {
   const response = await fetch(`${server.address}/v1/${path}`, {
@@ -37,8 +40,8 @@ async function measure(name: string, request: () => Promise<string>): Promise<vo
     for (; readCpuMicros() - before < ROUND_MICROS; requests++) await request()
     times.push(Math.round((readCpuMicros() - before) / requests))
   }
-  times.sort((a, b) => a - b)
-  console.log(`${name.padEnd(24)} ${times[Math.floor(ROUNDS / 2)]} µs (${times[0]} to ${times.at(-1)})`)
+  cpuMicros[name] = median(times)
+  console.log(`${name.padEnd(24)} ${median(times)} µs (${Math.min(...times)} to ${Math.max(...times)})`)
 }
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
@@ -70,3 +73,4 @@ const token = (JSON.parse(login) as { auth: { client_token: string } }).auth.cli
 await measure('write', () => send('secret/data/app', token, { data: { color: 'blue' } }))
 await measure('read', () => send('secret/data/app', token))
 await stopProcesses()
+writeResult('service-times', { server: versionOf(VAULT), cpuMicros })

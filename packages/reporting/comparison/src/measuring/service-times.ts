@@ -42,8 +42,8 @@ export interface ClusterCosts {
 
 /** `npm run bench:cluster-times` prints these figures. A test compares them with its stored measurements. */
 export const CLUSTER_COSTS: Readonly<Record<DialectName, ClusterCosts>> = {
-  vault: { forward: 0.68, receive: 0.55, refuse: 0.15, applyWrite: 0.33, applyToken: 0.49 },
-  openbao: { forward: 0.51, receive: 0.4, refuse: 0.15, applyWrite: 0.14, applyToken: 0.42 },
+  vault: { forward: 0.62, receive: 0.37, refuse: 0.13, applyWrite: 0.27, applyToken: 0.55 },
+  openbao: { forward: 0.49, receive: 0.33, refuse: 0.13, applyWrite: 0.22, applyToken: 0.47 },
 }
 
 export const DEFAULT_CORES = 2
