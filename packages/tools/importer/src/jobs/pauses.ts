@@ -41,6 +41,7 @@ export class Times {
    * Merges several collections into one sorted list of the milliseconds that the clients themselves waited. Unknown
    * times are dropped. Times that include a standby's delay are dropped if there are enough others, and are otherwise
    * reduced by `holding`. If `holding` is null, standbys delay nothing, so those times are kept unchanged.
+   * The delay is taken out because the simulated standby adds it again.
    */
   static pool(all: readonly Times[], holding: Holding): Float64Array {
     const pick = (isHeld: boolean): number[] =>

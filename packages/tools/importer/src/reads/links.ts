@@ -1,6 +1,7 @@
 /**
  * Finds the requests that depend on an earlier write, either by their timing or by a value that they contain, such as a
- * secret ID.
+ * secret ID. Timing links a request to a changed path, transit key or policy. A name links it to a new mount, and a
+ * hash links it to a secret ID, a token, a wrapped response or a ciphertext.
  */
 
 import { canGiveSecretId, isLoginAttempt, type Operation } from '../log/operation.ts'

@@ -1,6 +1,12 @@
 /**
  * Generates the scenario's request for one step of a job. A request that cannot be simulated is replaced with a similar
- * one.
+ * one, which lag affects in the same way:
+ *
+ * - A login with another auth method becomes an AppRole login on the same mount.
+ * - A leased secret of another engine becomes database credentials on the same mount.
+ * - A wrapped login becomes the wrapped creation of a token. A wrapped write that is later unwrapped becomes a request
+ *   to `sys/wrapping/wrap`, unless it creates a token or a secret ID.
+ * - Any other request goes to KV: as a write if Vault stores something for it, and otherwise as a read.
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
