@@ -3,7 +3,7 @@
  * Each stands between `<!-- generated: NAME -->` and `<!-- end -->`.
  */
 
-import { INVARIANTS, SKIP_REASONS } from '@fourtwelve/checker'
+import { INVARIANTS } from '@fourtwelve/checker'
 import { CURRENT_PRESETS, PROGRAMS } from '@fourtwelve/client'
 import {
   DISTRIBUTIONS,
@@ -16,7 +16,6 @@ import {
 } from '@fourtwelve/runtime-contract'
 import { CLUSTER_COSTS, SERVICE_TIMES } from '@fourtwelve/comparison'
 import { formatDuration, FORWARD_CAUSES, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
-import { wrapLines } from '@fourtwelve/text'
 import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -44,8 +43,6 @@ import { CODE_BLOCKS } from './snippets/code-blocks.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const REWRITE = 'npx vitest run test/documentation.test.ts -u'
-
-const COLUMNS = 120
 
 type Table = readonly (readonly string[])[]
 
@@ -134,13 +131,13 @@ const TOPICS: Readonly<Record<string, readonly number[]>> = {
 }
 const SCENARIO_FILES = readdirSync(join(ROOT, 'scenarios')).filter((file) => file.endsWith('.yaml'))
 
-/** Questions with their answers. Each is a link to its scenario. */
+/** Lists the questions of the given scenarios, each with a link to its file. */
 const scenarioList = (numbers: readonly number[]): string =>
   SCENARIO_FILES.filter((file) => numbers.includes(Number.parseInt(file, 10)))
     .map((file) => {
       const scenario: unknown = parse(readFileSync(join(ROOT, 'scenarios', file), 'utf8'))
-      const { question, answer } = scenario as { readonly question: string; readonly answer: string }
-      return `${wrapLines(`- ${file.slice(0, 2)}: [${question}](../../scenarios/${file}) ${answer.trim()}`, COLUMNS)}\n`
+      const { question } = scenario as { readonly question: string }
+      return `- [${file.slice(0, 2)}](../../scenarios/${file}): ${question}\n`
     })
     .join('')
 
@@ -185,35 +182,44 @@ function writeHeadlineFigures(): string {
 `
 }
 
-/** The number of cores is left out, because the page must be the same on every machine. */
-async function readHelp(...words: readonly string[]): Promise<string> {
-  const { code: exitCode, out, err } = await command([...words, '--help'])
-  if (exitCode !== 0) throw new Error(`${words.join(' ')} --help failed: ${err}`)
-  return out.replace(/(one for each core): \d+/, '$1').trimEnd()
+/** Maps each command to the page that explains it, relative to docs/reference/cli.md. */
+const COMMAND_GUIDES: Readonly<Record<string, string>> = {
+  explain: '../guides/explain.md',
+  compare: '../guides/compare.md',
+  probe: '../guides/probe.md',
+  import: '../guides/import.md',
+  playground: '../guides/pages.md',
+  sweep: '../guides/sweep.md',
+  grade: '../guides/grade.md',
+  exec: '../guides/testing-clients.md',
+  serve: '../guides/live-cluster.md',
+  ctl: '../guides/live-cluster.md',
+  init: '../guides/scenarios.md',
+  run: '../guides/scenarios.md',
+  fuzz: '../guides/fuzzing.md',
+  bench: 'performance.md',
+  token: '../guides/explain.md',
+  index: '../guides/explain.md',
+  schema: 'scenario-format.md',
+  check: 'histories.md',
+  export: 'histories.md#export-for-linearizability-checkers',
+  merge: '../guides/sweep.md#several-machines',
+  cleanup: '../guides/against.md',
+  mutants: '../development/testing.md#mutants',
 }
 
-/** Returns the name and the summary of each command. A long summary continues on an indented line. */
-function listCommands(help: string): readonly (readonly string[])[] {
-  const groups = help.split('\n\n').filter((block) => /^(?!Options|Arguments).*:\n {2}[a-z][a-z-]*\b/.test(block))
-  const isMain = help.startsWith('Usage: fourtwelve [')
-  const list = groups
-    .filter((block) => isMain || block.startsWith('Commands:'))
+/** Returns the name and the summary of each command. In the help, a long summary continues on an indented line. */
+async function listCommands(): Promise<Table> {
+  const { out: help } = await command(['--help'])
+  const list = help
+    .split('\n\n')
+    .filter((block) => /^(?!Options|Arguments).*:\n {2}[a-z][a-z-]*\b/.test(block))
     .join('\n')
     .replaceAll(/\n {3,}/g, ' ')
   return [...list.matchAll(/^ {2}(?!help)([\w-]+).*? {2,}(.+)/gm)].map((match) => match.slice(1))
 }
 
-async function writeCommandReference(): Promise<string> {
-  let [table, sections] = ['| Command | What it does |\n|---|---|\n', '']
-  for (const [name = '', summary] of listCommands(await readHelp())) {
-    const verbs = listCommands(await readHelp(name)).map(([verb = '']) => verb)
-    // A command with a single verb, such as `token decode`, has its options there.
-    const help = await readHelp(name, ...(verbs.length === 1 ? verbs : []))
-    table += `| [${code(name)}](#${name}) | ${summary} |\n`
-    sections += `\n### ${name}\n\n\`\`\`text\n${help}\n\`\`\`\n`
-  }
-  return table + sections
-}
+const COMMANDS = await listCommands()
 
 const fence = (text: string): string => `\`\`\`\n${text}\`\`\`\n`
 
@@ -238,7 +244,6 @@ const removeTargetTable = (text: string): string => text.replace(/^\n +rival +ra
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
   'headline figures': writeHeadlineFigures(),
-  commands: await writeCommandReference(),
   'first read': `${measuredOn('forwarding')}\n\n${fence(formatFirstRead(FORWARDING.firstRead))}`,
   'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
   'token types': fence(formatTokenTypes(FORWARDING.tokenTypes)),
@@ -258,6 +263,8 @@ const LISTS: Readonly<Record<string, string>> = {
     .join(''),
 }
 
+/** The page describes these keys in one sentence instead of six equal rows. */
+const METHOD_KEYS = new Set(['get', 'list', 'post', 'put', 'patch', 'delete'].map(code))
 const REQUEST_KEYS = keyTable('properties', 'steps', 'items', 'anyOf', '0')
 
 /** The generated tables by the name in their marker: the header first. */
@@ -282,9 +289,13 @@ const TABLES: Readonly<Record<string, Table>> = {
       ] as const
     ).map(([work, key, unit]) => [work, ...Object.values(CLUSTER_COSTS).map((costs) => `${costs[key]} ${unit}`)]),
   ],
+  commands: [
+    ['Command', 'What it does'],
+    ...COMMANDS.map(([name = '', summary = '']) => [`[${code(name)}](${COMMAND_GUIDES[name]})`, summary]),
+  ],
   'scenario keys': keyTable(),
   'given keys': keyTable('properties', 'given'),
-  'request keys': REQUEST_KEYS,
+  'request keys': REQUEST_KEYS.filter(([key = '']) => !METHOD_KEYS.has(key)),
   'response keys': keyTable('properties', 'steps', 'items', 'anyOf', '0', 'properties', 'expect', 'anyOf', '1'),
   'client keys': keyTable('properties', 'clients', 'items'),
   'flow keys': keyTable('properties', 'clients', 'items', 'properties', 'flow', 'items', 'anyOf', '0').filter(
@@ -292,7 +303,6 @@ const TABLES: Readonly<Record<string, Table>> = {
       at === 0 || (meaning !== '' && !REQUEST_KEYS.some((row) => row[0] === key && row[1] === meaning)),
   ),
   'server keys': keyTable('properties', 'server'),
-  skips: [['Reason', 'Meaning'], ...Object.entries(SKIP_REASONS).map(([name, meaning]) => [code(name), meaning])],
   invariants: [['Invariant', 'Statement'], ...INVARIANTS.map(({ name, statement }) => [code(name), statement])],
   'run keys': keyTable('properties', 'expect'),
   metrics: [['Metric', 'Meaning'], ...Object.entries(METRICS).map(([name, { help }]) => [code(name), help])],
@@ -332,6 +342,10 @@ test('README.md has the right numbers of invariants and scenarios', () => {
   const scenarios = readdirSync(join(ROOT, 'scenarios')).filter((name) => name.endsWith('.yaml'))
   expect(readPage('README.md')).toContain(`against up to ${INVARIANTS.length} invariants`)
   expect(readPage('README.md')).toContain(`one of [${scenarios.length} scenarios]`)
+})
+
+test('every command has a page in COMMAND_GUIDES', () => {
+  expect(new Set(Object.keys(COMMAND_GUIDES))).toEqual(new Set(COMMANDS.map(([name]) => name)))
 })
 
 test('every scenario is listed under one of TOPICS', () => {
