@@ -17,6 +17,7 @@ type Bug = (typeof BUGS)[number]
 
 const RESULTS = { grade: readResults('grade'), strict: readResults('strict'), simulate: readResults('simulate') }
 const TOOLS: readonly Tool[] = ['grade', 'strict', 'simulate']
+const THOROUGH_TOOLS: readonly Tool[] = ['strict', 'simulate']
 const HEADINGS = TOOLS.map((tool) => TITLES[tool])
 
 const isFound = (tool: Tool, { name }: Bug): boolean => isTrial(RESULTS[tool][name])
@@ -63,28 +64,21 @@ function listReasons(bug: Bug): readonly (string | undefined)[] {
   return [...(isMissedByGrade ? [reasons?.grade] : []), ...(isMissed('simulate', bug) ? [reasons?.simulate] : [])]
 }
 
-function formatBug(bug: Bug): readonly string[] {
-  const { name, description, source, changes } = bug
-  const origin = source.startsWith('https:') ? `[report](${source})` : source
-  const cells = TOOLS.map((tool) => {
-    if (RESULTS[tool][name] === UNTESTED) return 'exits with 2'
-    if (!isFound(tool, bug)) return isMissed(tool, bug) ? '**missed**' : NOT_MEASURED
-    return tool === 'simulate' ? 'found' : `\`${RESULTS[tool][name]}\``
+function formatMiss(bug: Bug): readonly string[] {
+  const cells = THOROUGH_TOOLS.map((tool) => {
+    if (RESULTS[tool][bug.name] === UNTESTED) return 'exits with 2'
+    if (isFound(tool, bug)) return 'found'
+    return isMissed(tool, bug) ? '**missed**' : NOT_MEASURED
   })
-  return [`\`${name}\`: ${description}`, origin, changes, ...cells, listReasons(bug).join(' ')]
-}
-
-function formatCorrect({ name, description }: (typeof CORRECT)[number]): readonly string[] {
-  const cells = TOOLS.map((tool) => RESULTS[tool][name] ?? NOT_MEASURED).map((result) =>
-    result === 'pass' || result === NOT_MEASURED ? result : `**${result}**`,
-  )
-  return [`\`${name}\`: ${description}`, ...cells]
+  return [bug.description, ...cells, listReasons(bug).join(' ')]
 }
 
 const TABLES: Readonly<Record<string, string>> = {
   totals: formatTotals(),
-  bugs: formatTable(['Bug', 'Source', 'Changes', ...HEADINGS, 'Why it is missed'], BUGS.map(formatBug)),
-  correct: formatTable(['Client', ...HEADINGS], CORRECT.map(formatCorrect)),
+  misses: formatTable(
+    ['What the client does', ...THOROUGH_TOOLS.map((tool) => TITLES[tool]), 'Why it is missed'],
+    BUGS.filter((bug) => THOROUGH_TOOLS.some((tool) => !isFound(tool, bug))).map(formatMiss),
+  ),
 }
 
 test('misses.ts explains every miss', () => {
@@ -93,7 +87,7 @@ test('misses.ts explains every miss', () => {
 
 test('the page shows the stored results', async () => {
   const page = readFileSync(PAGE, 'utf8').replaceAll(
-    /(<!-- measured: (totals|bugs|correct) -->\n)[^]*?(?=<!-- measured: end -->)/g,
+    /(<!-- measured: (totals|misses) -->\n)[^]*?(?=<!-- measured: end -->)/g,
     (_, start: string, name: string) => `${start}${TABLES[name]}`,
   )
   await expect(page).toMatchFileSnapshot(PAGE)

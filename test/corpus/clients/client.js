@@ -28,7 +28,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 /**
  * @typedef {object} Label
- * @property {string} source A URL, or a few words on where the bug was seen.
+ * @property {string} [source] The URL of a public report of a similar mistake.
  * @property {'requests' | 'data' | 'exit code' | 'printed secret' | 'file'} changes What the bug changes when it strikes.
  * @typedef {Variation & Label} Bug
  */

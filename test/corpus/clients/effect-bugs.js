@@ -36,7 +36,6 @@ export const EFFECT_BUGS = [
   {
     name: 'stores-empty-password',
     description: 'Retries a read but drops the result, and stores an empty password.',
-    source: 'missed by 1.2.0',
     changes: 'data',
     Client: class extends Client {
       readPassword() {
@@ -47,14 +46,12 @@ export const EFFECT_BUGS = [
   {
     name: 'prints-empty-password',
     description: 'Retries a read but drops the result, and prints an empty password.',
-    source: 'missed by 1.2.0',
     changes: 'printed secret',
     Client: ClientThatDropsItsResult,
   },
   {
     name: 'writes-empty-file',
     description: 'Retries a read but drops the result, and writes an empty file.',
-    source: 'missed by 1.2.0',
     changes: 'file',
     output: 'file',
     Client: ClientThatDropsItsResult,
@@ -62,7 +59,6 @@ export const EFFECT_BUGS = [
   {
     name: 'default-password',
     description: 'Falls back to a default password after an error.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends Client {
       async readPassword() {
@@ -74,7 +70,6 @@ export const EFFECT_BUGS = [
   {
     name: 'error-means-absent',
     description: 'Takes any error for a missing secret, and starts the counter again.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends Client {
       async readCounter() {
@@ -86,7 +81,6 @@ export const EFFECT_BUGS = [
   {
     name: 'ignores-failed-write',
     description: 'Does not check the status of a write.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends Client {
       async publish(data) {
@@ -97,7 +91,6 @@ export const EFFECT_BUGS = [
   {
     name: 'ignores-failed-delete',
     description: 'Does not check the status of a delete.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends Client {
       async deleteRequest() {
@@ -108,7 +101,6 @@ export const EFFECT_BUGS = [
   {
     name: 'ignores-first-of-two-writes',
     description: 'Ignores a failed write, and then updates another field of the same secret.',
-    source: 'missed by 1.2.0',
     changes: 'data',
     Client: class extends Client {
       async publish({ password, release }) {
@@ -120,7 +112,6 @@ export const EFFECT_BUGS = [
   {
     name: 'swallows-errors',
     description: 'Ends its work at the first error, and exits with 0.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends RestartingClient {
       async work() {
@@ -131,7 +122,6 @@ export const EFFECT_BUGS = [
   {
     name: 'restart-counts-twice',
     description: 'Begins its work again after an error, and raises the counter twice.',
-    source: 'missed by 1.2.0',
     changes: 'data',
     Client: class extends RestartingClient {
       async countRelease() {
@@ -144,7 +134,6 @@ export const EFFECT_BUGS = [
   {
     name: 'conflict-counts-twice',
     description: 'Takes its own write, whose response was lost, for a conflict, and raises the counter again.',
-    source: 'missed by 1.2.0',
     changes: 'data',
     Client: class extends CheckAndSetClient {
       isCounted() {
@@ -155,7 +144,6 @@ export const EFFECT_BUGS = [
   {
     name: 'locks-itself-out',
     description: "Takes its own lock, whose response was lost, for another's.",
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: class extends LockingClient {
       async isOwnLock() {
@@ -166,7 +154,6 @@ export const EFFECT_BUGS = [
   {
     name: 'leaves-two-accounts',
     description: 'Takes a new name for each attempt, and leaves two secrets if a response is lost.',
-    source: 'missed by 1.2.0',
     changes: 'data',
     Client: class extends RenamingClient {
       async discard() {}
@@ -175,7 +162,6 @@ export const EFFECT_BUGS = [
   {
     name: 'stores-undefined-token',
     description: 'Stores "undefined" instead of a token that it was refused.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends TokenStoringClient {
       async createToken() {
@@ -194,7 +180,6 @@ export const EFFECT_BUGS = [
   {
     name: 'keeps-first-index',
     description: 'Keeps sending the index of its login.',
-    source: 'common mistake',
     changes: 'printed secret',
     Client: class extends Client {
       rememberIndex(index) {
@@ -205,7 +190,6 @@ export const EFFECT_BUGS = [
   {
     name: 'stale-update',
     description: 'Sends no index, and undoes its own write when it updates a stale value.',
-    source: 'common mistake',
     changes: 'data',
     Client: class extends ClientWithoutIndex {
       async publish({ password, release }) {
@@ -221,7 +205,6 @@ export const EFFECT_BUGS = [
   {
     name: 'daemon-blanks-file',
     description: 'Polls without retries, and empties its file after each error.',
-    source: 'missed by 1.2.0',
     changes: 'file',
     output: 'daemon',
     Client: class extends Daemon {
@@ -234,7 +217,6 @@ export const EFFECT_BUGS = [
   {
     name: 'daemon-dies-at-renewal',
     description: 'Exits if a renewal fails. The first renewal comes after 2 s.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     output: 'daemon',
     Client: class extends Daemon {

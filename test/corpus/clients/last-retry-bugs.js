@@ -8,7 +8,6 @@ export const LAST_RETRY_BUGS = [
   {
     name: 'replaces-unread-password',
     description: 'Takes the error of its last retry for a missing secret, and generates a new password.',
-    source: 'missed by 1.3.0',
     changes: 'data',
     Client: class extends ImpatientClient {
       readPassword() {
@@ -23,7 +22,6 @@ export const LAST_RETRY_BUGS = [
   {
     name: 'deletes-unread-secret',
     description: 'Takes a secret for corrupt after its last retry, deletes it, and exits with an error.',
-    source: 'missed by 1.3.0',
     changes: 'data',
     Client: class extends ImpatientClient {
       readPassword() {
@@ -37,7 +35,6 @@ export const LAST_RETRY_BUGS = [
   {
     name: 'default-after-last-retry',
     description: 'Stores a default password when its last retry has failed.',
-    source: 'missed by 1.3.0',
     changes: 'data',
     Client: class extends ImpatientClient {
       readPassword() {

@@ -17,7 +17,6 @@ export const REDIRECT_BUGS = [
   {
     name: 'redirect-is-success',
     description: 'Takes the 307 of a write for a success.',
-    source: 'missed by 1.2.0',
     changes: 'data',
     Client: class extends Client {
       async redirect(location, call) {
@@ -57,7 +56,6 @@ export const REDIRECT_BUGS = [
   {
     name: 'one-redirect-only',
     description: 'Follows one 307, and fails at a second.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: class extends Client {
       redirect(location, call, count) {

@@ -51,28 +51,24 @@ export const RETRY_BUGS = [
   {
     name: 'no-retry-of-502',
     description: 'Treats a 502 as a final error.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: withoutRetryOf(502),
   },
   {
     name: 'no-retry-of-503',
     description: 'Treats a 503 as a final error.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: withoutRetryOf(503),
   },
   {
     name: 'no-retry-of-connection',
     description: 'Treats a broken connection as a final error.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: withoutRetryOf(0),
   },
   {
     name: 'retries-only-reads',
     description: 'Does not retry a POST.',
-    source: 'common mistake',
     changes: 'exit code',
     Client: class extends Client {
       isRetryable(reply, { method }) {
@@ -94,7 +90,6 @@ export const RETRY_BUGS = [
   {
     name: 'fortieth-request',
     description: 'Sends 40 requests, and does not retry the last.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: class extends Client {
       async readBack() {
@@ -118,7 +113,6 @@ export const RETRY_BUGS = [
   {
     name: 'parses-every-body',
     description: "Parses a load balancer's error page as JSON, and throws.",
-    source: 'common mistake',
     changes: 'exit code',
     Client: class extends Client {
       parse(status, text) {
@@ -129,7 +123,6 @@ export const RETRY_BUGS = [
   {
     name: 'retry-without-body',
     description: 'Retries with a body that the first attempt has used up.',
-    source: 'common mistake',
     changes: 'exit code',
     Client: class extends Client {
       async prepareRetry({ method, path }) {
@@ -151,7 +144,6 @@ export const RETRY_BUGS = [
   {
     name: 'full-jitter',
     description: 'Draws each of six waits from zero upward, so their sum is sometimes too short.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: class extends Client {
       backOff(retry) {
@@ -162,7 +154,6 @@ export const RETRY_BUGS = [
   {
     name: 'short-deadline',
     description: 'Gives up after 2 s, by a clock that it took at import.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: class extends Client {
       now() {
@@ -177,7 +168,6 @@ export const RETRY_BUGS = [
   {
     name: 'quick-failover-only',
     description: 'Retries a 5xx for only 2 s, which is shorter than a real failover.',
-    source: 'missed by 1.2.0',
     changes: 'exit code',
     Client: class extends Client {
       backOff(retry, elapsedMs, { status }) {
@@ -188,7 +178,6 @@ export const RETRY_BUGS = [
   {
     name: 'never-resets-retries',
     description: 'Has eight retries for its whole life instead of for each request.',
-    source: 'common mistake',
     changes: 'exit code',
     Client: class extends Client {
       retries = 0
@@ -201,7 +190,6 @@ export const RETRY_BUGS = [
   {
     name: 'logs-in-after-412',
     description: 'Answers a 412 with a new login, whose token is newer still.',
-    source: 'common mistake',
     changes: 'requests',
     Client: class extends Client {
       async prepareRetry(call, { status }) {
@@ -213,7 +201,6 @@ export const RETRY_BUGS = [
   {
     name: 'restarts-after-412',
     description: 'Begins its work again after a 412, and so writes a newer index each time.',
-    source: 'meant to be correct, until `simulate` failed it',
     changes: 'exit code',
     Client: class extends RestartingClient {
       request(method, path, body) {
@@ -224,7 +211,6 @@ export const RETRY_BUGS = [
   {
     name: 'spins-on-5xx',
     description: 'Repeats a 500 or a 502 without a wait or a limit.',
-    source: 'missed by 1.2.0',
     changes: 'requests',
     Client: class extends Client {
       backOff(retry, elapsedMs, { status }) {
@@ -235,7 +221,6 @@ export const RETRY_BUGS = [
   {
     name: 'waits-in-seconds',
     description: 'Passes seconds to a timer that takes milliseconds.',
-    source: 'common mistake',
     changes: 'requests',
     Client: class extends Client {
       backOff(retry, elapsedMs) {
@@ -247,7 +232,6 @@ export const RETRY_BUGS = [
   {
     name: 'trusts-retry-after',
     description: 'Does not wait after a 429 that has no `Retry-After`.',
-    source: 'common mistake',
     changes: 'requests',
     Client: class extends Client {
       backOff(retry, elapsedMs, { status, retryAfter }) {
@@ -269,7 +253,6 @@ export const RETRY_BUGS = [
   {
     name: 'no-timeout',
     description: 'Sets no timeout, so it hangs on a node that never answers.',
-    source: 'common mistake',
     changes: 'requests',
     Client: class extends Client {
       startTimeout() {}
@@ -278,7 +261,6 @@ export const RETRY_BUGS = [
   {
     name: 'storm-of-new-names',
     description: 'Repeats a write after a 412 without a wait, each time under a new name.',
-    source: 'missed by 1.3.0',
     changes: 'requests',
     Client: class extends Client {
       isRetryable(reply, call) {
@@ -300,7 +282,6 @@ export const RETRY_BUGS = [
   {
     name: 'cache-hides-read',
     description: 'Does not retry a read, whose result it keeps on disk for later runs.',
-    source: 'missed by 1.3.0',
     changes: 'exit code',
     Client: class extends Client {
       readPassword() {
