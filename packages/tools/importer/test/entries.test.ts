@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { findWorkload } from '../src/jobs/workload.ts'
 import { RequestLog } from '../src/log/request-log.ts'
-import { logIn, makeToken, readSecret, repeat, send, writeJob, writeSecret } from './made-up-log.ts'
+import { importLines, logIn, makeToken, readSecret, repeat, send, writeJob, writeSecret } from './made-up-log.ts'
 
 function read(lines: readonly (readonly string[])[], holding: number | null = null) {
   const log = new RequestLog(5000)
@@ -209,4 +209,9 @@ test.each([
   expect(clients.map(({ name }) => name)).toEqual(['app', 'writer'])
   const jobs = clients.flatMap(({ name, kind }) => (kind.wait === null ? [] : [[name, kind.starts.length]]))
   expect(Object.fromEntries(jobs)).toEqual(waiting)
+})
+
+test('a role keeps its token TTL if an export has turned the numbers into text', async () => {
+  const lines = repeat(3, (nth) => writeJob('ci', nth * 1000)).map((line) => line.replaceAll(/":(\d+)/g, '":"$1"'))
+  expect((await importLines(lines)).text).toContain('token_ttl: 1h')
 })

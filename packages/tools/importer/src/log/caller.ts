@@ -24,12 +24,13 @@ const SIDECAR = /^(?:Vault|OpenBao) (?:Agent|Proxy)/i
 /** Describes the token that a login issues, or else the token of the request. The role's name is not yet sanitized. */
 export function readCaller(entry: JsonObject, { action, key }: Operation): Caller {
   const auth = asObject(action === 'login' ? asObject(entry['response'])['auth'] : entry['auth'])
-  const ttl = auth['token_ttl'] ?? auth['lease_duration']
+  // Some log pipelines turn numbers into text.
+  const ttl = Number(auth['token_ttl'] ?? auth['lease_duration'])
   const tokenRole = action.endsWith('child') ? /^create\/(.+)/.exec(key)?.[1] : undefined
   return {
     role: tokenRole ?? readRole(auth),
     isBatch: auth['token_type'] === 'batch',
-    ttl: action === 'login' && typeof ttl === 'number' ? ttl : 0,
+    ttl: action === 'login' && Number.isSafeInteger(ttl) && ttl > 0 ? ttl : 0,
     program: recognizeProgram(entry, action),
   }
 }
