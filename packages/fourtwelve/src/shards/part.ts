@@ -65,6 +65,8 @@ export function parsePart<P extends Part>(file: PartFile, { kind, command = kind
 }
 
 function parseFile({ path, text }: PartFile): unknown {
+  if (text.trim() === '')
+    throw new UserError(`${path} is empty: delete it, and repeat the command that should write it`)
   const read = readJson(text)
   if ('value' in read) return read.value
   if (read.exceedsLimit) throw new UserError(`${path}:${read.line}: ${read.error}`)
