@@ -39,6 +39,7 @@ import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { listApiPaths } from '../packages/vault/node/dist/index.js'
 import { CATALOG } from '../packages/vault/plugins/dist/index.js'
 import { MARKED_ROWS } from './fields/marked-rows.ts'
+import { formatProbeSummary } from './probe-summary.ts'
 import { CODE_BLOCKS } from './snippets/code-blocks.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
@@ -255,7 +256,7 @@ const LISTS: Readonly<Record<string, string>> = {
   'standby reads': resultText('standby-reads'),
   soak: resultText('soak'),
   failover: resultText('failover'),
-  probe: resultText('probe'),
+  probe: `${measuredOn('probe')}\n\n${formatProbeSummary(results('probe').sections)}`,
   twin: `${measuredOn('twin')}\n\n\`\`\`text\n${formatTwin(readResult('twin'))}\`\`\`\n`,
   'imported twin': `${measuredOn('twin-imported')}\n\n\`\`\`text\n${formatImportedTwin(readResult('twin-imported'))}\`\`\`\n`,
   scenarios: Object.entries(TOPICS)
