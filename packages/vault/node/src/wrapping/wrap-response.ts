@@ -5,7 +5,15 @@
  * Invariant: errors are never wrapped, nor is a 204.
  */
 
-import { isJsonObject, openText, orderKeys, sealText, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  isJsonObject,
+  openText,
+  orderKeys,
+  parseJson,
+  sealText,
+  type JsonObject,
+  type JsonValue,
+} from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-sdk/formats'
 import { errorOutcome, type Content } from '@fourtwelve/vault-sdk'
 import type { ActiveResult, Wrapping } from '../messages/active-call.ts'
@@ -95,10 +103,24 @@ export function readWrapped({ node, crypto }: Turn, { saltedId }: TokenEntry): s
 
 export function openResponse(response: string): Content {
   const body = JSON.parse(response) as JsonObject
-  const { http_raw_body: raw, http_status_code: status } = isJsonObject(body['data']) ? body['data'] : NO_DATA
+  const {
+    http_raw_body: raw,
+    http_status_code: status,
+    http_content_type: type,
+  } = isJsonObject(body['data']) ? body['data'] : NO_DATA
   if (typeof status !== 'number' || typeof raw !== 'string') return { kind: 'plain', status: 200, body }
-  return { kind: 'plain', status, body: raw === '' ? null : (JSON.parse(raw) as JsonObject) }
+  // A client's own data can have these fields too. Vault then also sends them as a raw response.
+  if (typeof type !== 'string' || !HEADER_VALUE.test(type) || !FINAL_STATUS.test(String(status)))
+    return { kind: 'plain', status: 500, body: null }
+  if (raw === '' || status === 204) return { kind: 'plain', status, body: null }
+  const parsed = type === 'application/json' && raw.split(/[[{]/).length <= CONTAINERS_MAX ? parseJson(raw) : null
+  return isJsonObject(parsed) ? { kind: 'plain', status, body: parsed } : { kind: 'text', status, type, text: raw }
 }
+
+/** A raw body with more objects and arrays stays text, because formatting deeply nested JSON overflows the stack. */
+const CONTAINERS_MAX = 500
+const HEADER_VALUE = /^[ -~]+$/
+const FINAL_STATUS = /^[2-5]\d\d$/
 
 const NO_DATA: JsonObject = {}
 

@@ -232,3 +232,15 @@ test('a wrapping token of a namespace opens in every namespace, and names the pa
   const inside = node.ask('POST', 'team/sys/wrapping/unwrap', undefined, tokenOf(wrap()))
   expect(inside.status).toBe(200)
 })
+
+test.each([
+  [{}, { status: 500, body: null }],
+  [{ http_content_type: 'text/plain' }, { status: 200, text: { type: 'text/plain', body: 'x' } }],
+  [{ http_content_type: 'application/json' }, { status: 200, text: { body: 'x' } }],
+  [{ http_content_type: 'a\r\nb' }, { status: 500 }],
+  [{ http_content_type: 'text/plain', http_status_code: 5 }, { status: 500 }],
+])('data that looks like a raw response, with %j, unwraps to %j', (fields, expected) => {
+  const node = oneNode()
+  const body = { http_status_code: 200, http_raw_body: 'x', ...fields }
+  expect(unwrap(node, tokenOf(wrapped(node, 'POST', 'sys/wrapping/wrap', { body })))).toMatchObject(expected)
+})
