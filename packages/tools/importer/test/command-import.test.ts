@@ -1,7 +1,9 @@
 import { oneLine } from '@fourtwelve/text'
+import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { drawTimes, makeRandom, makeToken, readSecret, repeat, writeJob, writeSecret } from './made-up-log.ts'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
@@ -125,4 +127,12 @@ test('import names the files that it reads when it gets another', async () => {
     code: 4,
     err: expect.stringContaining('notes.txt is none of the files that import reads'),
   })
+})
+
+test('an output that cannot be written is reported before any log is read', () => {
+  const launch = fileURLToPath(new URL('../../../fourtwelve/launch.js', import.meta.url))
+  const words = [launch, 'import', 'absent.log', '--output', join(launch, 'mine.yaml')]
+  const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
+  expect(status).toBe(4)
+  expect(oneLine(stderr)).toContain('cannot be written')
 })

@@ -12,6 +12,7 @@ import {
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, type Command } from 'commander'
 import { statSync, type Stats } from 'node:fs'
+import { dirname } from 'node:path'
 import { dialectOption, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
@@ -60,7 +61,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action(async (paths: readonly string[], options: ImportOptions) => {
-      const ifExists = checkOutput(paths, options)
+      const ifExists = checkOutput(paths, options, io)
       const imported = await importWithProgress([...new Set(paths)], options, io)
       const output = options.output === STANDARD_INPUT ? null : (options.output ?? null)
       if (output !== null) {
@@ -87,10 +88,15 @@ function findStats(path: string): Stats | null {
   }
 }
 
-/** Checks what already exists at the path of `--output`, so that a conflict is reported before a long log is read. */
-function checkOutput(paths: readonly string[], { output, force }: ImportOptions): 'replace' | 'refuse' {
-  const existing = output === undefined ? null : findStats(output)
-  if (existing === null) return 'refuse'
+/** Checks the path of `--output`, so that a problem is reported before a long log is read. */
+function checkOutput(paths: readonly string[], { output, force }: ImportOptions, io: Io): 'replace' | 'refuse' {
+  if (output === undefined || output === STANDARD_INPUT) return 'refuse'
+  const existing = findStats(output)
+  if (existing === null) {
+    const problem = io.dirError(dirname(output))
+    if (problem !== null) throw new UserError(`${output} cannot be written: ${dirname(output)} ${problem}`)
+    return 'refuse'
+  }
   if (existing.isDirectory()) throw new UserError(`--output ${output} is a directory: name a file`)
   if (!existing.isFile()) return 'replace'
   if (paths.map(findStats).some((input) => input?.ino === existing.ino && input.dev === existing.dev))
