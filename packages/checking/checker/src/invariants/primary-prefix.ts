@@ -80,7 +80,7 @@ function checkSecret(key: string, position: PrimaryPosition, primary: RunFacts, 
 
 function stateOf(key: string, index: number, { ledger }: RunFacts): SecretState | 'none' | null {
   if (!ledger.knows(index)) return null
-  return ledger.secret(key)?.at(index) ?? (ledger.hasAllSecrets ? 'none' : null)
+  return ledger.secretAt(key, index)
 }
 
 const versionOf = (state: SecretState | 'none'): number => (state === 'none' ? 0 : state.version)

@@ -77,9 +77,9 @@ function lastOfEach(
   copied: number,
   { ledger }: RunFacts,
 ): readonly AcknowledgedWrite[] {
-  const last = new Map(writes.map((write) => [write.key, write]))
+  const last = new Map(writes.toSorted((a, b) => a.index - b.index).map((write) => [write.key, write]))
   return [...last.values()].filter(({ key, version }) => {
-    const state = ledger.secret(key)?.at(copied) ?? null
+    const state = ledger.secretAt(key, copied)
     return state !== null && state !== 'none' && state.version >= version
   })
 }
@@ -92,7 +92,7 @@ const checkWrite =
     if (!ledger.knows(ledger.committed)) return 'log-unknown'
     if (replication.mayBeFiltered) return 'paths-filtered'
     if (calls.mayHaveMoved) return 'secret-may-be-replaced'
-    const state = ledger.secret(key)?.at(ledger.committed) ?? (ledger.hasAllSecrets ? 'none' : null)
+    const state = ledger.secretAt(key, ledger.committed)
     if (state === null) return 'log-unknown'
     const found = state === 'none' ? 0 : state.version
     // A missing secret is no violation if a client has deleted it since.

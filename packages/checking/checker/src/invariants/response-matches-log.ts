@@ -59,8 +59,7 @@ function checkRead(key: string, version: number, call: CallRecord, reply: ReplyR
   if (applied === undefined) return 'state-unknown'
   if (!ledger.knows(applied)) return 'log-unknown'
   if (!facts.appliedMatchesReads(reply)) return 'reads-ahead'
-  const secret = ledger.secret(key)
-  const state = secret === undefined ? (ledger.hasAllSecrets ? 'none' : null) : secret.at(applied)
+  const state = ledger.secretAt(key, applied)
   if (state === null) return 'log-unknown'
   const expected = state === 'none' ? 0 : state.version
   if (version !== expected) return explain(lastChange(key, state), call, reply, `Expected version ${expected}.`)

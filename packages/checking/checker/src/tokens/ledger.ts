@@ -10,7 +10,7 @@
 
 import type { EntryFact, EntryRecord, HistoryRecord } from '@fourtwelve/protocol'
 import { LruMap } from '../memory/lru-map.ts'
-import { SecretVersions, type SecretFact } from '../calls/secrets.ts'
+import { SecretVersions, type SecretFact, type SecretState } from '../calls/secrets.ts'
 import { TokenLifecycle } from './lifecycle.ts'
 
 const TOKENS_MAX = 32_768
@@ -70,9 +70,11 @@ export class TokenLedger {
     return this.#secrets.get(key)
   }
 
-  /** Whether the ledger knows every secret, so that a secret that it cannot find has never existed. */
-  get hasAllSecrets(): boolean {
-    return this.#isComplete && this.#secrets.isComplete
+  /** Returns a secret's state after entry `index`: `none` if it did not exist yet, or null if that is unknown. */
+  secretAt(key: string, index: number): SecretState | 'none' | null {
+    const secret = this.secret(key)
+    if (secret !== undefined) return secret.at(index)
+    return this.#isComplete && this.#secrets.isComplete ? 'none' : null
   }
 
   /**

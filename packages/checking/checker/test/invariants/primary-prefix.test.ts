@@ -16,6 +16,13 @@ describe('primary-prefix', () => {
     expectHeld([...WRITTEN, ...copied(30, 6, 7, secretVersion(2))], 2)
   })
 
+  it('does not take a version that the checker has forgotten for a missing secret', () => {
+    const later = Array.from({ length: 600 }, (_, at) =>
+      written(21 + at, E0, 8 + at, { facts: [secretVersion(3 + at)] }),
+    )
+    expectHeld([...WRITTEN, ...later.flat(), ...copied(700, 6, 7, secretVersion(2))], 1)
+  })
+
   it('checks nothing in one cluster', () => expectNotExercised(VERSION_1))
 
   it('is violated by a copy of what is not committed', () => {

@@ -37,6 +37,13 @@ describe('promotion-keeps-writes', () => {
     )
   })
 
+  it('expects the last write in the log, even if an earlier write was acknowledged after it', () => {
+    const first = writtenThroughWest(1, 10, 6, 1)
+    const lateReply = writtenThroughWest(1, 25, 6, 1).slice(-1)
+    const writes = [...started(), ...first.slice(0, -1), ...writtenThroughWest(2, 20, 7, 2), ...lateReply]
+    expectViolated([...writes, ...copied(30, 6, 7, secretVersion(1)), ...promoted(40, 7)], 'keep version 2')
+  })
+
   it('is violated by a copied write that is gone at the end', () => {
     const kept = [...WRITTEN, ...copied(30, 6, 7, secretVersion(2)), ...promoted(40, 7)]
     const undone = written(50, W0, 8, { request: '0', facts: [secretVersion(1)] })
