@@ -2,7 +2,7 @@
 
 import { asText } from './json.ts'
 import type { EntryFact, EntryRecord } from './history.ts'
-import { micros, MICROS_PER_SECOND, type Micros } from './micros.ts'
+import { clampMicros, micros, MICROS_PER_SECOND, type Micros } from './micros.ts'
 import type { Change, NodeId, StoredValue, WalEntry, WalIndex } from './wal.ts'
 
 /** `node` is the active node that has written the entry. */
@@ -92,7 +92,7 @@ function secretFact(key: string, { currentVersion, versions }: Stored, now: Micr
   if (destroyed === true) return { what: 'secret', key, version: currentVersion, destroyed: true }
   if (typeof deletionTime !== 'number' || !Number.isSafeInteger(deletionTime - now))
     return { what: 'secret', key, version: currentVersion }
-  return { what: 'secret', key, version: currentVersion, until: micros(deletionTime - now) }
+  return { what: 'secret', key, version: currentVersion, until: clampMicros(deletionTime - now) }
 }
 
 const NOT_DELETED: StoredVersion = {}
@@ -106,7 +106,7 @@ function tokenFact(id: string, value: StoredValue | null, now: Micros): EntryFac
     parent: asText(parent).slice(0, ID_LENGTH),
     uses: numberOf(numUses),
     age: micros(now - numberOf(creationTime)),
-    maxTtl: micros(numberOf(explicitMaxTtl) * MICROS_PER_SECOND),
+    maxTtl: clampMicros(numberOf(explicitMaxTtl) * MICROS_PER_SECOND),
   }
 }
 
@@ -121,7 +121,7 @@ function leaseFact(name: string, value: StoredValue | null, now: Micros): EntryF
   const id = name.slice(0, ID_LENGTH)
   if (value === null) return { what: 'lease-deleted', id }
   const { expireTime } = value as Stored
-  return { what: 'lease', id, ttl: typeof expireTime === 'number' ? micros(expireTime - now) : null }
+  return { what: 'lease', id, ttl: typeof expireTime === 'number' ? clampMicros(expireTime - now) : null }
 }
 
 function ownedLeaseFact(key: string, value: StoredValue | null): EntryFact {

@@ -71,6 +71,7 @@ export { isJsonObject, orderKeys, sortKeys, type JsonObject, type JsonValue } fr
 export { asList, asObject, asText, parseJson, parseJsonObject, textsOf } from './json.ts'
 export { FALLBACK_BEHAVIORS, type FallbackBehavior, type ListenerStanza } from './listener.ts'
 export {
+  clampMicros,
   formatDuration,
   micros,
   MICROS_PER_MS,

@@ -10,7 +10,7 @@
  * early.
  */
 
-import { micros, MICROS_PER_SECOND, type CallRecord, type Micros, type ReplyRecord } from '@fourtwelve/protocol'
+import { clampMicros, MICROS_PER_SECOND, type CallRecord, type Micros, type ReplyRecord } from '@fourtwelve/protocol'
 import { mayRejectValidToken, provesTokenRejected, whyUnclear } from '../calls/reply-evidence.ts'
 import { counterexample, formatTime, nameToken, served, tokenCreated } from '../checking/counterexample.ts'
 import type { CheckResult, Invariant, Violation } from '../checking/invariant.ts'
@@ -114,7 +114,7 @@ function checkByTtl(
     const grant: ReplyRecord['grant'] = one?.reply.grant
     if (one === undefined || grant === undefined) return 'token-unknown'
     if (grant.uses > 0 || changes.mayEndEarly(one.token)) return 'token-may-have-changed'
-    if (grant.ttl > 0) ends = micros(Math.min(ends ?? Infinity, one.call.t + grant.ttl))
+    if (grant.ttl > 0) ends = clampMicros(Math.min(ends ?? Infinity, one.call.t + grant.ttl))
     if (grant.orphan) {
       if (hasExpired(ends, reply)) return 'token-may-have-changed'
       const expected = `Expected it to be accepted: ${validity(ends)}.`

@@ -1,6 +1,6 @@
 /** One token, according to the committed log: its leases, its uses, its parent, and when it was revoked. */
 
-import { micros, type EntryFact, type EntryRecord, type Micros } from '@fourtwelve/protocol'
+import { clampMicros, micros, type EntryFact, type EntryRecord, type Micros } from '@fourtwelve/protocol'
 
 /**
  * The number of a token's most recent leases that are kept. A lagging node is rarely more than a few renewals behind.
@@ -41,7 +41,7 @@ export class TokenLifecycle {
     this.id = fact.id
     this.entry = entry
     this.createdAt = micros(entry.t - fact.age)
-    this.maxExpiry = fact.maxTtl === 0 ? null : micros(this.createdAt + fact.maxTtl)
+    this.maxExpiry = fact.maxTtl === 0 ? null : clampMicros(this.createdAt + fact.maxTtl)
     this.initialUses = fact.uses
     this.uses = fact.uses
     this.parent = fact.parent

@@ -5,7 +5,7 @@
  * batch token at the latest.
  */
 
-import { micros, MICROS_PER_SECOND, randomBase62, wholeSeconds } from '@fourtwelve/protocol'
+import { clampMicros, micros, MICROS_PER_SECOND, randomBase62, wholeSeconds } from '@fourtwelve/protocol'
 import { errorOutcome, wrappedErrorOutcome, type CreatedSecret } from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../backend/context.ts'
 import type { ActiveResult, NewSecret } from '../messages/active-call.ts'
@@ -50,7 +50,7 @@ export function storeSecret(turn: Turn, request: RequestId, secret: NewSecret): 
   const mount = mountOver(node, `${path}/`) ?? null
   const grant = calculateTtl(limitsOf(node.config, mount), { backendTtl: secret.ttl, backendMaxTtl: maxTtl, now })
   if (grant.kind === 'past-max') return wrappedErrorOutcome(500, NEGATIVE_MAX_TTL)
-  const wanted = micros(now + grant.ttl * MICROS_PER_SECOND)
+  const wanted = clampMicros(now + grant.ttl * MICROS_PER_SECOND)
   const expireTime = latest !== null && latest < wanted ? latest : wanted
   const lease: Lease = {
     owner,

@@ -4,7 +4,7 @@
  * Invariant: a renewal is one write. Its increment replaces the remaining time, and the secret itself does not change.
  */
 
-import { micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
+import { clampMicros, micros, MICROS_PER_SECOND, wholeSeconds, type Micros } from '@fourtwelve/protocol'
 import { errorOutcome } from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../backend/context.ts'
 import { viewMount } from '../backend/storage-view.ts'
@@ -45,7 +45,7 @@ export function renewSecret(context: RequestContext, { key, lease }: FoundLease,
     now,
   })
   if (grant.kind === 'past-max') return failed('past the max TTL, cannot renew')
-  const wanted = micros(now + grant.ttl * MICROS_PER_SECOND)
+  const wanted = clampMicros(now + grant.ttl * MICROS_PER_SECOND)
   const expireTime = secret.latest !== null && secret.latest < wanted ? secret.latest : wanted
   const renewed: Lease = { ...lease, expireTime, lastRenewal: now, grantedTtl: grant.ttl, maxTtl }
   put(context, key, renewed)

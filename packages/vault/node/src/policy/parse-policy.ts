@@ -3,7 +3,7 @@
  * (docs/vault/system.md#policy-paths).
  */
 
-import { fromBase64, fromUtf8, micros, type JsonValue, type Micros } from '@fourtwelve/protocol'
+import { clampMicros, fromBase64, fromUtf8, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import {
   errorList,
   goQuote,
@@ -193,10 +193,8 @@ function wrappingLimits(
 function wrappingTtl(given: JsonValue | undefined): Micros | string {
   const duration = parseMicros(typeof given === 'number' ? Math.trunc(given) : (given ?? null))
   if ('error' in duration) return duration.error
-  return Number.isSafeInteger(Math.round(duration.value)) ? micros(duration.value) : OVERFLOW
+  return clampMicros(duration.value)
 }
-
-const OVERFLOW = 'multiplication of durations resulted in overflow, one operand may be too large'
 
 const unknownKeys = (items: readonly HclItem[], known: ReadonlySet<string>): readonly string[] =>
   items

@@ -4,7 +4,7 @@
  * Invariant: the entry has only the salted form of the token's id. Durations are whole seconds, as in Vault.
  */
 
-import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
+import { clampMicros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import { isInBlocks } from '@fourtwelve/vault-sdk/formats'
 import type { Lease } from './lease.ts'
 
@@ -66,7 +66,8 @@ export const isUsableFrom = ({ boundCidrs, ttl }: TokenEntry, address: string): 
   boundCidrs.length === 0 || ttl === 0 || isInBlocks(address, boundCidrs)
 
 /** Returns when a token expires if it is never renewed. Batch tokens cannot be renewed. */
-export const expireTimeOf = (entry: TokenEntry): Micros => micros(entry.creationTime + entry.ttl * MICROS_PER_SECOND)
+export const expireTimeOf = (entry: TokenEntry): Micros =>
+  clampMicros(entry.creationTime + entry.ttl * MICROS_PER_SECOND)
 
 /** A token that a client sent, and what this node has of it. */
 export interface PresentedToken {

@@ -7,6 +7,7 @@
  */
 
 import {
+  clampMicros,
   dialectOf,
   micros,
   MICROS_PER_SECOND,
@@ -127,7 +128,7 @@ function entryOf(turn: Turn, token: NewToken, saltedId: string, accessor: string
 const leaseOf = (entry: TokenEntry, token: NewToken): Lease => ({
   owner: entry.saltedId,
   issueTime: entry.creationTime,
-  expireTime: token.ttl === 0 ? null : micros(entry.creationTime + token.ttl * MICROS_PER_SECOND),
+  expireTime: token.ttl === 0 ? null : clampMicros(entry.creationTime + token.ttl * MICROS_PER_SECOND),
   lastRenewal: null,
   renewable: token.renewable,
   numUses: token.numUses,

@@ -5,7 +5,14 @@
  * explicit maximum limits the total lifetime.
  */
 
-import { formatDuration, seconds, wholeSeconds, type Micros, type ServerConfig } from '@fourtwelve/protocol'
+import {
+  clampMicros,
+  MICROS_PER_SECOND,
+  formatDuration,
+  wholeSeconds,
+  type Micros,
+  type ServerConfig,
+} from '@fourtwelve/protocol'
 import type { TtlLimits } from '@fourtwelve/vault-sdk'
 import type { Mount } from '../mounts/mount.ts'
 
@@ -58,7 +65,7 @@ export function limitsOf(config: ServerConfig, mount: Mount | null): TtlLimits {
 }
 
 /** Go's text of a duration without its zero components: `30m`, `768h`, `1h5s`. */
-export const shortDuration = (length: number): string => formatDuration(seconds(length))
+export const shortDuration = (length: number): string => formatDuration(clampMicros(length * MICROS_PER_SECOND))
 
 function withinEnd(ttl: number, left: number, before: readonly string[]): TtlGrant {
   if (left <= 0) return { kind: 'past-max' }

@@ -1,6 +1,6 @@
 /** The header X-Vault-Wrap-TTL (docs/vault/secrets.md#response-wrapping). */
 
-import { micros, MICROS_PER_SECOND, type Micros, type VaultRequest } from '@fourtwelve/protocol'
+import { clampMicros, MICROS_PER_SECOND, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import { parseMicros, type Result } from '@fourtwelve/vault-sdk/formats'
 
 /** Null when the header is absent. The error is the text of a 400. */
@@ -9,7 +9,7 @@ export function readWrapTtl({ wrapTtl }: VaultRequest): Result<Micros | null> {
   const ttl = parseMicros(wrapTtl)
   const error = 'error' in ttl ? ttl.error : ttl.value < 0 ? 'requested wrap ttl cannot be negative' : null
   if (error !== null) return { error: `error parsing X-Vault-Wrap-TTL header: ${error}` }
-  return 'error' in ttl ? ttl : { value: micros(ttl.value) }
+  return 'error' in ttl ? ttl : { value: clampMicros(ttl.value) }
 }
 
 /**

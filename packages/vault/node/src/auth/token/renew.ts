@@ -4,7 +4,7 @@
  * the time that is left.
  */
 
-import { micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { clampMicros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { goQuote } from '@fourtwelve/vault-sdk/formats'
 import {
   errorOutcome,
@@ -101,7 +101,7 @@ function renew(context: RequestContext, { entry, lease, presented }: PresentedTo
   })
   if (grant.kind === 'past-max') return wrappedErrorOutcome(500, 'past the max TTL, cannot renew')
   const { ttl, warnings } = grant
-  const expireTime = micros(now + ttl * MICROS_PER_SECOND)
+  const expireTime = clampMicros(now + ttl * MICROS_PER_SECOND)
   const renewed: Lease = { ...lease, expireTime, lastRenewal: now, grantedTtl: ttl, maxTtl: terms.maxTtl }
   put(context, tokenLeaseKey(entry), renewed)
   return {

@@ -4,7 +4,7 @@
  * throughout.
  */
 
-import { micros, MICROS_PER_SECOND, type CryptoPort, type Micros } from '@fourtwelve/protocol'
+import { clampMicros, MICROS_PER_SECOND, type CryptoPort, type Micros } from '@fourtwelve/protocol'
 import { newSigningKey, type SigningAlgorithm, type SigningKey } from '@fourtwelve/vault-sdk/formats'
 import { below, namedEntries, type NamedEntries } from '../../backend/named-entries.ts'
 
@@ -55,14 +55,14 @@ const RETIRED_MAX = 32
 /** Returns the key ring after a rotation. The old key's tokens can be verified for another `ttl` seconds. */
 export function rotated(crypto: CryptoPort, { ring, algorithm }: NamedKey, ttl: number, now: Micros): KeyRing {
   const { current, next, retired } = ring ?? newRing(crypto, algorithm)
-  const last = { key: current, expiresAt: micros(now + ttl * MICROS_PER_SECOND) }
+  const last = { key: current, expiresAt: clampMicros(now + ttl * MICROS_PER_SECOND) }
   const kept = [last, ...retired.filter(({ expiresAt }) => expiresAt > now)].slice(0, RETIRED_MAX)
   return { current: next, next: newSigningKey(crypto, algorithm), retired: kept }
 }
 
 /** Makes keys of another algorithm. The tokens of the old ones can still be checked. */
 export function replaceRing(crypto: CryptoPort, key: NamedKey, algorithm: SigningAlgorithm, now: Micros): KeyRing {
-  const expiresAt = micros(now + key.verificationTtl * MICROS_PER_SECOND)
+  const expiresAt = clampMicros(now + key.verificationTtl * MICROS_PER_SECOND)
   const { ring } = key
   const retired =
     ring === null ? [] : [{ key: ring.next, expiresAt }, { key: ring.current, expiresAt }, ...ring.retired]

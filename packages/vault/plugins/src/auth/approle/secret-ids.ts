@@ -6,7 +6,7 @@
  * - Its accessor is written before it, so a secret id without an accessor is being deleted.
  */
 
-import { micros, MICROS_PER_SECOND, randomUuid, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import { clampMicros, MICROS_PER_SECOND, randomUuid, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-sdk/formats'
 import type { PluginContext, StorageKey } from '@fourtwelve/vault-sdk'
 import { secretIdPrefix, type Role } from './roles.ts'
@@ -81,7 +81,7 @@ export function createSecretId(
     ...given,
     accessor,
     creationTime: context.now,
-    expirationTime: lifetime === 0 ? null : micros(context.now + lifetime),
+    expirationTime: lifetime === 0 ? null : clampMicros(context.now + lifetime),
     lastUpdatedTime: context.now,
   }
   context.storage.put(accessorKey(context, role, accessor), { saltedId })

@@ -6,8 +6,8 @@
  */
 
 import {
+  clampMicros,
   isJsonObject,
-  micros,
   MICROS_PER_SECOND,
   type JsonObject,
   type JsonValue,
@@ -157,7 +157,7 @@ function writeVersion(
 export function deletionTime(now: Micros, config: Kv2Config, metadata: SecretMetadata): Micros | null {
   if (config.deleteVersionAfter === DELETE_VERSION_AFTER_DISABLED) return null
   const given = [config.deleteVersionAfter, metadata.deleteVersionAfter].filter((seconds) => seconds > 0)
-  return given.length === 0 ? null : micros(now + Math.min(...given) * MICROS_PER_SECOND)
+  return given.length === 0 ? null : clampMicros(now + Math.min(...given) * MICROS_PER_SECOND)
 }
 
 /**

@@ -111,11 +111,19 @@ export function parseMicros(raw: JsonValue): Result<number> {
   if (typeof raw === 'boolean' || typeof raw === 'object') return { error: 'could not parse duration from input' }
   const text = String(raw)
   const whole = WHOLE_NUMBER.test(text) ? parseInt64(text) : null
-  if (whole !== null && 'value' in whole) return { value: whole.value * MICROS_PER_SECOND }
+  if (whole !== null && 'value' in whole) return convertSeconds(whole.value)
   if (!text.endsWith('d')) return parseGoDuration(text)
   const days = parseInt64(text.slice(0, -1))
-  return 'error' in days ? days : { value: days.value * 86_400 * MICROS_PER_SECOND }
+  return 'error' in days ? days : convertSeconds(days.value * 86_400)
 }
+
+/** Go stores a duration as nanoseconds in 64 bits. */
+const GO_SECONDS_MAX = 9_223_372_036
+
+const convertSeconds = (count: number): Result<number> =>
+  Math.abs(count) > GO_SECONDS_MAX
+    ? { error: 'multiplication of durations resulted in overflow, one operand may be too large' }
+    : { value: count * MICROS_PER_SECOND }
 
 const INT64_MAX = (1n << 63n) - 1n
 const WHOLE_NUMBER = /^[+-]?\d+$/
