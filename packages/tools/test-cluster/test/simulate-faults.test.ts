@@ -106,3 +106,47 @@ test('a property warns once about requests that no fault reaches', async () => {
     await simulate({ ...conditions, given }, ({ url }) => readAsNewUser(url, 9))
   expect(warn.mock.calls).toEqual([[expect.stringContaining('Pass requests: 2 to anyConditions')]])
 })
+
+test.each([
+  [1_000, true],
+  [0, false],
+])('a write is executed after its timeout, and a read %i ms later is enough: %s', async (wait, isEnough) => {
+  const faults = [{ fault: 'pause', request: 1, node: 'n0', for: '300ms' }] as const
+  const run = simulate({ lag: '0s', route: ['n0', 'n1'], faults }, async ({ url, token }) => {
+    const headers = { 'X-Vault-Token': token }
+    const write = { method: 'POST', headers, body: '{"type":"approle"}', signal: AbortSignal.timeout(100) }
+    await fetch(`${url}/v1/sys/auth/approle`, write).catch(() => null)
+    await new Promise((resolve) => setTimeout(resolve, wait))
+    await fetch(`${url}/v1/sys/auth`, { headers })
+    await new Promise((resolve) => setTimeout(resolve, 1_000))
+  })
+  await (isEnough ? run : expect(run).rejects.toThrow('never succeeded'))
+})
+
+test('a 412 for the token in a body violates no invariant in a namespace', async () => {
+  await simulate({ lag: '500ms', route: ['n0', 'n0', 'n1'], allow: ['failed-requests'] }, async ({ url, token }) => {
+    await post(url, token, 'sys/namespaces/team', {})
+    await new Promise((resolve) => setTimeout(resolve, 2_000))
+    const send = (path: string, body: object) =>
+      fetch(`${url}/v1/team/${path}`, {
+        method: 'POST',
+        headers: { 'X-Vault-Token': token },
+        body: JSON.stringify(body),
+      })
+    const { auth } = await (await send('auth/token/create', { policies: ['default'] })).json()
+    expect((await send('auth/token/lookup', { token: auth.client_token })).status).toBe(412)
+  })
+})
+
+test('a login that still sends a revoked token violates no invariant in a namespace', async () => {
+  await simulate({ route: ['active'] }, async ({ url, token }) => {
+    const send = (path: string, body: object, as = token) =>
+      fetch(`${url}/v1/team/${path}`, { method: 'POST', headers: { 'X-Vault-Token': as }, body: JSON.stringify(body) })
+    await post(url, token, 'sys/namespaces/team', {})
+    await send('sys/auth/userpass', { type: 'userpass' })
+    await send('auth/userpass/users/app', { password: 'pw' })
+    const { auth } = await (await send('auth/userpass/login/app', { password: 'pw' })).json()
+    await send('auth/token/revoke-self', {}, auth.client_token)
+    expect((await send('auth/userpass/login/app', { password: 'pw' }, auth.client_token)).status).toBe(200)
+  })
+})

@@ -7,7 +7,7 @@ import { isBehind } from './dialect.ts'
 import { DIGEST_START, mixNumber, mixText } from './digest.ts'
 import type { CallRecord, ReplyRecord, TokenGrant, TokenRecord } from './history.ts'
 import { isJsonObject, textsOf, type JsonValue } from './json.ts'
-import { seconds, type Micros } from './micros.ts'
+import { clampMicros, MICROS_PER_SECOND, type Micros } from './micros.ts'
 import type { ServiceToken } from './service-token.ts'
 import { tokenKind } from './token-kind.ts'
 import type { ServedReply, ServeInfo, VaultReply } from './vault-reply.ts'
@@ -32,18 +32,14 @@ interface AttemptFacts {
   readonly tampered?: boolean
 }
 
-const BODY_TOKEN_PATHS: ReadonlySet<string> = new Set([
-  'auth/token/lookup',
-  'auth/token/renew',
-  'auth/token/revoke',
-  'auth/token/revoke-orphan',
-])
+/** Matches the paths that take a token in their body, in any namespace. */
+const BODY_TOKEN_PATH = /(?:^|\/)auth\/token\/(?:lookup|renew|revoke|revoke-orphan)$/
 
 /**
  * Whether a request to this path is about a second token, which is checked like the request's own
  * (docs/vault/requests.md#tokens-in-bodies).
  */
-export const hasBodyToken = (path: string): boolean => BODY_TOKEN_PATHS.has(path)
+export const hasBodyToken = (path: string): boolean => BODY_TOKEN_PATH.test(path)
 
 export function callRecord(t: Micros, facts: AttemptFacts): CallRecord {
   const { id, operation, attempt, session, node, request } = facts
@@ -141,7 +137,7 @@ const UNWRAP = 'sys/wrapping/unwrap'
 
 /** Returns the token that the request created, or null. The token in the response to a renewal is not new. */
 function createdToken(body: JsonValue, request: VaultRequest): string | null {
-  if (request.path === UNWRAP) return null
+  if (request.path.endsWith(UNWRAP)) return null
   const auth = isJsonObject(body) ? body['auth'] : undefined
   const token = isJsonObject(auth) ? auth['client_token'] : undefined
   if (typeof token !== 'string' || token === '') return null
@@ -152,7 +148,7 @@ function grantIn(body: JsonValue): TokenGrant {
   const auth = isJsonObject(body) ? body['auth'] : undefined
   const { lease_duration: ttl, num_uses: uses, orphan } = isJsonObject(auth) ? auth : {}
   return {
-    ttl: seconds(typeof ttl === 'number' ? ttl : 0),
+    ttl: clampMicros(typeof ttl === 'number' ? ttl * MICROS_PER_SECOND : 0),
     uses: typeof uses === 'number' ? uses : 0,
     orphan: orphan === true,
   }

@@ -8,6 +8,7 @@
  */
 
 import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
+import { isSecretPath } from './secrets.ts'
 
 export interface PathChecks {
   /** Whether X-Vault-Index is checked. */
@@ -76,8 +77,16 @@ export function checksOfPath(path: string): PathChecks {
     return LOGIN_PATH.test(path) || path.includes('/oidc/') ? OPEN : LOGICAL
   }
   if (path.startsWith('identity/oidc/.well-known/')) return OPEN
-  if (!path.startsWith('sys/')) return LOGICAL
+  if (!path.startsWith('sys/')) return mayBeOpenInNamespace(path) ? OPEN : LOGICAL
   return SYS_PATHS.get(path) ?? SYS_PREFIXES.find(([prefix]) => path.startsWith(prefix))?.[1] ?? LOGICAL
+}
+
+/** Matches where a namespace may end. A history does not distinguish a namespace from a folder of secrets. */
+const NAMESPACE_END = /\/(?:auth|sys|identity\/oidc\/\.well-known)\//
+
+function mayBeOpenInNamespace(path: string): boolean {
+  const end = path.search(NAMESPACE_END)
+  return end >= 0 && !isSecretPath({ path }) && checksOfPath(path.slice(end + 1)) !== LOGICAL
 }
 
 const REVOKES_BODY_TOKEN: ReadonlySet<string> = new Set(['auth/token/revoke', 'auth/token/revoke-orphan'])

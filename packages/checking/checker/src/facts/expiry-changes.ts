@@ -32,8 +32,8 @@ export class ExpiryChanges {
     if (isRead(call) || (this.#mayEndAny && this.#mayRenewAny)) return
     const { method, path, token, bodyToken } = call
     if (isSecretPath(call) || REVOKES_NOTHING.test(`${method} ${path}`)) return
-    if (path === 'auth/token/renew-self') this.#renew(token)
-    else if (path === 'auth/token/renew') this.#renew(bodyToken)
+    if (path.endsWith('auth/token/renew-self')) this.#renew(token)
+    else if (path.endsWith('auth/token/renew')) this.#renew(bodyToken)
     else if (MAY_LOSE_STATE.test(path) || MAY_RENEW_OTHERS.test(path)) this.#mayRenewAny = this.#mayEndAny = true
     else if (MAY_END_OTHERS.test(path)) this.#mayEndAny = true
   }

@@ -31,10 +31,8 @@ export interface LoggedRequest {
   isUnsupported: boolean
   /** The fields that a write sends, or that a read has returned. */
   fields: Readonly<Record<string, unknown>> | null
-  /**
-   * Whether a node returned 200 or 204 while the client was still waiting, even if a fault then dropped that response.
-   */
-  isExecuted: boolean
+  /** The time at which a node returned 200 or 204, even if the client never got that response. Otherwise null. */
+  executedAt: Micros | null
 }
 
 /**
@@ -81,9 +79,9 @@ function isRetry(failed: LoggedRequest, later: LoggedRequest, log: readonly Logg
  * no retry.
  */
 function confirms(failed: LoggedRequest, read: LoggedRequest): boolean {
-  // If the write was executed, accept any read, because a program can verify a write in many ways, such as by listing
-  // mounts.
-  if (failed.isExecuted) return true
+  // If the write was executed, accept any later read, because a program can verify a write in many ways, such as by
+  // listing mounts.
+  if (failed.executedAt !== null && (read.endedAt ?? 0) >= failed.executedAt) return true
   if (read.path !== failed.path) return false
   if (failed.method === 'DELETE') return read.status === 404
   const equal = compareFields(failed, read)

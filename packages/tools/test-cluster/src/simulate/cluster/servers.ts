@@ -89,7 +89,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       isStale: false,
       hasFailed: false,
       isUnsupported: false,
-      isExecuted: false,
+      executedAt: null,
       fields: null,
     }
     const logged = {
@@ -121,10 +121,10 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       simulation.send(node, id, request, (result) => {
         const reply = replyRecord(simulation.now(), { id, request }, result)
         simulation.record(reply)
+        if (reply.status === 200 || reply.status === 204) logged.executedAt = reply.t
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
           logged.hasFailed = isBehind(reply)
-          logged.isExecuted = reply.status === 200 || reply.status === 204
           logged.isUnsupported = reply.unsupported !== undefined
           if (!isWrite(logged) && result.kind === 'reply') logged.fields = readFields(result.value.reply.body)
           logged.note =
