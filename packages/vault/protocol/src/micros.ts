@@ -16,7 +16,7 @@ export function micros(value: number): Micros {
   return rounded as Micros
 }
 
-/** This limit is 285 years, or March 2255 as a time. It is 83 days below 2^53, which leaves room to add a clock skew. */
+/** This limit is 285 years, or March 2255 as a time. It is 83 days below 2^53, which leaves room for clock skew. */
 const CLAMPED_MAX = 9e15
 
 /** Converts a value that depends on a client's TTL. Vault accepts up to 292 years, for which `micros` would throw. */
