@@ -1,6 +1,6 @@
 /**
  * The fields of a request's query or body, with Vault's loose types and error texts
- * (docs/vault/http.md#field-validation). A path declares its fields as a table of readers:
+ * (Vault 1.14.8, field_data.go). A path declares its fields as a table of readers:
  * `fields: { token: readString, increment: readSeconds }`.
  *
  * Invariant: the types of a request's fields are validated before the handler of its path, which then reads them with

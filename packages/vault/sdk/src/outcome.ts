@@ -75,7 +75,7 @@ export const TIDY_STARTED: Content = {
 }
 
 /**
- * With `wrapped`, the text gets the form `1 error occurred: ...` (docs/vault/http.md#errors). An empty `error` gives an
+ * With `wrapped`, the text gets the form `1 error occurred: ...` (observed on Vault). An empty `error` gives an
  * empty list of errors.
  */
 export interface ErrorResult {

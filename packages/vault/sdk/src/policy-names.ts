@@ -6,7 +6,7 @@ export const DEFAULT_POLICY_NAME = 'default'
 
 /**
  * The form of names in tokens: trimmed, in lower case, sorted, without duplicates
- * (docs/vault/policies.md#policy-names). `root` replaces all others. `addDefault` adds `default`, except to `root`.
+ * (observed on Vault). `root` replaces all others. `addDefault` adds `default`, except to `root`.
  */
 export function normalizePolicyNames(names: readonly string[], addDefault: boolean): readonly string[] {
   const normalized = new Set(names.map((name) => name.trim().toLowerCase()).filter((name) => name !== ''))

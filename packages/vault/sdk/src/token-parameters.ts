@@ -1,5 +1,5 @@
 /**
- * The `token_*` parameters that roles and users of auth methods have in common (docs/vault/auth.md#token-parameters).
+ * The `token_*` parameters that roles and users of auth methods have in common (Vault 1.14.8, tokenutil.go).
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'

@@ -1,4 +1,4 @@
-/** Random bytes and hashes, which `sys/tools` and the transit engine both offer (docs/vault/system.md#tools). */
+/** Random bytes and hashes, which `sys/tools` and the transit engine both offer (Vault 1.14.8, random_api.go). */
 
 import { base64, hex, type CryptoPort, type JsonObject } from '@fourtwelve/protocol'
 import { decodeGoBase64 } from './formats/go/base64.ts'

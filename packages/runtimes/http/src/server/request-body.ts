@@ -1,5 +1,5 @@
 /**
- * Reads the body of a request (docs/vault/http.md#methods).
+ * Reads the body of a request (Vault 1.14.8, http/logical.go).
  * Differs from Vault in integers above 2^53, which lose their last digits.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Handles one request: checks it in Vault's order (docs/vault/http.md#http-layers), passes it to the node, and sends
+ * Handles one request: checks it in Vault's order (Vault 1.14.8, http/handler.go), passes it to the node, and sends
  * the response. What Vault rejects before it routes is rejected here. The node decides everything else.
  */
 
@@ -168,7 +168,7 @@ function rejectPolicyOverride(value: string): HttpResponse {
   return errorResponse(400, `failed to parse X-Vault-Policy-Override header: ${cause}`)
 }
 
-/** Vault checks the content type of PATCH only (docs/vault/http.md#methods). */
+/** Vault checks the content type of PATCH only (Vault 1.14.8, http/logical.go). */
 function rejectPatchType(contentType: string): HttpResponse | null {
   const type = mediaType(contentType)
   if (type === '') return errorResponse(400, 'mime: no media type')

@@ -1,6 +1,6 @@
 /**
  * Parses the target of a request line into a path below `/v1/` and a query, as Go and Vault do
- * (docs/vault/http.md#http-layers).
+ * (Vault 1.14.8, http/handler.go).
  */
 
 import type { VaultRequest } from '@fourtwelve/protocol'

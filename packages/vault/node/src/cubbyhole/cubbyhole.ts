@@ -1,5 +1,5 @@
 /**
- * The cubbyhole: one value per path and token, deleted with the token (docs/vault/secrets.md#cubbyhole).
+ * The cubbyhole: one value per path and token, deleted with the token (Vault 1.14.8, logical_cubbyhole.go).
  * Invariant: the salted id of the token is part of each key, so a token cannot access another's values.
  */
 

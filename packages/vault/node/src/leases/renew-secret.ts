@@ -1,5 +1,5 @@
 /**
- * Renews the lease of a secret (docs/vault/secrets.md#lease-renewal).
+ * Renews the lease of a secret (Vault 1.14.8, vault/expiration.go).
  *
  * Invariant: a renewal is one write. Its increment replaces the remaining time, and the secret itself does not change.
  */

@@ -1,5 +1,5 @@
 /**
- * The access control list of a token: the rules of its policies, and what they allow (docs/vault/policies.md#policies).
+ * The access control list of a token: the rules of its policies, and what they allow (Vault 1.14.8, vault/acl.go).
  * Invariant: the most specific rule alone decides. Rules for the same path are joined, and `deny` wins. Without a rule,
  * nothing is allowed.
  */
@@ -60,7 +60,7 @@ export function compileAcl(policies: readonly Policy[], entity: PolicyEntity | n
 }
 
 /**
- * Whether a request is allowed (docs/vault/policies.md#policies). `path` is without `/v1/`, and leading slashes are
+ * Whether a request is allowed (Vault 1.14.8, vault/acl.go). `path` is without `/v1/`, and leading slashes are
  * ignored. `data` has the request's parameters. `wrapTtl` is the TTL of response wrapping, null for none.
  */
 export function decide(
@@ -83,7 +83,7 @@ export function decide(
 
 /**
  * Returns the sorted capabilities on a path: `['root']` for root, and `['deny']` for none
- * (docs/vault/system.md#capabilities).
+ * (observed on Vault).
  */
 export function capabilities(acl: Acl, path: string): readonly (Capability | 'root')[] {
   if (acl.isRoot) return ['root']

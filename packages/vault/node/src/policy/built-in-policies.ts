@@ -1,5 +1,5 @@
 /**
- * The policies that every Vault has, and the rules for policy names (docs/vault/policies.md#built-in-policies). An ACL
+ * The policies that every Vault has, and the rules for policy names (Vault 1.14.8, vault/policy_store.go). An ACL
  * knows `root` by its name.
  */
 

@@ -1,5 +1,6 @@
 /**
- * Templates in the paths of policies: `{{identity.entity.id}}` and similar (docs/vault/policies.md#policy-templates).
+ * Templates in the paths of policies: `{{identity.entity.id}}` and similar
+ * (https://developer.hashicorp.com/vault/docs/concepts/policies).
  */
 
 /** The fields of an entity that templates can name. */

@@ -1,5 +1,5 @@
 /**
- * Required, allowed and denied parameters of a rule (docs/vault/policies.md#policy-parameters), as in Vault up to 1.20:
+ * Required, allowed and denied parameters of a rule (Vault 1.14.8, `AllowOperation` in acl.go), as in Vault up to 1.20:
  * a list in a request is one value. A value that is both denied and allowed is denied.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Parses the text of an ACL policy, HCL or JSON (docs/vault/policies.md#policy-grammar), with Vault's error texts
- * (docs/vault/system.md#policy-paths).
+ * Parses the text of an ACL policy, HCL or JSON (Vault 1.14.8, vault/policy.go), with Vault's error texts
+ * (observed on Vault).
  */
 
 import { clampMicros, fromBase64, fromUtf8, type JsonValue, type Micros } from '@fourtwelve/protocol'
@@ -36,7 +36,7 @@ export function parsePolicy(name: string, text: string): Policy | PolicyError {
   return typeof rules === 'string' ? { error: `failed to parse policy: ${rules}` } : { name, text, rules }
 }
 
-/** Clients may send the text in base64 (docs/vault/system.md#policy-paths). */
+/** Clients may send the text in base64 (observed on Vault). */
 export function decodePolicyText(given: string): string {
   const bytes = decodeBase64(given)
   return (bytes === null ? null : fromUtf8(bytes)) ?? given

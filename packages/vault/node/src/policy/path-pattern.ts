@@ -1,4 +1,4 @@
-/** The path patterns of rules, and which of several that match decides (docs/vault/policies.md#policy-priority). */
+/** The path patterns of rules, and which of several that match decides (Vault 1.14.8, vault/acl.go). */
 
 export const withoutLeadingSlash = (path: string): string => (path.startsWith('/') ? path.slice(1) : path)
 

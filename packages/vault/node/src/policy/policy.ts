@@ -5,7 +5,7 @@
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'
 
-/** The capabilities in the order in which `sys/capabilities` lists them (docs/vault/system.md#capabilities). */
+/** The capabilities in the order in which `sys/capabilities` lists them (observed on Vault). */
 export const CAPABILITIES = [
   'create',
   'delete',
@@ -48,7 +48,7 @@ export interface Policy {
 }
 
 /**
- * Joins two rules for the same path (docs/vault/policies.md#policies). Capabilities are united, and `deny` wins.
+ * Joins two rules for the same path (Vault 1.14.8, vault/acl.go). Capabilities are united, and `deny` wins.
  * Conditions are united, too, so a rule with conditions restricts one without.
  */
 export function joinPermissions(a: Permissions, b: Permissions): Permissions {

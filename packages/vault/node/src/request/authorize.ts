@@ -1,5 +1,5 @@
 /**
- * Checks a token's policies, by this node's own state (docs/vault/policies.md#create-or-update).
+ * Checks a token's policies, by this node's own state (docs/vault/auth.md#create-or-update).
  *
  * Invariant: a token without permission gets a 403 instead of a 404, so it cannot find out which paths exist.
  */
@@ -65,7 +65,7 @@ export const isCreating = (turn: Turn, request: RoutedRequest, token: PresentedT
 /**
  * Returns the capability that a request needs. A write needs `create` if the path's existence check finds nothing, and
  * `update` otherwise. Returns null for methods such as HEAD and OPTIONS, which only a root token may use
- * (docs/vault/http.md#methods).
+ * (Vault 1.14.8, http/logical.go).
  */
 function capabilityFor(turn: Turn, request: RoutedRequest, token: PresentedToken): AclOperation | null {
   const { route, operation, http, data } = request

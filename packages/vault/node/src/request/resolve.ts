@@ -81,7 +81,7 @@ function givenIn({ method, body, query }: VaultRequest): JsonObject {
 
 const NO_DATA: JsonObject = {}
 
-/** Maps the HTTP method and the query to Vault's operation (docs/vault/http.md#methods). */
+/** Maps the HTTP method and the query to Vault's operation (Vault 1.14.8, http/logical.go). */
 function operationOf({ method, query }: VaultRequest): RequestedOperation {
   switch (method) {
     case 'GET':

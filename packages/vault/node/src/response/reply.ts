@@ -1,6 +1,6 @@
 /**
  * From the content of a response to the reply that a client receives: envelope, errors, warnings, X-Vault-Index
- * (docs/vault/http.md#envelope).
+ * (observed on Vault).
  *
  * Invariant: envelope keys are in Vault's order. In Vault's dialect, only a successful reply to a request that wrote
  * can have X-Vault-Index (docs/vault/replication.md#index-on-responses).
@@ -193,7 +193,7 @@ const vaultEnvelope = (crypto: CryptoPort, parts: EnvelopeParts, mountType: stri
 
 /**
  * Adds Vault's warnings about unknown fields, and about fields that the path's parameters override
- * (docs/vault/http.md#unknown-fields).
+ * (Vault 1.14.8, framework/backend.go).
  */
 function warningsOf(
   { route, given }: ResolvedRequest,

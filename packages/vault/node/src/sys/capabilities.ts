@@ -1,6 +1,6 @@
 /**
  * `sys/capabilities`, of a token, of the token behind an accessor, or of the request's own token
- * (docs/vault/system.md#capabilities).
+ * (observed on Vault).
  */
 
 import { errorOutcome, fieldsOf, readString, readStringList, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'

@@ -1,5 +1,5 @@
 /**
- * ACL policies: `sys/policies/acl`, and `sys/policy` for older clients (docs/vault/system.md#policy-paths).
+ * ACL policies: `sys/policies/acl`, and `sys/policy` for older clients (observed on Vault).
  * Invariant: only texts that parse are stored, under names in lower case.
  */
 

@@ -197,7 +197,7 @@ interface AuthGrant {
   readonly numUses: number
 }
 
-/** Keys are in Vault's order (docs/vault/http.md#envelope). */
+/** Keys are in Vault's order (observed on Vault). */
 export function authBlock(
   node: NodeState,
   { presented, entry, leaseDuration, renewable, numUses }: AuthGrant,

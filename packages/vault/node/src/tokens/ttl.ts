@@ -1,5 +1,5 @@
 /**
- * Vault's one function for the TTL of a token or lease that is created or renewed (docs/vault/tokens.md#token-ttl).
+ * Vault's one function for the TTL of a token or lease that is created or renewed (Vault 1.14.8, `CalculateTTL`).
  *
  * Invariant: a granted TTL ends within the maximum TTL, counted from the time of issue. For a periodic token, only an
  * explicit maximum limits the total lifetime.

@@ -1,4 +1,4 @@
-/** The warning about unknown body fields comes after all others, on any node (docs/vault/http.md#unknown-fields). */
+/** The warning about unknown body fields comes after all others, on any node (Vault 1.14.8, framework/backend.go). */
 
 import { expect, test } from 'vitest'
 import { NodeGroup } from '../node-group.ts'

@@ -1,5 +1,5 @@
 /**
- * The warning about unknown body fields (docs/vault/http.md#unknown-fields) is in every successful response with a
+ * The warning about unknown body fields (Vault 1.14.8, framework/backend.go) is in every successful response with a
  * body.
  */
 

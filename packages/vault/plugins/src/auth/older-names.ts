@@ -1,6 +1,6 @@
 /**
  * Reads the token parameters of a role or user, including their older names without `token_`
- * (docs/vault/auth.md#token-parameters). An older name takes effect only if the request lacks the newer one. Reads then
+ * (Vault 1.14.8, tokenutil.go). An older name takes effect only if the request lacks the newer one. Reads then
  * show the older name too, until a write uses only the newer one.
  */
 

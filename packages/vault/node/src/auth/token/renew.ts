@@ -1,5 +1,5 @@
 /**
- * Renews a named token, the token of an accessor, or the caller's own token (docs/vault/tokens.md#token-ttl).
+ * Renews a named token, the token of an accessor, or the caller's own token (Vault 1.14.8, `CalculateTTL`).
  * Invariant: a renewal writes only the lease, so the token's text and its index stay the same. An increment replaces
  * the time that is left.
  */

@@ -97,7 +97,7 @@ export const weakStringMap: WeakDecoder<Readonly<Record<string, string>>> = (nam
 
 /**
  * Whole seconds from a number of seconds, the same as text, days (`2d`), or a Go duration
- * (docs/vault/http.md#durations).
+ * (Vault's duration format).
  * Empty text and null are 0. May be negative.
  */
 export function parseSeconds(raw: JsonValue): Result<number> {

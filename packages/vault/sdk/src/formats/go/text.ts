@@ -45,7 +45,7 @@ function escaped(char: string): string {
   return code > 0xffff ? `\\U${code.toString(16).padStart(8, '0')}` : `\\u${code.toString(16).padStart(4, '0')}`
 }
 
-/** Formats seconds as a Go duration, such as `0s`, `1m0s`, `3h25m19s` or `-1s` (docs/vault/http.md#durations). */
+/** Formats seconds as a Go duration, such as `0s`, `1m0s`, `3h25m19s` or `-1s` (Vault's duration format). */
 export function goDuration(seconds: number): string {
   if (seconds < 0) return `-${goDuration(-seconds)}`
   const hours = Math.floor(seconds / 3600)
@@ -55,7 +55,7 @@ export function goDuration(seconds: number): string {
 }
 
 /**
- * Several errors as one text, with their number (docs/vault/http.md#envelope). Vault prints a single error like this,
+ * Several errors as one text, with their number (observed on Vault). Vault prints a single error like this,
  * too.
  */
 export const errorList = (...errors: readonly string[]): string =>
@@ -63,7 +63,7 @@ export const errorList = (...errors: readonly string[]): string =>
 
 /**
  * RFC3339Nano, in UTC, without zeros at the end of the fraction: `2026-11-21T20:40:41.1234Z`
- * (docs/vault/http.md#times).
+ * (observed on Vault).
  */
 export function rfc3339Nano(t: Micros): string {
   const second = wholeSeconds(t)
