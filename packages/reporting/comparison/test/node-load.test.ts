@@ -14,9 +14,9 @@ async function measure(workload) {
 it.each([
   ['a read on the active node', asRoot(READ), 'n0', {}, [1400, 0]],
   ['a read on a standby', asRoot(READ), 'n1', {}, [0, 1400]],
-  ['a forwarded read', asRoot(READ), 'n1', { disable_performance_standby: true }, [1400 + 770, 952]],
-  ['a write, which each standby applies', asRoot(WRITE), 'n0', {}, [3600, 1188]],
-  ['a login whose password a standby checks', LOGIN, 'n1', {}, [3600 + 770, 85_000 + 952 + 1764]],
+  ['a forwarded read', asRoot(READ), 'n1', { disable_performance_standby: true }, [1400 + 518, 868]],
+  ['a write, which each standby applies', asRoot(WRITE), 'n0', {}, [3600, 972]],
+  ['a login whose password a standby checks', LOGIN, 'n1', {}, [3600 + 518, 85_000 + 868 + 1980]],
 ])('charges each node for %s', async (_, request, routing, server, micros) => {
   expect(await measure(load(jobs([], { client: { flow: [request], routing }, server }), FEW))).toEqual(micros)
 })
@@ -30,7 +30,7 @@ it("charges a secondary for the primary's writes", async () => {
   const file = acrossClusters(WRITE, READ)
   file.topology.clusters.east.standbys = 0
   file.clients[0].flow = [asRoot(WRITE)]
-  expect(await measure(load(file, FEW))).toEqual([3600, 1188])
+  expect(await measure(load(file, FEW))).toEqual([3600, 972])
 })
 
 it('scales the highest rate with the cores and the room that other traffic leaves', async () => {
