@@ -3,6 +3,7 @@
 import { encodeScenario, simulate, type PlaygroundData } from '@fourtwelve/page'
 import { readFileSync } from 'node:fs'
 import { expect, it, vi } from 'vitest'
+import { sweepResult } from '../dist/lag/sweep-data.js'
 import { openAddress } from '../dist/playground/address.js'
 import { openWorkload } from '../dist/playground/own-workload.js'
 import { keepSimulating } from '../dist/playground/simulation.js'
@@ -54,9 +55,10 @@ it.each([
   expect(state.isEstimate.value).toBe(false)
 })
 
-it('starts with the run, the lines and the limits that the simulator finds', async () => {
+it('starts with the run, the figures, the snippets and the limits that the simulator finds', async () => {
+  const { sweep, initial } = DATA
   expect(
-    [DATA.identity, DATA.facts],
+    [DATA.identity, sweep.answers[initial.answer]?.[sweep.lags.indexOf(initial.lag)], DATA.facts],
     'playground.json is stale: node packages/reporting/page/playground-data.js',
-  ).toEqual([RUN.identity, await findFacts(RUN.simulated)])
+  ).toEqual([RUN.identity, sweepResult(RUN), await findFacts(RUN.simulated)])
 })
