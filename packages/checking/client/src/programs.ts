@@ -215,6 +215,8 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     userAgent: /^vso\//,
     preset: 'go',
     keepsConnection: true,
+    // The operator renews only renewable tokens since 0.7.0, and sends its User-Agent since 1.0.0. See its changelog
+    // and vault/client.go in https://github.com/hashicorp/vault-secrets-operator/tree/v1.4.1.
     batchNote: 'The Secrets Operator needs version 0.7.0 or later for batch tokens.',
     startsBeforeJob: true,
     snippets: { 'go-retry-5': ['operatorRetry5'] },
