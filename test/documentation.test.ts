@@ -26,7 +26,6 @@ import {
   drawChart,
   formatCapacity,
   formatFirstRead,
-  formatJobTime,
   formatOneRequest,
   formatTokenTypes,
   type Forwarding,
@@ -146,41 +145,35 @@ const results = (name: string): ReturnType<typeof readResult<{ sections: readonl
 
 const FORWARDING = readResult<Required<Forwarding>>('forwarding')
 
+function describeOrigin(name: string): string {
+  const { version, date, machine } = results(name)
+  const hardware = `${machine.cores} cores (${machine.cpu})`
+  const release = version === undefined ? 'an earlier release' : `fourtwelve ${version}`
+  return `for ${release}, on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}`
+}
+
 function measuredOn(name: string): string {
-  const { date, machine } = results(name)
   const isPart = ['forwarding', 'start', 'live', 'tokens'].includes(name)
   const script = isPart
     ? `bench -- --part ${name}`
     : name === 'soak'
       ? name
       : `bench:${name.replace('-imported', ' -- --imported')}`
-  const hardware = `${machine.cores} cores (${machine.cpu})`
-  return `\`npm run ${script}\` measured this on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}:`
+  return wrapLines(`\`npm run ${script}\` measured this ${describeOrigin(name)}:`, COLUMNS)
 }
 
 /** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
 function writeHeadlineFigures(): string {
-  const quote = (part: string, name: string, figure: 'value' | 'rival' = 'value'): string => {
-    const rows = results(part).sections.flatMap((section) => section.rows)
-    const value = rows.find((each) => each.name === name)?.[figure]
-    if (value === undefined) throw new Error(`the part "${part}" of the benchmark has no row "${name}"`)
-    return Math.round(value).toLocaleString('en-US')
+  const quote = (name: string): string => {
+    const row = FORWARDING.capacity.rows.find(({ mitigation, standbys }) => mitigation === name && standbys === 5)
+    if (row === undefined) throw new Error(`the table of capacity has no row "${name}"`)
+    return `${Math.round(row.p95Ms).toLocaleString('en-US')} ms and ${Math.round(row.jobsPerSecond)} jobs a second`
   }
-  const quoteJob = (name: string): string => {
-    const row = FORWARDING.firstRead.rows.find(({ mitigation, lagMs }) => mitigation === name && lagMs === 100)
-    if (row === undefined) throw new Error(`the forwarding benchmark has no row "${name}"`)
-    return formatJobTime(row.p50Ms)
-  }
-  const start = ['start', 'serve, one node, warm'] as const
-  const tokens = ['live', 'Vault in dev mode'] as const
-  return `${measuredOn('forwarding').replace(' -- --part forwarding', '').replace(/:$/, ' or later:')}
-
-- At a lag of 100 ms, creating a token and reading with it takes ${quoteJob("the Go client's retries")} ms with the Go client's retries, ${quoteJob('allow_forwarding_via_token')} ms with
-  forwarding, and ${quoteJob('batch tokens')} ms with a batch token.
-- An installed \`serve\` with one node answers after ${quote(...start)} ms (${quote('start', 'serve, one node, cold')} ms the first time), and \`vault server -dev\` after ${quote(...start, 'rival')} ms.
-- That node stores ${quote(...tokens)} service tokens a second on disk, and \`vault server -dev\` ${quote(...tokens, 'rival')} in memory.
-- \`compare --lag 300ms..3s\` takes ${quote('start', 'compare --lag 300ms..3s, warm')} ms.
-`
+  const text =
+    'For a login and ten reads, with five standbys that lag by 100 ms, the model gives a p95 of ' +
+    `${quote('go')} with the Go client's retries. Using only the active node gives ${quote('active-only')}, and ` +
+    `batch tokens give ${quote('batch')}. The chart is the output of \`bench\` ${describeOrigin('forwarding')}.`
+  return `${wrapLines(text, COLUMNS)}\n`
 }
 
 /** Maps each command to the page that explains it, relative to docs/reference/cli.md. */
@@ -266,16 +259,25 @@ const LISTS: Readonly<Record<string, string>> = {
 
 /** The page describes these keys in one sentence instead of six equal rows. */
 const METHOD_KEYS = new Set(['get', 'list', 'post', 'put', 'patch', 'delete'].map(code))
+const MEASURED_TIMES = readResult<{ cpuMicros: Record<string, number> }>('service-times').cpuMicros
+const nameLogins = (times: object, token: string) =>
+  Object.fromEntries(Object.entries(times).map(([method, micros]) => [`${method} login, ${token}`, micros]))
+const MODELED_TIMES = {
+  read: SERVICE_TIMES.read,
+  write: SERVICE_TIMES.write,
+  ...nameLogins(SERVICE_TIMES.login, 'service'),
+  ...nameLogins(SERVICE_TIMES.batchLogin, 'batch'),
+}
+
 const REQUEST_KEYS = keyTable('properties', 'steps', 'items', 'anyOf', '0')
 
 /** The generated tables by the name in their marker: the header first. */
 const TABLES: Readonly<Record<string, Table>> = {
   'service times': [
-    ['Request', 'With a service token', 'With a batch token'],
-    ...(['read', 'write'] as const).map((kind) => [kind, `${SERVICE_TIMES[kind] / 1000} ms`, 'not measured']),
-    ...(['userpass', 'approle', 'jwt'] as const).map((type) => [
-      `${type} login`,
-      ...[SERVICE_TIMES.login, SERVICE_TIMES.batchLogin].map((times) => `${times[type] / 1000} ms`),
+    ['Request', 'In the model', 'Measured'],
+    ...Object.entries(MODELED_TIMES).map(([request, modeled]) => [
+      request,
+      ...[modeled, MEASURED_TIMES[request]].map((micros) => `${(micros / 1000).toPrecision(2)} ms`),
     ]),
   ],
   'cluster costs': [

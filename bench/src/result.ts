@@ -7,7 +7,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 export const VERSION: string = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).version
 
 interface Origin {
-  readonly version: string
+  /** Results from before 1.4.0 have no version. */
+  readonly version?: string
   readonly date: string
   readonly machine: Machine
 }
