@@ -16,6 +16,7 @@ import {
 } from '@fourtwelve/runtime-contract'
 import { CLUSTER_COSTS, SERVICE_TIMES } from '@fourtwelve/comparison'
 import { formatDuration, FORWARD_CAUSES, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
+import { wrapLines } from '@fourtwelve/text'
 import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -43,6 +44,7 @@ import { CODE_BLOCKS } from './snippets/code-blocks.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const REWRITE = 'npx vitest run test/documentation.test.ts -u'
+const COLUMNS = 120
 
 type Table = readonly (readonly string[])[]
 
