@@ -1,4 +1,4 @@
-/** Conventions and layers (docs/development/architecture.md), checked on the source itself. */
+/** Checks that the source follows the conventions and layers of docs/development/architecture.md. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'

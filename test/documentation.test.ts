@@ -259,7 +259,7 @@ const LISTS: Readonly<Record<string, string>> = {
     .join(''),
 }
 
-/** The page describes these keys in one sentence instead of six equal rows. */
+/** The table of request keys leaves out the HTTP methods, because the page describes them in one sentence. */
 const METHOD_KEYS = new Set(['get', 'list', 'post', 'put', 'patch', 'delete'].map(code))
 const MEASURED_TIMES = readResult<{ cpuMicros: Record<string, number> }>('service-times').cpuMicros
 const nameLogins = (times: object, token: string) =>

@@ -18,7 +18,10 @@ export const NOT_DRAWN: readonly NotDrawn[] = [
   },
 ]
 
-/** fourtwelve rejects these as not simulated (docs/reference/compatibility.md#options-that-are-rejected). */
+/**
+ * The test never sends these fields, because fourtwelve rejects them as not simulated
+ * (docs/reference/compatibility.md#options-that-are-rejected).
+ */
 export const FIELDS_NOT_DRAWN =
   /^(?:password_hash|rotation_schedule|bound_service_account_namespace_selector|use_annotations_as_alias_metadata|pgp_keys?|cmac)$/
 

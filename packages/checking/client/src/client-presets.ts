@@ -57,7 +57,10 @@ const LINEAR_RETRY: Extract<RetryPolicy, { kind: 'linear-jitter' }> = {
   maxWait: milliseconds(1500),
 }
 
-/** DefaultConfig of the Go client follows Retry-After since api 1.21 (docs/reference/clients.md#retry-after). */
+/**
+ * Since version 1.21, the Go client waits as long as Retry-After says by default
+ * (docs/reference/clients.md#retry-after).
+ */
 const GO_RETRY: typeof LINEAR_RETRY = { ...LINEAR_RETRY, retryAfter: 'go' }
 
 /** The timeout in the Go client's DefaultConfig. */
@@ -134,7 +137,8 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     timeout: NO_TIMEOUT,
   },
 
-  // Terraform's provider always sets ReadYourWrites (docs/reference/clients.md#go-client-read-your-writes).
+  // This preset also models Terraform's provider, which always sets the Go client's option ReadYourWrites
+  // (docs/reference/clients.md#go-client-read-your-writes).
   'read-your-writes': {
     help: 'The Go client with ReadYourWrites, like Terraform: sends X-Vault-Index.',
     ...GO,
@@ -206,7 +210,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
   },
 
-  // with_retries(Vault::MissingRequiredStateError) of vault-ruby (docs/reference/clients.md#other-clients).
+  // Models vault-ruby's with_retries(Vault::MissingRequiredStateError) (docs/reference/clients.md#other-clients).
   'vault-ruby-retry': {
     help: 'vault-ruby in a with_retries block. It retries twice, within 0.15 s.',
     ...LIBRARY,

@@ -1,4 +1,7 @@
-/** Where the node must differ from a recorded Vault 1.4 (docs/development/testing.md#recordings-of-vault). */
+/**
+ * Lists the responses in which fourtwelve deliberately differs from the recordings of Vault 1.4
+ * (docs/development/testing.md#recordings-of-vault).
+ */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { RecordedAnswer, RecordedStep } from './recording.ts'

@@ -1,4 +1,4 @@
-/** Random bytes and hashes, which `sys/tools` and the transit engine both offer (Vault 1.14.8, random_api.go). */
+/** Generates random bytes and hashes for `sys/tools` and the transit engine (Vault 1.14.8, random_api.go). */
 
 import { base64, hex, type CryptoPort, type JsonObject } from '@fourtwelve/protocol'
 import { decodeGoBase64 } from './formats/go/base64.ts'

@@ -81,7 +81,10 @@ export function checksOfPath(path: string): PathChecks {
   return SYS_PATHS.get(path) ?? SYS_PREFIXES.find(([prefix]) => path.startsWith(prefix))?.[1] ?? LOGICAL
 }
 
-/** Matches where a namespace may end. A history does not distinguish a namespace from a folder of secrets. */
+/**
+ * Matches where a namespace may end in a path, such as `/auth/` in `team/auth/jwt/login`. A history does not
+ * distinguish a namespace from a folder of secrets.
+ */
 const NAMESPACE_END = /\/(?:auth|sys|identity\/oidc\/\.well-known)\//
 
 function mayBeOpenInNamespace(path: string): boolean {

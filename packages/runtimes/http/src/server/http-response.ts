@@ -1,4 +1,4 @@
-/** HTTP responses with the headers and bytes that Vault sends (Vault 1.14.8, http/handler.go). */
+/** Builds HTTP responses with the headers and bytes that Vault sends (Vault 1.14.8, http/handler.go). */
 
 import { STATUS_CODES } from 'node:http'
 import type { Duplex, Writable } from 'node:stream'

@@ -168,7 +168,10 @@ function rejectPolicyOverride(value: string): HttpResponse {
   return errorResponse(400, `failed to parse X-Vault-Policy-Override header: ${cause}`)
 }
 
-/** Vault checks the content type of PATCH only (Vault 1.14.8, http/logical.go). */
+/**
+ * Refuses a PATCH with the wrong Content-Type. Vault requires no particular type for other methods (Vault 1.14.8,
+ * http/logical.go).
+ */
 function rejectPatchType(contentType: string): HttpResponse | null {
   const type = mediaType(contentType)
   if (type === '') return errorResponse(400, 'mime: no media type')

@@ -1,4 +1,4 @@
-/** The model's TTLs, in whole seconds (Vault 1.14.8, `CalculateTTL`). */
+/** Predicts the TTL of a token, in whole seconds (Vault 1.14.8, `CalculateTTL`). */
 
 import { MICROS_PER_SECOND, type JsonValue, type ServerConfig } from '@fourtwelve/protocol'
 import type { StoredLease, StoredToken } from './replayed-state.ts'

@@ -38,7 +38,7 @@ export interface WrittenScenario {
   readonly unsimulated: readonly SilentKind[]
 }
 
-/** That the metric counts 412s is inferred, and was not observed on Vault Enterprise. */
+/** We infer that the metric in this advice counts 412s, but have not observed that on Vault Enterprise. */
 const WHERE_412S_ARE: string =
   'A 412 is never in an audit log: Vault rejects the request before it logs. Look for 412s in the logs of your ' +
   'clients or your load balancer, in the metric vault_core_response_status_code, or in the server log with ' +

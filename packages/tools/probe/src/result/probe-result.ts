@@ -1,4 +1,4 @@
-/** What `probe --json` prints and `--save` writes. docs/reference/json.md#probe explains the fields. */
+/** Defines what `probe --json` prints and `--save` writes. docs/reference/json.md#probe explains the fields. */
 
 import type { QuotaStop } from '@fourtwelve/real-cluster'
 import type { TimelinePoint } from '../samples/timeline.ts'

@@ -111,7 +111,7 @@ export interface PathTraits extends InputTraits {
   readonly sudo?: true
   /** A write enables a plugin of this kind. */
   readonly enables?: MountTable
-  /** The fields of `data` are repeated at the top level of the response (observed on Vault). */
+  /** If this flag is set, the response repeats the fields of `data` at its top level (observed on Vault). */
   readonly inject?: true
   /** A body field with another token, which gets the same index check (docs/vault/requests.md#tokens-in-bodies). */
   readonly bodyToken?: string

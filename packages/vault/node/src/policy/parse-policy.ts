@@ -36,7 +36,7 @@ export function parsePolicy(name: string, text: string): Policy | PolicyError {
   return typeof rules === 'string' ? { error: `failed to parse policy: ${rules}` } : { name, text, rules }
 }
 
-/** Clients may send the text in base64 (observed on Vault). */
+/** Returns the text of a policy, which Vault accepts either as it is or in base64 (observed). */
 export function decodePolicyText(given: string): string {
   const bytes = decodeBase64(given)
   return (bytes === null ? null : fromUtf8(bytes)) ?? given

@@ -1,4 +1,7 @@
-/** The path patterns of rules, and which of several that match decides (Vault 1.14.8, vault/acl.go). */
+/**
+ * Matches a path against the patterns of a policy, and decides which pattern wins if several match (Vault 1.14.8,
+ * vault/acl.go).
+ */
 
 export const withoutLeadingSlash = (path: string): string => (path.startsWith('/') ? path.slice(1) : path)
 

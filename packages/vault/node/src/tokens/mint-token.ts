@@ -197,7 +197,7 @@ interface AuthGrant {
   readonly numUses: number
 }
 
-/** Keys are in Vault's order (observed on Vault). */
+/** Builds the `auth` object of a response, with its fields in the order that was observed on Vault. */
 export function authBlock(
   node: NodeState,
   { presented, entry, leaseDuration, renewable, numUses }: AuthGrant,

@@ -109,7 +109,7 @@ export function openResponse(response: string): Content {
     http_content_type: type,
   } = isJsonObject(body['data']) ? body['data'] : NO_DATA
   if (typeof status !== 'number' || typeof raw !== 'string') return { kind: 'plain', status: 200, body }
-  // A client's own data can have these fields too. Vault then also sends them as a raw response.
+  // A client can wrap its own data with `http_*` fields, which Vault also sends as a raw response, so check them.
   if (typeof type !== 'string' || !HEADER_VALUE.test(type) || !FINAL_STATUS.test(String(status)))
     return { kind: 'plain', status: 500, body: null }
   if (raw === '' || status === 204) return { kind: 'plain', status, body: null }

@@ -1,4 +1,4 @@
-/** How OpenBao's wait for an index ends (docs/openbao.md#await-state). test/openbao has the other rules. */
+/** Tests when an OpenBao standby stops waiting for the index that a request requires (docs/openbao.md#await-state). */
 
 import {
   DEFAULT_SERVER_CONFIGS,

@@ -1,4 +1,4 @@
-/** Settings without an effect: docs/reference/compatibility.md#stored-settings. */
+/** Tests the settings that fourtwelve stores but ignores (docs/reference/compatibility.md#stored-settings). */
 
 import { DEFAULT_SERVER_CONFIG, type JsonObject } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,4 @@
-/** Vault's rules for the policies of a new token (Vault 1.14.8, vault/token_store.go). */
+/** Chooses the policies of a new token (Vault 1.14.8, vault/token_store.go). */
 
 import { goQuote, matchesGlob, type Result } from '@fourtwelve/vault-sdk/formats'
 import { normalizePolicyNames } from '@fourtwelve/vault-sdk'

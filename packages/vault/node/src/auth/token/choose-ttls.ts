@@ -1,4 +1,4 @@
-/** How long a new token is valid, by its request and its role (Vault 1.14.8, `CalculateTTL`). */
+/** Chooses the TTLs of a new token from the request and the token role (Vault 1.14.8, `CalculateTTL`). */
 
 import { MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import { parseMicros, type Result } from '@fourtwelve/vault-sdk/formats'

@@ -1,4 +1,4 @@
-/** Replaces the key shares: `sys/rekey` (Vault 1.14.8, vault/rekey.go). */
+/** Implements `sys/rekey`, which replaces the unseal keys (Vault 1.14.8, vault/rekey.go). */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
 import { errorOutcome, fieldsOf, readBool, readInt, readStringList, type FieldTable } from '@fourtwelve/vault-sdk'

@@ -54,7 +54,7 @@ function login(context: PluginContext, name: string): Outcome {
   return { kind: 'login', alias: name, displayName: name, meta: { username: name }, parameters: user.token }
 }
 
-/** The user's parameters are read again at each renewal (Vault 1.14.8, `CalculateTTL`). */
+/** Reads the user's current token settings, because they apply to each renewal (Vault 1.14.8, `CalculateTTL`). */
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {
   const user = USERS.get(storage, token.meta?.['username'] ?? '')
   // Vault renews nothing, and reports no error.

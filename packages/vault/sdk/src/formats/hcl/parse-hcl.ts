@@ -19,7 +19,10 @@ import {
   type Token,
 } from './syntax.ts'
 
-/** An error looks like `At 1:15: object expected closing RBRACE got: EOF` (observed on Vault). */
+/**
+ * Parses HCL. A syntax error has Vault's wording, such as `At 1:15: object expected closing RBRACE got: EOF` (observed
+ * on Vault).
+ */
 export function parseHcl(text: string): HclDocument {
   const scanner = new HclScanner(text.replaceAll('\r\n', '\n'), 'hcl')
   const parsed = new HclParser(scanner).items(false, 0)
