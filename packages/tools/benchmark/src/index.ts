@@ -11,7 +11,6 @@ export type { Forwarding } from './forwarding/result.ts'
 export { summarizeForwarding } from './forwarding/summary.ts'
 export {
   formatFirstRead,
-  formatJobTime,
   formatOneRequest,
   formatTables,
   formatTokenTypes,
