@@ -1,7 +1,7 @@
 /**
  * Runs the commands in the documentation as a reader does, and compares what they print. A block in the language
  * `console` has commands (`$ `) with their output; `...` stands for any lines. Without output, a command must succeed.
- * So must the commands in the sentences of the README, and those of a workflow.
+ * So must the commands in the sentences and tables of some pages, and those of a workflow.
  */
 
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
@@ -25,6 +25,7 @@ const FILES = [
   'docs/reference/scenarios.md',
   'docs/guides/fuzzing.md',
 ]
+const FILES_WITH_INLINE_COMMANDS = ['README.md', 'docs/412.md']
 /** The commands of one file. */
 const TIMEOUT_MS = 1_800_000
 /** They are run before: by `npm install` itself, and by CI. */
@@ -122,7 +123,8 @@ test.each(FILES)(
   async (file) => {
     const text = readFileSync(join(ROOT, file), 'utf8')
     for (const [name, content] of filesOf(text)) writeFileSync(join(folder, name), content)
-    const steps = [...stepsOf(text), ...workflowStepsOf(text), ...(file === 'README.md' ? inlineStepsOf(text) : [])]
+    const inlineSteps = FILES_WITH_INLINE_COMMANDS.includes(file) ? inlineStepsOf(text) : []
+    const steps = [...stepsOf(text), ...workflowStepsOf(text), ...inlineSteps]
     expect(steps).not.toEqual([])
     /** Later commands use their variables. */
     let exports = ''

@@ -173,7 +173,8 @@ test('the ten lines of the README fail as it shows, and pass with its fix', asyn
   const { out } = await run('npx vitest run readme')
   expect(out).toMatch(/Tests +1 failed \| 1 passed/)
   expect(out).toMatch(/FAIL +readme\.test\.ts/)
-  const shown = /^```text\n([^]*?)\n```/m.exec(text)?.[1].split('\n') ?? []
+  const afterExample = text.slice(text.indexOf(example))
+  const shown = /^```text\n([^]*?)\n```/m.exec(afterExample)?.[1].split('\n') ?? []
   expect(shown).toHaveLength(3)
   for (const line of shown) expect(out).toContain(line)
 })
