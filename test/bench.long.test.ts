@@ -1,8 +1,10 @@
 /** The benchmark runs, in small. It checks its own work, such as the number of tokens after a restart. */
 
+import { BAO } from '@fourtwelve/benchmark/servers/real-cluster'
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { lacks } from './skip.ts'
 
 const OPTIONS = { timeout: 600_000 }
 
@@ -25,3 +27,14 @@ test('a lookup costs the active node nothing on a standby, unless it is forwarde
   const readCpu = (way: string): number => Number(new RegExp(`^ ${way} .* (\\d+) µs$`, 'm').exec(text)?.[1])
   expect(readCpu('forwarded')).toBeGreaterThan(2 * readCpu('standby'))
 })
+
+test.skipIf(lacks(BAO, 'version') || lacks('go', 'version'))(
+  'bench:twin measures and predicts the mitigations that apply to its job',
+  OPTIONS,
+  async () => {
+    const { stdout } = await promisify(execFile)('npm', 'run --silent bench:twin -- --jobs 10'.split(' '))
+    expect(stdout).toMatch(/^active-only( +0){4} +10 +0\.0$/m)
+    expect(stdout).not.toContain('writers-index')
+    expect(stdout).toMatch(/^read-back after a login +\d+%/m)
+  },
+)

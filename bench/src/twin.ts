@@ -51,12 +51,13 @@ interface Case {
 
 const NO_RETRIES: Case = { name: 'await-state', lacksRetries: true }
 
-/** `longer-wait` is left out, because by itself it makes no client ask for a wait. */
-const HEALTHY: readonly Case[] = [
-  ...MITIGATIONS.openbao.filter(({ name }) => name !== 'longer-wait').map(({ name }) => ({ name })),
-  NO_RETRIES,
-]
 const DELAYED: readonly Case[] = [{ name: 'none' }, { name: 'go-strong-shared' }, NO_RETRIES]
+
+/** `longer-wait` is left out, because by itself it makes no client ask for a wait. */
+function listHealthyCases(workload: Workload): readonly Case[] {
+  const applicable = MITIGATIONS.openbao.filter((mitigation) => applyMitigation(mitigation, workload) !== null)
+  return [...applicable.filter(({ name }) => name !== 'longer-wait').map(({ name }) => ({ name })), NO_RETRIES]
+}
 
 function findMitigation(name: string): Mitigation {
   const mitigation = MITIGATIONS.openbao.find((one) => one.name === name)
@@ -128,7 +129,7 @@ async function measureTwin(server: string, jobsMax: number): Promise<Parameters<
   }
 
   const conditions = [
-    { title: 'A healthy cluster, predicted with `lag: raft`.', cases: HEALTHY, lag: 'raft', delay: 0 },
+    { title: 'A healthy cluster, predicted with `lag: raft`.', cases: listHealthyCases(example), lag: 'raft', delay: 0 },
     {
       title: `One standby gets the log ${DELAY_MS} ms late, predicted with that lag for it.`,
       cases: DELAYED,
