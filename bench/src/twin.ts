@@ -129,7 +129,12 @@ async function measureTwin(server: string, jobsMax: number): Promise<Parameters<
   }
 
   const conditions = [
-    { title: 'A healthy cluster, predicted with `lag: raft`.', cases: listHealthyCases(example), lag: 'raft', delay: 0 },
+    {
+      title: 'A healthy cluster, predicted with `lag: raft`.',
+      cases: listHealthyCases(example),
+      lag: 'raft',
+      delay: 0,
+    },
     {
       title: `One standby gets the log ${DELAY_MS} ms late, predicted with that lag for it.`,
       cases: DELAYED,

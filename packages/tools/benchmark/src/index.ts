@@ -9,10 +9,5 @@ export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions }
 export { addForwardingOptions, DEFAULT_ROUNDS } from './forwarding/options.ts'
 export type { Forwarding } from './forwarding/result.ts'
 export { summarizeForwarding } from './forwarding/summary.ts'
-export {
-  formatFirstRead,
-  formatOneRequest,
-  formatTables,
-  formatTokenTypes,
-} from './forwarding/tables.ts'
+export { formatFirstRead, formatOneRequest, formatTables, formatTokenTypes } from './forwarding/tables.ts'
 export { listMissingRivals } from './servers/dev-vault.ts'
