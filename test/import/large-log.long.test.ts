@@ -11,11 +11,13 @@ import { logIn, makeToken, send } from '../../packages/tools/importer/test/made-
 
 const BYTES = 1e9
 const BIN = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
+/** Without a limit, V8 lets garbage grow to several times the live heap, so the peak depends on when it collects. */
+const LIMIT_HEAP = '--max-old-space-size=128'
 const REPORT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))'
 
 test('a log of 1 GB, with 500 roles and a new path for each job', { timeout: 1_800_000 }, async () => {
-  const child = spawn(process.execPath, ['--import', REPORT_USAGE, BIN, 'import', '-', '--json'])
+  const child = spawn(process.execPath, [LIMIT_HEAP, '--import', REPORT_USAGE, BIN, 'import', '-', '--json'])
   let jobs = 0
   function* writeLog() {
     for (let bytes = 0; bytes < BYTES; jobs += 1) {
