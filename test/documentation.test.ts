@@ -150,8 +150,7 @@ const FORWARDING = readResult<Required<Forwarding>>('forwarding')
 function describeOrigin(name: string): string {
   const { version, date, machine } = results(name)
   const hardware = `${machine.cores} cores (${machine.cpu})`
-  const release = version === undefined ? 'an earlier release' : `fourtwelve ${version}`
-  return `for ${release}, on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}`
+  return `for fourtwelve ${version}, on ${hardware} with Node.js ${machine.node.slice(1)}, on ${date}`
 }
 
 function measuredOn(name: string): string {

@@ -7,8 +7,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 export const VERSION: string = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).version
 
 interface Origin {
-  /** The version of fourtwelve that was measured. It is absent if the stored result does not name one. */
-  readonly version?: string
+  /** The version of fourtwelve that was measured. */
+  readonly version: string
   readonly date: string
   readonly machine: Machine
 }
