@@ -1,5 +1,6 @@
 /** Plays a sequence on both servers, and compares the answers. */
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import { compareAnswers, isSuccess, withoutOwnWarnings, type Difference } from './compare-answers.ts'
 import { normalize, runName } from './normalize.ts'
 import { findRow } from './listed/row.ts'
@@ -37,6 +38,9 @@ interface Side {
 /** It counts as a listed difference, while the rest of the answer is still compared. */
 const WARNED = 'a warning about a field without effect'
 
+/** The servers get this long to finish a revocation in the background, so that the next step does not race with it. */
+const REVOCATION_WAIT_MS = 1_000
+
 let runs = 0
 
 /**
@@ -69,6 +73,7 @@ export async function runSequence(servers: Servers, sequence: Sequence): Promise
     const rows = [...explained.filter((row) => row !== null), ...(unwarned === own ? [] : [WARNED])]
     result.push({ step, real: theirs, ours: own, differences, rows })
     if (isSuccess(theirs) !== isSuccess(own)) break
+    if (theirs.status === 202 && step.request.path.includes('revoke')) await sleep(REVOCATION_WAIT_MS)
   }
   for (const step of resetsOf(result.map((one) => one.step)))
     await Promise.all([left, right].map((one) => one.server.send(fillRequest(step.request, one.saved) ?? step.request)))
