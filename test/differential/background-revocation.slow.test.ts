@@ -9,7 +9,7 @@ import { useServers } from './start-servers.ts'
 
 const referee = findReferee(undefined)
 
-/** With this many leases, Vault is still revoking them when a request directly follows its response. */
+/** With this many leases, Vault is usually still revoking them when a request directly follows its response. */
 const LEASES = 100
 const PREFIX = 'auth/token/create/${run}'
 
