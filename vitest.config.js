@@ -11,6 +11,8 @@ const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !=
 const TIMEOUT_MS = (isPatient ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
 
 const TESTS = ['packages/**/test/**/*.test.ts', 'packages/fourtwelve/examples/*.test.ts', 'test/**/*.test.ts']
+/** These tests need only Node.js, but would make `npm test` too long. `npm run test:heavy` and CI run them. */
+const HEAVY = '**/*.heavy.test.ts'
 /** Tests that take minutes, need other languages, or kill processes: `npm run test:slow`, and CI. */
 const SLOW = '**/*.slow.test.ts'
 /** Slow tests that only compute. CI runs them with a low priority, in the time in which the other slow tests wait. */
@@ -75,7 +77,8 @@ export default defineConfig({
     reporters: resultsFile === undefined ? ['default'] : ['default', ['json', { outputFile: resultsFile }]],
     projects: [
       // They share one module cache, which saves half a second of CPU a file.
-      project('quick', TESTS, [SLOW, LONG, ...MOCKS], { isolate: false, external: BUILT }),
+      project('quick', TESTS, [HEAVY, SLOW, LONG, ...MOCKS], { isolate: false, external: BUILT }),
+      project('heavy', [HEAVY], [], { isolate: false, external: BUILT }),
       project('mocks', MOCKS, [], { external: builtExcept('fourtwelve', 'runtimes/live', 'runtimes/simulation') }),
       project('slow-busy-mocks', SLOW_MOCKS, [], {
         ...FIRST_OF_SLOW,

@@ -16,14 +16,17 @@ test('the workflow has a job for every part of .ci/run, and every part has a ste
   for (const part of PARTS) expect(SCRIPT).toMatch(new RegExp(`^ +has ${part} && step (check|test) ${part} `, 'm'))
 })
 
-test('the parts run every slow project of vitest once', () => {
-  const projects = Array.from(read('vitest.config.js').matchAll(/project\('(slow[\w-]*)'/g), ([, name = '']) => name)
-  const steps = SCRIPT.split('\n').filter((line) => line.includes('step test'))
+test('the parts run every project of vitest once, except for the long tests', () => {
+  const projects = Array.from(read('vitest.config.js').matchAll(/project\('([\w-]+)'/g), ([, name = '']) => name)
+  const { scripts } = JSON.parse(read('package.json'))
+  const steps = SCRIPT.split('\n')
+    .filter((line) => PARTS.some((part) => line.includes(`step test ${part} `)))
+    .map((line) => line.replace(/npm (?:run )?(\S+)/, (_, name) => scripts[name]))
   const patterns = Array.from(steps.join('\n').matchAll(/--project '?([\w*-]+)/g), ([, name = '']) => name)
   const run = patterns.flatMap((pattern) =>
     projects.filter((name) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern)),
   )
-  expect(run.toSorted()).toEqual(projects.toSorted())
+  expect(run.toSorted()).toEqual(projects.filter((name) => name !== 'long').toSorted())
 })
 
 test('the tests of simulate, which uses private fields of Node.js, run on Node.js 22 and 24', () => {
@@ -38,6 +41,7 @@ test('macOS and Windows install, start and test', () => {
     'npm ci',
     'npm start',
     'npm test',
+    'npm run test:heavy',
     'npx vitest run grader/test/reports real-run/test/command',
   ])
 })

@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [code, quick, busy, waiting, alone, node22, node24]
+        part: [code, quick, heavy, busy, waiting, alone, node22, node24]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -54,4 +54,5 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
+      - run: npm run test:heavy
       - run: npx vitest run grader/test/reports real-run/test/command

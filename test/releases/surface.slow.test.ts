@@ -1,4 +1,4 @@
-/** The part of `surface.test.ts` whose commands start threads. */
+/** The part of `surface.heavy.test.ts` whose commands start threads. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
