@@ -19,7 +19,7 @@ declare module 'vitest' {
   }
 }
 
-/** Slow tests start the command from the bundle, as users do. Quick tests use the bundle only if it is up to date. */
+/** Slow tests start the command from the bundle, as users do. Other tests use the bundle only if it is up to date. */
 const needBundle = (tests: readonly string[]): boolean =>
   includesCommandStart(tests.filter((test) => /\.(slow|long)\.test\.ts$/.test(test)))
 
