@@ -16,7 +16,7 @@ import { UserError } from '@fourtwelve/text'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
+import type { ClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { Latencies } from '../measuring/latencies.ts'
 import { CONNECTIONS, forMs, type Server } from '../measuring/load.ts'
@@ -35,6 +35,7 @@ import {
 } from './mitigations.ts'
 import { findThread } from './node-threads.ts'
 import type { LiveFigures } from './result.ts'
+import { startSteadyCluster } from './steady-cluster.ts'
 
 const [ACTIVE, STANDBY] = [nodeId(0), nodeId(1)]
 /** The lag during the warm-up. It is above 0, so that the warm-up also runs the code for 412s and for forwarding. */
@@ -48,7 +49,7 @@ const READ_CONNECTIONS_MAX = 10_000
 /**
  * The most tokens that are created at once. If the machine cannot keep up with the rate, further jobs wait in this
  * process, and the wait counts as part of their time. Thousands of requests at once would overflow the active node's
- * listen queue, or delay its heartbeats until it steps down.
+ * listen queue.
  */
 const CREATIONS_MAX = CONNECTIONS
 
@@ -79,7 +80,7 @@ export async function startJobCluster(
 ): Promise<JobCluster> {
   const config = join(newFolder(), 'cluster.yaml')
   writeFileSync(config, JSON.stringify({ given: GIVEN, replication: describeReplication(forwardsNewTokens) }))
-  const process = await startClusterProcess({
+  const process = await startSteadyCluster({
     bin,
     standbys,
     lag: WARM_UP_LAG,

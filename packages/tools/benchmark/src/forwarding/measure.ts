@@ -1,6 +1,7 @@
 /** Measures what forwarding, retries and batch tokens cost the client and the active node. */
 
 import { shellQuote, UserError } from '@fourtwelve/text'
+import { RequestError } from '../measuring/load.ts'
 import { stopProcesses } from '../servers/processes.ts'
 import { computeCapacity, type CapacityOptions } from './capacity.ts'
 import { measureFirstRead, type FirstReadOptions } from './first-read.ts'
@@ -52,6 +53,9 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
       ...(tokenTypes && { tokenTypes }),
       ...(capacity && { capacity }),
     }
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error
+    throw new UserError(`a request failed: ${error.failure}. If the machine is busy, measure on a quiet one.`)
   } finally {
     await stopProcesses('SIGKILL')
   }

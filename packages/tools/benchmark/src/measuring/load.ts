@@ -24,7 +24,18 @@ export interface Request {
 }
 
 export const CONNECTIONS = 64
-const RESPONSE_MS_MAX = 60_000
+export const RESPONSE_MS_MAX = 60_000
+
+/** The measured server returned an error, or did not answer. */
+export class RequestError extends Error {
+  /** The message without its advice. */
+  readonly failure: string
+
+  constructor(failure: string, advice?: string) {
+    super(advice === undefined ? failure : `${failure}. ${advice}`)
+    this.failure = failure
+  }
+}
 
 /** Called before each request of a round: whether to send it. */
 type Continues = () => boolean
@@ -46,7 +57,7 @@ export interface Round {
   readonly latencies: Latencies
 }
 
-/** Each connection sends its next request when the last one has its response. Throws for an error status. */
+/** Each connection sends its next request when the last one has its response. Throws RequestError if one fails. */
 export async function runRound(
   server: Server,
   request: Request,
@@ -115,10 +126,13 @@ function sendWhile(
     socket.setTimeout(RESPONSE_MS_MAX, () => socket.destroy(new Error(`no response for ${RESPONSE_MS_MAX / 1000} s`)))
     socket.on('error', ({ message, code }: NodeJS.ErrnoException) =>
       reject(
-        new Error(`${address}: ${message || code}. Check the address${isTls ? ', or set NODE_EXTRA_CA_CERTS' : ''}.`),
+        new RequestError(
+          `${address}: ${message || code}`,
+          `Check the address${isTls ? ', or set NODE_EXTRA_CA_CERTS' : ''}.`,
+        ),
       ),
     )
-    socket.on('close', () => reject(new Error(`${address} closed a connection: this round is invalid`)))
+    socket.on('close', () => reject(new RequestError(`${address} closed a connection: this round is invalid`)))
     socket.on('data', (part: Buffer) => {
       received += part.toString('latin1')
       const length = responseLength(received)
@@ -126,7 +140,7 @@ function sendWhile(
       if (Number.isNaN(length) || !received.startsWith('HTTP/1.1 20')) {
         const [status] = received.split('\r\n', 1)
         const what = Number.isNaN(length) ? 'no Content-Length' : received.slice(received.indexOf('\r\n\r\n')).trim()
-        reject(new Error(`${address}/v1/${request.path} returned ${status}: ${what}`))
+        reject(new RequestError(`${address}/v1/${request.path} returned ${status}: ${what}`))
         return void socket.destroy()
       }
       onResponse(performance.now() - sent, received)

@@ -1,0 +1,14 @@
+/** Starts clusters whose active node stays active on a busy machine. Every table assumes that this node is `n0`. */
+
+import { RESPONSE_MS_MAX } from '../measuring/load.ts'
+import { startClusterProcess, type ClusterProcess, type ClusterProcessOptions } from '../servers/cluster-process.ts'
+
+/**
+ * An active node steps down after about half an election timeout without an answer to its heartbeats. With this timeout,
+ * the node outlasts every stall that the load generator waits for.
+ */
+const ELECTION_TIMEOUT_MS = 3 * RESPONSE_MS_MAX
+
+export function startSteadyCluster({ flags = [], ...options }: ClusterProcessOptions): Promise<ClusterProcess> {
+  return startClusterProcess({ ...options, flags: [...flags, '--set', `election_timeout=${ELECTION_TIMEOUT_MS}ms`] })
+}
