@@ -95,6 +95,18 @@ test('the verdict quotes no figure of an overloaded machine', () => {
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
 })
 
+test.each(['oneRequest', 'tokenTypes'] as const)(
+  'a stall in %s is noted below that table and in the verdict',
+  (table) => {
+    const result = changeStored(/^isOverloaded$/, false)
+    const rows = result[table].map((row, at) => ({ ...row, hasStalled: at === 1 }))
+    const text = show({ ...result, [table]: rows }, true)
+    expect(text.match(/A server sent no response/g)).toHaveLength(2)
+    expect(text).toMatch(/\n\nUNKNOWN  A server sent no response[^]*machine\.\n$/)
+    expect(show(result, true)).not.toContain('no response')
+  },
+)
+
 test('without CPU times, the tables and the chart leave out their columns', () => {
   expect(watchCpu({ pid: process.pid, thread: 'missing' })()).toBeNull()
   const result = changeStored(/CpuMicros$/, null)

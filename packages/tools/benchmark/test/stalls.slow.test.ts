@@ -12,40 +12,51 @@ vi.hoisted(() => Object.assign(process.env, { VAULT: 'no-vault', BAO: 'no-bao' }
 const BIN = fileURLToPath(new URL('../../../../node_modules/.bin/fourtwelve', import.meta.url))
 const OPTIONS = { lags: [0], standbys: 1, rate: 50, jobs: 5, tokenStandbys: [1], rounds: 1, reads: 1, cores: 1 }
 /** With Vault's default election timeout, an active node steps down after 2.5 s. */
-const STALL_MS = 3000
-/** The benchmark has started to send load by the time that it opens this many connections. */
-const CONNECTIONS_BEFORE_FAULT = 20
+const STALL_MS = 4000
 
 function listen(channel, listener) {
   subscribe(channel, listener)
   onTestFinished(() => void unsubscribe(channel, listener))
 }
 
+/** Injects a fault into all clusters when the table's warm-up is over, and its first measured request is due. */
 function measureWithFault(only, inject) {
   const clusters = []
-  let connections = 0
   listen('child_process', ({ process }) => clusters.push(process))
-  listen('net.client.socket', () => {
-    if (++connections === CONNECTIONS_BEFORE_FAULT) for (const cluster of clusters) inject(cluster)
+  const injectOnce = () => clusters.splice(0).forEach(inject)
+  let stage = ''
+  let statusRequests = 0
+  listen('undici:request:create', ({ request }) => {
+    if (request.path.endsWith('/status')) statusRequests += 1
+    if (stage.includes('a lag of') && request.path.endsWith('/token/create')) injectOnce()
   })
-  return measureForwarding({ ...OPTIONS, only }, { bin: BIN, onStage() {} })
+  listen('net.client.socket', () => {
+    if (stage.includes('measuring')) injectOnce()
+  })
+  // The table token-types reads the status before and after its warm-up, and a third time before it measures.
+  listen('undici:request:trailers', () => {
+    if (statusRequests === 3) injectOnce()
+  })
+  return measureForwarding({ ...OPTIONS, only }, { bin: BIN, onStage: (name) => (stage = name) })
+}
+
+function stall(cluster) {
+  cluster.kill('SIGSTOP')
+  setTimeout(() => cluster.kill('SIGCONT'), STALL_MS)
 }
 
 test.each([
-  ['first-read', ({ firstRead }) => firstRead.rows, 8],
-  ['one-request', ({ oneRequest }) => oneRequest, 3],
-  ['token-types', ({ tokenTypes }) => tokenTypes, 2],
-])('the table %s is complete after a stall of its clusters', async (table, listRows, length) => {
-  const stall = vi.fn((cluster) => {
-    cluster.kill('SIGSTOP')
-    setTimeout(() => cluster.kill('SIGCONT'), STALL_MS)
-  })
-  expect(listRows(await measureWithFault(table, stall))).toHaveLength(length)
-  expect(stall).toHaveBeenCalled()
+  ['first-read', ({ firstRead }) => firstRead.rows.map((row) => row.isOverloaded), 8],
+  ['one-request', ({ oneRequest }) => oneRequest.map((row) => row.hasStalled), 3],
+  ['token-types', ({ tokenTypes }) => tokenTypes.map((row) => row.hasStalled), 2],
+])('after a stall, %s has all rows and marks the affected one', async (table, listMarks, rows) => {
+  const marks = listMarks(await measureWithFault(table, stall))
+  expect(marks).toHaveLength(rows)
+  expect(marks[0]).toBe(true)
 })
 
 test.each(['first-read', 'one-request', 'token-types'])(
-  'a killed cluster of %s is no internal error',
+  '%s throws UserError if its cluster is killed',
   async (table) => {
     const result = measureWithFault(table, (cluster) => cluster.kill('SIGKILL'))
     await expect(result).rejects.toThrow(UserError)

@@ -20,7 +20,7 @@ import type { ClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { Latencies } from '../measuring/latencies.ts'
 import { CONNECTIONS, forMs, type Server } from '../measuring/load.ts'
-import { isOverloaded } from '../measuring/overload.ts'
+import { isOverloaded, isStall } from '../measuring/overload.ts'
 import { newFolder } from '../servers/processes.ts'
 import { takeTurns } from '../measuring/turns.ts'
 import {
@@ -168,7 +168,7 @@ class Tally {
     return {
       p50Ms: this.latencies.percentile(50),
       p99Ms: this.latencies.percentile(99),
-      isOverloaded: isOverloaded(this.creations),
+      isOverloaded: isOverloaded(this.creations) || isStall(this.creations.percentile(100) ?? 0),
       failed: this.failed / jobs,
       rejections: this.rejections / jobs,
       forwarded: this.forwarded / jobs,

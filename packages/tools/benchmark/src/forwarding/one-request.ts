@@ -88,10 +88,15 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
   ).flat()
   onStage('one request: measuring')
   const results = await takeTurns(rounds, contestants, async ({ node, active }) => {
-    const { latencies } = await runRound(node, LOOKUP, forMs(ONE_CONNECTION_MS), 1)
+    const one = await runRound(node, LOOKUP, forMs(ONE_CONNECTION_MS), 1)
     const readCpu = watchCpu(active)
     const many = await runRound(node, LOOKUP, forMs(MANY_CONNECTIONS_MS))
-    return { latencies, perSecond: many.perSecond, cpuMicros: divideCpu(readCpu(), many.latencies.count) }
+    return {
+      latencies: one.latencies,
+      hasStalled: one.hasStalled || many.hasStalled,
+      perSecond: many.perSecond,
+      cpuMicros: divideCpu(readCpu(), many.latencies.count),
+    }
   })
   return contestants.map(({ server, way }, at) => {
     const measured = results[at] ?? []
@@ -107,6 +112,7 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
         measured.map(({ cpuMicros }) => cpuMicros),
         median,
       ),
+      hasStalled: measured.some((round) => round.hasStalled),
     }
   })
 }

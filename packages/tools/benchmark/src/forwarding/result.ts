@@ -44,7 +44,12 @@ export interface FirstRead {
   readonly rows: readonly FirstReadRow[]
 }
 
-export interface RequestRow {
+export interface LoadRow {
+  /** Whether a server sent no response for seconds, so that the figures of this row are not valid. */
+  readonly hasStalled: boolean
+}
+
+export interface RequestRow extends LoadRow {
   /** The name of the measured server: `fourtwelve`, or Vault or OpenBao with its version. */
   readonly server: string
   readonly way: 'active node' | 'standby' | 'forwarded'
@@ -60,7 +65,7 @@ export interface RequestRow {
  * The cost of creating one type of token in a cluster of one size. The log entries, bytes and CPU times are averages
  * per token.
  */
-export interface TokenRow {
+export interface TokenRow extends LoadRow {
   readonly type: 'service' | 'batch'
   readonly standbys: number
   readonly entries: number

@@ -4,8 +4,8 @@ import { RESPONSE_MS_MAX } from '../measuring/load.ts'
 import { startClusterProcess, type ClusterProcess, type ClusterProcessOptions } from '../servers/cluster-process.ts'
 
 /**
- * An active node steps down after about half an election timeout without an answer to its heartbeats. With this timeout,
- * the node outlasts every stall that the load generator waits for.
+ * An active node steps down after about half an election timeout without an answer to its heartbeats. With this
+ * timeout, the node stays active through a stall of RESPONSE_MS_MAX.
  */
 const ELECTION_TIMEOUT_MS = 3 * RESPONSE_MS_MAX
 

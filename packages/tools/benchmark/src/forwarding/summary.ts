@@ -11,12 +11,20 @@ import {
   type TextStyle,
 } from '@fourtwelve/text'
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
-import { OVERLOAD_WARNING } from '../measuring/overload.ts'
 import { rounded } from '../measuring/row.ts'
 import { stateTradeOff, tabulateCapacity } from './capacity-text.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
-import { formatJobTime, formatLag, formatMs, formatShare, formatTables, formatWholeMicros } from './tables.ts'
+import {
+  formatJobTime,
+  formatLag,
+  formatMs,
+  formatShare,
+  formatTables,
+  formatWholeMicros,
+  warnOfOverload,
+  warnOfStall,
+} from './tables.ts'
 
 /**
  * The mitigations that `quoteLongestLag` quotes, each with its wording in that sentence. There is one for each
@@ -36,7 +44,7 @@ export function summarizeForwarding(result: Forwarding, isVerbose: boolean, styl
   const { firstRead, capacity, oneRequest = [], tokenTypes = [] } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const rows = firstRead?.rows ?? []
-  const isOverloaded = rows.some((row) => row.isOverloaded)
+  const [whyInvalid] = [...warnOfOverload(rows), ...warnOfStall([...oneRequest, ...tokenTypes])]
   const lacksCpu = [...rows, ...oneRequest, ...tokenTypes].some(({ activeCpuMicros }) => activeCpuMicros === null)
   const others = [...summarizeRequests(oneRequest), ...summarizeTokens(tokenTypes)]
   const hasLiveTable = rows.length + others.length > 0
@@ -57,7 +65,7 @@ export function summarizeForwarding(result: Forwarding, isVerbose: boolean, styl
         ? [formatTables(result, textWidth(style)).trimEnd().split('\n')]
         : [tabulateLags(firstRead, style), second],
     warnings: lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : [],
-    verdict: isOverloaded ? formatVerdict('unknown', OVERLOAD_WARNING, style) : answer,
+    verdict: whyInvalid === undefined ? answer : formatVerdict('unknown', whyInvalid, style),
   }
 }
 

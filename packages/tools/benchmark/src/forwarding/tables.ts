@@ -3,12 +3,18 @@
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable } from '@fourtwelve/text/table'
 import { CONNECTIONS } from '../measuring/load.ts'
-import { OVERLOAD_WARNING } from '../measuring/overload.ts'
+import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { formatCapacity } from './capacity-text.ts'
 import { explainGap } from './gaps.ts'
 import { OWN_NAME } from './one-request.ts'
-import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
+import type { FirstRead, FirstReadRow, Forwarding, LoadRow, RequestRow, TokenRow } from './result.ts'
+
+export const warnOfOverload = (rows: readonly FirstReadRow[]): readonly string[] =>
+  rows.some((row) => row.isOverloaded) ? [OVERLOAD_WARNING] : []
+
+export const warnOfStall = (rows: readonly LoadRow[]): readonly string[] =>
+  rows.some((row) => row.hasStalled) ? [STALL_WARNING] : []
 
 export const formatLag = (ms: number): string => (ms === 0 ? '0' : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
 
@@ -88,10 +94,7 @@ export function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width
       'CPU µs': ({ activeCpuMicros }) => formatCpu(activeCpuMicros, (known) => rounded(Math.round(known))),
     },
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
-    notes: [
-      ...(rows.some(({ isOverloaded }) => isOverloaded) ? [OVERLOAD_WARNING] : []),
-      ...causes.map((cause) => `${markOf(cause)}: ${cause}`),
-    ],
+    notes: [...warnOfOverload(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
   }
   return formatTable(rows, table, width)
 }
@@ -109,6 +112,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
       'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
     },
     groupOf: ({ server }) => server,
+    notes: warnOfStall(rows),
   }
   const findForwarded = (name: string): RequestRow | undefined =>
     rows.find(({ server, way }) => server.startsWith(name) && way === 'forwarded')
@@ -124,6 +128,12 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
 }
 
 export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDTH): string {
+  const footnotes = rows.every(({ busiestCpuMicros }) => busiestCpuMicros === null)
+    ? []
+    : [
+        '* At this rate, the busiest node would use a whole core. It is calculated from the CPU time. ' +
+          'The measured rate is limited by this machine, whose cores all nodes and the load generator share.',
+      ]
   const table: Table<TokenRow> = {
     intro:
       'Service against batch tokens: every node gets an equal share of the requests. ' +
@@ -139,12 +149,7 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
       measured: ({ perSecond }) => `${rounded(perSecond)}/s`,
     },
     groupOf: ({ type }) => (type === 'service' ? 'Service tokens' : 'Batch tokens'),
-    notes: rows.every(({ busiestCpuMicros }) => busiestCpuMicros === null)
-      ? []
-      : [
-          '* At this rate, the busiest node would use a whole core. It is calculated from the CPU time. ' +
-            'The measured rate is limited by this machine, whose cores all nodes and the load generator share.',
-        ],
+    notes: [...warnOfStall(rows), ...footnotes],
   }
   return formatTable(rows, table, width)
 }

@@ -55,7 +55,9 @@ async function createTokens(
   const [entries, bytes] = [await cluster.countEntries(), cluster.fileBytes('n0')]
   const watches = nodes.map(watchCpu)
   const began = performance.now()
-  await Promise.all(nodes.map((node) => runRound(node, type === 'service' ? SERVICE : BATCH, forRequests(each))))
+  const rounds = await Promise.all(
+    nodes.map((node) => runRound(node, type === 'service' ? SERVICE : BATCH, forRequests(each))),
+  )
   const seconds = (performance.now() - began) / 1000
   const cpuMicros = watches.map((readCpu) => divideCpu(readCpu(), tokens))
   return {
@@ -66,5 +68,6 @@ async function createTokens(
     activeCpuMicros: cpuMicros[0] ?? null,
     busiestCpuMicros: combineCpu(cpuMicros, (known) => Math.max(...known)),
     perSecond: tokens / seconds,
+    hasStalled: rounds.some((round) => round.hasStalled),
   }
 }

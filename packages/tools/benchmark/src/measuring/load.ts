@@ -8,6 +8,7 @@ import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { watchCpu, type Process } from './cpu-time.ts'
 import { Latencies } from './latencies.ts'
+import { isStall } from './overload.ts'
 
 export interface Server extends Process {
   /** The base URL, such as `http://127.0.0.1:8200`. */
@@ -54,10 +55,11 @@ export interface Round {
   readonly perSecond: number
   readonly cpuMicros: number
   readonly maxMs: number
+  readonly hasStalled: boolean
   readonly latencies: Latencies
 }
 
-/** Each connection sends its next request when the last one has its response. Throws RequestError if one fails. */
+/** Each connection sends its next request when the last has its response. Throws RequestError if a request fails. */
 export async function runRound(
   server: Server,
   request: Request,
@@ -67,14 +69,21 @@ export async function runRound(
   const latencies = new Latencies()
   const readCpu = watchCpu(server)
   const began = performance.now()
-  await Promise.all(
-    Array.from({ length: connections }, () => sendWhile(continues, server, request, (ms) => latencies.add(ms))),
-  )
+  let answeredAt = began
+  let hasStalled = false
+  const record = (ms: number): void => {
+    latencies.add(ms)
+    const now = performance.now()
+    hasStalled ||= isStall(now - answeredAt)
+    answeredAt = now
+  }
+  await Promise.all(Array.from({ length: connections }, () => sendWhile(continues, server, request, record)))
   const seconds = (performance.now() - began) / 1000
   return {
     perSecond: latencies.count / seconds,
     cpuMicros: (readCpu() ?? 0) / latencies.count,
     maxMs: latencies.percentile(100) ?? 0,
+    hasStalled: hasStalled || isStall(performance.now() - answeredAt),
     latencies,
   }
 }

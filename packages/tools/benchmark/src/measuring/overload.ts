@@ -14,6 +14,12 @@ const TICK_MS = 10
  * therefore delays only a few timers.
  */
 const TICK_PERCENTILE = 90
+/** A server that sends no response for this many milliseconds has stalled. Under full load, it answers much sooner. */
+const SILENCE_MS_MAX = 2000
+
+export const isStall = (silenceMs: number): boolean => silenceMs > SILENCE_MS_MAX
+
+export const STALL_WARNING: string = `A server sent no response for over ${SILENCE_MS_MAX / 1000} s, so the figures are not valid. Measure on a quiet machine.`
 
 export const OVERLOAD_WARNING: string =
   'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower --rate.'

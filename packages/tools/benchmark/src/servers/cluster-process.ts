@@ -6,7 +6,7 @@
 import type { ClusterStatus } from '@fourtwelve/runtime-contract'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Server } from '../measuring/load.ts'
+import { RequestError, type Server } from '../measuring/load.ts'
 import { firstLine, newFolder, startProcess, stopProcess } from './processes.ts'
 
 export interface ClusterProcess {
@@ -51,6 +51,14 @@ interface Ready {
 const ROOT = 'root'
 const FLAGS = `--port 0 --root-token ${ROOT} --json`.split(' ')
 
+async function askControl(url: string, request: RequestInit = {}): Promise<string> {
+  const response = await fetch(url, request).catch(() => null)
+  if (response === null) throw new RequestError(`${url} did not answer`)
+  const text = await response.text()
+  if (!response.ok) throw new RequestError(`${url} returned ${response.status}: ${text}`)
+  return text
+}
+
 /** Resolves when the cluster serves requests. */
 export async function startClusterProcess(options: ClusterProcessOptions): Promise<ClusterProcess> {
   const { bin, standbys, data = newFolder(), lag = '20ms', storage = 'durable', flags = [] } = options
@@ -66,13 +74,11 @@ export async function startClusterProcess(options: ClusterProcessOptions): Promi
     balancer,
     data,
     async inject(fault, parameters) {
-      const response = await fetch(`${control}/${fault}`, {
+      await askControl(`${control}/${fault}`, {
         method: 'POST',
         headers: { 'Content-Type': 'application/json' },
         body: JSON.stringify(parameters),
       })
-      const text = await response.text()
-      if (!response.ok) throw new Error(`${fault} failed: ${text}`)
     },
     memoryBytes: () => 1024 * Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]),
     fileBytes: (node = '') =>
@@ -81,7 +87,7 @@ export async function startClusterProcess(options: ClusterProcessOptions): Promi
         0,
       ),
     async countEntries() {
-      const { nodes } = (await (await fetch(`${control}/status`)).json()) as ClusterStatus
+      const { nodes } = JSON.parse(await askControl(`${control}/status`)) as ClusterStatus
       return nodes[0]?.persisted ?? 0
     },
     stop: () => stopProcess(child),
