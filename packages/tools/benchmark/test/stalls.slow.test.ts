@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { measureForwarding } from '../dist/index.js'
 
-// Real servers would add rows to the table one-request.
+// These names hide any installed Vault or OpenBao, so that the benchmark starts only clusters of fourtwelve.
 vi.hoisted(() => Object.assign(process.env, { VAULT: 'no-vault', BAO: 'no-bao' }))
 
 const BIN = fileURLToPath(new URL('../../../../node_modules/.bin/fourtwelve', import.meta.url))
 const OPTIONS = { lags: [0], standbys: 1, rate: 50, jobs: 5, tokenStandbys: [1], rounds: 1, reads: 1, cores: 1 }
-/** With Vault's default election timeout, an active node steps down after 2.5 s. */
+/** The stall is longer than the 2.5 s after which an active node with the default election timeout steps down. */
 const STALL_MS = 4000
 
 function listen(channel, listener) {
@@ -19,7 +19,7 @@ function listen(channel, listener) {
   onTestFinished(() => void unsubscribe(channel, listener))
 }
 
-/** Injects a fault into all clusters when the table's warm-up is over, and its first measured request is due. */
+/** Runs the part of the benchmark that `only` names, and calls `inject` on each cluster process after the warm-up. */
 function measureWithFault(only, inject) {
   const clusters = []
   listen('child_process', ({ process }) => clusters.push(process))
@@ -33,7 +33,7 @@ function measureWithFault(only, inject) {
   listen('net.client.socket', () => {
     if (stage.includes('measuring')) injectOnce()
   })
-  // The table token-types reads the status before and after its warm-up, and a third time before it measures.
+  // The benchmark of token types starts to measure after its third request for the cluster's status.
   listen('undici:request:trailers', () => {
     if (statusRequests === 3) injectOnce()
   })

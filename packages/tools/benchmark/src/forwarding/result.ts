@@ -45,7 +45,7 @@ export interface FirstRead {
 }
 
 export interface LoadRow {
-  /** Whether a server sent no response for seconds, so that the figures of this row are not valid. */
+  /** This flag is true if a server stopped responding during the measurement. The row's figures are then not valid. */
   readonly hasStalled: boolean
 }
 

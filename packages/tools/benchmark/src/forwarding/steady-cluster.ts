@@ -1,4 +1,4 @@
-/** Starts clusters whose active node stays active on a busy machine. Every table assumes that this node is `n0`. */
+/** Starts clusters that do not fail over on a busy machine, because the benchmark assumes that `n0` is active. */
 
 import { RESPONSE_MS_MAX } from '../measuring/load.ts'
 import { startClusterProcess, type ClusterProcess, type ClusterProcessOptions } from '../servers/cluster-process.ts'

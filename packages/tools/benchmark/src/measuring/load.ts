@@ -27,9 +27,9 @@ export interface Request {
 export const CONNECTIONS = 64
 export const RESPONSE_MS_MAX = 60_000
 
-/** The measured server returned an error, or did not answer. */
+/** This error means that a server in a benchmark returned an error, or did not answer. */
 export class RequestError extends Error {
-  /** The message without its advice. */
+  /** Says only what failed, so that a caller can add its own advice on how to fix it. */
   readonly failure: string
 
   constructor(failure: string, advice?: string) {
@@ -59,7 +59,7 @@ export interface Round {
   readonly latencies: Latencies
 }
 
-/** Each connection sends its next request when the last has its response. Throws RequestError if a request fails. */
+/** Repeats a request, one at a time on each connection, and measures the server. Throws RequestError on a failure. */
 export async function runRound(
   server: Server,
   request: Request,

@@ -14,7 +14,7 @@ const TICK_MS = 10
  * therefore delays only a few timers.
  */
 const TICK_PERCENTILE = 90
-/** A server that sends no response for this many milliseconds has stalled. Under full load, it answers much sooner. */
+/** A server counts as stalled if it sends no response for this many milliseconds. */
 const SILENCE_MS_MAX = 2000
 
 export const isStall = (silenceMs: number): boolean => silenceMs > SILENCE_MS_MAX
