@@ -123,3 +123,32 @@ test('errors of random edits never have the message of the YAML parser', () => {
     }),
   )
 })
+
+describe('a placeholder without quotes', () => {
+  const withRequest = (request: string): string => `duration: 1s
+clients:
+  - name: a
+    arrival: once
+    flow:
+      - ${request}
+      - get: secret/data/\${session}
+      - { get: 'secret/data/\${session}' } # \${session}
+lag: 1s
+`
+
+  test.each([
+    ['{ get: secret/data/${session} }', 16],
+    ['{ get: secret/data/${session}/a, token: root }', 16],
+    ['{ put: a, body: { b: [${session}] } }', 31],
+    ['{ put: a, body: { ${session}: 1 } }', 27],
+  ])('in %s is one error, at the start of its value', (request, column) => {
+    expect(messages(withRequest(request))).toEqual([expect.stringMatching(`^f.yaml:6:${column}: .* needs quotes`)])
+  })
+
+  test('does not hide another mistake, and is not blamed for one', () => {
+    const other = expect.stringContaining('f.yaml:10:11: a value contains another')
+    const withOther = (request: string) => messages(`${withRequest(request)}question: a: b`)
+    expect(withOther('{ get: ${session} }')).toEqual([expect.stringContaining('needs quotes'), other])
+    expect(withOther('{ get: a }')).toEqual([other])
+  })
+})

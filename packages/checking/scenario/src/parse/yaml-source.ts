@@ -8,6 +8,7 @@ import { readYamlDocuments, type YamlDocument } from '@fourtwelve/text/yaml'
 import { isAlias, isMap, isPair, isScalar, isSeq, type Alias, type Document, type YAMLMap } from 'yaml'
 import { explainPastedLine, NO_BREAK_SPACE, repairPastedYaml } from './pasted-yaml.ts'
 import type { Finding, Path } from '../problems/problem.ts'
+import { findUnquotedPlaceholders, maskPlaceholders, UNQUOTED_PLACEHOLDER } from './unquoted-placeholders.ts'
 import { caretExcerpt, explainYamlError } from './yaml-errors.ts'
 
 /** The maximum length of a file in UTF-16 code units, which is ten times the largest handwritten scenario. */
@@ -62,17 +63,8 @@ function readExactly(text: string): ReadYaml {
   if (first === undefined) return { problems: [problemAt(0, 'empty document')] }
   if ('excess' in first) return { problems: [problemAt(first.offset, first.excess)] }
   const { document, targets } = first
-  const errors = [...document.errors, ...document.warnings].map((error): SyntaxProblem => {
-    const offset = withinText(text, error.pos[0])
-    const place = placeAt(lines, offset)
-    const line = text.slice(lines[place.line - 1] ?? 0, lines[place.line] ?? text.length)
-    return {
-      ...place,
-      message: explainPastedLine(line) ?? explainYamlError(error),
-      excerpt: caretExcerpt(line, place.column),
-    }
-  })
-  if (errors.length > 0) return { problems: firstPerLine(errors).slice(0, SYNTAX_ERRORS_MAX) }
+  if (document.errors.length + document.warnings.length > 0)
+    return { problems: listSyntaxProblems(text, lines, document) }
   if (second !== undefined) {
     const offset = 'excess' in second ? second.offset : second.document.range[0]
     return { problems: [problemAt(offset, 'second document in one file: use a file for each')] }
@@ -85,6 +77,37 @@ function readExactly(text: string): ReadYaml {
     }
   }
   return { value, locate: (path, at) => locate(lines, document, plain, path, at) }
+}
+
+function listSyntaxProblems(text: string, lines: readonly number[], document: Document): readonly SyntaxProblem[] {
+  const problems = listMistakes(text, document).map(({ offset, message }): SyntaxProblem => {
+    const place = placeAt(lines, offset)
+    const line = text.slice(lines[place.line - 1] ?? 0, lines[place.line] ?? text.length)
+    return { ...place, message: explainPastedLine(line) ?? message, excerpt: caretExcerpt(line, place.column) }
+  })
+  return firstPerLine(problems).slice(0, SYNTAX_ERRORS_MAX)
+}
+
+interface Mistake {
+  readonly offset: number
+  readonly message: string
+}
+
+/** Lists the parser's errors. An unquoted placeholder is listed in place of all the errors that it causes. */
+function listMistakes(text: string, document: Document): readonly Mistake[] {
+  const explain = ({ errors, warnings }: Document): readonly Mistake[] =>
+    [...errors, ...warnings].map((error) => ({
+      offset: withinText(text, error.pos[0]),
+      message: explainYamlError(error),
+    }))
+  const [masked] = text.includes('${') ? readYamlDocuments(maskPlaceholders(text), { schema: 'core' }) : []
+  if (masked === undefined || 'excess' in masked) return explain(document)
+  const unquoted = findUnquotedPlaceholders(text, masked.document).map((offset) => ({
+    offset,
+    message: UNQUOTED_PLACEHOLDER,
+  }))
+  if (unquoted.length === 0) return explain(document)
+  return [...unquoted, ...explain(masked.document)].toSorted((a, b) => a.offset - b.offset)
 }
 
 /** Empty lines and comments. */
@@ -109,7 +132,7 @@ function firstPerLine(problems: readonly SyntaxProblem[]): readonly SyntaxProble
 
 /** Converts YAML nodes to JSON. */
 class PlainReader {
-  readonly errors: { offset: number; message: string }[] = []
+  readonly errors: Mistake[] = []
   /** The node that each alias refers to. */
   readonly targets: YamlDocument['targets']
   /** The pairs of each mapping by key, so that locating a value takes no search. */
