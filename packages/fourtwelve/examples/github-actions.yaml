@@ -1,5 +1,5 @@
 # Runs the tests of a Vault client against a cluster whose standbys lag. Copy it to .github/workflows/.
-# It needs fourtwelve-*.tgz in your repository, from: npm run release && npm pack ./release
+# It needs fourtwelve-*.tgz in your repository, from: npm install && npm pack
 
 name: Vault client
 on: [push, pull_request]

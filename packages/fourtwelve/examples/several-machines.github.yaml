@@ -1,6 +1,6 @@
 # Runs a sweep, or a range of fuzz seeds, on four runners, and prints the joined result in the job `merge`.
 # Copy it to .github/workflows/.
-# It needs fourtwelve-*.tgz in your repository, from: npm run release && npm pack ./release
+# It needs fourtwelve-*.tgz in your repository, from: npm install && npm pack
 
 name: Several machines
 on:
