@@ -104,7 +104,20 @@ function createProgram(context: CommandContext): Command {
 /** Errors of commander end with a hint to the help of the command. */
 function pointToHelp(command: Command, name: string): void {
   command.showHelpAfterError(`see \`${name} --help\``)
+  if (command.options.some(({ long }) => long === '--standbys')) pointToStandbys(command)
   for (const sub of command.commands) pointToHelp(sub, `${name} ${sub.name()}`)
+}
+
+/** Commander suggests flags by their spelling, and would offer `--cores` for `--nodes`. */
+function pointToStandbys(command: Command): void {
+  const output = { ...command.configureOutput() }
+  const advice = '(Did you mean --standbys? A cluster of 5 nodes has --standbys 4.)'
+  command.configureOutput({
+    outputError(text, write) {
+      const [unknown] = /^error: unknown option '--(?:nodes?|replicas|servers)(?:=.*)?'/.exec(text) ?? []
+      output.outputError?.(unknown === undefined ? text : `${unknown}\n${advice}\n`, write)
+    },
+  })
 }
 
 /** `reproOf` may repeat the arguments of these commands, because only `--set` can put a secret into them. */

@@ -1,8 +1,8 @@
 /** The options that `compare` and `sweep` share, and the command that repeats them. */
 
 import { PROGRAM_NAMES } from '@fourtwelve/client'
-import { DEFAULT_CORES, MITIGATION_NAMES, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
-import { closestMatch, PARTS } from '@fourtwelve/scenario'
+import { DEFAULT_CORES, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
+import { PARTS } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dialectOption } from './dialect-option.ts'
@@ -40,7 +40,11 @@ export function addWorkloadOptions(command: Command): void {
         Object.keys(WORKLOADS),
       ),
     )
-    .option('--only <names>', 'compare these mitigations only: go,batch+read-your-writes', readMitigations)
+    .option(
+      '--only <names>',
+      'compare these mitigations or settings only: batch+go,allow_forwarding_via_token',
+      readMitigations,
+    )
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .addOption(jobsOption())
@@ -48,13 +52,13 @@ export function addWorkloadOptions(command: Command): void {
 
 /** Reads `go,batch+read-your-writes`. A repeated flag adds to the list. */
 function readMitigations(text: string, before: readonly Mitigation[] = []): readonly Mitigation[] {
-  const names = new Set([...before.map(({ name }) => name), ...text.split(',').map((name) => name.trim())])
-  return [...names].map((name) => {
-    const parsed = parseMitigation(name)
-    if (!('error' in parsed)) return parsed
-    const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
-    throw new InvalidArgumentError(`${parsed.error}${match === null ? '' : ` (did you mean "${match}"?)`}`)
-  })
+  const byName = new Map(before.map((mitigation) => [mitigation.name, mitigation]))
+  for (const name of text.split(',')) {
+    const parsed = parseMitigation(name.trim())
+    if ('error' in parsed) throw new InvalidArgumentError(parsed.error)
+    byName.set(parsed.name, parsed)
+  }
+  return [...byName.values()]
 }
 
 /** Returns the command line that repeats a run with the same workload options. `rest` is appended to it. */

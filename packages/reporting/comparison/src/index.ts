@@ -18,13 +18,7 @@ export {
   type Change,
   type Mitigation,
 } from './mitigations/mitigation.ts'
-export {
-  ALL_MITIGATIONS,
-  listMitigations,
-  MITIGATION_NAMES,
-  MITIGATIONS,
-  parseMitigation,
-} from './mitigations/all-mitigations.ts'
+export { ALL_MITIGATIONS, listMitigations, MITIGATIONS, parseMitigation } from './mitigations/all-mitigations.ts'
 export { compareAcrossClusters, type AcrossClusters } from './recommending/across-clusters.ts'
 export { clientResults, isHelped, type ClientResult } from './recommending/known-clients.ts'
 export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './recommending/rank.ts'

@@ -53,7 +53,7 @@ describe('mitigations', () => {
     })
     expect(parseMitigation('go+agent-retry')).toHaveProperty('error')
     expect(parseMitigation('go+sleep')).not.toHaveProperty('error')
-    expect(parseMitigation('toString')).toMatchObject({ unknown: 'toString' })
+    expect(parseMitigation('toString')).toEqual({ error: expect.stringContaining('unknown mitigation "toString"') })
   })
 
   it('allow the forwarding that their clients ask for', () => {
@@ -123,4 +123,33 @@ describe('fitJobs', () => {
     const { lag } = withLag('{ dist: exponential, mean: 1s, changes_every: 7s }', '8/s')
     expect(lag.default).toMatchObject({ changesEvery: seconds(7) })
   })
+})
+
+describe('the name of a setting', () => {
+  it('stands for the only mitigation that uses it', () => {
+    expect(parseMitigation('go+allow_forwarding_via_token')).toEqual(mitigation('go+new-token-forwarding'))
+  })
+
+  it('leads to every change whose configuration has that setting', () => {
+    const uses = Object.entries(CHANGES).flatMap(([name, { code }]) =>
+      code(JOB)
+        .filter(({ where }) => /\.hcl|every node/.test(where))
+        .flatMap(({ text }) => text.match(/\w+(?= +=)/g) ?? [])
+        .map((setting) => ({ name, setting })),
+    )
+    expect(uses.length).toBeGreaterThan(20)
+    for (const { name, setting } of uses) {
+      const found = parseMitigation(setting)
+      expect('error' in found ? found.error.split(/,? /) : [found.name], setting).toContain(name)
+    }
+  })
+
+  it.each(['allow-forwarding-via-token', 'replication.allow_forwarding_via_token=new_token'])(
+    'is suggested for %s',
+    (name) => {
+      expect(parseMitigation(name)).toEqual({
+        error: expect.stringContaining('did you mean "allow_forwarding_via_token"'),
+      })
+    },
+  )
 })

@@ -55,7 +55,10 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     )
     .argument('<file...>', 'scenario files, or patterns such as *.yaml')
     .option('--lag <lag>', 'replication lag instead of the one in the file: 1.5s, or a range such as 300ms..3s')
-    .option('--mitigation <name>', 'apply a mitigation that compare prints: batch, sticky+longer-wal-wait')
+    .option(
+      '--mitigation <name>',
+      'apply a mitigation of compare, or its setting: batch+go, allow_forwarding_via_token',
+    )
     .option('--strict', 'exit with 3 for failed or stale jobs that the file does not check')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .addOption(dialectOption())

@@ -1,16 +1,13 @@
 /** Reads `run --mitigation`, which takes the names that `compare` prints. */
 
-import { MITIGATION_NAMES, listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
-import { closestMatch, type Scenario } from '@fourtwelve/scenario'
+import { listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
+import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 
 export function readMitigation(name: string): Mitigation {
   const parsed = parseMitigation(name)
-  if (!('error' in parsed)) return parsed
-  const match = parsed.unknown === undefined ? null : closestMatch(parsed.unknown, MITIGATION_NAMES)
-  throw new UserError(
-    `--mitigation: ${parsed.error}${match === null ? ': see compare --help' : ` (did you mean "${match}"?)`}`,
-  )
+  if ('error' in parsed) throw new UserError(`--mitigation: ${parsed.error}`)
+  return parsed
 }
 
 /**

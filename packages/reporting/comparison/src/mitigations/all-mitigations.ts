@@ -2,10 +2,11 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { dialectOf, type DialectName } from '@fourtwelve/protocol'
-import { hasHandOver } from '@fourtwelve/scenario'
+import { closestMatch, hasHandOver } from '@fourtwelve/scenario'
 import { CHANGES, type ChangeName } from './changes.ts'
 import { isFor, type Mitigation } from './mitigation.ts'
 import { OWN_CODE_PROGRAMS } from './own-code.ts'
+import { CHANGES_BY_SETTING } from './settings.ts'
 import { listPrograms } from '../workloads/situation.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -24,19 +25,33 @@ const COMBINED: readonly string[] = [
   'await-state+longer-wait',
 ]
 
-/** Parses names of changes that are joined with `+`. No two of the changes may have the same `decides`. */
-export function parseMitigation(name: string): Mitigation | { readonly error: string; readonly unknown?: string } {
+/**
+ * Parses names of changes or of their settings, joined with `+`. No two of the changes may have the same `decides`. The
+ * result is always named after the changes.
+ */
+export function parseMitigation(name: string): Mitigation | { readonly error: string } {
   const changes = []
   const deciding = new Map<string, string>()
-  for (const word of name.split('+')) {
-    if (!isChangeName(word)) return { error: `unknown mitigation "${word}"`, unknown: word }
+  for (const given of name.split('+')) {
+    const matches = isChangeName(given) ? [given] : (CHANGES_BY_SETTING.get(given) ?? [])
+    const [word] = matches
+    if (word === undefined) return { error: explainUnknown(given) }
+    if (matches.length > 1) return { error: `several mitigations use ${given}: choose one of ${matches.join(', ')}` }
     const change = CHANGES[word]
     const other = deciding.get(change.decides)
     if (other !== undefined) return { error: `${other} and ${word} both decide about ${change.decides}: remove one` }
     deciding.set(change.decides, word)
     changes.push(change)
   }
-  return { name, changes }
+  return { name: [...deciding.values()].join('+'), changes }
+}
+
+function explainUnknown(word: string): string {
+  // A pasted setting may come with its block and its value, as in `replication.allow_forwarding_via_token=new_token`.
+  const settings = [...CHANGES_BY_SETTING.keys()]
+  const match =
+    settings.find((setting) => word.includes(setting)) ?? closestMatch(word, [...SINGLE, ...COMBINED, ...settings])
+  return `unknown mitigation "${word}"${match === null ? ': compare --help lists the names' : ` (did you mean "${match}"?)`}`
 }
 
 const isChangeName = (word: string): word is ChangeName => Object.hasOwn(CHANGES, word)
@@ -54,8 +69,6 @@ export const MITIGATIONS: Readonly<Record<DialectName, readonly Mitigation[]>> =
 
 /** The mitigations for Vault, without those for OpenBao. */
 export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATIONS.vault
-
-export const MITIGATION_NAMES: readonly string[] = ALL.map(({ name }) => name)
 
 /** Lists what `compare` simulates by default, without mitigations that would only repeat others for these clients. */
 export function listMitigations(workload: Workload): readonly Mitigation[] {
