@@ -13,6 +13,7 @@ test.each([
   // Scenario 47 has waited for 3s instead of 2s since 1.3.0.
   ['de84f95', ['fuzz scenarios/47']],
   ['f4222ad', []],
+  ['e196a85', []],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
