@@ -22,6 +22,8 @@ export interface BalancerOptions extends FrontOptions {
   readonly perfStandbyOk: boolean
   /** The dialect determines the name of the health check's parameter for `perfStandbyOk`. The default is Vault. */
   readonly dialect?: Dialect
+  /** Returns a time that stands still while the machine does not run one of the nodes. */
+  readonly readRunningTime: () => number
 }
 
 export interface Balancer {
@@ -39,6 +41,7 @@ export function createBalancer(options: BalancerOptions): Balancer {
   const checks = startHealthChecks(
     backends,
     perfStandbyOk ? `/v1/sys/health?${dialect.standbyOk}=true` : '/v1/sys/health',
+    options.readRunningTime,
   )
   let turn = 0
   const proxy = createFront(options, (_, forward) => {

@@ -5,6 +5,7 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import { fetchStatus } from './local-request.ts'
+import { startRunningTimeout } from './running-timeout.ts'
 
 /** The interval is shorter than in most load balancers (2 s or more), to keep tests fast. */
 const CHECK_INTERVAL_MS = 250
@@ -25,12 +26,29 @@ export interface CheckedNode {
   readonly address: string
 }
 
-export function startHealthChecks(nodes: readonly CheckedNode[], path: string): HealthChecks {
+/** Returns the status of one check, or null. The timeout counts only while both this thread and the nodes run. */
+function check(url: string, readRunningTime: () => number): Promise<number | null> {
+  let last = readRunningTime()
+  const haveNodesRun = (): boolean => {
+    const earlier = last
+    last = readRunningTime()
+    return last > earlier
+  }
+  const request = new AbortController()
+  const cancelTimeout = startRunningTimeout(CHECK_TIMEOUT_MS, () => request.abort(), haveNodesRun)
+  return fetchStatus(url, { signal: request.signal }).finally(cancelTimeout)
+}
+
+export function startHealthChecks(
+  nodes: readonly CheckedNode[],
+  path: string,
+  readRunningTime: () => number,
+): HealthChecks {
   const statuses = new Map<NodeId, number | null>()
   const timers = new Set<NodeJS.Timeout>()
   let isStopped = false
   const watch = async (checked: CheckedNode): Promise<void> => {
-    const status = await fetchStatus(`${checked.address}${path}`, { timeout: CHECK_TIMEOUT_MS })
+    const status = await check(`${checked.address}${path}`, readRunningTime)
     statuses.set(checked.node, status)
     if (isStopped) return
     const timer = setTimeout(() => {

@@ -44,6 +44,7 @@ async function backend(name: string, health: number): Promise<Backend> {
 
 async function balance(backends: readonly Backend[], perfStandbyOk: boolean): Promise<string> {
   const balancer: Balancer = createBalancer({
+    readRunningTime: () => performance.now(),
     backends: backends.map(({ address }, at) => ({ node: nodeId(at), address })),
     perfStandbyOk,
   })

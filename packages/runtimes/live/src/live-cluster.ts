@@ -31,13 +31,15 @@ import { createGroups, groupSetup, openGroups, type RaftGroup } from './raft-gro
 import { discardStagedDisks, stageDisks } from './setup/staged-disks.ts'
 import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
-import { clockFrom, epochOffset } from './machine/wall-clock.ts'
+import { createRunningTime, readRunningTime } from './machine/running-time.ts'
+import { clockFrom, createSharedClock } from './machine/wall-clock.ts'
 
 export async function startLiveCluster(options: LiveOptions): Promise<LiveCluster> {
   const { folder } = options
   const nodes = nodesOfTopology(options.topology)
-  const clockOffset = epochOffset()
-  const clock = clockFrom(clockOffset)
+  const sharedClock = createSharedClock()
+  const clock = clockFrom(sharedClock)
+  const runningTime = createRunningTime(nodes.length)
   const pauseTimes = new Map(nodes.map((node) => [clusterOf(node), createPauseTimes()]))
   const startedAt = clock()
   const threads = createNodeThreads(nodes, options.onNodeExit)
@@ -71,7 +73,8 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       startedAt,
       awaitsStart: isCreating,
       isClusterStart: !isLinked,
-      clockOffset,
+      sharedClock,
+      runningTime: { numbers: runningTime, thread: nodes.indexOf(id) },
       pauseTimes: pauseTimes.get(clusterOf(id)) ?? createPauseTimes(),
     }
   }
@@ -181,7 +184,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       isCreating = false
     }
     await threads.join(own)
-    await threads.broadcast(own, { kind: 'start', at: clock() })
+    await threads.broadcast(own, { kind: 'start', at: readRunningTime(runningTime) })
   }
 
   const snapshot = async (): Promise<Uint8Array> => {
@@ -206,7 +209,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     // If the process crashes before `cluster.json` is written, the next start creates the cluster again.
     if (isCreating) saveClusters()
     await threads.join(nodes)
-    if (isCreating) await threads.broadcast(nodes, { kind: 'start', at: clock() })
+    if (isCreating) await threads.broadcast(nodes, { kind: 'start', at: readRunningTime(runningTime) })
     isCreating = false
     isLinked = true
     // The nodes of an existing cluster elect a leader.
@@ -236,6 +239,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       return groups.flatMap((group) => group.created?.records ?? [])
     },
     clock,
+    readRunningTime: () => readRunningTime(runningTime),
     detailsOf: (id) => threads.of(id).details,
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),

@@ -26,6 +26,8 @@ export interface LiveCluster {
    */
   readonly bootstrapRecords: readonly HistoryRecord[]
   readonly clock: Clock
+  /** Returns a time that stands still while the machine does not run one of the nodes. */
+  readonly readRunningTime: Clock
   /** Returns the value that the node's thread passed to `NodeHost.ready`. */
   detailsOf(node: NodeId): unknown
   /** Returns null if the node is not running, or exits before it replies. */

@@ -47,7 +47,7 @@ export function groupSetup(
   id: NodeId,
   { nodes, others, identity, created, firstTerm }: RaftGroup,
   options: LiveOptions,
-): Omit<NodeSetup, 'startedAt' | 'awaitsStart' | 'isClusterStart' | 'clockOffset' | 'pauseTimes'> {
+): Omit<NodeSetup, 'startedAt' | 'awaitsStart' | 'isClusterStart' | 'sharedClock' | 'runningTime' | 'pauseTimes'> {
   const [active = id] = nodes
   return {
     id,

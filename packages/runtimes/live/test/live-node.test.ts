@@ -25,15 +25,15 @@ import { loadNode } from '../src/setup/node-disk.ts'
 import { createNodeLinks, type NodeLinks } from '../src/node/node-links.ts'
 import type { NodeSetup } from '../src/setup/node-setup.ts'
 import { createRealCrypto } from '../src/machine/real-crypto.ts'
-import { clockFrom, epochOffset } from '../src/machine/wall-clock.ts'
+import { clockFrom, createSharedClock } from '../src/machine/wall-clock.ts'
 
 const NODES = [nodeId(0), nodeId(1)] as const
 const [n0, n1] = NODES
-const clockOffset = epochOffset()
-const realClock = clockFrom(clockOffset)
+const realClock = clockFrom(createSharedClock())
 /** Added to the time of both nodes. */
 let elapsed = 0
 const clock = (): Micros => micros(realClock() + elapsed)
+const readMoment = () => ({ now: clock(), stalled: micros(0) })
 /** Both nodes share a thread, so handling the queue of one must not end the lease of the other on a slow machine. */
 const config: ServerConfig = { ...DEFAULT_SERVER_CONFIG, election_timeout: seconds(120) }
 /** As many requests as a paused node queues. */
@@ -85,7 +85,6 @@ async function twoNodes(
       bootstrapRow: founded.row,
       awaitsStart,
       isClusterStart: true,
-      clockOffset,
       pauseTimes,
       recording: 'off',
     }
@@ -109,6 +108,8 @@ async function twoNodes(
       storage,
       links,
       clock,
+      readMoment,
+      loadedAt: readMoment(),
       record: () => undefined,
       recordEntries: () => undefined,
     })

@@ -60,6 +60,8 @@ export function nextTick({ role, voters, nextHeartbeatAt, leaseEnd, electionDead
  * duration.
  */
 export function postponeTimeouts(raft: RaftState, by: Micros): void {
-  for (const time of ['leaseEnd', 'lastContactAt', 'electionDeadline', 'noVoteUntil'] as const)
+  for (const time of ['leaseEnd', 'lastContactAt', 'electionDeadline', 'noVoteUntil', 'campaignStartedAt'] as const)
     raft[time] = micros(raft[time] + by)
+  for (const peer of raft.peers.values()) peer.lastContactAt = micros(peer.lastContactAt + by)
+  raft.postponedBy = micros(raft.postponedBy + by)
 }

@@ -56,12 +56,13 @@ export const leaseDuration = ({ electionTimeout }: RaftConfig): number => electi
 export function sendHeartbeats({ raft, monotonicNow: sentAt, effects }: RaftTurn): void {
   const interval = Math.max(1, Math.floor(raft.config.electionTimeout / HEARTBEATS_PER_TIMEOUT))
   raft.nextHeartbeatAt = micros(sentAt + interval)
-  const message = { kind: 'heartbeat', term: raft.term, sentAt } as const
+  const message = { kind: 'heartbeat', term: raft.term, sentAt: micros(sentAt - raft.postponedBy) } as const
   for (const { id, isConnected } of raft.peers.values())
     if (isConnected) effects.push({ kind: 'send', to: id, message })
 }
 
-export function receiveHeartbeatResponse({ raft }: RaftTurn, from: NodeId, sentAt: Micros): void {
+export function receiveHeartbeatResponse({ raft }: RaftTurn, from: NodeId, carriedTime: Micros): void {
+  const sentAt = micros(carriedTime + raft.postponedBy)
   const peer = raft.peers.get(from)
   if (peer === undefined || sentAt <= peer.lastContactAt) return
   peer.lastContactAt = sentAt

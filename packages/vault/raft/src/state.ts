@@ -67,6 +67,8 @@ export interface RaftState {
    */
   noVoteUntil: Micros
   campaignStartedAt: Micros
+  /** The sum of all postponements. Heartbeats carry their time without it, so those in flight are postponed, too. */
+  postponedBy: Micros
   /** The state of the random generator for timeouts. Never 0. */
   random: number
 
@@ -142,6 +144,7 @@ export function createRaft({ id, voters, leader, term, config, trailingLogs, see
     canCampaign: true,
     noVoteUntil: never,
     campaignStartedAt: never,
+    postponedBy: micros(0),
     // A xorshift generator that starts at 0 stays there.
     random: seed >>> 0 || 1,
     leaseEnd: never,

@@ -8,6 +8,7 @@ import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import { errorsIn, type NodeGroup } from '../../node/test/node-group.ts'
+import { postponeTimeouts } from '../src/election-timer.ts'
 import { CANCELED, contents, ELECTION_TIMEOUT, electionGroup, get, put } from './election-group.ts'
 
 const LEASE = micros(ELECTION_TIMEOUT / 2)
@@ -43,6 +44,19 @@ describe('a leader without a quorum', () => {
     const group = electionGroup(2)
     group.pass(milliseconds(2_400))
     // Of all heartbeats only the first arrives, which was sent after half a second.
+    group.deliverLane(0, 1, 'leadership', 1)
+    group.deliverLane(1, 0, 'leadership', 1)
+    group.pass(milliseconds(600))
+    expect(group.node(0).role).toBe('active')
+    group.pass(micros(1))
+    expect(group.node(0).role).toBe('standby')
+  })
+
+  test('gets the same lease from a heartbeat that was in flight while the timeouts were postponed', () => {
+    const group = electionGroup(2)
+    group.pass(milliseconds(2_400))
+    for (const ordinal of [0, 1, 2]) postponeTimeouts(group.node(ordinal).raft, seconds(10))
+    group.pass(seconds(10))
     group.deliverLane(0, 1, 'leadership', 1)
     group.deliverLane(1, 0, 'leadership', 1)
     group.pass(milliseconds(600))

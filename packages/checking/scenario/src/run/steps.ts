@@ -78,6 +78,8 @@ export interface StepReply {
  */
 const POLL_INTERVAL: Micros = micros(MICROS_PER_MS)
 const POLL_SHARE = 1_000
+/** If a poll is later than this, the machine has stalled or slept, and the rest does not count toward a timeout. */
+const POLL_LATENESS_MAX: Micros = micros(100 * MICROS_PER_MS)
 /** The time limit of `wait_until: applied`, which is twice the longest lag that a scenario can configure. */
 const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
 /** The time limit of `wait_until: active`, which is enough for many elections. */
@@ -235,12 +237,16 @@ export function pollUntil(
   timeout: Micros,
   done: (isTrue: boolean) => void,
 ): void {
-  const began = cluster.now()
+  let waited = 0
   const poll = (): void => {
     if (isTrue()) return done(true)
-    const waited = cluster.now() - began
     if (waited >= timeout) return done(false)
-    cluster.after(micros(Math.max(POLL_INTERVAL, Math.ceil(waited / POLL_SHARE))), poll)
+    const delay = micros(Math.max(POLL_INTERVAL, Math.ceil(waited / POLL_SHARE)))
+    const polledAt = cluster.now()
+    cluster.after(delay, () => {
+      waited += Math.min(cluster.now() - polledAt, delay + POLL_LATENESS_MAX)
+      poll()
+    })
   }
   poll()
 }

@@ -114,8 +114,12 @@ export class Connection {
     if (this.#phase === 'request' || this.#phase === 'taken over') this.#socket.destroy()
   }
 
-  /** Enforces the timeout of the current phase. The server calls this periodically. */
-  checkTimeout(now: number): void {
+  /**
+   * Enforces the timeout of the current phase. The server calls this periodically. `stalledMs` is how long its thread
+   * did not run since the last call, which does not count against the client.
+   */
+  checkTimeout(now: number, stalledMs: number): void {
+    this.#since = Math.min(now, this.#since + stalledMs)
     const { limits, timedOut } = this.#options
     const isOver = (limit: Micros): boolean => now - this.#since > limit / MICROS_PER_MS
     switch (this.#phase) {

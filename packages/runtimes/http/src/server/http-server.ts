@@ -52,9 +52,12 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
   })
   const shortestMs = Math.min(readHeaders, readRequest, response, idle) / MICROS_PER_MS
   const interval = Math.min(CHECK_INTERVAL_MAX_MS, Math.max(CHECK_INTERVAL_MIN_MS, shortestMs / 4))
+  let checkedAt = performance.now()
   const timer = setInterval(() => {
     const now = performance.now()
-    for (const connection of connections.values()) connection.checkTimeout(now)
+    const stalledMs = Math.max(0, now - checkedAt - 2 * interval)
+    checkedAt = now
+    for (const connection of connections.values()) connection.checkTimeout(now, stalledMs)
   }, interval).unref()
 
   return {

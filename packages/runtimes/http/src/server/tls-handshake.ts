@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net'
 import { createServer, type TlsOptions } from 'node:tls'
+import { startRunningTimeout } from '../running-timeout.ts'
 import { LINGER_MS } from './options.ts'
 
 const RECORD_HEADER_BYTES = 5
@@ -21,12 +22,12 @@ export function createTlsHandshake(
   const server = createServer({ ...options, ALPNProtocols: ['http/1.1'] }, accept)
   return (socket) => {
     const destroy = (): void => void socket.destroy()
-    const timer = setTimeout(destroy, timeoutMs).unref()
+    const cancelTimeout = startRunningTimeout(timeoutMs, destroy)
     const peek = (): void => {
       const start: unknown = socket.read(RECORD_HEADER_BYTES)
       if (!Buffer.isBuffer(start)) return
       if (start.length < RECORD_HEADER_BYTES) return destroy()
-      clearTimeout(timer)
+      cancelTimeout()
       socket.off('readable', peek).off('end', destroy)
       if (PLAIN_STARTS.has(start.toString('latin1'))) {
         // Closing with unread bytes would reset the connection, and the client could lose the response.
@@ -36,10 +37,6 @@ export function createTlsHandshake(
       socket.unshift(start)
       server.emit('connection', socket)
     }
-    socket
-      .on('readable', peek)
-      .on('end', destroy)
-      .on('error', destroy)
-      .on('close', () => clearTimeout(timer))
+    socket.on('readable', peek).on('end', destroy).on('error', destroy).on('close', cancelTimeout)
   }
 }

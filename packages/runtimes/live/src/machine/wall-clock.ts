@@ -1,6 +1,7 @@
-/** Real time in microseconds since the Unix epoch: monotonic, and consistent over all threads of a process. */
+/** Real time in microseconds since the Unix epoch. It never goes back, and all threads of a cluster agree on it. */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
+import { createSharedNumbers, raiseShared, readShared, replaceShared } from './shared-numbers.ts'
 
 export type Clock = () => Micros
 
@@ -9,15 +10,46 @@ const MICROS_PER_MS = 1000
 
 const sinceBoot = (): number => Number(process.hrtime.bigint() / NANOS_PER_MICRO)
 
-/**
- * The difference between the Unix epoch and the monotonic clock. Read it once in a process, and pass it to its threads.
- */
-export const epochOffset = (): number => Date.now() * MICROS_PER_MS - sinceBoot()
+/** These are the positions in the shared memory of a clock. */
+const START_OFFSET = 0
+const REAL_OFFSET = 1
+const JUMPED = 2
+const UNKNOWN = Number.MAX_SAFE_INTEGER
 
-export const clockFrom =
-  (offset: number): Clock =>
-  () =>
-    micros(sinceBoot() + offset)
+/** A smaller jump is added only together with later ones, because the two clocks are not read at the same instant. */
+const JUMP_MIN = 100 * MICROS_PER_MS
+
+/** Returns the difference between the time of day and the monotonic clock. A delay in between makes it too low. */
+const readEpochOffset = (): number => Date.now() * MICROS_PER_MS - sinceBoot()
+
+/** Creates the shared memory of a clock that starts at `Date.now()` of this thread, even if a test has faked that. */
+export const createSharedClock = (): BigInt64Array => createSharedNumbers([Math.round(readEpochOffset()), UNKNOWN, 0])
+
+export function clockFrom(shared: BigInt64Array): Clock {
+  const offset = readShared(shared, START_OFFSET)
+  return () => micros(sinceBoot() + offset + readShared(shared, JUMPED))
+}
+
+/**
+ * Returns a clock that also detects forward jumps of the time of day, and adds them for all threads. The monotonic
+ * clock alone would miss the machine's sleep. Call this only in the thread of a node, where no test fakes `Date`.
+ */
+export function followJumps(shared: BigInt64Array, onJump: () => void): Clock {
+  // The offset is read twice, because one that is too low would later look like a jump.
+  replaceShared(shared, REAL_OFFSET, UNKNOWN, Math.max(readEpochOffset(), readEpochOffset()))
+  const realOffset = readShared(shared, REAL_OFFSET)
+  const clock = clockFrom(shared)
+  let noticed = readShared(shared, JUMPED)
+  return () => {
+    const jumped = readEpochOffset() - realOffset
+    if (jumped >= noticed + JUMP_MIN) {
+      noticed = jumped
+      raiseShared(shared, JUMPED, jumped)
+      setImmediate(onJump)
+    }
+    return clock()
+  }
+}
 
 /** `setTimeout` cannot wait much longer than this, so a longer wait needs several timers. */
 const TIMER_MS_MAX = 2_000_000_000

@@ -30,6 +30,7 @@ import { createSnapshotPause } from './snapshot-pause.ts'
 import { createSubscribers } from './subscribers.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
+import type { Moment } from '../machine/running-time.ts'
 import { timerMs, type Clock } from '../machine/wall-clock.ts'
 
 export interface LiveNodeDeps extends Pick<
@@ -49,6 +50,9 @@ export interface LiveNodeDeps extends Pick<
   readonly storage: NodeStorage
   readonly links: NodeLinks
   readonly clock: Clock
+  readonly readMoment: () => Moment
+  /** A moment before `state` was loaded. Later stalls postpone its timeouts. */
+  readonly loadedAt: Moment
   readonly record: Recorder['record']
   readonly recordEntries: Recorder['recordEntries']
   /** Is called when a hold ends because it has reached its `rejections` limit. */
@@ -66,7 +70,7 @@ const SNAPSHOT_PATH = /^sys\/storage\/raft\/snapshot(?:-force)?$/
 const KEY_REQUESTS_MAX = 1_000
 
 export function createLiveNode(deps: LiveNodeDeps): LiveNode {
-  const { state, storage, links, clock, record } = deps
+  const { state, storage, links, clock, readMoment, record } = deps
   const nodeClock = (): Micros => micros(clock() + skew)
   let keyRequests: NodeEvent[] = []
   const onKeys = (): void => keyRequests.splice(0).forEach(handle)
@@ -96,7 +100,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   })
   const log = createLogWriter(state, storage, deps.checkpointEvery, (through) => handle({ kind: 'persisted', through }))
   const auditLog = createAuditWriter(deps.auditDirectory)
-  const snapshotPause = createSnapshotPause(deps.pauseTimes, clock)
+  const snapshotPause = createSnapshotPause(deps.pauseTimes, readMoment)
   const subscribers = createSubscribers(handle)
   const pending = new Map<number, { onResult: ((result: SendResult) => void) | null }>()
   let nextRequest = deps.firstRequest
@@ -106,6 +110,8 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   let stopReason: string | null = null
   let paused: NodeEvent[] | null = deps.awaitsStart ? [] : null
   let skew = 0
+  /** The history gets the time that the node saw in its last step, because the checker counts TTLs from there. */
+  let lastStep = deps.loadedAt
   let timer: NodeJS.Timeout | null = null
 
   function handle(event: NodeEvent): void {
@@ -121,10 +127,11 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   }
 
   function takeStep(event: NodeEvent): void {
-    const now = clock()
-    const pausedFor = snapshotPause.takePausedTime(now)
-    if (pausedFor > 0) postponeTimeouts(state.raft, pausedFor)
-    for (const effect of step(state, event, micros(now + skew), crypto, auditLog.prepare)) perform(effect)
+    const moment = readMoment()
+    const lostTime = moment.stalled - lastStep.stalled + snapshotPause.takePausedTime(moment)
+    lastStep = moment
+    if (lostTime > 0) postponeTimeouts(state.raft, micros(lostTime))
+    for (const effect of step(state, event, micros(moment.now + skew), crypto, auditLog.prepare)) perform(effect)
   }
 
   function awaitKeys(event: NodeEvent): void {
@@ -162,7 +169,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
         if (isOwnRejection(effect.response)) countRejection()
         return
       case 'append':
-        if (effect.origin === 'written') deps.recordEntries(clock(), state.id, effect.entries)
+        if (effect.origin === 'written') deps.recordEntries(lastStep.now, state.id, effect.entries)
         log.append(effect.entries)
         return endTurnSoon()
       case 'truncate':
@@ -172,12 +179,12 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       case 'hard-state':
         return storage.saveHardState(effect.hardState)
       case 'lead':
-        return record?.({ kind: 'lead', t: clock(), node: state.id, term: effect.term, index: effect.index })
+        return record?.({ kind: 'lead', t: lastStep.now, node: state.id, term: effect.term, index: effect.index })
       case 'resign': {
         const { term, index, chain } = effect
         log.checkpoints.abort()
         primaryLag.stop()
-        return record?.({ kind: 'resign', t: clock(), node: state.id, term, index, chain })
+        return record?.({ kind: 'resign', t: lastStep.now, node: state.id, term, index, chain })
       }
       case 'follow':
         return lag.follow(effect.leader, state.raft.log.released)
@@ -189,14 +196,14 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
         links.send(effect.to, effect.message)
         return endTurnSoon()
       case 'committed':
-        record?.({ kind: 'commit', t: clock(), node: state.id, index: effect.through })
+        record?.({ kind: 'commit', t: lastStep.now, node: state.id, index: effect.through })
         return log.checkpoints.committed()
       case 'commit-known':
         lag.learn(effect.through, effect.commitTime)
         return log.checkpoints.committed()
       case 'applied': {
         const { from, through: index, chain } = effect
-        return record?.({ kind: 'apply', t: clock(), node: state.id, from, index, chain })
+        return record?.({ kind: 'apply', t: lastStep.now, node: state.id, from, index, chain })
       }
       case 'audit':
         return auditLog.append(effect)
@@ -286,9 +293,15 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       handle({ kind: 'clock', skew: by })
     },
     handle,
+    fireTimers() {
+      handle({ kind: 'timer' })
+      lag.poll()
+      primaryLag.poll()
+    },
     begin: () => handle({ kind: 'continue' }),
     start(at) {
-      startTogether(state, at, crypto)
+      lastStep = readMoment()
+      startTogether(state, micros(at + lastStep.stalled), crypto)
       resume()
     },
     pause() {

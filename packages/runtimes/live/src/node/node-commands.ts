@@ -16,7 +16,7 @@ export type NodeCommand =
   | { readonly kind: 'fault'; readonly fault: NodeFault }
   /** `die` exits immediately, after sending the last history records. */
   | { readonly kind: 'pause' | 'resume' | 'status' | 'stop' | 'die' }
-  /** Starts the node once all nodes of a new cluster are running. Their election timeouts all count from `at`. */
+  /** Starts the node once all nodes of a new cluster are running. Timeouts count from the running time `at`. */
   | { readonly kind: 'start'; readonly at: Micros }
   /** Sends the history records that were kept until now. */
   | { readonly kind: 'history' }

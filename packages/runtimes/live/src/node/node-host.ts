@@ -26,7 +26,8 @@ import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
 import { createRealCrypto } from '../machine/real-crypto.ts'
 import { packPairs } from '../storage/rows.ts'
-import { clockFrom, type Clock } from '../machine/wall-clock.ts'
+import { createStallWatch } from '../machine/running-time.ts'
+import { clockFrom, followJumps, type Clock } from '../machine/wall-clock.ts'
 
 export interface NodeHost {
   /** Handles a client's request. If `id` is omitted, the node assigns a request id. */
@@ -39,7 +40,7 @@ export interface NodeHost {
 }
 
 export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<NodeHost> {
-  const clock = clockFrom(setup.clockOffset)
+  const clock = clockFrom(setup.sharedClock)
   const recorder = createRecorder(setup.recording, (records, isCut) =>
     port.postMessage({ kind: 'records', records, isCut } satisfies NodeReport),
   )
@@ -49,6 +50,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     port.postMessage(message)
   }
   let node: LiveNode | null = null
+  const jumpingClock = followJumps(setup.sharedClock, () => node?.fireTimers())
+  const stalls = createStallWatch(setup.runningTime, jumpingClock, setup.config.election_timeout)
   const current = (): LiveNode => {
     if (node === null) throw new Error(`${setup.id} is not ready yet`)
     return node
@@ -66,6 +69,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
     const crypto = createRealCrypto(own.identity.keys)
+    const loadedAt = stalls.readMoment()
     const { state, isRecovered } = await loadNode(storage, own, clock, crypto)
     if (isRecovered) {
       const { term, log } = state.raft
@@ -78,12 +82,21 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       storage,
       links,
       clock,
+      readMoment: stalls.readMoment,
+      loadedAt,
       record: recorder.record,
       recordEntries: recorder.recordEntries,
       onRelease: (link) => report({ kind: 'released', link }),
     })
     for (const peer of state.raft.peers.keys()) if (!links.isJoined(peer)) created.disconnected(peer)
     return created
+  }
+
+  const begin = ({ awaitsStart }: NodeSetup): void => {
+    // A node answers no heartbeat before `start`, which a busy machine can deliver to the others much earlier.
+    if (awaitsStart) stalls.hold()
+    else stalls.run()
+    current().begin()
   }
 
   const execute = async (command: NodeCommand): Promise<void> => {
@@ -114,6 +127,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       case 'resume':
         return current()[command.kind]()
       case 'start':
+        stalls.run()
         return current().start(command.at)
       case 'status':
       case 'copy':
@@ -127,13 +141,15 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         links.leaveAll()
         await storage.clear()
         node = await create(command.setup)
-        node.begin()
+        begin(command.setup)
         return
       case 'die':
+        stalls.stop()
         recorder.flush()
         return process.exit()
       case 'stop':
         current().stop('the cluster stops')
+        stalls.stop()
         recorder.discard()
         await storage.close()
     }
@@ -158,7 +174,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     record: recorder.record,
     ready(details) {
       port.on('message', receive)
-      current().begin()
+      begin(setup)
       report({ kind: 'ready', details })
     },
   }

@@ -27,11 +27,13 @@ export interface LiveNode {
   /** Shifts the node's clock. A positive skew puts the clock ahead. */
   setSkew(by: Micros): void
   handle(event: NodeEvent): void
+  /** Handles what has become due through a jump of the clock, which the timers of Node.js do not notice. */
+  fireTimers(): void
   /** Gives the node its first event, so that it sets its timers. Call this once, when the node is set up. */
   begin(): void
   /**
-   * Starts a node that was created with `awaitsStart`. The election timeouts of all nodes count from the same time
-   * `at`.
+   * Starts a node that was created with `awaitsStart`. The election timeouts of all nodes count from the same
+   * running time `at`.
    */
   start(at: Micros): void
   /** Events wait until `resume`. */

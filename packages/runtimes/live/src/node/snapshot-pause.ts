@@ -4,7 +4,8 @@
  */
 
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
-import type { Clock } from '../machine/wall-clock.ts'
+import type { Moment } from '../machine/running-time.ts'
+import { createSharedNumbers, readShared, writeShared } from '../machine/shared-numbers.ts'
 
 const START = 0
 const END = 1
@@ -16,35 +17,36 @@ const PAUSE_MAX: Micros = seconds(90)
  */
 const AFTERMATH_FACTOR = 4
 
-/** The threads share the start and the end of the latest pause. */
-export const createPauseTimes = (): BigInt64Array =>
-  new BigInt64Array(new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT))
+/** The threads share the start and the end of the latest pause. Both are running times, so no stall counts twice. */
+export const createPauseTimes = (): BigInt64Array => createSharedNumbers([0, 0])
 
 export interface SnapshotPause {
   runPaused(work: () => void): void
-  /** Returns how much of the time since the last call was paused. */
-  takePausedTime(now: Micros): Micros
+  /** Returns how much of the running time since the last call was paused. */
+  takePausedTime(moment: Moment): Micros
 }
 
-export function createSnapshotPause(times: BigInt64Array, clock: Clock): SnapshotPause {
-  const read = (at: number): number => Number(Atomics.load(times, at))
-  const write = (at: number, time: number): void => void Atomics.store(times, at, BigInt(time))
-  let countedUntil = clock()
+const toRunningTime = ({ now, stalled }: Moment): number => now - stalled
+
+export function createSnapshotPause(times: BigInt64Array, readMoment: () => Moment): SnapshotPause {
+  let countedUntil = toRunningTime(readMoment())
   return {
     runPaused(work) {
-      const start = clock()
-      const earlierEnd = read(END)
-      if (earlierEnd < start) write(START, start)
-      write(END, start + PAUSE_MAX)
+      const before = readMoment()
+      const start = toRunningTime(before)
+      const earlierEnd = readShared(times, END)
+      if (earlierEnd < start) writeShared(times, START, start)
+      writeShared(times, END, start + PAUSE_MAX)
       work()
-      const now = clock()
-      write(END, Math.max(earlierEnd, now + Math.min(PAUSE_MAX, AFTERMATH_FACTOR * (now - start))))
+      const after = readMoment()
+      const aftermath = Math.min(PAUSE_MAX, AFTERMATH_FACTOR * (after.now - before.now))
+      writeShared(times, END, Math.max(earlierEnd, toRunningTime(after) + aftermath))
     },
-    takePausedTime(now) {
+    takePausedTime(moment) {
       const from = countedUntil
-      countedUntil = now
-      const end = Math.min(now, read(END))
-      return micros(end <= from ? 0 : Math.max(0, end - Math.max(from, read(START))))
+      countedUntil = toRunningTime(moment)
+      const end = Math.min(countedUntil, readShared(times, END))
+      return micros(end <= from ? 0 : Math.max(0, end - Math.max(from, readShared(times, START))))
     },
   }
 }

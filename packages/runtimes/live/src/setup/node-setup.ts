@@ -5,6 +5,7 @@ import type { ClusterId, DialectName, Micros, NodeId, ServerConfig, Term } from 
 import type { NodeOptions, OtherCluster } from '@fourtwelve/vault-node'
 import type { StorageMode } from '../storage/node-storage.ts'
 import type { ClusterKeys } from '../machine/real-crypto.ts'
+import type { RunningTimeShare } from '../machine/running-time.ts'
 
 export interface NodeSetup {
   readonly id: NodeId
@@ -40,8 +41,9 @@ export interface NodeSetup {
   readonly bootstrapRow: Uint8Array | null
   /** The node belongs to a new cluster, and waits for `start`. */
   readonly awaitsStart: boolean
-  /** The result of `epochOffset`, which all threads share so that their clocks agree. */
-  readonly clockOffset: number
+  /** The result of `createSharedClock`. */
+  readonly sharedClock: BigInt64Array
+  readonly runningTime: RunningTimeShare
   /**
    * Shared memory in which the nodes of one cluster keep the start and end of a pause for a snapshot
    * (`snapshot-pause.ts`).

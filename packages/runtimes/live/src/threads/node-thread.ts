@@ -3,6 +3,7 @@
 import type { TransferListItem } from 'node:worker_threads'
 import type { HistoryRecord, LinkId } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
+import { removeDeadline } from '../machine/running-time.ts'
 import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { takeThread } from './spare-threads.ts'
@@ -54,6 +55,7 @@ export async function startNodeThread(
   const end = (reason: string): void => {
     if (hasExited) return
     hasExited = true
+    removeDeadline(data.setup.runningTime)
     for (const { reject } of pending.values()) reject(new NodeExited(reason))
     pending.clear()
     if (!isKilled) onExit(reason)

@@ -198,7 +198,13 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     const server =
       balancer.mode === 'worst-case'
         ? createWorstCaseBalancer(control, common)
-        : createBalancer({ ...common, backends: balanced, perfStandbyOk, dialect: dialectOf(served.config) })
+        : createBalancer({
+            ...common,
+            backends: balanced,
+            perfStandbyOk,
+            dialect: dialectOf(served.config),
+            readRunningTime: cluster.readRunningTime,
+          })
     undo.push(() => server.close())
     await server.listen(balancerPort ?? 0, host)
   }

@@ -14,8 +14,8 @@ const PAUSE_MS = 100
 const NO_STATUS = 0
 
 /**
- * Returns whether a status is temporary, so that the check should be retried. On a busy machine the node can lose its
- * leadership at any time, and a stored rate limit quota can reject the request.
+ * Returns whether a status is temporary, so that the check should be retried. A second election can follow the
+ * first, and a stored rate limit quota can reject the request.
  */
 const mayPass = (status: number): boolean => [NO_STATUS, 307, 412, 429].includes(status) || status >= 500
 

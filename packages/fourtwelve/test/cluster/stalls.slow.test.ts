@@ -1,0 +1,114 @@
+/** A live cluster on a machine that stalls or sleeps (docs/reference/live-cluster.md#a-busy-or-sleeping-machine). */
+
+import { startCluster } from 'fourtwelve'
+import { generateKeyPairSync, sign } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { runs } from '../../../../test/random-runs.ts'
+import { lacksOnWindows } from '../../../../test/skip.ts'
+import { serve } from '../serve-process.ts'
+import { startIn } from '../start-process.ts'
+
+const QUICK = ['--root-token', 'root', '--set', 'election_timeout=500ms', '--set', 'switches.failover=quick']
+const HOUR_MS = 3_600_000
+const PATIENTLY = { timeout: 50_000 }
+
+async function send(url: string, body?: object, token = 'root') {
+  const headers = { 'X-Vault-Token': token, 'Content-Type': 'application/json' }
+  const response = await fetch(url, { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) })
+  return { ...(await response.json().catch(() => ({}))), status: response.status }
+}
+
+const readHistory = async (control: string) => (await fetch(`${control}/history`)).text()
+const readServerTime = async (url: string) => (await send(`${url}/v1/sys/health`)).server_time_utc * 1000
+
+test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
+  'suspensions fail no request and cause no failover, but %s then does',
+  async (fault) => {
+    const { ready, process: server } = await serve({}, ...QUICK, '--balancer', 'plain')
+    const write = async () => (await send(`${ready.vault_addr}/v1/secret/data/app`, { data: { v: 1 } })).status
+    for (let round = 0; round < runs(2, 10); round++) {
+      const writing = write()
+      server.kill('SIGSTOP')
+      await sleep(1_200)
+      server.kill('SIGCONT')
+      expect([await writing, await write()]).toEqual([200, 200])
+    }
+    expect(await readHistory(ready.control)).not.toContain('"resign"')
+
+    await send(`${ready.control}/${fault}`, { node: 'n0' })
+    const isActive = async (node: string) => (await send(`${ready.addresses[node]}/v1/sys/health`)).status === 200
+    await expect.poll(() => Promise.all(['n1', 'n2'].map(isActive)), PATIENTLY).toContain(true)
+  },
+)
+
+test('a health check waits for a thread that did not run, but not for a paused node', async () => {
+  await using cluster = await startCluster({ standbys: 0, balancer: 'plain' })
+  const askHealth = () => fetch(`${cluster.url}/v1/sys/health`, { signal: AbortSignal.timeout(300) })
+  await cluster.pause('n0')
+  // A check begins during this wait, and is still pending when the thread of the load balancer is blocked.
+  await sleep(300)
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200)
+  await sleep(0)
+  await cluster.resume('n0')
+  expect((await send(`${cluster.url}/v1/sys/health`)).status).toBe(200)
+  await cluster.pause('n0')
+  await expect.poll(async () => (await askHealth()).status, PATIENTLY).toBe(503)
+})
+
+test('after a sleep, a fresh JWT is accepted and an expired token is refused, without a failover', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-sleep-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const [preload, awake] = [join(folder, 'clock.cjs'), join(folder, 'awake')]
+  writeFileSync(
+    preload,
+    `const { now } = Date
+    Date.now = () => now() - (require('node:fs').existsSync(${JSON.stringify(awake)}) ? 0 : ${HOUR_MS})`,
+  )
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }
+  const { ready } = await serve({ env }, ...QUICK)
+  const auth = `${ready.vault_addr}/v1/auth`
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  await send(`${ready.vault_addr}/v1/sys/auth/jwt`, { type: 'jwt' })
+  await send(`${auth}/jwt/config`, { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })] })
+  await send(`${auth}/jwt/role/app`, { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['vault'] })
+  const nbf = Math.floor(Date.now() / 1000)
+  const signed = [{ alg: 'ES256' }, { sub: 'app', aud: 'vault', nbf, exp: nbf + 600 }]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.')
+  const signature = sign('sha256', Buffer.from(signed), { key: privateKey, dsaEncoding: 'ieee-p1363' })
+  const create = async (ttl: string) => (await send(`${auth}/token/create`, { ttl })).auth.client_token
+  const [short, long] = [await create('30m'), await create('90m')]
+  const tryAll = async () => ({
+    short: (await send(`${auth}/token/lookup-self`, undefined, short)).status,
+    long: (await send(`${auth}/token/lookup-self`, undefined, long)).status,
+    jwt: (await send(`${auth}/jwt/login`, { role: 'app', jwt: `${signed}.${signature.toString('base64url')}` })).status,
+  })
+
+  expect(await tryAll()).toEqual({ short: 200, long: 200, jwt: 400 })
+  writeFileSync(awake, '')
+  expect(await tryAll()).toEqual({ short: 403, long: 200, jwt: 200 })
+  rmSync(awake)
+  expect(await tryAll(), 'the clock does not follow a jump back').toEqual({ short: 403, long: 200, jwt: 200 })
+
+  const history = await readHistory(ready.control)
+  expect(history).not.toContain('"resign"')
+  writeFileSync(join(folder, 'history.ndjson'), history)
+  expect(startIn(folder)('check', 'history.ndjson')).toMatchObject({ code: 0 })
+})
+
+test.each([2020, 2040])('the clock starts at a faked date in %i, and ignores later changes of it', async (year) => {
+  onTestFinished(() => void vi.useRealTimers())
+  vi.setSystemTime(Date.UTC(year, 5))
+  await using cluster = await startCluster({ standbys: 1 })
+  const readYear = async () => new Date(await readServerTime(cluster.url)).getUTCFullYear()
+  expect(await readYear()).toBe(year)
+  vi.setSystemTime(Date.UTC(2050, 5))
+  await cluster.reset()
+  expect(await readYear()).toBe(year)
+  vi.useRealTimers()
+  expect(await readYear()).toBe(year)
+})
