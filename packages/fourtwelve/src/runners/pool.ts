@@ -5,6 +5,7 @@ import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { setFlagsFromString } from 'node:v8'
 import { Tinypool } from 'tinypool'
+import { COMPILE_SOONER, YOUNG_MB } from './v8-settings.ts'
 import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
 
 export interface WorkloadRunner {
@@ -13,14 +14,6 @@ export interface WorkloadRunner {
 }
 
 const ENTRY = new URL('./workload-worker.js', import.meta.url)
-/** A run creates much garbage. With V8's default of 48 MB, garbage collection takes a sixth of the time. */
-const YOUNG_MB = 192
-
-/**
- * This V8 flag limits inlining, on which V8 otherwise spends a third of a short comparison. A sweep of several minutes
- * is no slower with it.
- */
-const COMPILE_SOONER = '--max-inlined-bytecode-size-cumulative=60'
 
 /** A sweep queues at most 6,400 runs: two for each of 100 values of 32 curves. */
 const QUEUED_RUNS_MAX = 20_000
