@@ -36,7 +36,8 @@ for adapter in client.session.adapters.values():
 
 /**
  * Writes the snippet for curl. The index is in a file, because a variable would not outlast `$(vault_curl ...)`. The
- * numbers before a slash are curl's exit codes for a connection that fails, breaks or times out.
+ * numbers before a slash are curl's exit codes for a connection that fails, breaks or times out. After the last
+ * retry, only the body of an error is printed, because a 200 that broke off can contain secrets.
  */
 const writeCurl = (isOpenBao: boolean): Snippet => ({
   where: 'your script; call it in place of curl, with no -D and no body from stdin',
@@ -54,6 +55,7 @@ vault_curl() (
       *) cat "$d/body"; exit "$code" ;;
     esac
   done
+  case $http in [345]??) cat "$d/body" >&2 ;; esac
   echo "vault_curl failed: HTTP \${http:-none}, curl $code" >&2; exit 22
 )`,
   tested: 'with curl, in sh',
