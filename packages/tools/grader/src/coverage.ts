@@ -23,7 +23,7 @@ export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTria
 
 export function findCoverage(
   name: TrialName,
-  { verdict, outcomes, run, unrepeated }: CompletedTrial,
+  { verdict, outcomes, run, unrepeated, untestable }: CompletedTrial,
   stage: Stage,
 ): Coverage {
   if (unrepeated !== undefined)
@@ -35,6 +35,7 @@ export function findCoverage(
   const leftOut = findLeftOut(outcomes)
   if (leftOut !== undefined)
     return partly(`${nameRequest(leftOut.position.usual.key, leftOut.position.occurrence)} could not be tested.`)
+  if (untestable !== undefined) return partly(untestable)
   if (outcomes.some(({ isUndecided }) => isUndecided))
     return partly('It is unknown whether it does harm when it gives up.')
   // `stuck-standby` is fully tested with one request, because the client never gets past a standby that is stuck.

@@ -24,6 +24,7 @@ export interface CompletedTrial {
   readonly durationMs: number
   /** For `baseline`, a request that only the first run sent, so that no trial can test it. */
   readonly unrepeated?: Exchange | undefined
+  readonly untestable?: TrialPlan['untestable']
 }
 
 /**
@@ -95,6 +96,7 @@ export async function runTrialPlan(
   return {
     verdict,
     run,
+    untestable: plan.untestable,
     outcomes: outcomes.filter(({ isUnaffected }) => isUnaffected !== true),
     durationMs: performance.now() - start,
   }

@@ -1,6 +1,7 @@
 /** The trials with `--dialect openbao`. */
 
 import { describe, expect, test } from 'vitest'
+import { sampleRows } from '../../../../test/long-tests.ts'
 import { client, grade } from './run-grade.ts'
 
 const OPENBAO = ['--dialect', 'openbao']
@@ -11,6 +12,22 @@ describe.concurrent('on OpenBao, a client', { timeout: 600_000 }, () => {
     const { code, results, trials } = await grade(OPENBAO, client({ retries: 4, waitMs: 200, sendsIndex: true }))
     expect([code, new Set(Object.values(results)), 'overload' in results]).toEqual([0, new Set(['pass']), false])
     expect(trials['own-write']?.requests.map(({ status }) => status)).toEqual([200, 200, 429, 200])
+  })
+
+  const LOGINS = [
+    ['not-exercised', ''],
+    ['pass', `await fetch(url + path, { method: 'POST', body: '{"password":"pw"}' })`],
+  ]
+  test.for(sampleRows(2, LOGINS))('that logs in inline gets %s with partial coverage', async ([result, login]) => {
+    const script = `const url = process.env.VAULT_ADDR + '/v1/', path = 'auth/userpass/login/ci'
+      const password = Buffer.from('{"key":"password","value":"pw"}').toString('base64url')
+      const headers = { 'X-Vault-Inline-Auth-Path': path, 'X-Vault-Inline-Auth-Parameter-P': password }
+      if (!(await fetch(url + 'secret/data/app', { headers })).ok) process.exit(1)
+      ${login}`
+    const words = [process.execPath, '--input-type=module', '-e', script]
+    const { code, trials } = await grade([...OPENBAO, '--strict', '--only', 'bad-login'], words)
+    const untested = 'Its inline logins are not tested, and can cause a lockout.'
+    expect([code, trials['bad-login']]).toMatchObject([0, { result, coverage: 'partial', untested }])
   })
 
   test('that lets standbys forward needs no retry', async () => {

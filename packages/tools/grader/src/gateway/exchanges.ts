@@ -33,6 +33,8 @@ export interface Arrival {
   readonly hasIndex: boolean
   /** The values of X-Vault-Index, joined. */
   readonly index: string
+  /** Whether the request carries a login in its headers (docs/openbao.md#inline-auth). */
+  readonly hasInlineLogin: boolean
   /** Whether the client has shown a TLS certificate. */
   readonly hasCertificate?: boolean
   readonly userAgent: string
@@ -163,6 +165,7 @@ export class ExchangeLog {
       hasNewToken: token !== null && this.#newTokens.has(token),
       hasIndex: index.length > 0,
       index: index.join(),
+      hasInlineLogin: this.#dialect.name === 'openbao' && findHeader(headers, 'x-vault-inline-auth-path') !== undefined,
       userAgent: findHeader(headers, 'user-agent') ?? '',
       processes: previous?.processes ?? [],
       position,

@@ -18,6 +18,7 @@ const WATCHED_MS = 30_000
 
 const CREDENTIALS: readonly string[] = ['password', 'secret_id', 'jwt']
 const INVALID = 'made-invalid-by-fourtwelve'
+const INLINE = 'Its inline logins are not tested, and can cause a lockout.'
 
 /**
  * Replaces the credentials in a login's body with invalid ones. The body may be JSON or a form, because Vault accepts
@@ -47,6 +48,7 @@ export const badLogin: Trial = ({ positions, baselineMs }) => ({
   isOnePerRun: true,
   isHopeless: true,
   whyUnmet: 'It sent no password, secret ID or JWT.',
+  ...(positions.some(({ usual }) => usual.hasInlineLogin) ? { whyUnmet: INLINE, untestable: INLINE } : null),
   start: (run) => Promise.resolve(startRun(run, WATCHED_MS + baselineMs)),
 })
 

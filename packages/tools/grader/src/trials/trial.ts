@@ -41,10 +41,12 @@ export interface TrialPlan {
    * trial.
    */
   readonly isHopeless?: boolean
-  /** Whether each run is checked for harm to the data in Vault, however the client ends. */
+  /** Whether each run is checked for harm to the data in Vault, and for a wrong secret in its output. */
   readonly checksHarm?: boolean
   /** The reason that the report gives if the fault affects none of the client's requests. */
   readonly whyUnmet: string
+  /** A sentence about requests that the fault could affect in production, but that the trial cannot test. */
+  readonly untestable?: string
   /** Prepares one run of the client. The server has just been reset when this is called. */
   start(context: RunContext): Promise<TrialRun>
 }
