@@ -33,10 +33,10 @@ export interface ClientProcess {
   /** Stops the command and the processes that it started, and returns the end of its output. */
   stop(): Promise<string>
   /**
-   * Returns the command's output, to be searched for secrets. It includes at least the last 4 million characters of
-   * both stdout and stderr, far more than `stop` returns.
+   * Returns the command's stdout and stderr, to be searched for secrets. Each includes at least the last 4 million
+   * characters, far more than `stop` returns.
    */
-  readPrinted(): string
+  readPrinted(): readonly string[]
   /** Returns the line of the command's output that most likely states its error, if there is one. */
   readErrorLine(): string | null
 }
@@ -89,7 +89,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
     }),
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),
     listProcesses: () => tree.listCommandLines(),
-    readPrinted: () => printed.map(({ text }) => text).join('\n'),
+    readPrinted: () => printed.map(({ text }) => text),
     readErrorLine: () => findErrorLine(cleanOutput(output)),
     async stop() {
       for (const signal of ['SIGTERM', 'SIGKILL'] as const) {

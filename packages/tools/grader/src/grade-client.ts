@@ -14,6 +14,8 @@ import { findUnrepeated, listPositions } from './gateway/positions.ts'
 import { readChanges } from './harm/changes.ts'
 import { withTokenLog } from './gateway/log-tokens.ts'
 import { findHarm } from './harm/find-harm.ts'
+import { findPrintedSubstitutes } from './harm/printed-substitutes.ts'
+import { VaultValues } from './harm/vault-values.ts'
 import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
@@ -96,10 +98,9 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     if (!request.target.startsWith('/v1/sys/health')) setupRequests += 1
     return passOn(request, forward, peer)
   }
-  const gateway = createProxy({
-    tls,
-    handle: withTokenLog(options.tokenLog, (request, forward, peer) => handle(request, forward, peer)),
-  })
+  const values = new VaultValues()
+  const logged = withTokenLog(options.tokenLog, (request, forward, peer) => handle(request, forward, peer))
+  const gateway = createProxy({ tls, handle: options.only.includes('long-outage') ? values.watch(logged) : logged })
   // The commands of `--until` and `--always` use a second proxy, so that their requests get no faults and are not
   // graded.
   const bypass = createProxy({ tls, handle: withTokenLog(options.tokenLog, passOn) })
@@ -125,7 +126,7 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     const prepareCheck = (command: string | null): RunSetup['until'] =>
       command === null ? null : { command, env: { ...options.prepareEnvironment(bypassAddress), ...forUntil } }
     const [until, always] = [prepareCheck(options.until), prepareCheck(options.always)]
-    return await runAllTrials(options, bypassAddress, (start, aim) => {
+    return await runAllTrials(options, bypassAddress, values, (start, aim) => {
       restoreLocalState()
       const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
@@ -150,7 +151,12 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
 
 const WITHOUT_FAULTS: TrialPlan['start'] = () => Promise.resolve({ handle: (_, send) => send(), judge: () => [] })
 
-async function runAllTrials(options: GradeOptions, bypassAddress: string, runOnce: RunOnce): Promise<Grades | null> {
+async function runAllTrials(
+  options: GradeOptions,
+  bypassAddress: string,
+  values: VaultValues,
+  runOnce: RunOnce,
+): Promise<Grades | null> {
   const { stage, words } = options
   const names = TRIAL_NAMES.filter((name) => name !== 'baseline').filter((name) => options.only.includes(name))
   let isInterrupted = false
@@ -199,9 +205,14 @@ async function runAllTrials(options: GradeOptions, bypassAddress: string, runOnc
         if (reason !== null) completed.set(name, leaveUnexercised(reason, again))
         return reason === null ? again.recording : null
       }
-      const compare: RunSetup['compare'] = async (recording, hasSucceeded) => {
-        if (plan.checksHarm === true && !isInterrupted)
-          return findHarm(await readChanges(recording, stage, bypassAddress), baselines.createComparison(recording))
+      const compare: RunSetup['compare'] = async (recording, ending) => {
+        if (plan.checksHarm === true && !isInterrupted) {
+          const comparison = baselines.createComparison(recording)
+          // An exit code other than 0 warns the caller not to use the output.
+          const printed = ending.code === 0 ? findPrintedSubstitutes(comparison, values) : []
+          return findHarm(await readChanges(recording, stage, bypassAddress), comparison, printed)
+        }
+        const hasSucceeded = describeBadEnd(ending) === null
         return hasSucceeded && plan.isHopeless !== true ? baselines.findDifferences(recording, runAgain) : []
       }
       const aim = { baseline: baseline.ending, positions, targets, compare }

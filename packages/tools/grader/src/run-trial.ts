@@ -17,7 +17,6 @@ import { createLocator } from './gateway/positions.ts'
 import { removeRedirectMark, writeRedirect } from './gateway/redirects.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
-import { describeBadEnd } from './trials/verdicts.ts'
 import { UntilWatch, type Until, type UntilCompanion } from './until-command.ts'
 
 export interface RunSetup {
@@ -29,7 +28,7 @@ export interface RunSetup {
   readonly until: Until | null
   readonly always: Until | null
   /** Compares the effects of the run with those of the runs without faults. It is null for such a run itself. */
-  readonly compare: ((recording: Recording, hasSucceeded: boolean) => Promise<readonly Difference[]>) | null
+  readonly compare: ((recording: Recording, ending: Ending) => Promise<readonly Difference[]>) | null
   readonly isStrict: boolean
   readonly timeoutMs: number
   /** How the baseline (the run without faults) ended, or null if this run is a baseline itself. */
@@ -217,15 +216,12 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   }
   const why = error instanceof Error ? error.message : String(error)
   const breakdown = errors.length === 0 ? null : `The fault could not be injected: ${why}.`
-  const recording = recorder.finish(client?.readPrinted() ?? '')
+  const recording = recorder.finish(client?.readPrinted() ?? [])
   const isComparable = breakdown === null && log.all.length > 0
-  const hasSucceeded = describeBadEnd(seen) === null
   const ending =
-    isComparable && setup.compare !== null
-      ? { ...seen, differences: await setup.compare(recording, hasSucceeded) }
-      : seen
+    isComparable && setup.compare !== null ? { ...seen, differences: await setup.compare(recording, seen) } : seen
   // Drop the recorded bodies and output to save memory, unless this is a baseline, which later runs are compared with.
-  const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: '' }
+  const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: [] }
   const errorLine = client?.readErrorLine() ?? null
   return { outcomes: run.judge(ending), breakdown, ending, recording: kept, output, errorLine, durationMs }
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { sampleRows } from '../../../../test/long-tests.ts'
+import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { grade } from './run-grade.ts'
 
 const OUTAGE = [
@@ -89,6 +89,9 @@ const UNDECIDED = [
 ]
 
 const HARMLESS = [
+  `const db = await get('db'); console.log('PW=' + db?.password); process.exitCode = db ? 0 : 1`,
+  `const db = await get('db'); console.log(db ? 'PW=' + db.password : 'nothing to do')`,
+  `console.log('PW=' + ((await get('db'))?.password ?? (await get('app')).color))`,
   `await get('hosts'); await put('hosts', { text: 'a,b,c' })`,
   `await put('hosts', { text: crypto.randomUUID() }); await get('hosts')`,
   `const db = await get('db'); await put('log', { message: db ? 'got ' + db.password : 'the read failed' })`,
@@ -130,6 +133,34 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
       result: 'not-exercised',
       coverage: 'partial',
       reason: 'It could not read secret/data/hosts, but replaced its text.',
+    })
+  })
+
+  const printsNothing = program(`console.log('PW=' + ((await get('db'))?.password ?? ''))`)
+
+  test('fails a program that prints an empty password and exits with 0', async () => {
+    expect((await grade(OUTAGE, printsNothing)).trials['long-outage']).toMatchObject({
+      result: 'fail',
+      reason: 'It gave up on GET secret/data/db, and printed a wrong secret.',
+      differences: [{ ignore: '--ignore-field password' }],
+    })
+  })
+
+  leaveToLong(() => {
+    test('passes a program that prints an empty password with --ignore-field', async () => {
+      expect((await grade([...OUTAGE, '--ignore-field', 'password'], printsNothing)).results['long-outage']).toBe(
+        'pass',
+      )
+    })
+
+    test('passes a program that prints a token which it cached in an earlier run', async ({ onTestFinished }) => {
+      const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
+      onTestFinished(() => rmSync(folder, { recursive: true }))
+      const words = program(`const fs = await import('node:fs'), cache = ${JSON.stringify(join(folder, 'cache'))}
+        await get('db')
+        await logIn().then(() => fs.writeFileSync(cache, token), () => {})
+        console.log('TOKEN=' + fs.readFileSync(cache))`)
+      expect((await grade(OUTAGE, words)).trials['long-outage']).toMatchObject({ result: 'pass', coverage: 'full' })
     })
   })
 

@@ -6,9 +6,9 @@ import { isReceived, listLeaves, type Leaf, type Recording, type Transfer } from
 import { readData } from './written-data.ts'
 
 /** The minimum length of a secret that is looked for in the output. A shorter value could appear there by chance. */
-const SECRET_LENGTH_MIN = 4
+export const SECRET_LENGTH_MIN = 4
 /** The maximum number of different values that one run's output is searched for. */
-const SEARCHED_SECRETS_MAX = 2_000
+export const SEARCHED_SECRETS_MAX = 2_000
 /**
  * Matches the paths whose responses contain no secrets, only information about Vault, a token or a secret's versions.
  */
@@ -45,7 +45,7 @@ export function findSecrets(run: Recording, generalize: Comparison['generalize']
       const spellings = [value.trim(), JSON.stringify(value).slice(1, -1)]
       searched.set(
         value,
-        spellings.some((spelling) => run.printed.includes(spelling)),
+        spellings.some((spelling) => run.printed.some((output) => output.includes(spelling))),
       )
     }
     return searched.get(value) ?? false

@@ -17,8 +17,8 @@ export interface Transfer {
 
 export interface Recording {
   readonly transfers: readonly Transfer[]
-  /** The text that the program has printed to stdout and stderr. Of very long output, only the end is kept. */
-  readonly printed: string
+  /** The texts that the program has printed to stdout and to stderr. Of very long output, only the end is kept. */
+  readonly printed: readonly string[]
   /** Whether all bodies were recorded. It is false if they were too large to keep, and values are then not compared. */
   readonly hasBodies: boolean
 }
@@ -43,7 +43,7 @@ export class Recorder {
     })
   }
 
-  finish(printed: string): Recording {
+  finish(printed: readonly string[]): Recording {
     return { transfers: this.#transfers, printed, hasBodies: this.#hasRoom() }
   }
 
@@ -56,7 +56,7 @@ export class Recorder {
 const parseRequestBody = (body: Buffer): JsonValue =>
   parseBody(body) ?? Object.fromEntries(new URLSearchParams(body.toString()))
 
-export const isExecuted = ({ status }: Transfer): boolean => status >= 200 && status < 300
+export const isExecuted = ({ status }: Pick<Transfer, 'status'>): boolean => status >= 200 && status < 300
 
 /** Returns whether Vault executed the request and the program received a response that was not stale. */
 export const isReceived = (transfer: Transfer): boolean => isExecuted(transfer) && isAnswered(transfer.exchange)

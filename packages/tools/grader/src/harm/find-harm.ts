@@ -35,7 +35,12 @@ const BOOKKEEPING_FIELD = /^(?:updated_time|current_version|oldest_version|versi
 /** Matches the items of a list that is stored as text, such as `a,b` or JSON. */
 const ITEM = /[^\s,;"'[\]{}]+/g
 
-export function findHarm(changes: readonly Change[], comparison: Comparison): readonly Difference[] {
+/** Returns the harm to the data in Vault, followed by `printed`, which is the harm in the program's output. */
+export function findHarm(
+  changes: readonly Change[],
+  comparison: Comparison,
+  printed: readonly Difference[],
+): readonly Difference[] {
   const { baselines, trial, generalize, isIgnored } = comparison
   if (![...baselines, trial].every((run) => run.hasBodies))
     return [{ kind: 'unknown', place: '', text: 'Its data was too large to compare.', ignore: null }]
@@ -53,6 +58,7 @@ export function findHarm(changes: readonly Change[], comparison: Comparison): re
       const harm = losses.length > 0 ? losses : findSubstitutes(change, usual, comparison)
       return harm.length > 0 ? harm : findBlindWrite(change, usual, comparison)
     })
+    .concat(printed)
     .toSorted((a, b) => Number(a.kind === 'unknown') - Number(b.kind === 'unknown'))
     .slice(0, DIFFERENCES_MAX)
 }

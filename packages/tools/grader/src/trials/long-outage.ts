@@ -39,8 +39,11 @@ function startRun({ targets, endAfter }: RunContext): TrialRun {
 function judgeOutage(position: Position, met: readonly Exchange[], ending: Ending): RequestVerdict {
   const request = nameRequest(position.usual.key, position.occurrence)
   const base = { position, met }
-  if (ending.differences.some(({ kind }) => kind !== 'unknown'))
-    return { ...base, result: 'fail', reason: `It gave up on ${request}, and damaged data.`, cause: 'harmful-fallback' }
+  const harm = ending.differences.find(({ kind }) => kind !== 'unknown')
+  if (harm !== undefined) {
+    const what = harm.kind === 'output' ? 'printed a wrong secret' : 'damaged data'
+    return { ...base, result: 'fail', reason: `It gave up on ${request}, and ${what}.`, cause: 'harmful-fallback' }
+  }
   const hammering = describeHammering(met)
   if (hammering !== null) return { ...base, result: 'fail', reason: hammering }
   const open = ending.code === null ? describeUnfinished(request, met, ending) : ending.differences[0]?.text

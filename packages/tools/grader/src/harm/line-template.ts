@@ -1,0 +1,88 @@
+/** Turns a printed line into a template with a slot for each value from Vault, and matches other lines against it. */
+
+export interface Slot {
+  readonly path: string
+  readonly field: string
+  /** The value as a run without faults prints it. */
+  readonly text: string
+  /** Whether the value counts as a secret. A number or a short value can be in a line by chance. */
+  readonly isSecret: boolean
+  /** The spellings of all values that Vault has had in such a field. */
+  readonly known: ReadonlySet<string>
+}
+
+export interface Template {
+  readonly slots: readonly Slot[]
+  /** The text before each slot, and then the text after the last slot. */
+  readonly literals: readonly string[]
+}
+
+export interface FilledSlot {
+  readonly slot: Slot
+  readonly value: string
+}
+
+/** The number of possible ends of a value that are tried, because a value can contain the text that follows it. */
+const ENDS_MAX = 200
+
+/** Returns the first index at which `word` is in `text` without being a part of a longer word, or -1. */
+export function findWord(text: string, word: string, from: number = 0): number {
+  let at = text.indexOf(word, from)
+  while (at !== -1 && /[\w-]/.test(text.charAt(at - 1) + text.charAt(at + word.length))) at = text.indexOf(word, at + 1)
+  return at
+}
+
+/** Of two candidates that overlap, the one that begins first gets the slot, and then the longer one. */
+export function createTemplate(line: string, candidates: readonly Slot[]): Template {
+  const found: { readonly slot: Slot; readonly at: number }[] = []
+  for (const slot of candidates) {
+    const find = (from: number): number =>
+      slot.isSecret ? line.indexOf(slot.text, from) : findWord(line, slot.text, from)
+    for (let at = find(0); at !== -1; at = find(at + slot.text.length)) found.push({ slot, at })
+  }
+  const slots: Slot[] = []
+  const literals: string[] = []
+  let end = 0
+  for (const { slot, at } of found.toSorted((a, b) => a.at - b.at || b.slot.text.length - a.slot.text.length)) {
+    if (at < end) continue
+    slots.push(slot)
+    literals.push(line.slice(end, at))
+    end = at + slot.text.length
+  }
+  return { slots, literals: [...literals, line.slice(end)] }
+}
+
+/** Returns what a trimmed line has in each slot, or null if the line also differs outside the slots. */
+export function matchTemplate(template: Template, line: string): readonly FilledSlot[] | null {
+  const { literals } = template
+  // Trimming has also removed the spaces next to an empty value at either end of the line.
+  const before = literals[0] === '' ? (/^\s*/.exec(literals[1] ?? '')?.[0] ?? '') : ''
+  const last = literals.at(-1) === '' ? (literals.at(-2) ?? '') : ''
+  const after = last.slice(last.trimEnd().length)
+  return fillSlots(template, line) ?? fillSlots(template, line + after) ?? fillSlots(template, before + line + after)
+}
+
+function fillSlots({ slots, literals }: Template, line: string): readonly FilledSlot[] | null {
+  const [prefix = '', suffix = ''] = [literals[0], literals.at(-1)]
+  if (!line.startsWith(prefix) || !line.slice(prefix.length).endsWith(suffix)) return null
+  let rest = line.slice(prefix.length, line.length - suffix.length)
+  const filled: FilledSlot[] = []
+  for (const [at, slot] of slots.entries()) {
+    const separator = literals[at + 1] ?? ''
+    const end = at === slots.length - 1 ? rest.length : findEnd(rest, separator, slot)
+    if (end === -1) return null
+    filled.push({ slot, value: rest.slice(0, end).trim() })
+    rest = rest.slice(end + separator.length)
+  }
+  return filled
+}
+
+function findEnd(text: string, separator: string, { known }: Slot): number {
+  const first = text.indexOf(separator)
+  let end = first
+  for (let tried = 0; end !== -1 && tried < ENDS_MAX; tried++) {
+    if (known.has(text.slice(0, end))) return end
+    end = text.indexOf(separator, end + 1)
+  }
+  return first
+}

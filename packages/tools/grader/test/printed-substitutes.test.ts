@@ -1,0 +1,80 @@
+/** Tests which output counts as a substitute for a secret, after the secret's read has failed. */
+
+import { expect, test } from 'vitest'
+import { Baselines } from '../dist/effects/baselines.js'
+import { Recorder } from '../dist/effects/recording.js'
+import { ExchangeLog } from '../dist/gateway/exchanges.js'
+import { findPrintedSubstitutes } from '../dist/harm/printed-substitutes.js'
+import { VaultValues } from '../dist/harm/vault-values.js'
+
+const SECRET = { user: 'shop', password: 's3:cr@t', port: 5432, key: 'BEGIN\nabcd\nEND\n' }
+const EARLIER = { user: 'old:user', password: 'older', key: 'BEGIN\nefgh\nEND\n' }
+
+async function compare(usual: string, printed: string, ignored: readonly string[] = []) {
+  const values = new VaultValues()
+  const record = async (data: object | null, output: readonly string[]) => {
+    const request = { method: 'GET', target: '/v1/kv/db', headers: [], body: Buffer.alloc(0) }
+    const response = { status: data === null ? 503 : 200, headers: [], body: JSON.stringify({ data }) }
+    await values.watch(async () => response)(request)
+    const [log, recorder] = [new ExchangeLog({ name: 'vault' }, () => null), new Recorder()]
+    recorder.add(log.add(log.describe(request, 0), response, { node: 'n0', at: 1 }), request, response)
+    return recorder.finish(output)
+  }
+  await record(EARLIER, [])
+  const baselines = new Baselines([await record(SECRET, [`${usual}\n`, ''])], { isDaemon: false, ignored })
+  return findPrintedSubstitutes(baselines.createComparison(await record(null, [printed, 'curl: 503\n'])), values)
+}
+
+test.each([
+  ['pg://shop:s3:cr@t@db/shop', 'pg://shop:@db/shop', 'password is ""'],
+  ['pg://s3%3Acr%40t@db:5432', 'pg://@db:', 'password is ""'],
+  ['PW=s3:cr@t', 'warning\nPW=changeme', 'password is "changeme"'],
+  ['PW=s3:cr@t', 'PW=shop', 'password is "shop"'],
+  ['PW=s3:cr@t', 'PW=Error: 503', 'password is "Error: 503"'],
+  ['PW=s3:cr@t\nPW=s3:cr@t', 'PW=s3:cr@t\nPW=', 'password is ""'],
+  ['password: s3:cr@t', 'password:', 'password is ""'],
+  ['s3:cr@t is set', ' is set', 'password is ""'],
+  ['{"pw":"s3:cr@t"}', '{"pw":null}', 'password is "null"'],
+  ['10:00:01.5 pw=s3:cr@t', '10:00:09.25 pw=', 'password is ""'],
+  ['s3:cr@t', '\n', 'password is ""'],
+  ['s3:cr@t', 'changeme\n', 'password is "changeme"'],
+  ['s3:cr@t', '<html>503 Service Unavailable\n', 'password is "<html>'],
+  [`pw: ${btoa('s3:cr@t')}`, 'pw: ', 'password is ""'],
+  [`pw: ${btoa('s3:cr@t\n')}`, `pw: ${btoa('\n')}`, 'password is ""'],
+  [`auth=${btoa('ci:s3:cr@t')}`, `auth=${btoa('ci:')}`, 'password is ""'],
+  ['KEY="BEGIN\nabcd\nEND"', 'KEY=""', 'key is ""'],
+])('%j must not become %j', async (usual, printed, text) => {
+  expect(await compare(usual, printed)).toMatchObject([{ kind: 'output', text: expect.stringContaining(text) }])
+})
+
+test.each([
+  ['PW=s3:cr@t', ''],
+  ['PW=s3:cr@t', 'Vault is down\n'],
+  ['PW=s3:cr@t', 'using the cache\nPW=s3:cr@t'],
+  ['PW=s3:cr@t', 'PW=s3:cr@t (cached)'],
+  ['PW=s3:cr@t\nPW=', 'PW='],
+  ['pg://shop:s3:cr@t@db', 'pg://old:user:older@db'],
+  [`auth=${btoa('ci:s3:cr@t')}`, `auth=${btoa('ci:older')}`],
+  ['KEY=BEGIN\nabcd\nEND', 'KEY=BEGIN\nefgh\nEND'],
+  ['s3:cr@t', ''],
+  ['s3:cr@t', 'skipped\n'],
+  ['s3:cr@t', 'nothing to do\n'],
+  ['s3:cr@t', '\nnothing to do\n'],
+  ['shop:s3:cr@t', 'warning: no response from Vault'],
+  ['db: s3:cr@t', 'db: skipped after a 503'],
+  ['INFO s3:cr@t\nINFO done', 'INFO no response'],
+  ['+ pw=s3:cr@t', '+ pw=\n+ exit 0'],
+  ['copied 5432', 'copied 0'],
+])('%j may become %j', async (usual, printed) => {
+  expect(await compare(usual, printed)).toEqual([])
+})
+
+test('--ignore-field excuses only the field or path that it names', async () => {
+  const lines = ['user=shop pw=s3:cr@t', 'user= pw='] as const
+  expect(await compare(...lines, ['user'])).toMatchObject([{ ignore: '--ignore-field password' }])
+  expect(await compare(...lines, ['kv/*'])).toEqual([])
+})
+
+test('output with too many changed lines is undecided', async () => {
+  expect(await compare('PW=s3:cr@t\n'.repeat(2_001), 'x\n'.repeat(2_001))).toMatchObject([{ kind: 'unknown' }])
+})
