@@ -93,3 +93,31 @@ test.skipIf(lacksOnWindows('symbolic links without a privilege'))(
     expect(readFileSync(join(run, 'audit.log'), 'utf8')).toBe(line)
   },
 )
+
+const TEST_REQUEST =
+  '"request":{"id":"ea46c119","namespace":{"id":"root"},"operation":"update","path":"sys/audit/test"}'
+const TIME_AND_TYPE = '"time":"2026-12-30T00:04:09.088823528Z","type":"request"'
+
+test.each([
+  ['the test entry of Vault', `{${TEST_REQUEST},${TIME_AND_TYPE}}\n`],
+  ['a prefix', `@cee:{${TEST_REQUEST},${TIME_AND_TYPE}}\r\n`],
+  ['the test entry of OpenBao', `{${TIME_AND_TYPE},"auth":{"token_type":"default"},${TEST_REQUEST}}\n`],
+  ['a denied request, after a rotation', `{"error":"permission denied",${TEST_REQUEST},${TIME_AND_TYPE}}\n`],
+  ['a long entry', `{${TEST_REQUEST},"response":{"data":{"a":"${'a'.repeat(9_000)}"}},${TIME_AND_TYPE}}\n`],
+])('a log that begins with %s is continued', (_, first) => {
+  const file = join(folder, 'audit.log')
+  writeFileSync(file, first)
+  createAuditWriter().append({ file, mode, line })
+  expect(readFileSync(file, 'utf8')).toBe(first + line)
+})
+
+test.each([
+  `{${TEST_REQUEST}}\n`,
+  `{"request":{"method":"GET"},${TIME_AND_TYPE}}\n`,
+  `[{${TEST_REQUEST},${TIME_AND_TYPE}}]\n`,
+  `\n{${TEST_REQUEST},${TIME_AND_TYPE}}\n`,
+])('a file that only resembles a log is refused: %j', (text) => {
+  const file = join(folder, 'other.json')
+  writeFileSync(file, text)
+  expect(createAuditWriter().prepare({ file, mode })).toContain('neither empty nor an audit log')
+})

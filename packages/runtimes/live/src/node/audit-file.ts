@@ -23,11 +23,15 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 /** The flag O_NONBLOCK keeps the node running even if a named pipe replaces the file after it was checked. */
 const FLAGS = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK
 const START_BYTES = 4_096
+/** The first entry of a log is looked for in this many bytes, if its start does not identify it. */
+const FIRST_ENTRY_BYTES_MAX = 1_024 * 1_024
 /**
- * Matches the first line of an audit log. After an optional prefix, an entry begins with `time`, or with `auth` if a
- * recent Vault has written it.
+ * Matches the start of an entry after an optional prefix. fourtwelve, OpenBao and older versions of Vault begin with
+ * the time and the type. Recent versions of Vault sort the keys, so they begin with `auth` if the request has a token.
  */
-const FIRST_ENTRY = /^[^\n]*\{"(?:time":"[^"\n]+","type":"(?:request|response)"|auth":\{[^\n]*"token_type":)/
+const ENTRY_START = /\{"(?:time":"[^"]+","type":"(?:request|response)"|auth":\{.*"token_type":)/
+/** Matches the end of any entry with sorted keys, such as the test entry with which Vault begins a log. */
+const SORTED_ENTRY_END = /\},"time":"[^"]+","type":"(?:request|response)"\}\r?$/
 
 /**
  * Appends text, or throws if the file is unsuitable for an audit log. The check runs every time, because logs are
@@ -41,15 +45,26 @@ export function appendToAuditFile(file: string, mode: number, text: string): voi
     throw new Error('it is executable: name a new file')
   const descriptor = openSync(file, FLAGS, (mode & 0o666) | 0o600)
   try {
-    const bytes = Buffer.alloc(START_BYTES)
-    const start = bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, START_BYTES, 0))
-    if (start !== '' && !FIRST_ENTRY.test(start))
-      throw new Error('it is neither empty nor an audit log: name a new file')
+    if (!isEmptyOrAuditLog(descriptor)) throw new Error('it is neither empty nor an audit log: name a new file')
     appendFileSync(descriptor, text)
   } finally {
     closeSync(descriptor)
   }
 }
+
+function isEmptyOrAuditLog(descriptor: number): boolean {
+  const start = readStart(descriptor, START_BYTES)
+  if (start === '' || ENTRY_START.test(takeFirstLine(start))) return true
+  const entry = takeFirstLine(start.includes('\n') ? start : readStart(descriptor, FIRST_ENTRY_BYTES_MAX))
+  return entry.includes('"request":{') && entry.includes('"operation":"') && SORTED_ENTRY_END.test(entry)
+}
+
+function readStart(descriptor: number, length: number): string {
+  const bytes = Buffer.alloc(length)
+  return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, length, 0))
+}
+
+const takeFirstLine = (text: string): string => text.split('\n', 1)[0] ?? ''
 
 const hasExecutableBit = ({ mode }: Stats): boolean => (mode & 0o111) !== 0
 
