@@ -39,6 +39,7 @@ export interface PathModel {
   /** Only the active node handles it. */
   readonly changes: boolean
   readonly namesToken?: true
+  readonly needsSudo?: true
   /** Decides between the capabilities `update` and `create`. Absent: always `update`. */
   readonly exists?: (moment: Moment, request: VaultRequest, token: StoredToken) => boolean
   readonly reply: (allowed: AllowedRequest) => Expected
@@ -69,6 +70,7 @@ const PATHS: Readonly<Record<string, PathModel>> = {
   'POST auth/token/revoke': { ...CHANGES, namesToken: true, reply: (allowed) => expectedRevocation(allowed, 'named') },
   'POST auth/token/revoke-orphan': {
     ...CHANGES,
+    needsSudo: true,
     namesToken: true,
     reply: (allowed) => expectedRevocation(allowed, 'orphan'),
   },

@@ -81,6 +81,7 @@ function replyToPath(
             : 'update'
   if (!capabilities.has(needs)) return status(403)
   if (model === null) return status(404)
+  if (model.needsSudo === true && !capabilities.has('sudo')) return status(403)
   if (model.changes && moment.role !== 'active') return FORWARD
   return model.reply({ ...caller, moment, request, sudo: capabilities.has('sudo') })
 }

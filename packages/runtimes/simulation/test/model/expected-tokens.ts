@@ -153,12 +153,12 @@ export function expectedRenewal(allowed: AllowedRequest, which: 'own' | 'named')
 
 /** A token that does not exist counts as revoked, except for `revoke-orphan`. */
 export function expectedRevocation(
-  { moment, token, named, sudo }: AllowedRequest,
+  { moment, token, named }: AllowedRequest,
   which: 'own' | 'named' | 'orphan',
 ): Expected {
   if (which === 'own') return status(token.type === 'batch' ? 400 : 204)
   const found = find(moment, named)
-  if (which === 'orphan' && (!sudo || found.kind !== 'alive')) return status(400)
+  if (which === 'orphan' && found.kind !== 'alive') return status(400)
   return status(found.kind === 'alive' && found.token.type === 'batch' ? 400 : 204)
 }
 

@@ -107,8 +107,8 @@ export interface PathTraits extends InputTraits {
   readonly ownPolicy?: true
   /** The switch `kv_preflight` decides whether the index in the request's token is checked. */
   readonly kvPreflight?: true
-  /** Needs the capability `sudo`, in addition to the operation's own. */
-  readonly sudo?: true
+  /** Needs the capability `sudo`, in addition to the operation's own: in every dialect, or only in Vault's. */
+  readonly sudo?: true | 'vault'
   /** A write enables a plugin of this kind. */
   readonly enables?: MountTable
   /** If this flag is set, the response repeats the fields of `data` at its top level (observed on Vault). */

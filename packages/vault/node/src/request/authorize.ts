@@ -43,7 +43,8 @@ export function authorize(turn: Turn, request: RoutedRequest, token: PresentedTo
     allowed &&= there.allowed
     sudo &&= there.sudo
   }
-  return allowed && (sudo || route?.spec?.sudo !== true) ? { kind: 'granted', sudo } : DENIED
+  const needsSudo = route?.spec?.sudo === true || route?.spec?.sudo === turn.node.config.dialect
+  return allowed && (sudo || !needsSudo) ? { kind: 'granted', sudo } : DENIED
 }
 
 /** Returns the full path that the request would have in `namespace`, which defaults to the request's own. */

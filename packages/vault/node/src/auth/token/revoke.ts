@@ -41,6 +41,7 @@ export const REVOKE_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'revoke-orphan',
+    sudo: 'vault',
     fields: TOKEN_FIELDS,
     bodyToken: 'token',
     subject: 'token',
@@ -68,7 +69,10 @@ function revokeByAccessor(context: RequestContext): Outcome {
   )
 }
 
-/** Revokes a token, and leaves its children as orphans. */
+/**
+ * Revokes a token, and leaves its children as orphans. Only OpenBao lets a request without `sudo` get this far
+ * (docs/vault/tokens.md#revocation).
+ */
 function revokeAlone(context: RequestContext): Outcome {
   return forNamedToken(context, (lookup) => {
     if (!context.sudo) return errorOutcome(400, 'root or sudo privileges required to revoke and orphan')

@@ -1,4 +1,11 @@
-import { isJsonObject, seconds, vaultRequest, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
+import {
+  DEFAULT_SERVER_CONFIG,
+  isJsonObject,
+  seconds,
+  vaultRequest,
+  type JsonObject,
+  type VaultReply,
+} from '@fourtwelve/protocol'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { oneNode, type OneNode } from '../../one-node.ts'
 
@@ -107,15 +114,24 @@ describe('a revocation', () => {
     })
   })
 
-  it('with revoke-orphan needs a token, sudo, and a service token', () => {
+  it.each([
+    ['vault', 403, '1 error occurred:\n\t* permission denied\n\n'],
+    ['openbao', 400, 'root or sudo privileges required to revoke and orphan'],
+  ] as const)('with revoke-orphan needs sudo, or else %s returns %i', (dialect, status, error) => {
+    node = oneNode({ ...DEFAULT_SERVER_CONFIG, dialect })
     const policy = 'path "auth/token/revoke-orphan" { capabilities = ["update"] }'
     node.ask('PUT', 'sys/policy/plain', { policy })
     const plain = create({ policies: ['plain'], ttl: '1h' })
     const revoke = (body: JsonObject): VaultReply => node.ask('POST', 'auth/token/revoke-orphan', body, plain)
-    expect(revoke({})).toMatchObject({ status: 400, body: { errors: ['missing token ID'] } })
-    expect(revoke({ token: 'nope' })).toMatchObject({
+    expect(revoke({}).status).toBe(status)
+    expect(revoke({ token: plain })).toMatchObject({ status, body: { errors: [error] } })
+    expect(statusOf(plain)).toBe(200)
+  })
+
+  it('with revoke-orphan needs a service token', () => {
+    expect(node.ask('POST', 'auth/token/revoke-orphan', {})).toMatchObject({
       status: 400,
-      body: { errors: ['root or sudo privileges required to revoke and orphan'] },
+      body: { errors: ['missing token ID'] },
     })
     const batch = create({ policies: ['default'], type: 'batch', ttl: '1h' })
     expect(node.ask('POST', 'auth/token/revoke-orphan', { token: batch })).toMatchObject({
