@@ -211,12 +211,15 @@ describe('a KV version check that is always refused after a login and a renewal'
 test('a standby that logs an error and then forwards has refused nothing, unless the client sent the second request', async () => {
   const via = (port: number, lines: Lines) =>
     lines.map((line) => line.replace('"remote_a', `"remote_port":${port},"remote_a`))
-  const write = (secondPort: number) =>
+  const write = (secondPort: number, delay = 5) =>
     forJobs(30, (at, node, name) => [
       ...writeKey(at, node, name),
       ...(node === 2 ? [[2, via(1002, readCode(at + 50, name, INVALID))] as const] : []),
-      [node % 2, via(secondPort, readCode(at + 55, name, FOUND))],
+      [node % 2, via(secondPort, readCode(at + 50 + delay, name, FOUND))],
     ])
+  expect(await countErrors(write(1002, 1_600))).toMatchObject({ certain: 0, likely: 0 })
+  expect(await countErrors(write(1000, 1_600))).toMatchObject({ certain: 10 })
+  expect(await countErrors(write(1002, 10_100))).toMatchObject({ certain: 10 })
   expect(await countErrors(write(1002))).toMatchObject({ certain: 0, likely: 0 })
   expect(await countErrors(write(1000))).toMatchObject({ certain: 10, kinds: [{ retried: 10 }] })
 })

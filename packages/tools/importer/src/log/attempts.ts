@@ -31,7 +31,8 @@ export interface Call {
 /**
  * The longest time between the standby's and the active node's record of one forwarded request, in milliseconds.
  * `usual` is the normal limit, because a later record may be a Go client's retry. `max` applies if the standby
- * certainly forwarded the request, and allows for an active node that stalls.
+ * certainly forwarded the request, or if both records have the same port and body. It allows for an active node that
+ * stalls.
  */
 const FORWARDING_TIME = { usual: 1_000, max: 10_000 }
 /**
@@ -72,18 +73,25 @@ function isTwin(attempt: Call, other: Call, isLater: boolean): boolean {
 export function findAttempts(rows: Uint32Array, read: (row: number) => Call): ReadonlyMap<number, number> {
   const twins = new Map<number, number>()
   const joined = new Uint8Array(rows.length)
-  const findTwin = (attempt: Call, at: number, step: number): { row: number; time: number } | null => {
-    const limit = step > 0 && attempt.outcome === OUTCOME.forwarded ? FORWARDING_TIME.max : FORWARDING_TIME.usual
+  const findTwin = (
+    at: number,
+    attempt: Call,
+    step: number,
+    limit: number,
+    isWanted: (other: Call) => boolean = () => true,
+  ): { row: number; time: number } | null => {
     for (let nth = 1; nth <= TWINS_MAX; nth += 1) {
       const row = rows[at + step * nth]
       if (row === undefined) break
       const other = read(row)
       const time = Math.abs(other.began - attempt.ended)
       if (other.call !== attempt.call || time >= limit) break
-      if (joined[row] === 0 && isTwin(attempt, other, step > 0)) return { row, time }
+      if (joined[row] === 0 && isTwin(attempt, other, step > 0) && isWanted(other)) return { row, time }
     }
     return null
   }
+  const unmatched: number[] = []
+  let twinsInOneFile = 0
   const issuers = new Map<number, number>()
   for (const [at, row] of rows.entries()) {
     const own = read(row)
@@ -93,10 +101,29 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
     if (first !== undefined && own.began <= read(first).ended) twins.set(row, first)
     else if (own.issued !== 0) issuers.set(own.issued, row)
     if (!mayBeAttempt(own) && !mayHideForwarding(own)) continue
-    const [before, after] = [findTwin(own, at, -1), findTwin(own, at, 1)]
+    const { usual, max } = FORWARDING_TIME
+    const before = findTwin(at, own, -1, usual)
+    const after = findTwin(at, own, 1, own.outcome === OUTCOME.forwarded ? max : usual)
     const twin = before !== null && (after === null || SKEW_WEIGHT * before.time < after.time) ? before : after
-    if (twin === null) continue
+    if (twin === null) {
+      unmatched.push(at)
+      continue
+    }
     twins.set(row, twin.row)
+    joined[twin.row] = 1
+    if (read(twin.row).node === own.node) twinsInOneFile += 1
+  }
+  // Slow forwards are matched last, so that a real error cannot take the twin of its own retry. A later record of the
+  // same node is a retry on the same connection, unless the file mixes the records of several nodes.
+  const isMixed = twinsInOneFile > twins.size / 2
+  for (const at of unmatched) {
+    const own = read(rows[at] ?? 0)
+    if (own.port === 0 || joined[own.row] === 1) continue
+    const isSameRequest = ({ row, port, body, node }: Call): boolean =>
+      port === own.port && body === own.body && (isMixed || node !== own.node) && !twins.has(row)
+    const twin = findTwin(at, own, 1, FORWARDING_TIME.max, isSameRequest)
+    if (twin === null) continue
+    twins.set(own.row, twin.row)
     joined[twin.row] = 1
   }
   return twins
