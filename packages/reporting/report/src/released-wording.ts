@@ -4,8 +4,6 @@
  * wording.
  */
 
-import { INDEX_FROM_EVENTS } from '@fourtwelve/comparison'
-
 const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: string])[] = [
   ['can fail or read a stale value', 'can go wrong'],
   [/(reads?) a stale value(?! above)/g, '$1 an old value'],
@@ -29,11 +27,6 @@ const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: 
   ['end after 15 to 22.5 s', 'end after 15 to 22 s'],
   ['end after 36.5 s', 'end after 36 s'],
   ['(--flow hand-over)', '(try --flow hand-over)'],
-  [`to the reader. ${INDEX_FROM_EVENTS}`, 'to the reader.'],
-  [
-    "does not help: pass the writer's index to the reader.",
-    "does not help a job that reads another job's write, because the reader lacks the writer's index.",
-  ],
   [' If this lag is a guess, measure it with fourtwelve probe. If not, check the CPUs, too.', ''],
   [
     "A lag of seconds is unhealthy: check the standbys' disks and network.",

@@ -49,7 +49,7 @@ test('index headers in each client do not help a hand-over, and a Proxy or the a
     ])
   }
   expect(text).toMatch(/client wrong today with active-only reader \d+% none of 50 writer none of 50/)
-  expect(text).toContain('X-Vault-Index in each client does not help')
+  expect(text).not.toContain('does not help')
 })
 
 test.each([
@@ -175,7 +175,7 @@ test('the log counts although --only leaves out today, or nothing safe may chang
   expect((await advise(file, { only: 'go' })).advice.headline).toBe('Not confirmed by the log: go')
   const { advice } = await advise(file, { only: 'none,active-only', can_change: 'role' })
   expect([advice.headline, advice.warnings[0]]).toEqual([
-    expect.stringMatching(/^Not confirmed as it is/),
+    expect.stringMatching(/^Not safe as it is$/),
     expect.stringMatching(/^active-only would be safe/),
   ])
 })

@@ -54,7 +54,7 @@ const READER = { flow: [{ get: 'auth/token/lookup-self' }] }
 
 test('a missing log leaves reads on standbys unconfirmed, unless it is dismissed or standbys serve no reads', async () => {
   const guessed = ['nodes']
-  expect(await advise(READER, { guessed })).toMatch(/log is missing.*delete `nodes`.*Recommended: active-only/)
+  expect(await advise(READER, { guessed })).toMatch(/log is missing.*delete `nodes`.*Safe either way: active-only/)
   for (const rest of [{ guessed: [] }, { guessed, server: { disable_standby_reads: true } }])
     expect(await advise(READER, rest)).toMatch(/^(?!.*log is missing).*Recommended: no change/)
 })
@@ -62,7 +62,7 @@ test('a missing log leaves reads on standbys unconfirmed, unless it is dismissed
 test('a read that is not simulated is a gap within the lag, and lowers the limit beyond it', async () => {
   const read = { client: 'app', request: 'GET sys/mounts', after: 'POST sys/mounts/*' }
   const adviseAt = (pause: string) => advise(READER, { unsimulated_reads: [{ ...read, pause }] })
-  expect(await adviseAt('300ms')).toMatch(/GET sys\/mounts only 300ms after.*delete its row.*Recommended: active-only/)
+  expect(await adviseAt('300ms')).toMatch(/GET sys\/mounts after.*delete its row.*Safe either way: active-only/)
   expect(await adviseAt('301ms')).toMatch(
     /active-only .* any lag .*Recommended: no change.*safe up to a lag of 301ms.*Above a lag of 301ms, GET sys\/mounts/,
   )

@@ -78,13 +78,67 @@ describe.each([
     ['a pair that is simulated', writeLogs('create kv data/a/#', 'list kv metadata/a/')],
     ['a read-back from a cubbyhole', writeLogs('update cubbyhole a', 'read cubbyhole a')],
     ['a read in another mount', writeLogs('update pki roles/a', 'read sys mounts')],
-    ['a read by another token', writeLogs(...MOUNTING, { reader: other })],
+    ["another token's unrelated secret", writeLogs('create kv data/a/#', 'read kv data/b/#', { reader: other })],
+    ["another token's cubbyhole", writeLogs('update cubbyhole a', 'list cubbyhole a/', { reader: other })],
+    [
+      'the renewal of another token',
+      writeLogs('update auth/token renew-self', 'read auth/token lookup-self', { reader: other }),
+    ],
+    [
+      'decrypting what another token has encrypted',
+      writeLogs('update transit encrypt/a', 'update transit decrypt/a', { reader: other }),
+    ],
     ['a read after the worst lag', writeLogs(...MOUNTING, { pause: 263 })],
   ])('%s is no gap', async (_name, logs) => {
     const scenario = await importScenario([...arrange(logs), writeProbe()])
     expect(findGaps(scenario, NO_CHECKS)).toEqual([])
     expect(scenario.lagErrors).toBeUndefined()
   })
+})
+
+describe('a read counts as following its own write', () => {
+  const GRANTING = ['update sys policy/portal', 'update sys capabilities-self'] as const
+  const ISSUING = ['update pki issue/web', 'read pki cert/ca'] as const
+  const elsewhere = { ...ci, address: '10.0.0.2' }
+  const listOwn = async (logs: readonly string[]) => {
+    const { lagErrors = [], unsimulatedReads = [] } = await importScenario([...logs, writeProbe()])
+    return [...lagErrors, ...unsimulatedReads].map(({ isOwnWrite }) => isOwnWrite)
+  }
+  /** Adds a request to the active node, at this many milliseconds after the start of the first job. */
+  const add = ([active, ...standbys]: readonly string[], token, after: number, path: string) => [
+    [active, ...send(token, { at: 20_000 + after, operation: 'update', path, engine: path.split(' ')[0] })].join('\n'),
+    ...standbys,
+  ]
+  const enroll = (reader) => {
+    const [active, first, second] = writeLogs('update totp keys/u#', 'read totp code/u#', { reader })
+    return [active, first.replaceAll('"data":{"a"', '"data":{"error"'), second]
+  }
+
+  test.each([
+    ['one program', writeLogs(...GRANTING), [true]],
+    ['another token', writeLogs(...GRANTING, { reader: other }), [false]],
+    ['no token', writeLogs(...ISSUING, { reader: { ...other, auth: {} } }), [false]],
+    ['two addresses that share a token', writeLogs(...GRANTING, { reader: elsewhere }), [false]],
+    [
+      'two addresses that look like a read-back',
+      writeLogs('create kv data/a/#', 'read kv data/a/#', { reader: elsewhere }),
+      [false],
+    ],
+    ['two User-Agents', writeLogs(...GRANTING, { reader: { ...ci, agent: 'curl/8' } }), [false]],
+    ['overlapping requests', add(writeLogs(...GRANTING), ci, 1, 'pki tidy'), [false]],
+    ['a write without an index', writeLogs('update auth/token revoke-accessor', 'list auth/token accessors'), [false]],
+    ["another role's earlier change", add(writeLogs(...ISSUING), other, -10, 'pki config/ca'), [true]],
+    ["another role's later change", add(writeLogs(...ISSUING), other, 10, 'pki config/ca'), [false, true]],
+    ['a parallel run of the job', add(writeLogs(...ISSUING), makeToken('ci'), 10, 'pki issue/web'), [true]],
+    [
+      'a change behind a parallel run',
+      add(add(writeLogs(...ISSUING), other, 5, 'pki config/urls'), makeToken('ci'), 10, 'pki issue/web'),
+      [false, true],
+    ],
+    ['errors and silent reads of one program', enroll(ci), [true, true]],
+    ['errors and silent reads of two addresses', enroll(elsewhere), [false, false]],
+    ["errors after another role's policy change", add(enroll(ci), other, 10, 'sys policy/app'), [false, true]],
+  ])('or not, for %s', async (_, logs, expected) => expect(await listOwn(logs)).toEqual(expected))
 })
 
 test('a read on the active node is a gap only if the log does not say which node answered', async () => {

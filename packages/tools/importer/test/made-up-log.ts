@@ -12,6 +12,7 @@ interface Token {
   readonly auth: Record<string, unknown>
   readonly namespace: string
   readonly agent: string
+  readonly address?: string
 }
 
 interface Request {
@@ -48,7 +49,7 @@ export function send(
   { at, operation = 'read', path, engine = 'kv', data, response, error }: Request,
   auth = token.auth,
 ) {
-  const { namespace, agent, name } = token
+  const { namespace, agent, name, address = '10.0.0.1' } = token
   const mount = { mount_point: `${namespace}${path.split(' ')[0]}/`, mount_type: engine }
   const request = {
     id: `request-${++serial}`,
@@ -59,7 +60,7 @@ export function send(
     data,
     operation,
     path: path.replace(' ', '/'),
-    remote_address: '10.0.0.1',
+    remote_address: address,
   }
   const time = (after: number) => new Date(START + at + after).toISOString()
   return [

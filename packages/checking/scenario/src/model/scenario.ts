@@ -58,6 +58,8 @@ export interface UnsimulatedRead {
   readonly after: string
   /** The shortest time between the change and the read. At a longer lag, the read may be stale. */
   readonly pause: Micros
+  /** Whether one program sent both the write and the request that needs it, and got an index for the write. */
+  readonly isOwnWrite: boolean
 }
 
 /** The errors that lag has caused for one client in one kind of request. */
@@ -73,6 +75,8 @@ export interface LoggedLagError {
   readonly isCertain: boolean
   /** True if standbys accepted the requests, but may have lost them or returned stale data. */
   readonly isSilent: boolean
+  /** Whether one program sent both the write and the request that needs it, and got an index for the write. */
+  readonly isOwnWrite: boolean
   /** The requests in the scenario's flows that simulate the logged request. */
   readonly simulatedAs: readonly { readonly client: string; readonly request: string }[]
 }

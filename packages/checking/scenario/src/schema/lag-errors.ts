@@ -18,6 +18,11 @@ const request = z
   .max(REQUEST_LENGTH_MAX)
   .regex(/^(?:GET|LIST|POST|PUT|PATCH|DELETE) [^\s\p{C}]+$/u, 'must be a method and a path, such as "GET pki/cert/*"')
 
+const ownWrite = z
+  .boolean()
+  .optional()
+  .describe('True if one program sent both the write and this request, and got an index for the write.')
+
 const lagError: z.ZodType<LoggedLagError> = strictObject({
   client: identifier.describe('The client or role that got the errors.'),
   request: request.describe('The method and the path in the log, with * for a part that varies.'),
@@ -29,6 +34,7 @@ const lagError: z.ZodType<LoggedLagError> = strictObject({
     .boolean()
     .optional()
     .describe('True if standbys accepted these requests, but may have lost them or returned stale data.'),
+  own_write: ownWrite,
   simulated_as: z
     .array(
       strictObject({
@@ -42,12 +48,15 @@ const lagError: z.ZodType<LoggedLagError> = strictObject({
 })
   .refine(({ errors, retried = 0 }) => retried <= errors, 'retried must not exceed errors')
   .refine(({ errors, requests }) => errors <= requests, 'errors must not exceed requests')
-  .transform(({ certain = true, silent = false, simulated_as: simulatedAs, ...counts }) => ({
-    ...counts,
-    isCertain: certain,
-    isSilent: silent,
-    simulatedAs: simulatedAs ?? [{ client: counts.client, request: counts.request }],
-  }))
+  .transform(
+    ({ certain = true, silent = false, own_write: isOwnWrite = false, simulated_as: simulatedAs, ...counts }) => ({
+      ...counts,
+      isCertain: certain,
+      isSilent: silent,
+      isOwnWrite,
+      simulatedAs: simulatedAs ?? [{ client: counts.client, request: counts.request }],
+    }),
+  )
 
 export const lagErrors: z.ZodType<readonly LoggedLagError[]> = z.array(lagError).max(LAG_ERRORS_MAX)
 
@@ -56,8 +65,9 @@ export const unsimulatedReads: z.ZodType<readonly UnsimulatedRead[]> = z
     strictObject({
       client: identifier.describe('The client or role that sent the reads.'),
       request: request.describe('The method and the path of the read, with * for a part that varies.'),
-      after: request.describe('The method and the path of the change that the same token made before.'),
+      after: request.describe('The method and the path of the change before the read.'),
       pause: duration.describe('The shortest time between the change and the read.'),
-    }),
+      own_write: ownWrite,
+    }).transform(({ own_write: isOwnWrite = false, ...read }) => ({ ...read, isOwnWrite })),
   )
   .max(LAG_ERRORS_MAX)

@@ -5,7 +5,6 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { applyStepDown } from '../workloads/kept-connections.ts'
 import { applyMitigation, type Mitigation } from './mitigation.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -36,13 +35,4 @@ export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload
     known.set(mitigation.name, hasStandbyReads(changed))
   }
   return known.get(mitigation.name) === true
-}
-
-/**
- * Whether standbys may serve reads under a mitigation, including the reads of clients that a step-down leaves on a
- * standby.
- */
-export function mayReadOnStandbys(mitigation: Mitigation, workload: Workload): boolean {
-  const changed = applyStepDown(applyMitigation(mitigation, workload) ?? workload)
-  return hasStandbyReads(changed)
 }

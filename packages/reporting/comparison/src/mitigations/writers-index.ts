@@ -17,7 +17,7 @@ const RETRIES = PER_CLIENT_CHANGES['retry-per-client']
  * The sentence of advice about tools that take the writer's index from a Vault event. docs/mitigations.md#writers-index
  * has the sources.
  */
-export const INDEX_FROM_EVENTS =
+const INDEX_FROM_EVENTS =
   "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index. A Secrets Operator after 1.5.0 may, too (not run)."
 
 const isOpenBao = ({ server }: Workload): boolean => server.dialect === 'openbao'

@@ -5,6 +5,7 @@
 
 import { seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
+import { showsHarm } from '../evidence/logged-harm.ts'
 import type { FoundLimit, LagLimit } from '../lag-limits/lag-limit.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
 import {
@@ -20,7 +21,7 @@ import {
 import { estimateBusy, isOverloaded } from '../measuring/node-load.ts'
 import { needsOwnCode } from '../mitigations/own-code.ts'
 import { TIME_PERCENT, type MitigationResult } from './rank.ts'
-import { activeShare, countOutdated, failedShare, jobTime, outdatedShare } from '../measuring/results.ts'
+import { activeShare, countOutdated, failedShare, jobTime, outdatedShare, wrongShare } from '../measuring/results.ts'
 import { leavesReadsToStandbys } from '../mitigations/standby-reads.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -31,10 +32,10 @@ export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, '
    * The limit of the simulated jobs, if a read that is not simulated has lowered `limit`. The verdict uses this one.
    */
   readonly simulatedLimit?: LagLimit
-  /**
-   * Whether the simulation cannot show that the mitigation is safe. `isUnconfirmed` in check-evidence.ts decides this.
-   */
+  /** Whether the simulation cannot show that the mitigation is safe. `applyGaps` decides this. */
   readonly isUnconfirmed?: boolean
+  /** Weighs the harmed requests of the audit log that are not simulated, and that the mitigation may not cure. */
+  readonly openHarm?: number
 }
 
 /**
@@ -206,7 +207,7 @@ function* takeInTurn(results: Results, chooseBest: (among: Results) => Results):
 }
 
 function choose(results: Results, workload: Workload): Results {
-  const withHeadroom = keepWithHeadroom(keepCorrect(results, workload), workload)
+  const withHeadroom = keepWithHeadroom(preferChange(keepCorrect(results, workload), workload), workload)
   // Overloaded results share the verdict `no-margin`, whether or not they have a margin of lag.
   const lasting = keepLowest(withHeadroom, (result) =>
     Number(isOverloaded(result, workload) && judgeLag(result, workload) !== 'safe'),
@@ -216,6 +217,14 @@ function choose(results: Results, workload: Workload): Results {
   const time = ({ totals }: MitigationResult): number => jobTime(totals, TIME_PERCENT) ?? Infinity
   const reach = ({ limit }: ComparedMitigation): number => (limit === 'any' ? Number.MAX_VALUE : (limit ?? 0))
   return keepLowest(easy, time, TOLERANCE.time).toSorted((a, b) => reach(b) - reach(a))
+}
+
+/** If the user's log shows harm, changing nothing loses to any change that reduces the harm, or that may do so. */
+function preferChange(results: Results, workload: Workload): Results {
+  const today = results.find(({ mitigation }) => isBaseline(mitigation))
+  if (today === undefined || !showsHarm(workload)) return results
+  if (judge(today, workload) === 'unconfirmed') return keepLowest(results, (result) => Number(result === today))
+  return keepLowest(results, ({ totals }) => wrongShare(totals), TOLERANCE.share)
 }
 
 function keepCorrect(results: Results, workload: Workload): Results {
@@ -231,8 +240,9 @@ function keepCorrect(results: Results, workload: Workload): Results {
     ({ totals }) => outdatedShare(totals),
     MARGIN,
   )
+  const curing = keepLowest(fresh, ({ openHarm = 0 }) => openHarm)
   // A margin of lag is worth nothing on a node that cannot keep up.
-  return keepLowest(fresh, (result) => Number(isOverloaded(result, workload)))
+  return keepLowest(curing, (result) => Number(isOverloaded(result, workload)))
 }
 
 /**

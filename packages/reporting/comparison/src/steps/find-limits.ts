@@ -1,7 +1,7 @@
 /** Completes the rows of the candidates with their lag limits. */
 
 import type { Candidate } from './choose-candidates.ts'
-import { isUnconfirmed, type Evidence } from './check-evidence.ts'
+import type { Evidence } from './check-evidence.ts'
 import { findLagLimit, findLimitOfOneJob, type IsEnough, type LagLimit } from '../lag-limits/lag-limit.ts'
 import { rank } from '../recommending/rank.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
@@ -10,7 +10,7 @@ import { countOutdated } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
 import { measureShortlist } from '../recommending/shortlist.ts'
 import type { Samples } from './simulate-candidates.ts'
-import { capLimit } from '../evidence/unsimulated-reads.ts'
+import { applyGaps } from '../evidence/gaps.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 interface LimitInputs {
@@ -35,7 +35,7 @@ export async function findLimits(
     const allowsStale = countOutdated(totals) > 0
     const found = totals.failed > 0 ? { limit: null } : await findLagLimit(changed, { ...search, allowsStale })
     const row = { mitigation, totals, ...found }
-    return capLimit({ ...row, isUnconfirmed: isUnconfirmed(row, workload, evidence) }, workload)
+    return applyGaps(row, workload, evidence)
   }
   if (!onlyMain) return rank(await Promise.all(candidates.map(measure)))
   const screen = (candidate: Candidate, isEnough: IsEnough): Promise<LagLimit> =>

@@ -1,13 +1,12 @@
 /** Finds what `compare` says about a workload: its recommendation, and each mitigation's snippets and lag limit. */
 
 import {
-  capLimit,
+  applyGaps,
   checkEvidence,
   compareMitigations,
   findLagLimit,
   findObstacle,
   findReadOnlyFix,
-  isUnconfirmed,
   listMitigations,
   parseMitigation,
   dryRun,
@@ -124,8 +123,8 @@ export async function findFacts(workload: Workload): Promise<Facts> {
       ? await findLagLimit(changed, { jobTime: time, run: simulateWorkload, allowsStale: true })
       : null
     const row = { mitigation, limit: found === null || found.isLimitUnknown === true ? null : found.limit }
-    const limit =
-      row.limit !== null && isUnconfirmed(row, workload, evidence) ? 'unconfirmed' : capLimit(row, workload).limit
+    const judged = applyGaps(row, workload, evidence)
+    const limit = row.limit !== null && judged.isUnconfirmed === true ? 'unconfirmed' : judged.limit
     facts[key] = {
       code: writeCode(mitigation, workload),
       obstacle: findObstacle(mitigation, workload),

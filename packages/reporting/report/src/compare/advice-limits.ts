@@ -8,38 +8,37 @@ import {
   hasStep,
   isBaseline,
   leavesReadsToStandbys,
+  listRemainingRisks,
   type ReadOutage,
   type Recommendation,
 } from '@fourtwelve/comparison'
-import { formatDuration, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
+import { listGapLimits, reliesOnIndex } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 
 /**
  * Returns sentences that say which kinds of jobs the recommendation was tested with, and which it was not. With
  * `isBrief`, the sentence about the tested kinds is left out. If the audit log has lag errors that the simulation does
- * not reproduce, and the recommendation covers them anyway, a single sentence says that instead.
+ * not reproduce, and the recommendation takes all reads off the standbys, one sentence says that instead.
  */
-export function describeScope(
-  { scenario, lagErrorChecks }: ComparisonReport,
-  { best }: Recommendation,
-  isBrief: boolean = false,
-): string {
+export function describeScope(report: ComparisonReport, { best }: Recommendation, isBrief: boolean = false): string {
+  const { scenario, lagErrorChecks } = report
+  const risks = listRemainingRisks(best.mitigation, scenario, report)
   const missed = lagErrorChecks.filter(({ isReproduced }) => !isReproduced)
   const condition = missed.every(({ isCertain }) => isCertain) ? '' : ', if lag is the cause'
-  if (missed.length > 0 && best.isUnconfirmed !== true)
+  if (missed.length > 0 && risks.length === 0 && best.isUnconfirmed !== true)
     return `The active node never lags, so this also covers ${missed.some(({ isSilent }) => isSilent) ? 'those requests' : 'the errors'} in the log${condition}.`
   const dependencies = findDependencies(scenario)
   const sendsSavedToken = scenario.clients.some(({ flow }) => flow.some(({ token }) => token.kind === 'saved'))
-  const [closest] = (scenario.unsimulatedReads ?? []).toSorted((a, b) => a.pause - b.pause)
-  const kinds: readonly (readonly [words: string, isSimulated: boolean])[] = [
+  const kinds: readonly (readonly [words: string, isCovered: boolean])[] = [
     ['new tokens', sendsSavedToken && (hasStep(scenario, 'login') || hasStep(scenario, 'child'))],
-    ['jobs that read their own writes', dependencies.some(({ own }) => own.length > 0)],
+    ['jobs that read their own writes', dependencies.some(({ own }) => own.length > 0) || risks.some(reliesOnIndex)],
     ["jobs that read another job's write", dependencies.some(({ handed }) => handed.length > 0)],
   ]
   const list = (wanted: boolean): readonly string[] =>
-    kinds.flatMap(([words, isSimulated]) => (isSimulated === wanted ? [words] : []))
+    kinds.flatMap(([words, isCovered]) => (isCovered === wanted ? [words] : []))
   const how = scenario.isBuiltIn === true ? '--flow hand-over' : 'add a hand_over'
   const hint = hasHandOver(scenario.clients) ? '' : ` (${how})`
   const idle = scenario.clients.filter(
@@ -52,9 +51,7 @@ export function describeScope(
     list(false).length === 0
       ? ''
       : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
-    closest === undefined || best.isUnconfirmed === true || !leavesReadsToStandbys(best.mitigation, scenario)
-      ? ''
-      : `Above a lag of ${formatDuration(closest.pause)}, ${closest.request} may be stale, which is not simulated.`,
+    ...listGapLimits(risks, best),
     idle.length === 0
       ? ''
       : `The jobs of ${joinWords(idle.map(({ name }) => name))} read nothing that another job has just written.`,

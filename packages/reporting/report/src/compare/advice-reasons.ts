@@ -19,6 +19,7 @@ import {
 } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
+import { describeLoggedHarm } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
@@ -75,7 +76,8 @@ function explainWin({ results, scenario }: ComparisonReport, best: ComparedMitig
 export function explainChoice(report: ComparisonReport, { best, verdict }: Recommendation): string {
   const today = report.results.find(({ mitigation }) => isBaseline(mitigation))
   const harm = today === undefined || today === best || isRefutedByLog(report) ? '' : describeHarm(today.totals)
-  const before = harm === '' ? '' : `Today, ${harm}. `
+  const finding = harm === '' ? describeLoggedHarm(report) : `Today, ${harm}.`
+  const before = finding === '' ? '' : `${finding} `
   const subject = isBaseline(best.mitigation) ? 'Today' : 'With this change'
   if (verdict === 'not-enough') return `${before}${subject}, ${describeHarm(best.totals)}.`
   if (verdict === 'no-margin' && isOverloaded(best, report.scenario))
@@ -83,7 +85,9 @@ export function explainChoice(report: ComparisonReport, { best, verdict }: Recom
   if (verdict === 'no-margin')
     return `${before}${subject}, the jobs work only ${describeReach(best)}, which leaves no room for a stall.`
   if (verdict !== 'safe') return `${before}${subject}, no simulated job fails or reads a stale value.`
-  return isBaseline(best.mitigation) ? `The jobs are safe ${describeReach(best)}.` : before + explainWin(report, best)
+  if (!isBaseline(best.mitigation)) return before + explainWin(report, best)
+  const excuse = before === '' ? '' : `${before}No job in the file depends on those requests. `
+  return `${excuse}The jobs are safe ${describeReach(best)}.`
 }
 
 export function listAlternatives({ readOnlyFix }: ComparisonReport, recommendation: Recommendation): readonly string[] {

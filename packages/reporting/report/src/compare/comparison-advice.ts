@@ -10,7 +10,6 @@ import {
   findObstacle,
   findPlatform,
   findRequirement,
-  INDEX_FROM_EVENTS,
   isBaseline,
   isOverloaded,
   jobTime,
@@ -23,8 +22,8 @@ import {
   TIME_PERCENT,
   writeCode,
   type ComparedMitigation,
-  type JobTotals,
   type Recommendation,
+  type RemainingRisk,
   type Snippet,
   type Verdict,
   type Workload,
@@ -32,6 +31,7 @@ import {
 import { dialectOf, formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
+import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
 import { explainChoice, listAlternatives } from './advice-reasons.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
@@ -49,8 +49,8 @@ export interface Advice {
   /** A short phrase that says what to do, or an empty string if no change is recommended. */
   readonly action: string
   /**
-   * The short form of the advice, as rows with the labels `Why`, `Cost`, `Else` (the alternatives) and `Scope`. A row
-   * without text is left out.
+   * The short form of the advice, as rows with the labels `Why`, `Cost`, `Else` (the alternatives) and `Scope`. An
+   * audit log can add `Check` (what is unconfirmed) and `Or` (what is safe either way). A row without text is left out.
    */
   readonly reasons: readonly (readonly [label: string, ...texts: string[]])[]
   /** Instructions in words for the parts of the change that have no code snippet. The text may be empty. */
@@ -113,10 +113,12 @@ export function writeAdvice(report: ComparisonReport): Advice {
     .flatMap((change) => change.instructions?.(scenario) ?? [])
     .join(' ')
     .trim()
-  return {
+  const harmless = listHarmlessRisks(report)
+  const checks = harmless.length === 0 && verdict === 'unconfirmed' ? listChecks(listOpenRisks(report, best)) : []
+  const advice: Advice = {
     headline: writeHeadline(report, recommendation),
     action: isBaseline(mitigation) ? '' : action,
-    reasons: listReasons(report, recommendation),
+    reasons: listReasons(report, recommendation, checks),
     instructions,
     doubt,
     text: [
@@ -124,6 +126,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
       `${describeOutcome(best, scenario)}.`,
       ...describeLimit(recommendation, scenario),
       explainChange(report, recommendation),
+      checks.length === 0 ? '' : `Check what is unconfirmed. ${checks.join(' ')}`,
       instructions,
     ]
       .filter((sentence) => sentence !== '')
@@ -133,14 +136,33 @@ export function writeAdvice(report: ComparisonReport): Advice {
     cost: describeCost(report, recommendation),
     warnings: listWarnings(report, recommendation),
   }
+  return harmless.length === 0 ? advice : leadWithNoHarm(advice, harmless, recommendation)
+}
+
+/** Puts the reads to check first, because no change is needed if they do not depend on the writes before them. */
+function leadWithNoHarm(advice: Advice, risks: readonly RemainingRisk[], { best, verdict }: Recommendation): Advice {
+  const [headline, checks] = [writeHarmlessHeadline(risks), listChecks(risks)]
+  const promise = verdict === 'safe' ? `Safe either way: ${best.mitigation.name}` : advice.headline
+  const hasChange = !isBaseline(best.mitigation)
+  const change: Advice['reasons'] = hasChange ? [['Or', `${promise} (${advice.action}).`]] : []
+  return {
+    ...advice,
+    headline,
+    action: '',
+    reasons: [['Check', ...checks], ...change, ...advice.reasons],
+    text: [`${headline}.`, ...checks, ...(hasChange ? [`${promise}.`] : []), advice.text].join(' '),
+  }
 }
 
 function writeHeadline({ results, scenario }: ComparisonReport, { best, verdict }: Recommendation): string {
   const { mitigation } = best
   const isAlone = results.length === 1
   if (isBaseline(mitigation) && verdict === 'safe') return 'Recommended: no change'
-  if (isBaseline(mitigation))
-    return `Not ${verdict === 'unconfirmed' ? 'confirmed' : 'safe'} as it is${isAlone ? '' : ', and nothing that you may change helps'}`
+  if (isBaseline(mitigation)) {
+    const state = verdict === 'unconfirmed' && (best.openHarm ?? 0) === 0 ? 'confirmed' : 'safe'
+    const mayBeHelped = isAlone || results.some((result) => judge(result, scenario) === 'unconfirmed')
+    return `Not ${state} as it is${mayBeHelped ? '' : ', and nothing that you may change helps'}`
+  }
   if (isAlone && verdict === 'safe') return `Safe for these jobs: ${mitigation.name}`
   const headline =
     verdict === 'no-margin' && isOverloaded(best, scenario)
@@ -151,7 +173,11 @@ function writeHeadline({ results, scenario }: ComparisonReport, { best, verdict 
   return `${isAlone ? headline.replace(', but the best here', '') : headline}: ${mitigation.name}`
 }
 
-function listReasons(report: ComparisonReport, recommendation: Recommendation): Advice['reasons'] {
+function listReasons(
+  report: ComparisonReport,
+  recommendation: Recommendation,
+  checks: readonly string[],
+): Advice['reasons'] {
   const { scenario } = report
   const { best, verdict } = recommendation
   const { mitigation } = best
@@ -179,6 +205,7 @@ function listReasons(report: ComparisonReport, recommendation: Recommendation): 
         explainChange(report, recommendation),
       ),
     ],
+    ['Check', ...checks],
     ['Cost', isBaseline(mitigation) ? '' : cost],
     ['Else', ...listAlternatives(report, recommendation)],
     ['Scope', verdict === 'not-enough' ? '' : describeScope(report, recommendation, true)],
@@ -271,19 +298,12 @@ function describeCost(report: ComparisonReport, recommendation: Recommendation):
 }
 
 function listWarnings(
-  { scenario, results, failsFromFaults }: ComparisonReport,
+  { scenario, failsFromFaults }: ComparisonReport,
   { best, verdict, outOfReach }: Recommendation,
 ): readonly string[] {
   const isFragile = isBaseline(best.mitigation) && verdict === 'safe' && best.limit !== 'any'
   const losesSecretIds = Object.keys(best.totals.rejections).some((error) => /invalid role or secret id/i.test(error))
   const busy = estimateBusy(best, scenario)
-  // A job that misses another job's new secret gets a 404 and counts as failed, not as a missed hand-over, so its stale
-  // reads are checked too.
-  const missesHandOver = (totals: JobTotals): boolean =>
-    totals.missedHandOver > 0 ||
-    scenario.clients.some(
-      ({ name, arrival }) => arrival.kind === 'per-hand-over' && (totals.clients[name]?.missedSecretReads ?? 0) > 0,
-    )
   const obstacle = findObstacle(best.mitigation, scenario)
   return [
     ...listServerWarnings(scenario),
@@ -294,10 +314,6 @@ function listWarnings(
     failsFromFaults === undefined || best.totals.failed === 0
       ? ''
       : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
-    best.mitigation.name !== 'writers-index' &&
-    results.some(({ mitigation, totals }) => isBaseline(mitigation) && missesHandOver(totals))
-      ? `X-Vault-Index in each client does not help: pass the writer's index to the reader. ${scenario.server.dialect === 'vault' ? INDEX_FROM_EVENTS : ''}`.trimEnd()
-      : '',
     isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
     losesSecretIds
       ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'

@@ -37,7 +37,11 @@ export const lagErrorsJson = (checks: readonly LagErrorCheck[]): readonly LagErr
 /** Describes the lag errors that the simulation does not reproduce. The text is empty if it reproduces all of them. */
 export function describeUnreproduced(checks: readonly LagErrorCheck[]): string {
   const missed = checks.filter(({ isReproduced }) => !isReproduced).toSorted((a, b) => b.errors - a.errors)
-  const [silent, errors] = [missed.filter(({ isSilent }) => isSilent), missed.filter(({ isSilent }) => !isSilent)]
+  const errors = missed.filter(({ isSilent }) => !isSilent)
+  // A request that is already named for its errors is not named again for the times that it was accepted.
+  const silent = missed.filter(
+    (one) => !errors.some(({ client, request }) => client === one.client && request === one.request),
+  )
   return [describeErrors(errors), describeSilent(silent)].filter((text) => text !== '').join(' ')
 }
 
@@ -77,7 +81,6 @@ export function describeRemedy(checks: readonly LagErrorCheck[]): string {
   const missed = checks.filter(({ isReproduced }) => !isReproduced)
   if (missed.some(({ isCertain, isSilent }) => !isCertain && !isSilent))
     return 'A likely lag error is not proven: if it has another cause, delete its row from `lag_errors` in the file.'
-  return missed.every(({ isSilent }) => isSilent)
-    ? 'If that does no harm, delete the row from `lag_errors`.'
-    : 'To test others, add such requests to a flow.'
+  if (missed.every(({ isSilent }) => isSilent)) return 'If that does no harm, delete the row from `lag_errors`.'
+  return missed.every(({ isOwnWrite }) => isOwnWrite) ? '' : 'To test others, add such requests to a flow.'
 }

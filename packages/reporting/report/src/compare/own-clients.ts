@@ -8,6 +8,7 @@ import {
   findGaps,
   isBaseline,
   listReadsWithinLag,
+  type ComparedMitigation,
   type Gap,
   selectClients,
   wrongShare,
@@ -17,6 +18,7 @@ import {
 import type { DialectName } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { Column } from '@fourtwelve/text/table'
+import { listHarmlessRisks, listOpenRisks, MISSING_LOG_REMEDY } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 import { labelClient, percent } from './comparison-rows.ts'
 import { describeRemedy, describeUnreproduced } from './lag-errors.ts'
@@ -97,7 +99,7 @@ const DOUBTS_NAMED_MAX = 2
 export function describeDoubt(report: ComparisonReport): string {
   // One cause often opens several gaps: a 404 after a write is both a lag error and a stale read. So only the first gap
   // is described, besides a missing log.
-  const gaps = findGaps(report.scenario, report)
+  const gaps = listGapsToWarnOf(report)
   const first = gaps.find((gap) => gap !== 'missing-log')
   return [
     gaps.includes('missing-log') ? describeGap('missing-log', report) : '',
@@ -109,14 +111,29 @@ export function describeDoubt(report: ComparisonReport): string {
     .join(' ')
 }
 
+/** Leaves out the gaps that the conclusion names, and those that today's clients already close. */
+function listGapsToWarnOf(report: ComparisonReport): readonly Gap[] {
+  const { scenario, results, recommendation } = report
+  if (listHarmlessRisks(report).length > 0) return []
+  const today = results.find(({ mitigation }) => isBaseline(mitigation))
+  const leavesReadsOpen = (result: ComparedMitigation): boolean =>
+    listOpenRisks(report, result).some(({ gap }) => gap === 'unsimulated-reads')
+  const isConcluded = recommendation?.verdict === 'unconfirmed' && leavesReadsOpen(recommendation.best)
+  const isClosed = today !== undefined && !leavesReadsOpen(today)
+  return findGaps(scenario, report).filter((gap) => gap !== 'unsimulated-reads' || !(isConcluded || isClosed))
+}
+
 /** Names a gap, and says how to close or dismiss it. */
 function describeGap(gap: Gap, report: ComparisonReport): string {
   const { lagErrorChecks, scenario } = report
   switch (gap) {
     case 'missing-log':
-      return "A node's audit log is missing, so reads on standbys are unconfirmed. Import each node's log as a file of its own, even an empty one. If none is missing, delete `nodes` from `guessed` in the file."
-    case 'lag-errors':
-      return `${describeUnreproduced(lagErrorChecks)} ${ONLY_ACTIVE_IS_SAFE} ${describeRemedy(lagErrorChecks)}`
+      return `A node's audit log is missing, so reads on standbys are unconfirmed. ${MISSING_LOG_REMEDY}`
+    case 'lag-errors': {
+      const areOwn = lagErrorChecks.every(({ isReproduced, isOwnWrite }) => isReproduced || isOwnWrite)
+      const consequence = areOwn ? 'Each followed a write of the same program.' : ONLY_ACTIVE_IS_SAFE
+      return `${describeUnreproduced(lagErrorChecks)} ${consequence} ${describeRemedy(lagErrorChecks)}`.trimEnd()
+    }
     case 'stale-reads':
       return describeAuditDoubt(report)
     case 'unsimulated-reads': {

@@ -9,9 +9,10 @@ import { OUTCOME, type Method, type Refusal } from '../log/outcome.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { ActiveNodes, countUpTo, type NodeRole } from './active-nodes.ts'
 import { findChance, type Share } from './chance.ts'
-import { findReadsAfterChanges, type ReadAfterChange } from './reads-after-changes.ts'
+import { findReadsAfterChanges, pairWithChanges, type ChangeRows, type ReadAfterChange } from './reads-after-changes.ts'
 import { RelatedWrites, type RelatedWrite } from './related-writes.ts'
 import { describePath, groupRequests, isAnonymous, type RequestKind } from './request-kinds.ts'
+import { Senders } from './senders.ts'
 import { findSilentRequests, type SilentKind } from './silent-requests.ts'
 import { TokenUses } from './token-uses.ts'
 
@@ -37,6 +38,8 @@ export interface LagErrorKind {
    * the client continued with success.
    */
   readonly isHarmless: boolean
+  /** Whether each of these errors followed a write of its own program, and no later write that it may depend on. */
+  readonly isOwnWrite: boolean
 }
 
 export interface LagErrors {
@@ -103,6 +106,8 @@ interface Sources {
   readonly writes: RelatedWrites
   readonly roleOf: (request: LoggedRequest) => NodeRole
   readonly tokens: TokenUses
+  readonly senders: Senders
+  readonly changeRows: ChangeRows
   readonly chanceMax: number
 }
 
@@ -114,9 +119,14 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
     isForwarded ? 'active' : nodes.roleOf(log.detailsAt(row).node, began)
   const requestKinds = groupRequests(log, rows, ({ refusal }) => refusal !== null)
   const refused = requestKinds.flatMap((kind) => kind.rows.filter((row) => log.at(row).refusal !== null))
+  const writes = new RelatedWrites(log, rows, refused)
+  const senders = new Senders(log, rows)
+  const changeRows = pairWithChanges(log, rows, { roleOf, writes, worstLag })
   const sources: Sources = {
     log,
-    writes: new RelatedWrites(log, rows, refused),
+    writes,
+    senders,
+    changeRows,
     roleOf,
     tokens: new TokenUses(log, rows, refused),
     chanceMax: CHANCE_MAX.alone / requestKinds.length,
@@ -133,8 +143,8 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
     showsNodes: nodes.areKnown,
     isReadOnly: !nodes.hasWrites && rows.some((row) => log.detailsAt(row).outcome === OUTCOME.succeeded),
     kinds: kinds.toSorted((a, b) => Number(b.isCertain) - Number(a.isCertain) || b.errors - a.errors),
-    silent: findSilentRequests(log, history, roleOf),
-    readsAfterChanges: findReadsAfterChanges(log, rows, roleOf, worstLag),
+    silent: findSilentRequests(log, history, roleOf, senders),
+    readsAfterChanges: findReadsAfterChanges(log, rows, changeRows, senders),
   }
 }
 
@@ -269,10 +279,19 @@ function summarize(kind: RequestKind, errors: readonly Refused[], isCertain: boo
     requests: kind.rows.length,
     retried: countRetried(kind, errors, sources),
     isCertain,
+    isOwnWrite: errors.every(({ request }) => followsOwnWrite(request, sources)),
     isHarmless: errors.every(
       ({ request }) => request.operation.variant === 'optional' && sources.tokens.goesOnAfter(request),
     ),
   }
+}
+
+function followsOwnWrite(request: LoggedRequest, { log, senders, changeRows }: Sources): boolean {
+  const writes = (changeRows.get(request.row) ?? []).map((row) => log.at(row))
+  // Every request follows a login, so a login alone does not show which write the standby lacked.
+  const isOwn = (write: LoggedRequest): boolean =>
+    write.operation.action !== 'login' && senders.isOwnWrite(write, request)
+  return writes.length > 0 && writes.every(isOwn)
 }
 
 /**

@@ -77,6 +77,11 @@ export class RelatedWrites {
     return found.toSorted((a, b) => Number(b.isClose) - Number(a.isClose) || a.age - b.age)[0] ?? null
   }
 
+  /** Returns the latest write of each token, path, name or mount that a refused request may depend on. */
+  list(request: LoggedRequest): readonly LoggedRequest[] {
+    return this.#listNeeded(request).flatMap((subject) => this.#findAround(subject, request.began).before ?? [])
+  }
+
   /** Whether the token, path or mount that a write changed was written again before `time`. */
   isRepeated({ row, subject }: RelatedWrite, time: number): boolean {
     return this.#findAround(subject, time).before?.row !== row

@@ -10,6 +10,7 @@ import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import type { NodeRole } from './active-nodes.ts'
 import { RecentWrites } from './recent-writes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
+import type { Senders } from './senders.ts'
 
 /**
  * Summarizes the silent requests of one role with one method and path pattern. A request is silent if a standby
@@ -30,6 +31,8 @@ export interface SilentKind {
    * false if the log does not show which node answered one of them.
    */
   readonly isCertain: boolean
+  /** Whether each of the silent requests followed a write of its own program. */
+  readonly isOwnWrite: boolean
 }
 
 /**
@@ -52,11 +55,13 @@ export function findSilentRequests(
   log: RequestLog,
   { answered: rows, twins }: History,
   roleOf: (request: LoggedRequest) => NodeRole,
+  senders: Senders,
 ): readonly SilentKind[] {
   const writes = new RecentWrites(AGE_MAX.change)
   const following = new Set<number>()
   /** Maps the row of each silent request to whether it counts even if its client is polling. */
   const silent = new Map<number, boolean>()
+  const afterOwnWrite = new Set<number>()
   for (const row of rows) {
     const request = log.at(row)
     const { name, outcome } = log.detailsAt(row)
@@ -73,8 +78,10 @@ export function findSilentRequests(
     if (write !== undefined) following.add(row)
     // Reads of KV version 2 are skipped, because the version number in the response already shows whether they were
     // stale.
-    if (write !== undefined && isAccepted && mayBeOnStandby && Number.isNaN(request.version))
+    if (write !== undefined && isAccepted && mayBeOnStandby && Number.isNaN(request.version)) {
       silent.set(row, isChange || write.token === request.token)
+      if (senders.isOwnWrite(write, request)) afterOwnWrite.add(row)
+    }
     if (!isAccepted) continue
     if (issued !== NO_VALUE) writes.add([issued, returned], request)
     else if (isChange && role !== 'standby') writes.add([...places, ...folders], request)
@@ -83,12 +90,14 @@ export function findSilentRequests(
     .map(({ role, method, rows: own }): SilentKind => {
       const isPolling = own.filter((row) => following.has(row)).length < FOLLOWING_SHARE_MIN * own.length
       const operations = [...new Set(own.map((row) => log.at(row).operation))]
+      const counted = own.filter((row) => (isPolling ? silent.get(row) === true : silent.has(row)))
       return {
         role,
         method,
         path: describePath(operations),
         actions: new Set(operations.map(({ action }) => action)),
-        silent: own.filter((row) => (isPolling ? silent.get(row) === true : silent.has(row))).length,
+        silent: counted.length,
+        isOwnWrite: counted.every((row) => afterOwnWrite.has(row)),
         requests: own.length,
         isCertain: own.every((row) => !silent.has(row) || roleOf(log.at(row)) === 'standby'),
       }

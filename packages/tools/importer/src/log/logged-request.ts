@@ -13,6 +13,8 @@ export interface LoggedRequest extends References {
   readonly began: number
   readonly ended: number
   readonly token: number
+  /** A hash of the client's address and User-Agent. */
+  readonly origin: number
   /**
    * The time at which the request's token was issued, in milliseconds since 1970, or NaN if the log lacks it. The log
    * has this time only in whole seconds.

@@ -39,10 +39,11 @@ export const COLUMN = {
   policies: 17,
   body: 18,
   name: 19,
-  traits: 20,
-  node: 21,
+  origin: 20,
+  traits: 21,
+  node: 22,
 }
-export const WIDTH = 22
+export const WIDTH = 23
 /**
  * The base in which the column `traits` packs four values into one number: the client's address and port, whether the
  * token is known, the method, and the refusal.
@@ -112,11 +113,12 @@ export class RowCodec {
     const refusal = readRefusal(entry, outcome)
     const method = readMethod(entry)
     this.#entries += 1
-    if (readUserAgent(entry) === '') this.#entriesWithoutUserAgent += 1
+    const [address, userAgent] = [asText(request['remote_address']), readUserAgent(entry)]
+    if (userAgent === '') this.#entriesWithoutUserAgent += 1
     this.#hasData ||= outcome === OUTCOME.succeeded && asObject(entry['response'])['data'] != null
     const isTokenKnown = ['accessor', 'policies', 'display_name'].some((field) => auth[field] != null)
     const traits = [
-      (digest(asText(request['remote_address'])) % ADDRESSES) * PORTS + (Number(request['remote_port']) & (PORTS - 1)),
+      (digest(address) % ADDRESSES) * PORTS + (Number(request['remote_port']) & (PORTS - 1)),
       Number(isTokenKnown),
       METHODS.indexOf(method),
       refusal === null ? 0 : REFUSALS.indexOf(refusal) + 1,
@@ -137,6 +139,7 @@ export class RowCodec {
       ...this.#references.encode(entry, operation),
       digestBody(given),
       digestToken(asText(given['token'])) || locate(`name ${key.slice(key.lastIndexOf('/') + 1)}`),
+      digest(`${address} ${userAgent}`),
       traits.reduce((packed, trait) => packed * TRAIT_BASE + trait),
     ]
   }
@@ -151,6 +154,7 @@ export class RowCodec {
       began: this.#cell(row, COLUMN.began),
       ended: this.#cell(row, COLUMN.ended),
       token: this.#cell(row, COLUMN.token),
+      origin: this.#cell(row, COLUMN.origin),
       tokenIssued: this.#cell(row, COLUMN.tokenIssued),
       issued: this.#cell(row, COLUMN.issued),
       wrapping: this.#cell(row, COLUMN.wrapping),

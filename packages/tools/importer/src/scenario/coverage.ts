@@ -1,6 +1,8 @@
 /** Counts how many requests of the log the scenario simulates, replaces with similar requests, or leaves out. */
 
 import { findCategory, nameStep } from '../jobs/request-counts.ts'
+import type { Operation } from '../log/operation.ts'
+import type { FlowLine } from './flow-line.ts'
 import type { Flow } from './flows.ts'
 
 /**
@@ -21,6 +23,19 @@ export interface Coverage {
   readonly leftOut: number
 }
 
+const isExact = ({ replaces, isSimilar }: FlowLine): boolean => replaces === undefined && isSimilar !== true
+
+/** Whether a flow simulates such requests of a role, so that they are neither replaced nor left out. */
+export function simulatesRequest({ client: { kind }, lines }: Flow, role: string, operation: Operation): boolean {
+  const name = (one: Operation): string => nameStep({ operation: one, expected: null, isOnNewMount: false })
+  return lines.some((line) => {
+    const step = kind.steps[line.at ?? -1]
+    if (step === undefined || !isExact(line)) return false
+    // The log may give a child token another role than its job has.
+    return (kind.role === role || step.token > 0) && name(step.operation) === name(operation)
+  })
+}
+
 export function measureCoverage(flows: readonly Flow[], requests: number): Coverage {
   let [simulated, replaced] = [0, 0]
   for (const { client, lines } of flows) {
@@ -31,7 +46,7 @@ export function measureCoverage(flows: readonly Flow[], requests: number): Cover
       const step = kind.steps[line.at ?? -1]
       if (step === undefined) continue
       categories.add(findCategory(nameStep(step)))
-      if (line.replaces === undefined && line.isSimilar !== true) exact.add(nameStep(step))
+      if (isExact(line)) exact.add(nameStep(step))
     }
     for (const member of [kind, ...others])
       for (const [name, logged] of member.requests) {

@@ -13,9 +13,12 @@ import { isRead, isUnwrap, type Operation } from '../log/operation.ts'
 import type { Flow } from './flows.ts'
 import { comment, inline } from './yaml-text.ts'
 
+export const OWN_WRITE =
+  'With `own_write: true`, one program sent both the write and the later request, so sending X-Vault-Index is safe, too.'
+
 const PURPOSE =
   'Lag has caused these errors in the log. Unless the simulation reproduces them, compare calls a mitigation safe ' +
-  'only if it takes all reads off the standbys.'
+  `only if it takes all reads off the standbys. ${OWN_WRITE}`
 
 const SILENT =
   'A row with `silent` counts requests that a standby accepted right after a write that they depend on. They got no ' +
@@ -36,7 +39,7 @@ export const findUnsimulated = (kinds: readonly SilentKind[], flows: readonly Fl
 export function simulatesDependency(
   { role, path, actions }: Pick<SilentKind, 'role' | 'path' | 'actions'>,
   { client, lines }: Flow,
-  isWanted: (write: Operation | undefined) => boolean = () => true,
+  isWanted: (write: Operation | undefined, isOfSameJob: boolean) => boolean = () => true,
 ): boolean {
   const simulated = lines.flatMap(({ at, hasSource, replaces, isSimilar }) => {
     const step = client.kind.steps[at ?? -1]
@@ -51,7 +54,7 @@ export function simulatesDependency(
       kind.steps.some(
         (step) =>
           matchesPath(path, step.operation) &&
-          isWanted(kind.steps[step.readsBack ?? -1]?.operation ?? step.follows?.write) &&
+          isWanted(kind.steps[step.readsBack ?? -1]?.operation ?? step.follows?.write, step.readsBack !== null) &&
           simulated.some((own) => (kind === client.kind ? own === step : own.need === step.need)),
       ),
   )
@@ -86,6 +89,7 @@ function listLagErrors(
       requests: kind.requests,
       ...(kind.retried === 0 ? {} : { retried: kind.retried }),
       ...(kind.isCertain ? {} : { certain: false }),
+      ...(kind.isOwnWrite ? { own_write: true } : {}),
       ...(simulatedAs.length === 0 ? {} : { simulated_as: simulatedAs }),
     }
   })
@@ -98,6 +102,7 @@ function listLagErrors(
       ...counts,
       silent: true,
       ...(kind.isCertain ? {} : { certain: false }),
+      ...(kind.isOwnWrite ? { own_write: true } : {}),
     })
   }
   if (rows.length <= LAG_ERRORS_MAX) return rows

@@ -1,0 +1,107 @@
+/** Lists what the simulation cannot show about the jobs of an audit log, and which mitigations leave that open. */
+
+import { micros } from '@fourtwelve/protocol'
+import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
+import { hasStandbyReads } from '../mitigations/standby-reads.ts'
+import type { ComparedMitigation } from '../recommending/recommend.ts'
+import type { Evidence } from '../steps/check-evidence.ts'
+import { applyStepDown } from '../workloads/kept-connections.ts'
+import { getSituation, type Workload } from '../workloads/workload.ts'
+import { findWorstLag } from '../workloads/worst-lag.ts'
+import { countHarm } from './logged-harm.ts'
+import { findOwnWriteTolerance } from './own-writes.ts'
+
+/** A gap is a reason why the simulation cannot show what standbys do to the jobs of an audit log. */
+export type Gap = 'missing-log' | 'lag-errors' | 'stale-reads' | 'unsimulated-reads'
+
+/** One kind of request in the log, or one client, about which the simulation says nothing. */
+interface Risk {
+  readonly gap: Gap
+  /** The client or role. The text is empty for a missing log. */
+  readonly client: string
+  /** The method and the path, if they are known. `after` has those of the change before the request. */
+  readonly request?: string
+  readonly after?: string
+  /** The number of such requests that lag has harmed in the log. */
+  readonly harm: number
+  readonly isOwnWrite: boolean
+  /** The lag, in microseconds, from which the request may go wrong. */
+  readonly fromLag: number
+}
+
+const UNKNOWN = { client: '', harm: 0, isOwnWrite: false, fromLag: 0 }
+
+function listRisks(workload: Workload, { logChecks, lagErrorChecks }: Evidence): readonly Risk[] {
+  const risks: Risk[] = []
+  const servesReads = hasStandbyReads(workload)
+  if (servesReads && getSituation(workload).guessed?.includes('nodes') === true)
+    risks.push({ ...UNKNOWN, gap: 'missing-log' })
+  for (const check of lagErrorChecks.filter(({ isReproduced }) => !isReproduced)) {
+    const { client, request } = check
+    const harm = countHarm(check)
+    // If a client was harmed although it already sends its index, then the index is not the cure.
+    const isOwnWrite = check.isOwnWrite && (harm === 0 || findOwnWriteTolerance(client, workload) === 0)
+    risks.push({ gap: 'lag-errors', client, request, harm, isOwnWrite, fromLag: 0 })
+  }
+  for (const { name, observed } of logChecks.filter(({ isUnexplained }) => isUnexplained))
+    risks.push({ ...UNKNOWN, gap: 'stale-reads', client: name, harm: observed.oldReads + observed.missingReads })
+  for (const { pause, ...read } of servesReads ? (workload.unsimulatedReads ?? []) : [])
+    risks.push({ ...read, gap: 'unsimulated-reads', harm: 0, fromLag: pause })
+  return risks
+}
+
+const isWithinLag = ({ fromLag }: Risk, workload: Workload): boolean => fromLag <= findWorstLag(workload)
+
+/** Returns the gaps of the log, whichever mitigations close them. */
+export function findGaps(workload: Workload, evidence: Evidence): readonly Gap[] {
+  const risks = listRisks(workload, evidence).filter((risk) => isWithinLag(risk, workload))
+  return [...new Set(risks.map(({ gap }) => gap))]
+}
+
+export interface RemainingRisk extends Risk {
+  /** Whether the client sends its index under the mitigation, and waits long enough for the worst lag. */
+  readonly sendsIndex: boolean
+  /** Whether the request may go wrong at the worst lag. */
+  readonly isOpen: boolean
+}
+
+/** Returns the risks as they are under a mitigation. None remains if standbys serve no reads, even after a step-down. */
+export function listRemainingRisks(
+  mitigation: Mitigation,
+  workload: Workload,
+  evidence: Evidence,
+): readonly RemainingRisk[] {
+  const risks = listRisks(workload, evidence)
+  if (risks.length === 0) return []
+  const changed = applyStepDown(applyMitigation(mitigation, workload) ?? workload)
+  if (!hasStandbyReads(changed)) return []
+  const worst = findWorstLag(workload)
+  return risks.map((risk) => {
+    const tolerance = findOwnWriteTolerance(risk.client, changed)
+    const fromLag = risk.fromLag + (risk.isOwnWrite ? tolerance : 0)
+    const sendsIndex = tolerance > 0 && risk.fromLag + tolerance > worst
+    return { ...risk, fromLag, sendsIndex, isOpen: fromLag <= worst }
+  })
+}
+
+/**
+ * The weight of harm whose writer the log does not identify, for a client that sends its index. The index prevents
+ * that harm if the write was the client's own, so such a mitigation ranks between a cure and no change.
+ */
+const POSSIBLY_CURED = 0.5
+
+type Row = Omit<ComparedMitigation, 'totals'>
+
+/** Marks a row that leaves a gap open as unconfirmed. Otherwise, lowers its limit to the lag at which a gap opens. */
+export function applyGaps<Given extends Row>(row: Given, workload: Workload, evidence: Evidence): Given & Row {
+  const { mitigation, limit, isLimitUnknown } = row
+  const risks = listRemainingRisks(mitigation, workload, evidence)
+  const open = risks.filter(({ isOpen }) => isOpen)
+  if (isLimitUnknown === true || open.length > 0) {
+    const openHarm = open.reduce((sum, { harm, sendsIndex }) => sum + harm * (sendsIndex ? POSSIBLY_CURED : 1), 0)
+    return { ...row, isUnconfirmed: true, openHarm }
+  }
+  const lowest = Math.min(...risks.map(({ fromLag }) => fromLag))
+  if (limit === null || lowest >= (limit === 'any' ? Infinity : limit)) return row
+  return { ...row, limit: micros(lowest), simulatedLimit: limit }
+}
