@@ -1,4 +1,4 @@
-/** Measures how long a property test of a user's client takes after V8 has warmed up. */
+/** Measures how long a property test of a user's client takes in a new process, where fast-check makes 100 runs. */
 
 import { join } from 'node:path'
 import { showProgress } from './result.ts'
@@ -12,7 +12,7 @@ import { ROOT, runIn, type Version } from './versions.ts'
 const PROGRAM = `
 import { createRequire } from 'node:module'
 import fc from 'fast-check'
-const [, manifest, rounds] = process.argv
+const [, manifest, seed] = process.argv
 const { anyConditions, simulate } = createRequire(manifest)('fourtwelve')
 const options = {
   replication: { allow_forwarding_via_token: 'new_token' },
@@ -30,20 +30,19 @@ async function job({ url }) {
     if (!(await send('secret/data/app', token, body)).data) return false
 }
 const property = fc.asyncProperty(anyConditions(), (conditions) => simulate({ ...conditions, ...options }, job))
-await fc.assert(property, { seed: 0, numRuns: 500 })
-for (let seed = 1; seed <= rounds; seed++) {
-  const start = performance.now()
-  await fc.assert(property, { seed, numRuns: 100 })
-  console.log(performance.now() - start)
-}`
+const start = performance.now()
+await fc.assert(property, { seed: Number(seed), numRuns: 100 })
+console.log(performance.now() - start)`
 
 export async function measurePropertyTest({ project }: Version, rounds: number): Promise<Section> {
-  const name = 'simulate, 100 runs'
+  const name = 'simulate, the first 100 runs'
   showProgress(name)
-  const words = ['--input-type=module', '--eval', PROGRAM, join(project, 'package.json'), String(rounds)]
-  const times = runIn(ROOT, process.execPath, words).trim().split('\n').map(Number)
+  const words = ['--input-type=module', '--eval', PROGRAM, join(project, 'package.json')]
+  const times = Array.from({ length: rounds }, (_, round) =>
+    Number(runIn(ROOT, process.execPath, [...words, String(round + 1)])),
+  )
   return {
-    title: 'A property test of a job with four requests, after 500 runs.',
+    title: 'A property test of a job with four requests, in a new process.',
     rows: [{ name, unit: 'ms', ...figuresOf(times), target: { atMost: 1_000 } }],
   }
 }
