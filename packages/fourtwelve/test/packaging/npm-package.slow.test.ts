@@ -75,11 +75,12 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
 
   test.each([
     ['npx vitest run vitest.test.js', /Tests +2 passed \(2\)/],
-    ['npx jest --testMatch "**/jest.test.cjs"', /Tests: +2 passed, 2 total/],
+    ['npx jest --detectOpenHandles --testMatch "**/jest.test.cjs"', /Tests: +2 passed, 2 total/],
     ['node --test node.test.mjs', /pass 2$/m],
   ])('the example passes: %s', async (line, expected) => {
     const { code, out } = await run(line, path)
     expect(out).toMatch(expected)
+    expect(out).not.toContain('open handle')
     expect(code).toBe(0)
   })
 

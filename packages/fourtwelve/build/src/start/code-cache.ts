@@ -21,7 +21,7 @@ const requireFromNode = createRequire(import.meta.url)
 
 /** The functions that write a cache, one for each file that was loaded without a valid one. */
 const pendingWrites: (() => void)[] = []
-const writePending = (): void => pendingWrites.splice(0).forEach((write) => write())
+export const writePending = (): void => pendingWrites.splice(0).forEach((write) => write())
 
 /**
  * Writes the missing caches after a delay or at a successful exit, so that they contain the code of the whole startup.

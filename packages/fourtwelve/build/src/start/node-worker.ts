@@ -1,7 +1,11 @@
 /** The entry of a node's thread in the package. */
 
 import { join } from 'node:path'
-import { keepCode, loadFile } from './code-cache.ts'
+import { keepCode, loadFile, writePending } from './code-cache.ts'
 
-const { started } = loadFile<{ readonly started: Promise<boolean> }>(join(import.meta.dirname, 'node.cjs'), 'node')
+type NodeWorker = { readonly started: Promise<boolean>; readonly stopped: Promise<void> }
+
+const { started, stopped } = loadFile<NodeWorker>(join(import.meta.dirname, 'node.cjs'), 'node')
 void started.then((isNeeded) => isNeeded && keepCode())
+// A spare thread ends with the process, without an `exit` event.
+void stopped.then(writePending)

@@ -12,8 +12,8 @@ import { createTlsHandshake } from './tls-handshake.ts'
 export interface HttpServer {
   /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
   listen(port: number, host: string): Promise<number>
-  /** Stops accepting connections, and closes the open ones within CLOSE_GRACE_MS. */
-  close(): Promise<void>
+  /** Stops accepting connections, and closes the open ones within `graceMs`. */
+  close(graceMs?: number): Promise<void>
 }
 
 export interface HttpServerOptions extends ConnectionOptions {
@@ -74,11 +74,11 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
           resolve(address.port)
         })
       }),
-    close: () =>
+    close: (graceMs = CLOSE_GRACE_MS) =>
       new Promise((resolve) => {
         const grace = setTimeout(() => {
           for (const socket of sockets) socket.destroy()
-        }, CLOSE_GRACE_MS)
+        }, graceMs)
         server.close(() => {
           clearTimeout(grace)
           clearInterval(timer)

@@ -1,5 +1,5 @@
 /**
- * RSA from node:crypto. A search for primes can outlast the leader's lease, so it runs in Node's thread pool. A request
+ * RSA from node:crypto. A search for primes can block a node for seconds, so it runs in Node's thread pool. A request
  * that may create keys waits for it before the node sees the request, as if the network were slow.
  */
 

@@ -14,7 +14,10 @@ export type NodeCommand =
   /** `mute` silently drops the node's messages to `to`. After `heal`, the link stays disconnected until `connect`. */
   | { readonly kind: 'cut' | 'mute' | 'heal' | 'connect'; readonly to: NodeId }
   | { readonly kind: 'fault'; readonly fault: NodeFault }
-  /** `die` exits immediately, after sending the last history records. */
+  /**
+   * `die` exits immediately, after sending the last history records. `stop` either leaves the thread ready for another
+   * node, or exits.
+   */
   | { readonly kind: 'pause' | 'resume' | 'status' | 'stop' | 'die' }
   /** Starts the node once all nodes of a new cluster are running. Timeouts count from the running time `at`. */
   | { readonly kind: 'start'; readonly at: Micros }

@@ -26,6 +26,7 @@ import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
 import { createRealCrypto } from '../machine/real-crypto.ts'
 import { packPairs } from '../storage/rows.ts'
+import { becomesIdle } from '../threads/idle-thread.ts'
 import { createStallWatch } from '../machine/running-time.ts'
 import { clockFrom, followJumps, type Clock } from '../machine/wall-clock.ts'
 
@@ -36,7 +37,14 @@ export interface NodeHost {
   readonly clock: Clock
   readonly record: Recorder['record']
   /** Tells the cluster that the node accepts requests. Commands are executed from now on. */
-  ready(details: unknown): void
+  ready(details: unknown, hooks: StopHooks): void
+}
+
+interface StopHooks {
+  /** Closes what the thread has opened for the node, such as its server. */
+  readonly close: () => Promise<void>
+  /** Is called when the node has stopped, and the thread can host another. */
+  readonly onVacant: () => void
 }
 
 export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<NodeHost> {
@@ -62,9 +70,10 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       ? createMemoryStorage(flushed)
       : openLmdbStorage(setup.folder, setup.storage, flushed)
   // A failed write must stop the node, because it could acknowledge what is not on the disk.
-  process.on('unhandledRejection', (error) => {
+  const throwRejection = (error: unknown): never => {
     throw diskWriteError(error, setup.folder) ?? error
-  })
+  }
+  process.on('unhandledRejection', throwRejection)
   const links = createNodeLinks(current)
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
@@ -97,6 +106,19 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     if (awaitsStart) stalls.hold()
     else stalls.run()
     current().begin()
+  }
+
+  let hooks: StopHooks | null = null
+  const stop = async (): Promise<void> => {
+    current().stop('the cluster stops')
+    stalls.stop()
+    links.leaveAll()
+    await Promise.all([storage.close(), hooks?.close()])
+    recorder.discard()
+    if (!(await becomesIdle())) process.exit()
+    port.off('message', receive)
+    process.off('unhandledRejection', throwRejection)
+    hooks?.onVacant()
   }
 
   const execute = async (command: NodeCommand): Promise<void> => {
@@ -148,10 +170,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         recorder.flush()
         return process.exit()
       case 'stop':
-        current().stop('the cluster stops')
-        stalls.stop()
-        recorder.discard()
-        await storage.close()
+        return stop()
     }
   }
 
@@ -172,7 +191,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     isPermitted: (request) => current().isPermitted(request),
     clock,
     record: recorder.record,
-    ready(details) {
+    ready(details, stopHooks) {
+      hooks = stopHooks
       port.on('message', receive)
       begin(setup)
       report({ kind: 'ready', details })

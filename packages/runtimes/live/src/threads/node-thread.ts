@@ -6,7 +6,7 @@ import { UserError } from '@fourtwelve/text'
 import { removeDeadline } from '../machine/running-time.ts'
 import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
-import { takeThread } from './spare-threads.ts'
+import { returnThread, takeThread } from './spare-threads.ts'
 
 /** The thread has exited, maybe before it could reply. */
 export class NodeExited extends Error {}
@@ -18,6 +18,8 @@ export interface NodeThread {
   send(command: NodeCommand, transfer?: readonly TransferListItem[]): Promise<LiveStatus>
   /** Ends the thread after the current turn of its event loop, or in the middle of one that takes too long. */
   kill(): Promise<void>
+  /** Stops the node, and keeps its thread for another cluster if nothing of the node is left in it. */
+  stop(): Promise<void>
 }
 
 /** A node starts in a fraction of a second, but has taken over 30 s on a machine with a load of 35. */
@@ -28,7 +30,7 @@ const EXIT_TIMEOUT_MS = 1_000
 export const BUSY_MACHINE_HINT: string =
   'The machine may be too busy or short of memory: stop other programs, or start fewer nodes, and try again'
 
-/** The first message that a node's thread receives. */
+/** The message that makes a thread start a node. */
 export interface NodeThreadData {
   readonly setup: NodeSetup
   readonly extra: unknown
@@ -41,7 +43,8 @@ export async function startNodeThread(
   onRelease: (link: LinkId) => void,
   onExit: (reason: string) => void,
 ): Promise<NodeThread> {
-  const worker = takeThread(entry)
+  const thread = takeThread(entry)
+  const { worker } = thread
   worker.postMessage(data)
   const pending = new Map<
     number,
@@ -101,21 +104,32 @@ export async function startNodeThread(
     })
   })
 
-  return {
-    details,
-    send: (command, transfer = []) =>
-      new Promise((resolve, reject) => {
-        if (hasExited) return reject(new NodeExited(`${data.setup.id} is not running: restart it first`))
-        const order = ++commands
-        pending.set(order, { resolve, reject })
-        worker.postMessage({ order, what: command }, [...transfer])
-      }),
-    async kill() {
-      isKilled = true
-      if (!hasExited) worker.postMessage({ order: ++commands, what: { kind: 'die' } satisfies NodeCommand })
-      await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, EXIT_TIMEOUT_MS).unref())])
-      await worker.terminate()
-      end(`${data.setup.id} was killed`)
-    },
+  const send: NodeThread['send'] = (command, transfer = []) =>
+    new Promise((resolve, reject) => {
+      if (hasExited) return reject(new NodeExited(`${data.setup.id} is not running: restart it first`))
+      const order = ++commands
+      pending.set(order, { resolve, reject })
+      worker.postMessage({ order, what: command }, [...transfer])
+    })
+
+  async function kill(): Promise<void> {
+    isKilled = true
+    if (!hasExited) worker.postMessage({ order: ++commands, what: { kind: 'die' } satisfies NodeCommand })
+    await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, EXIT_TIMEOUT_MS).unref())])
+    await worker.terminate()
+    end(`${data.setup.id} was killed`)
   }
+
+  async function stop(): Promise<void> {
+    isKilled = true
+    try {
+      await send({ kind: 'stop' })
+    } catch {
+      return kill()
+    }
+    end(`${data.setup.id} has stopped`)
+    returnThread(thread)
+  }
+
+  return { details, send, kill, stop }
 }

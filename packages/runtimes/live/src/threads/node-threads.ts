@@ -146,10 +146,9 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
       await leave(id)
     },
     async end() {
-      await settled(nodes, { kind: 'stop' })
       const running = [...threads.values()]
       threads.clear()
-      await Promise.all(running.map((thread) => thread.kill()))
+      await Promise.all(running.map((thread) => thread.stop()))
     },
   }
 }

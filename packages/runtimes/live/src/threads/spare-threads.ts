@@ -1,54 +1,81 @@
 /**
- * Starts threads in advance, because loading the code of a node takes most of the start of a cluster.
- * An unused thread does not keep the process alive.
+ * Starts threads in advance, and keeps those of a stopped cluster for the next one, because loading the code of a node
+ * takes most of the start of a cluster. An unused thread does not keep the process alive.
  */
 
+import { clearTimeout, setTimeout } from 'node:timers'
 import { Worker } from 'node:worker_threads'
 
-interface Spare {
-  readonly entry: string
+export interface Thread {
   readonly worker: Worker
-  hasEnded: boolean
+  /** The result of `describeOrigin` when the thread started. */
+  readonly origin: string
 }
 
-/** `prepareThreads` starts at most as many spare threads as a cluster can have nodes. */
+/** There are at most as many spare threads as a cluster can have nodes. */
 const SPARES_MAX = 16
-let spares: Spare[] = []
+/** How long the thread of a stopped node is kept. Under Jest, the threads of all test files would otherwise add up. */
+const IDLE_MS_MAX = 6_000
+/** The spare threads. Those of stopped nodes have the timer that ends them. */
+const spares = new Map<Thread, NodeJS.Timeout | undefined>()
+
+/** A thread has a copy of the environment, so it can replace a new thread only while that is unchanged. */
+const describeOrigin = (entry: URL): string => JSON.stringify([entry.href, process.env])
 
 /**
  * The thread does not inherit the process's flags, because `--import tsx` would slow it down and `--input-type` would
  * stop it.
  */
-const startThread = (entry: URL): Worker => new Worker(entry, { execArgv: [] })
+const startThread = (entry: URL): Thread => ({
+  worker: new Worker(entry, { execArgv: [] }),
+  origin: describeOrigin(entry),
+})
 
 /** Starts threads for `takeThread`, until there are `count` of them or SPARES_MAX. */
 export function prepareThreads(entry: URL, count: number): void {
-  while (spares.length < Math.min(count, SPARES_MAX)) addSpareThread(entry, startThread(entry))
+  while (spares.size < Math.min(count, SPARES_MAX)) addSpare(startThread(entry))
 }
 
-function addSpareThread(entry: URL, worker: Worker): void {
-  const spare: Spare = { entry: entry.href, worker, hasEnded: false }
-  const onEnd = (): void => {
-    spare.hasEnded = true
-  }
+function addSpare(thread: Thread, idleTimer?: NodeJS.Timeout): void {
+  const onEnd = (): void => removeSpare(thread)
   // A spare thread's error is ignored here. `takeThread` then starts another thread, which reports the error.
-  worker.on('error', onEnd).on('exit', onEnd)
-  worker.unref()
-  spares.push(spare)
+  thread.worker.on('error', onEnd).on('exit', onEnd).unref()
+  spares.set(thread, idleTimer)
 }
 
-/** Returns a spare or new thread that runs `entry` and waits for its first message. */
-export function takeThread(entry: URL): Worker {
-  const spare = spares.find((one) => one.entry === entry.href)
+function removeSpare(thread: Thread): void {
+  clearTimeout(spares.get(thread))
+  spares.delete(thread)
+}
+
+/** The listeners of other events must stay, because Node.js uses them to start and stop the thread's port. */
+function removeListeners({ worker }: Thread): void {
+  for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event)
+}
+
+/** Returns a spare or new thread that runs `entry` and waits for the setup of a node. */
+export function takeThread(entry: URL): Thread {
+  const origin = describeOrigin(entry)
+  const spare = [...spares.keys()].find((thread) => thread.origin === origin)
   if (spare === undefined) return startThread(entry)
-  spares = spares.filter((one) => one !== spare)
-  if (spare.hasEnded) return takeThread(entry)
-  spare.worker.removeAllListeners()
+  removeSpare(spare)
+  removeListeners(spare)
   spare.worker.ref()
-  return spare.worker
+  return spare
 }
 
-/** A spare thread that receives this as its first message must exit. */
+/** Takes back a thread whose node has stopped, and that waits for the setup of another node. */
+export function returnThread(thread: Thread): void {
+  const dismiss = (): void => {
+    removeSpare(thread)
+    thread.worker.postMessage(NOT_NEEDED)
+  }
+  removeListeners(thread)
+  addSpare(thread, setTimeout(dismiss, IDLE_MS_MAX).unref())
+  if (spares.size > SPARES_MAX) dismiss()
+}
+
+/** A spare thread that receives this instead of a setup must exit. */
 export const NOT_NEEDED = null
 
 /** How long a thread may take to load and exit, in milliseconds. */
@@ -59,8 +86,8 @@ const EXIT_TIMEOUT_MS = 30_000
  * the process.
  */
 export async function endSpareThreads(): Promise<void> {
-  const unused = spares.filter(({ hasEnded }) => !hasEnded)
-  spares = []
+  const unused = [...spares.keys()]
+  unused.forEach(removeSpare)
   await Promise.all(unused.map(({ worker }) => waitForExit(worker)))
 }
 

@@ -2,7 +2,8 @@
  * Starts a live cluster behind HTTP: nodes, control API and load balancer. For `fourtwelve serve` and the test fixture.
  * Invariants:
  * - Once it has started, every port accepts requests.
- * - After a failed start or a stop, no thread, port or temporary directory is left.
+ * - After a failed start or a stop, no node, port or temporary directory is left. Idle threads can remain for a few
+ *   seconds, but do not keep the process alive.
  */
 
 import { removeOnExit } from '@fourtwelve/files'

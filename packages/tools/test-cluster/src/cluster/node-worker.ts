@@ -32,14 +32,18 @@ const REQUESTS_PER_START = 2 ** 30
 /** This path is not recorded, because the health checks of load balancers would fill the history. */
 const UNRECORDED_PATH = 'sys/health'
 
-/** Resolves when the node is ready; with false if the thread was not needed. A rejection ends the thread. */
-export const started: Promise<boolean> = startWorker()
+let reportStop = (): void => undefined
+/** Resolves when the thread's first node has stopped, and the thread waits for another. */
+export const stopped: Promise<void> = new Promise((resolve) => (reportStop = resolve))
 
-async function startWorker(): Promise<boolean> {
+/** Resolves when the first node is ready; with false if the thread was not needed. A rejection ends the thread. */
+export const started: Promise<boolean> = hostNextNode()
+
+async function hostNextNode(): Promise<boolean> {
   if (parentPort === null) throw new Error('this module is the entry of a thread: start it as a worker')
-  const first = await firstMessage(parentPort)
-  if (first === NOT_NEEDED) return false
-  const { setup, extra } = first
+  const data = await receiveSetup(parentPort)
+  if (data === NOT_NEEDED) return false
+  const { setup, extra } = data
   const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls, tokenLog } = extra as WorkerExtra
   const node = await hostNode(setup, parentPort)
   const firstRequest = setup.firstRequest + starts * REQUESTS_PER_START
@@ -57,12 +61,18 @@ async function startWorker(): Promise<boolean> {
     ...(tls === null ? {} : { tls }),
   })
   await server.listen(port, host)
-  node.ready(null)
+  node.ready(null, {
+    close: () => server.close(0),
+    onVacant() {
+      reportStop()
+      void hostNextNode()
+    },
+  })
   return true
 }
 
 /** Waits for the thread's setup. Threads start before their node is known, and some turn out not to be needed. */
-function firstMessage(port: MessagePort): Promise<NodeThreadData | typeof NOT_NEEDED> {
+function receiveSetup(port: MessagePort): Promise<NodeThreadData | typeof NOT_NEEDED> {
   return new Promise((resolve) => port.once('message', (data: NodeThreadData | typeof NOT_NEEDED) => resolve(data)))
 }
 

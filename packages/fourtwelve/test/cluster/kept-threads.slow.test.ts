@@ -1,0 +1,100 @@
+/** A new cluster takes over the threads of a stopped one, and nothing else of it. */
+
+import { startCluster } from 'fourtwelve'
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { connect, createServer } from 'node:net'
+import { expect, onTestFinished, test, vi } from 'vitest'
+
+/** Returns a list that collects the new threads. A changed variable keeps those of other tests from being used. */
+function watchThreads() {
+  vi.stubEnv('KEPT_THREADS_TEST', crypto.randomUUID())
+  const threads = []
+  const add = (thread) => threads.push(thread)
+  process.on('worker', add)
+  onTestFinished(() => void process.off('worker', add))
+  return threads
+}
+
+const send = (url: string, path: string, token = 'root', body?: object) =>
+  fetch(`${url}/v1/${path}`, {
+    headers: { 'X-Vault-Token': token },
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  })
+
+test('no data, port, connection or fault survives in the threads, which end when they stay unused', async () => {
+  const threads = watchThreads()
+  const first = await startCluster({ rootToken: 'root', given: { secrets: { 'secret/data/old': { v: 1 } } } })
+  const { auth } = await (await send(first.url, 'auth/token/create', 'root', { type: 'batch', policies: ['a'] })).json()
+  const socket = connect(Number(new URL(first.url).port), '127.0.0.1').on('error', () => undefined)
+  const closed = new Promise((resolve) => socket.resume().on('close', resolve))
+  await once(socket, 'connect')
+  await first.hold()
+  await first.clockSkew('all', '48h')
+  await first.forwarding('n1', { fails: true })
+  await first.cut('n0->n2')
+  await first.pause('all')
+  await first.stop()
+  await closed
+  for (const address of first.addresses) await expect(send(address, 'sys/health')).rejects.toThrow('fetch failed')
+
+  const second = await startCluster({ rootToken: 'root', lag: '0s' })
+  onTestFinished(() => second.stop())
+  expect(threads).toHaveLength(3)
+  expect(await second.history()).not.toContainEqual(expect.objectContaining({ kind: 'fault' }))
+  for (const address of second.addresses) {
+    expect((await send(address, 'secret/data/old')).status).toBe(404)
+    expect((await send(address, 'auth/token/lookup-self', auth.client_token)).status).toBe(403)
+    expect((await send(address, 'secret/data/new', 'root', { data: {} })).status).toBe(200)
+    const { server_time_utc } = await (await send(address, 'sys/health')).json()
+    expect(server_time_utc).toBeLessThan(Date.now() / 1000 + 3600)
+  }
+  await second.waitUntilApplied('all')
+  await second.stop()
+  await Promise.all(threads.map((thread) => once(thread, 'exit')))
+})
+
+test('a thread is not used again after the environment has changed, which can name a mutant', async () => {
+  const threads = watchThreads()
+  for (const value of ['a', 'a', 'b']) {
+    vi.stubEnv('ANY_VARIABLE', value)
+    await (await startCluster({ standbys: 0 })).stop()
+  }
+  expect(threads).toHaveLength(2)
+})
+
+test('a thread that still waits for keys ends with its cluster, and closes that connection', async () => {
+  const threads = watchThreads()
+  const server = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  const cluster = await startCluster({ standbys: 0, rootToken: 'root' })
+  await send(cluster.url, 'sys/auth/jwt', 'root', { type: 'jwt' })
+  const config = { jwks_url: `http://127.0.0.1:${server.address().port}/keys` }
+  const sent = send(cluster.url, 'auth/jwt/config', 'root', config).catch(() => null)
+  const [socket] = await once(server, 'connection')
+  const closed = once(socket.resume(), 'close')
+  await cluster.stop()
+  expect(threads.map(({ threadId }) => threadId)).toEqual([-1])
+  await Promise.all([closed, sent])
+})
+
+test('a process prints all output of its nodes, and ends without waiting for the kept threads', () => {
+  const program = `
+    import { startCluster } from 'fourtwelve'
+    const threads = []
+    process.on('worker', (thread) => threads.push(thread))
+    for (const name of ['first', 'second']) {
+      const { url, token, stop } = await startCluster({ standbys: 1 })
+      const post = (path, body) =>
+        fetch(url + '/v1/' + path, { method: 'POST', headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) })
+      await post('sys/audit/file', { type: 'file', options: { file_path: 'stdout' } })
+      await post('cubbyhole/' + name, { v: 1 })
+      await stop()
+    }
+    process.on('exit', () => console.log('kept:', threads.some(({ threadId }) => threadId > 0)))`
+  const options = { cwd: new URL('../../../../test/', import.meta.url), encoding: 'utf8' }
+  const { status, stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], options)
+  expect(status).toBe(0)
+  expect(stdout.match(/"path":"cubbyhole\/\w+"/g)).toHaveLength(4)
+  expect(stdout).toContain('kept: true')
+})
