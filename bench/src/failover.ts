@@ -1,6 +1,6 @@
 /**
- * `npm run bench:failover`: how long writes stop after a step-down and after a crash, in a real Vault, in `serve` and
- * in the simulation. A failover mostly waits for timers, so several clusters of both kinds run side by side.
+ * `npm run bench:failover`: how long writes stop after a step-down, a second step-down and a crash, in a real Vault, in
+ * `serve` and in the simulation. A failover mostly waits for timers, so several clusters run side by side.
  */
 
 import { count } from '@fourtwelve/benchmark/measuring/flag-values'
@@ -12,10 +12,11 @@ import { startCluster } from './clone-cluster.ts'
 import { run } from './command.ts'
 import { printRows, showProgress, writeResult } from './result.ts'
 import { simulateFailovers } from './simulated-failover.ts'
-import { PAUSE_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
+import { PAUSE_MS, STEP_DOWN_GAP_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
 
-const STEP_DOWNS = 4
-const CRASHES = 4
+const CLUSTERS = 5
+/** How often each cluster goes through each kind of failover. */
+const ROUNDS = 4
 const SIMULATED_RUNS = 200
 /** A node that has stepped down does not become active for 10 s. */
 const STEP_DOWN_PERIOD_MS = 10_000
@@ -73,9 +74,19 @@ async function findActive({ nodes }: Subject): Promise<number> {
   return active
 }
 
+async function stepDown({ nodes }: Subject, at: number): Promise<void> {
+  const node = nodes[at]
+  if (node !== undefined) await ask(node, 'PUT', 'sys/step-down')
+}
+
 async function failOver(subject: Subject, kind: FailoverKind): Promise<Outage & { readonly former: number }> {
   const { nodes } = subject
   await sleep(Math.random() * JITTER_MS)
+  if (kind === 'second step-down') {
+    await stepDown(subject, await findActive(subject))
+    // The clients write for one pause before the second step-down.
+    await sleep(STEP_DOWN_GAP_MS - PAUSE_MS[kind])
+  }
   const active = await findActive(subject)
   const times = new WriteTimes(nodes.length, active)
   let isWriting = true
@@ -93,9 +104,8 @@ async function failOver(subject: Subject, kind: FailoverKind): Promise<Outage & 
   }
   const writers = nodes.map(keepWriting)
   await waitFor(() => times.haveAllWritten())
-  const former = nodes[active]
   if (kind === 'crash') await subject.kill(active)
-  else if (former !== undefined) await ask(former, 'PUT', 'sys/step-down')
+  else await stepDown(subject, active)
   times.failedAt(performance.now())
   await waitFor(() => times.hasRecovered())
   isWriting = false
@@ -103,19 +113,27 @@ async function failOver(subject: Subject, kind: FailoverKind): Promise<Outage & 
   return { ...times.outage(), former: active }
 }
 
-async function failOverOften(subject: Subject, kind: FailoverKind, rounds: number): Promise<readonly Outage[]> {
+async function failOverOften(subject: Subject, kind: FailoverKind): Promise<readonly Outage[]> {
   const outages: Outage[] = []
   for (;;) {
     const { former, ...outage } = await failOver(subject, kind)
-    if (outages.push(outage) === rounds) return outages
+    if (outages.push(outage) === ROUNDS) return outages
     if (kind === 'crash') await subject.restart(former)
     await sleep(kind === 'crash' ? SETTLING_MS : STEP_DOWN_PERIOD_MS)
   }
 }
 
-type Samples = Readonly<Record<FailoverKind, Outage[]>>
+/** The outages of Vault, of `serve` and of the simulation, in that order. */
+type Samples = readonly (readonly Outage[])[]
 
-function sectionOf(title: string, [vault, ...ours]: readonly (readonly number[])[], target?: Target): Section {
+async function measure(groups: readonly (readonly Subject[])[], kind: FailoverKind): Promise<Samples> {
+  showProgress(`${ROUNDS} times a ${kind} in each cluster`)
+  const live = await Promise.all(groups.map((group) => Promise.all(group.map((each) => failOverOften(each, kind)))))
+  return [...live.map((outages) => outages.flat()), simulateFailovers(kind, SIMULATED_RUNS)]
+}
+
+function sectionOf(title: string, measured: Samples, figure: keyof Outage, target?: Target): Section {
+  const [vault, ...ours] = measured.map((outages) => outages.map((outage) => outage[figure]))
   const rowOf = (name: string, samples: readonly number[] = [], rival?: readonly number[]): Row => ({
     name: `${name}, ${samples.length} times`,
     unit: 'ms',
@@ -128,51 +146,42 @@ function sectionOf(title: string, [vault, ...ours]: readonly (readonly number[])
   return { title, rows: [rowOf(versionOf(VAULT) ?? VAULT, vault), ...rows] }
 }
 
+interface Options {
+  readonly clusters: number
+  readonly secondStepDown?: true
+}
+
 await run(
   'bench:failover',
   (command) =>
     command
       .description(
-        'Takes about four minutes. It needs `vault` in PATH, or VAULT. Without options, it writes bench/results/failover.json.',
+        'Takes about six minutes. It needs `vault` in PATH, or VAULT. With the default number of clusters, it writes bench/results/failover*.json.',
       )
-      .option('--clusters <n>', 'clusters of each kind that run side by side', count, 5),
-  async ({ clusters }: { readonly clusters: number }, isComplete) => {
+      .option('--clusters <n>', 'clusters of each kind that run side by side', count, CLUSTERS)
+      .option('--second-step-down', 'measure only the second of two step-downs'),
+  async ({ clusters, secondStepDown }: Options) => {
     if (versionOf(VAULT) === null)
       throw new Error(`${VAULT} does not run: put Vault into PATH, or set VAULT to its path`)
     showProgress(`starting ${2 * clusters} clusters`)
-    const vault: Samples = { 'step-down': [], crash: [] }
-    const serve: Samples = { 'step-down': [], crash: [] }
-    const subjects = await Promise.all(
-      Array.from({ length: 2 * clusters }, async (_, at) =>
-        at < clusters
-          ? { subject: await startVault(), samples: vault }
-          : { subject: await startServe(), samples: serve },
-      ),
+    const groups = await Promise.all(
+      [startVault, startServe].map((start) => Promise.all(Array.from({ length: clusters }, start))),
     )
-    for (const [kind, rounds] of [
-      ['step-down', STEP_DOWNS],
-      ['crash', CRASHES],
-    ] as const) {
-      showProgress(`${rounds} times a ${kind} in each cluster`)
-      await Promise.all(
-        subjects.map(async ({ subject, samples }) => {
-          samples[kind].push(...(await failOverOften(subject, kind, rounds)))
-        }),
-      )
+    const report = (name: string, sections: readonly Section[]): void => {
+      if (clusters === CLUSTERS) writeResult(name, { sections })
+      printRows(sections)
     }
-    showProgress('simulating')
-    const simulated: Samples = {
-      'step-down': simulateFailovers('step-down', SIMULATED_RUNS),
-      crash: simulateFailovers('crash', SIMULATED_RUNS),
-    }
-    const of = (kind: FailoverKind, figure: keyof Outage): readonly (readonly number[])[] =>
-      [vault, serve, simulated].map((samples) => samples[kind].map((outage) => outage[figure]))
-    const sections = [
-      sectionOf('Step-down, until any node accepts a write.', of('step-down', 'anyNode'), NEAR),
-      sectionOf('Step-down, until both former standbys accept one.', of('step-down', 'allStandbys')),
-      sectionOf('Crash, until any node accepts a write.', of('crash', 'anyNode'), NEAR),
-    ]
-    if (isComplete) writeResult('failover', { sections })
-    printRows(sections)
+    const title = `Second step-down after ${STEP_DOWN_GAP_MS / 1000} s, until any node accepts a write.`
+    report('failover-second-step-down', [sectionOf(title, await measure(groups, 'second step-down'), 'anyNode', NEAR)])
+    if (secondStepDown) return
+    await sleep(STEP_DOWN_PERIOD_MS)
+    const stepDowns = await measure(groups, 'step-down')
+    await sleep(STEP_DOWN_PERIOD_MS)
+    const crashes = await measure(groups, 'crash')
+    report('failover', [
+      sectionOf('Step-down, until any node accepts a write.', stepDowns, 'anyNode', NEAR),
+      sectionOf('Step-down, until both former standbys accept one.', stepDowns, 'allStandbys'),
+      sectionOf('Crash, until any node accepts a write.', crashes, 'anyNode', NEAR),
+    ])
   },
 )

@@ -10,9 +10,9 @@ import {
   vaultRequest,
   type NodeId,
 } from '@fourtwelve/protocol'
-import { constantLag, oneCluster } from '@fourtwelve/runtime-contract'
+import { activeNode, constantLag, oneCluster } from '@fourtwelve/runtime-contract'
 import { createFakeCrypto, createSimulation, type SimulationOptions } from '@fourtwelve/simulation'
-import { PAUSE_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
+import { PAUSE_MS, STEP_DOWN_GAP_MS, WriteTimes, WRITTEN_PATH, type FailoverKind, type Outage } from './write-times.ts'
 
 const FAULT_AT = milliseconds(300)
 const RUN_MAX = seconds(120)
@@ -35,7 +35,15 @@ function simulateFailover(kind: FailoverKind, seed: number): Outage {
     crypto: (random) => createFakeCrypto('bench', random),
     observe: () => undefined,
   })
-  const times = new WriteTimes(simulation.nodes.length, 0)
+  if (kind === 'second step-down') {
+    let isDue = false
+    simulation.inject({ kind: 'step-down', node: nodeId(0) })
+    simulation.after(micros(milliseconds(STEP_DOWN_GAP_MS) - FAULT_AT), () => (isDue = true))
+    simulation.run(RUN_MAX, () => isDue)
+  }
+  const active = activeNode(simulation.state())
+  if (active === null) throw new Error(`the simulation of seed ${seed} has no active node before a ${kind}`)
+  const times = new WriteTimes(simulation.nodes.length, simulation.nodes.indexOf(active))
   const now = (): number => simulation.now() / MICROS_PER_MS
   const body = { kind: 'json', value: { data: { v: 1 } } } as const
   const request = vaultRequest('POST', WRITTEN_PATH, { token: simulation.rootToken, body })
@@ -52,8 +60,9 @@ function simulateFailover(kind: FailoverKind, seed: number): Outage {
       write(node, at),
     )
   simulation.after(FAULT_AT, () => {
-    const node = nodeId(0)
-    simulation.inject(kind === 'crash' ? { kind: 'kill', node, loses: 'unflushed' } : { kind: 'step-down', node })
+    simulation.inject(
+      kind === 'crash' ? { kind: 'kill', node: active, loses: 'unflushed' } : { kind: 'step-down', node: active },
+    )
     times.failedAt(now())
   })
   simulation.run(RUN_MAX, () => times.hasRecovered())

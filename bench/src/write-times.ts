@@ -1,10 +1,12 @@
 /** The outage of one failover, from the successful writes of one client for each node. Times are in milliseconds. */
 
-export type FailoverKind = 'step-down' | 'crash'
+export type FailoverKind = 'step-down' | 'second step-down' | 'crash'
 
 export const WRITTEN_PATH = 'secret/data/failover'
 /** The pause between a response and the client's next write. */
-export const PAUSE_MS: Readonly<Record<FailoverKind, number>> = { 'step-down': 25, crash: 100 }
+export const PAUSE_MS: Readonly<Record<FailoverKind, number>> = { 'step-down': 25, 'second step-down': 100, crash: 100 }
+/** The time from a first step-down to the second, which falls into the sleep of the node that stepped down first. */
+export const STEP_DOWN_GAP_MS = 3_000
 /** Vault responds to `sys/step-down` before it stops, so a write that is sent just after that can still succeed. */
 const STOPS_WITHIN_MS = 300
 

@@ -77,6 +77,19 @@ test.each<[string, number, readonly HistoryRecord[]]>([
     [put(1, 0, N1), entry(1, 0), commit(1, 1), reply(1, 301, 200), put(2, 302, N0), entry(2, 302), commit(2, 303)],
   ],
   ['not while one standby cannot forward', 0, [put(1, 0, N1), reply(1, 300, 500), put(2, 400, N1), reply(2, 900, 307)]],
+  [
+    'while the winner of an election is not active yet, even if clients write only to other nodes',
+    6_000,
+    [
+      lead(0, N1),
+      put(1, 1_000, N2),
+      reply(1, 1_000, 307),
+      { ...entry(0, 6_900, N1), key: 'core/leader' },
+      put(2, 7_000, N2),
+      entry(2, 7_000, N1),
+      commit(2, 7_000, N1),
+    ],
+  ],
   ['while the active node fails', 400, [put(1, 100, N0), reply(1, 101, 503), put(2, 499, N0), reply(2, 500, 200)]],
   [
     'while the active node cannot commit what a standby has forwarded',

@@ -8,7 +8,9 @@ import {
   nodeId,
   seconds,
   vaultRequest,
+  type NodeId,
   type Switches,
+  type VaultReply,
 } from '@fourtwelve/protocol'
 import { createFakeCrypto, createSimulation } from '@fourtwelve/simulation'
 import { describe, expect, test } from 'vitest'
@@ -17,13 +19,18 @@ const [N0, N1, N2] = [nodeId(0), nodeId(1), nodeId(2)]
 const CRASH: Fault = { kind: 'kill', node: N0, loses: 'unflushed' }
 const STEP_DOWN: Fault = { kind: 'step-down', node: N0 }
 
-function start({ seed = 1, failover = 'real' as Switches['failover'], flushMs = 1 } = {}) {
+function start({
+  seed = 1,
+  failover = 'real' as Switches['failover'],
+  storage = 'raft' as Switches['storage'],
+  flushMs = 1,
+} = {}) {
   const constant = (ms: number) => ({ dist: 'constant', value: milliseconds(ms) }) as const
   const simulation = createSimulation({
     scenario: 'failover',
     seed,
     topology: oneCluster(2),
-    config: { ...DEFAULT_SERVER_CONFIG, switches: { ...DEFAULT_SERVER_CONFIG.switches, failover } },
+    config: { ...DEFAULT_SERVER_CONFIG, switches: { ...DEFAULT_SERVER_CONFIG.switches, failover, storage } },
     lag: { default: constantLag(micros(0)), links: [] },
     network: { client: constant(0), replication: constant(1), forwarding: constant(1) },
     flush: constant(flushMs),
@@ -49,6 +56,15 @@ function start({ seed = 1, failover = 'real' as Switches['failover'], flushMs = 
     untilActive() {
       simulation.run(seconds(600), () => active() !== null)
       return now()
+    },
+    /** Reads from a node, and returns the reply. */
+    read(node: NodeId, path: string) {
+      const replies: VaultReply[] = []
+      simulation.send(node, ++id, vaultRequest('GET', path, { token: simulation.rootToken }), (sent) => {
+        if (sent.kind === 'reply') replies.push(sent.value.reply)
+      })
+      simulation.run(seconds(600), () => replies.length > 0)
+      return replies[0]
     },
     /** The result is filled in when the response arrives. */
     write(node = N0) {
@@ -180,5 +196,53 @@ describe('a step-down', () => {
     const cluster = start({ failover: 'quick' })
     cluster.inject(STEP_DOWN)
     expect(cluster.untilActive()).toBeLessThan(10)
+  })
+})
+
+describe('a second step-down', () => {
+  function stepDownTwice(gapMs: number, options = {}) {
+    const cluster = start(options)
+    cluster.write()
+    cluster.pass(0)
+    cluster.inject(STEP_DOWN)
+    cluster.pass(gapMs)
+    cluster.inject({ kind: 'step-down', node: N1 })
+    return cluster
+  }
+
+  test.each([
+    [3_000, {}, 7_500],
+    [7_500, {}, 3_000],
+    [10_000, {}, 500],
+    [3_000, { failover: 'quick' }, 0],
+    [3_000, { storage: 'consul' }, 500],
+  ])('after %d ms with %j leaves no active node for %d ms', (gapMs, options, outageMs) => {
+    const cluster = stepDownTwice(gapMs, options)
+    expect(cluster.untilActive() - gapMs).toBeCloseTo(outageMs, -2)
+    cluster.pass(100)
+    const writes = [N0, N1, N2].map((node) => cluster.write(node))
+    cluster.pass(100)
+    expect(writes.map(({ status }) => status)).toEqual([200, 200, 200])
+  })
+
+  // The responses to writes are those of Vault 1.19.0 and 2.0.1, and those to reads are those of OpenBao 2.7.2.
+  test('leaves three standbys, which answer at once', () => {
+    const cluster = stepDownTwice(3_000)
+    cluster.pass(2_000)
+    const nodes = [N0, N1, N2]
+    const writes = nodes.map((node) => cluster.write(node))
+    cluster.pass(10)
+    expect(writes).toMatchObject([{ status: 307, to: N1 }, { status: 500 }, { status: 307, to: N1 }])
+    expect(nodes.map((node) => cluster.read(node, 'secret/data/a')?.status)).toEqual([200, 200, 200])
+    expect(nodes.map((node) => cluster.read(node, 'sys/health')?.status)).toEqual([473, 473, 473])
+    expect(cluster.read(N0, 'sys/leader')?.body).toMatchObject({ is_self: false, leader_address: 'http://n1:8200' })
+  })
+
+  test('does not make a sleeping node active that has lost its majority meanwhile', () => {
+    const cluster = stepDownTwice(3_000)
+    cluster.pass(1_000)
+    for (const node of [N1, N2]) cluster.inject({ ...CRASH, node })
+    cluster.pass(7_000)
+    expect(cluster.read(N0, 'sys/health')?.status).toBe(429)
   })
 })

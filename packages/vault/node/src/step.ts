@@ -22,7 +22,7 @@ import type { NodeEvent } from './event.ts'
 import { checkSubscriptionsIfDue, nextSubscriptionCheck, repeatWantEvents } from './events/subscriptions.ts'
 import { timeOutCalls } from './peers/calls.ts'
 import { echoIfDue, nextEcho } from './peers/echo.ts'
-import { endTransitionIfDue, stepDown } from './peers/failover.ts'
+import { endTransitionIfDue, nextFailoverStep, stepDown } from './peers/failover.ts'
 import { loseCall, receiveMessage } from './receive-message.ts'
 import { timeOutPrimaryCalls } from './replication/after-primary.ts'
 import {
@@ -39,7 +39,7 @@ import type { NodeState } from './state/node-state.ts'
 import { nextDeadline } from './state/pending.ts'
 import type { Effect, PrepareAuditFile, Turn } from './state/turn.ts'
 import { canRevokeExpired, continueRevocations, revokeExpired } from './tokens/revoke-tree.ts'
-import { VAULT_STATE_MACHINE } from './vault-state-machine.ts'
+import { endSleepIfDue, VAULT_STATE_MACHINE } from './vault-state-machine.ts'
 
 export function step(
   node: NodeState,
@@ -55,6 +55,8 @@ export function step(
   }
   const turn = beginTurn(node, now, crypto, prepareAuditFile)
   checkQuorum(turn)
+  // A leader wakes only by its timer, so that the entries of its setup are not attributed to a request.
+  if (event.kind === 'timer' || node.raft.role !== 'leader') endSleepIfDue(turn)
   handle(turn, event)
   if (node.stepsDown) {
     node.stepsDown = false
@@ -146,7 +148,7 @@ export function endTurn(turn: Turn): readonly Effect[] {
     effects.push({ kind: 'continue' })
   const tickAt = earlier(
     earlier(earlier(nextTick(node.raft), nextEcho(node)), node.waiting.states.nextDeadline()),
-    earlier(earlier(nextRequestToPrimary(node), node.failover.transition?.endsAt ?? null), nextSubscriptionCheck(node)),
+    earlier(earlier(nextRequestToPrimary(node), nextFailoverStep(node)), nextSubscriptionCheck(node)),
   )
   const deadline = earlier(
     earlier(nextDeadline(node.waiting), canRevokeExpired(node) ? node.expiries.next() : null),

@@ -6,7 +6,7 @@ import { publishEvents } from './events/publish.ts'
 import { NO_REQUEST } from './messages/resolved-request.ts'
 import { failCalls } from './peers/calls.ts'
 import { restartEchoes } from './peers/echo.ts'
-import { abandonTransition, beginSetup, continueSetup, findActive } from './peers/failover.ts'
+import { abandonTransition, beginSetup, continueSetup, findActive, leadAsStandby } from './peers/failover.ts'
 import { isNonExpiringRoot, REVOCATION_PENDING, type TokenEntry } from './records/token-entry.ts'
 import { copyReleased, restartFeed } from './replication/follow-primary.ts'
 import { shipLog } from './replication/ship-log.ts'
@@ -33,7 +33,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     if (node.role !== 'active') findActive(node)
     if (node.isLocalIndexUnknown) {
       const isKnown = entries.some((entry) => entry.term === term && entry.request !== String(NO_REQUEST))
-      if (!isKnown && node.role !== 'active') return
+      if (!isKnown && node.raft.role !== 'leader') return
       node.isLocalIndexUnknown = false
     }
     const index = walIndex(Math.min(log.released, log.applied))
@@ -48,17 +48,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     copyReleased(turn)
     continueSetup(turn)
   },
-  onBecameLeader(turn) {
-    const { node, now } = turn
-    node.activeSince = now
-    restartEchoes(node)
-    restartFeed(turn)
-    node.keyOperations = createKeyOperations()
-    node.upgradingMounts.clear()
-    rebuildDerived(node)
-    resumeRevocations(node)
-    beginSetup(turn)
-  },
+  onBecameLeader: (turn) => (turn.node.role === 'active' ? becomeActive(turn) : leadAsStandby(turn)),
   onSteppedDown(turn) {
     const { node } = turn
     node.activeSince = null
@@ -78,6 +68,27 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     node.localIndex = NO_INDEX
   },
   onLeaderLost: failCalls,
+}
+
+/** Ends the sleep after a step-down when its time has come. A node that was elected meanwhile then becomes active. */
+export function endSleepIfDue(turn: Turn): void {
+  const { node, raft, monotonicNow } = turn
+  const { sleepsUntil } = node.failover
+  if (sleepsUntil === null || monotonicNow < sleepsUntil) return
+  node.failover.sleepsUntil = null
+  if (raft.role === 'leader') becomeActive(turn)
+}
+
+function becomeActive(turn: Turn): void {
+  const { node, now } = turn
+  node.activeSince = now
+  restartEchoes(node)
+  restartFeed(turn)
+  node.keyOperations = createKeyOperations()
+  node.upgradingMounts.clear()
+  rebuildDerived(node)
+  resumeRevocations(node)
+  beginSetup(turn)
 }
 
 /**

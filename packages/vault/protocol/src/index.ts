@@ -148,6 +148,7 @@ export {
   DEFAULT_SERVER_CONFIG,
   DEFAULT_SERVER_CONFIGS,
   runSettings,
+  STEP_DOWN_PERIOD,
   UNAUTHENTICATED_ACCESS,
   type ReplicationStanza,
   type ServerConfig,

@@ -5,7 +5,7 @@
 import type { DialectName } from './dialect.ts'
 import type { ForwardingAllowed, RunRecord } from './history.ts'
 import type { ListenerStanza } from './listener.ts'
-import { micros, MICROS_PER_SECOND, milliseconds, type Micros } from './micros.ts'
+import { micros, MICROS_PER_SECOND, milliseconds, seconds, type Micros } from './micros.ts'
 import { DEFAULT_SWITCHES, type Switches } from './switches.ts'
 
 /** Vault's `replication` stanza (docs/vault/replication.md#replication-stanza), as far as one cluster needs it. */
@@ -127,3 +127,6 @@ const forwardingAllowed = ({ replication, switches }: ServerConfig): ForwardingA
   header: replication.allow_forwarding_via_header && switches.edition === 'enterprise',
   token: replication.allow_forwarding_via_token === 'new_token',
 })
+
+/** How long a node that has stepped down leaves the active role to the others (Vault's `manualStepDownSleepPeriod`). */
+export const STEP_DOWN_PERIOD: Micros = seconds(10)

@@ -20,6 +20,8 @@ import {
 const READING_METHODS: ReadonlySet<string> = new Set(['GET', 'LIST', 'HEAD'])
 /** Faults after which the active node does not write. */
 const STOPS_WRITES: ReadonlySet<string> = new Set(['kill', 'pause', 'restart'])
+/** A leader writes this key until it has become active, and never afterward. */
+const LEADER_KEY = 'core/leader'
 
 interface OpenWrite {
   readonly node: NodeId
@@ -39,6 +41,8 @@ export class WriteOutages {
   #hasStranded = false
   /** The earliest `since` among the writes in `#blocked` that have failed since the last successful write. */
   #failed: Micros | null = null
+  /** When a write first failed on a standby since the last election. The winner may not have been active by then. */
+  #failedOnStandby: Micros | null = null
   /** When a write last succeeded. */
   #succeeded: Micros = micros(0)
   /** When a write was last sent or ended. */
@@ -61,6 +65,7 @@ export class WriteOutages {
         return this.#reply(record)
       case 'lead':
         this.#active = record.node
+        this.#failedOnStandby = null
         this.#hasStranded = true
         return
       case 'resign':
@@ -92,8 +97,9 @@ export class WriteOutages {
    * Notes that the active node has appended a write. From now on, that write counts toward an outage until it is
    * committed.
    */
-  #entry({ t, node, request, index }: EntryRecord): void {
+  #entry({ t, node, request, index, key }: EntryRecord): void {
     this.#active = node
+    if (key === LEADER_KEY) this.#failed ??= this.#failedOnStandby
     const id = Number(request)
     const standby = this.#onStandby.get(id)
     if (standby !== undefined) {
@@ -120,6 +126,7 @@ export class WriteOutages {
     if (write === undefined && !this.#onStandby.delete(id)) return
     this.#last = t
     if (status >= 200 && status < 300) this.#succeed(t)
+    else if (write === undefined && isFailure(status)) this.#failedOnStandby ??= t
     else if (write !== undefined && isFailure(status) && (this.#failed === null || write.since < this.#failed))
       this.#failed = write.since
     this.#blocked.delete(id)

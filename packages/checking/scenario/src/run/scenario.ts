@@ -9,6 +9,7 @@ import {
   linkId,
   micros,
   seconds,
+  STEP_DOWN_PERIOD,
   type HistoryRecord,
   type Micros,
   type NodeId,
@@ -164,7 +165,10 @@ function awaitRecovery({ server }: Scenario, cluster: Cluster, measurements: Mea
   const isReal = server.switches.failover === 'real'
   const clusters = new Set(cluster.nodes.map(clusterOf)).size
   const isElected = (): boolean => !isReal || activeNodes(cluster).length === clusters
-  const longest = micros(Math.min(ELECTION_TIMEOUTS_MAX * server.election_timeout, ELECTION_WAIT_MAX))
+  // The winner of the election may still sleep after a step-down.
+  const longest = micros(
+    Math.min(ELECTION_TIMEOUTS_MAX * server.election_timeout + STEP_DOWN_PERIOD, ELECTION_WAIT_MAX),
+  )
   pollUntil(cluster, isElected, longest, () => {
     const waits = cluster.runtime === 'live' || (isReal && measurements.counts().elections > 0)
     pollUntil(cluster, () => !waits || hasConverged(cluster.state()), CONVERGENCE_WAIT_MAX, done)

@@ -1,22 +1,28 @@
 /**
- * What Vault does around an election: the teardown of an active node that steps down, the setup of the next one, and
- * how standbys find that (docs/vault/failover.md#failover-timeline).
+ * What Vault does around an election: the teardown and the sleep of an active node that steps down, the setup of the
+ * next one, and how standbys find that (docs/vault/failover.md#failover-timeline).
  *
  * Invariants:
  * - Raft goes on during a transition, and a transition ends when the node loses its leadership.
  * - A call that arrives during a transition is refused, and never executed.
  */
 
-import { micros, milliseconds, seconds, walIndex, type Micros, type NodeId } from '@fourtwelve/protocol'
+import {
+  micros,
+  milliseconds,
+  seconds,
+  STEP_DOWN_PERIOD,
+  walIndex,
+  type Micros,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import { electsQuickly, entriesBetween, knownCommitted, termAt, transferLeadership } from '@fourtwelve/raft'
-import { NO_REQUEST } from '../messages/resolved-request.ts'
 import { WAITING_MAX } from '../response/respond.ts'
+import { isSealed } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
-import { write, type Turn } from '../state/turn.ts'
+import { writeLeaderRecord, type Turn } from '../state/turn.ts'
 import { LEADER_KEY } from '../storage/keys.ts'
 
-/** How long a node that has stepped down leaves the election to the others (Vault's `manualStepDownSleepPeriod`). */
-const STEP_DOWN_PERIOD: Micros = seconds(10)
 /** Vault sleeps for this long before it stops its server for forwarded requests (`ListenerAcceptDeadline`). */
 const DRAIN_PERIOD: Micros = milliseconds(500)
 /**
@@ -41,13 +47,30 @@ export function stepDown(turn: Turn): void {
   node.failover.transition = { kind: 'teardown', endsAt: micros(monotonicNow + DRAIN_PERIOD), calls: [] }
 }
 
-/** The node has won an election. Writes the first entry of its term. */
+/** Hands over the leadership at the end of a teardown (docs/vault/failover.md#second-step-down). */
+function handOver(turn: Turn): void {
+  const { node, monotonicNow } = turn
+  transferLeadership(turn, STEP_DOWN_PERIOD)
+  // Only Raft can elect a node that does not ask for the lock. A seal is not followed by a sleep.
+  if (node.config.switches.storage === 'consul' || isSealed(node)) return
+  node.failover.sleepsUntil = micros(monotonicNow + STEP_DOWN_PERIOD)
+}
+
+/** Writes the first entry of the term of a leader that sleeps. Raft needs that entry to commit the earlier ones. */
+export const leadAsStandby = (turn: Turn): void => writeLeader(turn, false)
+
+/** Returns when a leader's transition or sleep ends, in monotonic time, or null if there is neither. */
+export const nextFailoverStep = ({ failover, raft }: NodeState): Micros | null =>
+  raft.role === 'leader' ? (failover.transition?.endsAt ?? failover.sleepsUntil) : null
+
+/** Begins the setup of a new active node, and writes the first setup entry that its term lacks. */
 export function beginSetup(turn: Turn): void {
   const { node, raft, monotonicNow } = turn
   node.failover.advertised = node.id
   if (electsQuickly(raft)) return writeLeader(turn, true)
   const endsAt = micros(monotonicNow + node.config.max_request_duration)
-  node.failover.transition = { kind: 'setup', endsAt, written: 0, awaited: raft.log.committed }
+  const written = raft.log.lastIndex < raft.firstIndexOfTerm ? 0 : 1
+  node.failover.transition = { kind: 'setup', endsAt, written, awaited: raft.log.committed }
   continueSetup(turn)
 }
 
@@ -70,7 +93,7 @@ export function continueSetup(turn: Turn): void {
 
 function writeLeader(turn: Turn, hasAddress: boolean): void {
   const leader = { node: turn.node.id, term: turn.raft.term }
-  write(turn, NO_REQUEST, LEADER_KEY, hasAddress ? leader : { ...leader, isLockOnly: true })
+  writeLeaderRecord(turn, hasAddress ? leader : { ...leader, isLockOnly: true })
 }
 
 /** Ends a setup or teardown whose `endsAt` has come. */
@@ -78,7 +101,7 @@ export function endTransitionIfDue(turn: Turn): void {
   const { node, monotonicNow } = turn
   const { transition } = node.failover
   if (transition === null || monotonicNow < transition.endsAt) return
-  if (transition.kind === 'teardown') return transferLeadership(turn, STEP_DOWN_PERIOD)
+  if (transition.kind === 'teardown') return handOver(turn)
   // The setup can time out before the address is written.
   if (transition.written < ADVERTISEMENT) writeLeader(turn, true)
   node.failover.transition = null

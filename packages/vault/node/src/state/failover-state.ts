@@ -16,6 +16,11 @@ export interface FailoverState {
   advertised: NodeId | null
   /** After the advertised node has refused a call, this node sends it no more until this monotonic time. */
   reconnectsAt: Micros
+  /**
+   * When the sleep after a step-down ends, in monotonic time, or null if the node does not sleep. A node that sleeps
+   * takes part in Raft, but stays a standby even if it is elected.
+   */
+  sleepsUntil: Micros | null
 }
 
 interface HeldRequest {
@@ -52,4 +57,5 @@ export const createFailoverState = (advertised: NodeId | null): FailoverState =>
   held: new Queue(),
   advertised,
   reconnectsAt: micros(0),
+  sleepsUntil: null,
 })

@@ -40,7 +40,10 @@ import { createWaiting, type Waiting } from './pending.ts'
 import type { RevokeJob } from './revoke-job.ts'
 import { WriteBudget } from './write-budget.ts'
 
-/** The active node is the Raft leader. A standby that may not serve reads yet is a plain one. */
+/**
+ * The Raft leader is the active node, unless it sleeps after a step-down. A standby that may not serve reads yet is a
+ * plain one.
+ */
 export type Role = 'active' | 'performance-standby' | 'standby'
 
 export class NodeState {
@@ -133,8 +136,10 @@ export class NodeState {
   }
 
   get role(): Role {
-    const { role, leader, isCatchingUp } = this.raft
-    if (role === 'leader') return 'active'
+    const { role, leader, isCatchingUp, log } = this.raft
+    if (role === 'leader' && this.failover.sleepsUntil === null) return 'active'
+    // A new leader has applied its whole log, but a standby may show only what is committed.
+    if (role === 'leader' && log.committed < log.applied) return 'standby'
     const servesReads = this.config.switches.edition === 'enterprise' && !this.config.disable_performance_standby
     const isServing = !isCatchingUp && (leader !== null || dialectOf(this.config).readsAlone)
     return servesReads && isServing ? 'performance-standby' : 'standby'

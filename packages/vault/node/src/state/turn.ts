@@ -17,6 +17,7 @@ import type { EventMessage, SubscriberNotice } from '../messages/event-notificat
 import type { CallMessage, ReplicationMessage } from '../messages/peer-message.ts'
 import { NO_REQUEST, type RequestId } from '../messages/resolved-request.ts'
 import { isSecondary, scopeOfChange } from '../records/replication-role.ts'
+import { LEADER_KEY } from '../storage/keys.ts'
 import { noteChange } from './accessed-keys.ts'
 import type { NodeState } from './node-state.ts'
 
@@ -106,6 +107,10 @@ export const writeCopy = (turn: Turn, writes: readonly KeyChange[]): WalIndex =>
     NO_REQUEST,
     writes.map((write) => changeOf(turn.node, write)),
   )
+
+/** Writes the record that names the leader. A leader does so even while it is still a standby. */
+export const writeLeaderRecord = (turn: Turn, value: StoredValue): WalIndex =>
+  append(turn, NO_REQUEST, [changeOf(turn.node, { key: LEADER_KEY, value })])
 
 const changeOf = (node: NodeState, { key, value }: KeyChange): Change => ({
   scope: scopeOfChange(node, { key, value }),
