@@ -28,6 +28,9 @@ export interface Leadership {
   readonly since: Micros
   /** The index of the last entry that this leader inherited. */
   readonly base: number
+  /** When this leader appended its second entry, or null if it has not. In Vault, that entry takes the lock. */
+  lockedAt: Micros | null
+  readonly hasLedBefore: boolean
   /** The record that began this leadership: the `lead` record, or the leader's first entry if there is none. */
   readonly record: LeadRecord | EntryRecord
   /**
@@ -94,6 +97,7 @@ export class Leaderships {
 
   #entry(record: EntryRecord): LeaderViolation | null {
     const last = this.#last.get(record.node)
+    if (last?.term === record.term && record.index > last.base + 1) last.lockedAt ??= record.t
     if (last?.term === record.term)
       return last.ended === null ? null : { kind: 'leadership-ended', record, leadership: last }
     const leader = this.#ofTerm(record.term)
@@ -123,7 +127,8 @@ export class Leaderships {
   #begin(record: LeadRecord | EntryRecord, base: number): void {
     const { node, term, t } = record
     this.#end(node, null, record)
-    const leadership: Leadership = { node, term, since: t, base, record, ended: null }
+    const hasLedBefore = this.#last.has(node)
+    const leadership: Leadership = { node, term, since: t, base, lockedAt: null, hasLedBefore, record, ended: null }
     if (this.#all.length >= LEADERSHIPS_MAX) this.#all.shift()
     this.#all.push(leadership)
     this.#last.set(node, leadership)
