@@ -3,12 +3,14 @@
 import { constantLag, oneCluster, activeNode, type Fault } from '@fourtwelve/runtime-contract'
 import {
   DEFAULT_SERVER_CONFIG,
+  linkId,
   micros,
   milliseconds,
   nodeId,
   seconds,
   vaultRequest,
   type NodeId,
+  type ServerConfig,
   type Switches,
   type VaultReply,
 } from '@fourtwelve/protocol'
@@ -24,13 +26,14 @@ function start({
   failover = 'real' as Switches['failover'],
   storage = 'raft' as Switches['storage'],
   flushMs = 1,
+  config = {} as Partial<ServerConfig>,
 } = {}) {
   const constant = (ms: number) => ({ dist: 'constant', value: milliseconds(ms) }) as const
   const simulation = createSimulation({
     scenario: 'failover',
     seed,
     topology: oneCluster(2),
-    config: { ...DEFAULT_SERVER_CONFIG, switches: { ...DEFAULT_SERVER_CONFIG.switches, failover, storage } },
+    config: { ...DEFAULT_SERVER_CONFIG, ...config, switches: { ...DEFAULT_SERVER_CONFIG.switches, failover, storage } },
     lag: { default: constantLag(micros(0)), links: [] },
     network: { client: constant(0), replication: constant(1), forwarding: constant(1) },
     flush: constant(flushMs),
@@ -58,9 +61,9 @@ function start({
       return now()
     },
     /** Reads from a node, and returns the reply. */
-    read(node: NodeId, path: string) {
+    read(node: NodeId, path: string, query = {}) {
       const replies: VaultReply[] = []
-      simulation.send(node, ++id, vaultRequest('GET', path, { token: simulation.rootToken }), (sent) => {
+      simulation.send(node, ++id, vaultRequest('GET', path, { token: simulation.rootToken, query }), (sent) => {
         if (sent.kind === 'reply') replies.push(sent.value.reply)
       })
       simulation.run(seconds(600), () => replies.length > 0)
@@ -244,5 +247,79 @@ describe('a second step-down', () => {
     for (const node of [N1, N2]) cluster.inject({ ...CRASH, node })
     cluster.pass(7_000)
     expect(cluster.read(N0, 'sys/health')?.status).toBe(429)
+  })
+})
+
+// The expected responses are those of Vault 1.19.0 and 2.0.1, except that their standbys return 429 instead of 473.
+describe.each(['real', 'quick'] as const)('sys/health of a standby, with the %s timing', (failover) => {
+  function startVersion(config: Partial<ServerConfig> = {}) {
+    const cluster = start({ failover, config: { version: '1.19.0+ent', ...config } })
+    const askHealth = (node: NodeId, query = {}) => {
+      const { status, body } = cluster.read(node, 'sys/health', query) ?? {}
+      return [status, body?.['ha_connection_healthy'], body?.['last_request_forwarding_heartbeat_ms']]
+    }
+    const leaveAlone = (survivor: NodeId) => {
+      for (const node of [N0, N1, N2]) if (node !== survivor) cluster.inject({ ...CRASH, node })
+    }
+    return { ...cluster, askHealth, leaveAlone }
+  }
+
+  test('is 474 from ten seconds after the last echo, whatever else is accepted', () => {
+    const { pass, askHealth, leaveAlone } = startVersion()
+    pass(7_000)
+    expect(askHealth(N0)).toEqual([200, undefined, undefined])
+    expect(askHealth(N1)).toEqual([473, true, 2_000])
+    leaveAlone(N1)
+    pass(7_999)
+    expect(askHealth(N1).slice(1)).toEqual([true, 9_999])
+    pass(1)
+    expect(askHealth(N1, { standbyok: 'true', perfstandbyok: 'true' })).toEqual([474, false, 10_000])
+    expect(askHealth(N1, { haunhealthycode: '299' })).toEqual([299, false, 10_000])
+  })
+
+  test.each([
+    [linkId(N0, N1), false],
+    [linkId(N0, N1), true],
+    [linkId(N1, N0), true],
+  ])('is 474 while %s is cut (one way: %s)', (link, oneWay) => {
+    const { pass, askHealth, inject } = startVersion()
+    inject({ kind: 'cut', link, oneWay })
+    pass(11_000)
+    expect([askHealth(N1)[0], askHealth(N2)[0]]).toEqual([474, 473])
+    inject({ kind: 'heal', link })
+    pass(2_000)
+    expect(askHealth(N1)).toEqual([473, true, 3_000])
+  })
+
+  test.each([5, 300])('is healthy despite lag and a step-down, with an election timeout of %d s', (timeout) => {
+    const { pass, askHealth, inject } = startVersion({ election_timeout: seconds(timeout) })
+    for (const from of [N0, N1]) inject({ kind: 'lag', link: linkId(from, N2), lag: constantLag(seconds(100)) })
+    inject(STEP_DOWN)
+    for (let round = 0; round < 20; round++) {
+      pass(3_300)
+      expect([N0, N1, N2].map((node) => askHealth(node)[1])).toEqual([true, undefined, true])
+    }
+  })
+
+  test('counts from a restart', () => {
+    const { pass, askHealth, inject } = startVersion()
+    for (const node of [N0, N1, N2]) inject({ ...CRASH, node })
+    pass(20_000)
+    inject({ kind: 'restart', node: N1 })
+    pass(9_000)
+    expect(askHealth(N1)).toEqual([429, true, 9_000])
+    pass(1_000)
+    expect(askHealth(N1)).toEqual([474, false, 10_000])
+  })
+
+  test.each([
+    ['a former active node', N0, {}],
+    ['the default version', N1, { version: DEFAULT_SERVER_CONFIG.version }],
+    ['OpenBao', N1, { dialect: 'openbao', version: '2.7.2' }],
+  ] as const)('says nothing about the connection for %s', (_, node, config) => {
+    const { pass, askHealth, leaveAlone } = startVersion(config)
+    leaveAlone(node)
+    pass(30_000)
+    expect(askHealth(node)).toEqual([429, undefined, undefined])
   })
 })

@@ -18,6 +18,7 @@ import type {
 import { bootstrap, startTimeouts } from '@fourtwelve/raft'
 import { NO_REQUEST } from './messages/resolved-request.ts'
 import { defaultMounts } from './mounts/default-mounts.ts'
+import { openHaConnection } from './peers/ha-connection.ts'
 import { BUILT_IN_POLICIES } from './policy/built-in-policies.ts'
 import type { GenerationCounter } from './records/consistent-token.ts'
 import type { PrimaryPosition, ReplicationRole } from './records/replication-role.ts'
@@ -169,7 +170,9 @@ export function bootstrapNode(
   crypto: CryptoPort,
 ): NodeState {
   const node = new NodeState(options)
-  bootstrap(beginTurn(node, now, crypto), entries)
+  const turn = beginTurn(node, now, crypto)
+  bootstrap(turn, entries)
+  openHaConnection(turn)
   node.upgradingMounts.clear()
   node.condition = firstCondition(node)
   if (node.role === 'active') {
@@ -185,7 +188,9 @@ export function bootstrapNode(
  * time. Call this before the node's first event.
  */
 export function startTogether(node: NodeState, startedAt: Micros, crypto: CryptoPort): void {
-  startTimeouts(beginTurn(node, startedAt, crypto))
+  const turn = beginTurn(node, startedAt, crypto)
+  startTimeouts(turn)
+  openHaConnection(turn)
 }
 
 /**

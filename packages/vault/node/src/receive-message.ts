@@ -9,6 +9,7 @@ import { callPrimary, identityCall } from './peers/call-primary.ts'
 import { failCall, NO_ACTIVE_NODE, receiveReply } from './peers/calls.ts'
 import { receiveEcho, receiveEchoReply } from './peers/echo.ts'
 import { backOff, refusesCall } from './peers/failover.ts'
+import { confirmHaConnection } from './peers/ha-connection.ts'
 import { performCall } from './peers/perform-call.ts'
 import { epochOf } from './records/consistent-token.ts'
 import { isSecondary } from './records/replication-role.ts'
@@ -58,6 +59,9 @@ export function receiveMessage(turn: Turn, from: NodeId, message: PeerMessage): 
         : message.kind === 'call'
           ? receiveCall(turn, from, message)
           : receiveFromSecondary(turn, from, message)
+    case 'heartbeat':
+      receive(turn, from, message)
+      return confirmHaConnection(turn, from, message.silentFor)
     default:
       return receive(turn, from, message)
   }

@@ -2,6 +2,7 @@
 
 import type { CryptoPort, Micros } from '@fourtwelve/protocol'
 import { restart, type PersistedLog, type PersistedState } from '@fourtwelve/raft'
+import { openHaConnection } from './peers/ha-connection.ts'
 import { loadNodeState, type StateLoader } from './state/load-state.ts'
 import { firstCondition } from './state/node-condition.ts'
 import { NodeState, type NodeOptions } from './state/node-state.ts'
@@ -21,7 +22,9 @@ export function recoverNode(
 ): NodeState {
   const node = new NodeState({ ...options, active: null })
   const log = typeof persisted === 'function' ? loadNodeState(node, persisted) : persisted
-  restart(beginTurn(node, now, crypto), log, options.isClusterStart === true)
+  const turn = beginTurn(node, now, crypto)
+  restart(turn, log, options.isClusterStart === true)
+  openHaConnection(turn)
   node.condition = firstCondition(node)
   // Call numbers start at the current time, so that a reply to a call from before the restart matches no new call.
   node.waiting.nextCall = now

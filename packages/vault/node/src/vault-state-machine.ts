@@ -30,7 +30,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
   onApplied(turn, entries) {
     const { node } = turn
     const { term, log } = node.raft
-    if (node.role !== 'active') findActive(node)
+    if (node.role !== 'active') findActive(turn)
     if (node.isLocalIndexUnknown) {
       const isKnown = entries.some((entry) => entry.term === term && entry.request !== String(NO_REQUEST))
       if (!isKnown && node.raft.role !== 'leader') return
@@ -60,8 +60,9 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
     node.secondaries.clear()
     node.expiries.clear()
   },
-  onLeaderFound({ node }) {
-    findActive(node)
+  onLeaderFound(turn) {
+    const { node } = turn
+    findActive(turn)
     restartEchoes(node)
     if (node.config.switches.index_after_election !== 'unknown') return
     node.isLocalIndexUnknown = true

@@ -2,7 +2,7 @@
 
 export { release } from './apply.ts'
 export { nextTick, postponeTimeouts } from './election-timer.ts'
-export { checkQuorum, transferLeadership } from './leader.ts'
+export { checkQuorum, heartbeatInterval, transferLeadership } from './leader.ts'
 export { appliedPosition, entriesBetween, knownCommitted, termAt, type LogPosition, type Snapshot } from './log.ts'
 export { laneOf, type RaftMessage } from './messages.ts'
 export { isAtUncommittedLimit, propose, UNCOMMITTED_MAX } from './propose.ts'

@@ -53,12 +53,17 @@ const HEARTBEATS_PER_TIMEOUT = 10
  */
 export const leaseDuration = ({ electionTimeout }: RaftConfig): number => electionTimeout / 2
 
-export function sendHeartbeats({ raft, monotonicNow: sentAt, effects }: RaftTurn): void {
-  const interval = Math.max(1, Math.floor(raft.config.electionTimeout / HEARTBEATS_PER_TIMEOUT))
-  raft.nextHeartbeatAt = micros(sentAt + interval)
-  const message = { kind: 'heartbeat', term: raft.term, sentAt: micros(sentAt - raft.postponedBy) } as const
-  for (const { id, isConnected } of raft.peers.values())
-    if (isConnected) effects.push({ kind: 'send', to: id, message })
+export const heartbeatInterval = ({ electionTimeout }: RaftConfig): number =>
+  Math.max(1, Math.floor(electionTimeout / HEARTBEATS_PER_TIMEOUT))
+
+export function sendHeartbeats({ raft, monotonicNow, effects }: RaftTurn): void {
+  raft.nextHeartbeatAt = micros(monotonicNow + heartbeatInterval(raft.config))
+  const sentAt = micros(monotonicNow - raft.postponedBy)
+  for (const { id, isConnected, lastContactAt } of raft.peers.values()) {
+    if (!isConnected) continue
+    const silentFor = micros(monotonicNow - lastContactAt)
+    effects.push({ kind: 'send', to: id, message: { kind: 'heartbeat', term: raft.term, sentAt, silentFor } })
+  }
 }
 
 export function receiveHeartbeatResponse({ raft }: RaftTurn, from: NodeId, carriedTime: Micros): void {

@@ -36,8 +36,11 @@ export type RaftMessage =
     }
   /** A follower reports that its log up to `matchIndex` is persisted and matches the leader's. */
   | { readonly kind: 'append-response'; readonly term: Term; readonly matchIndex: WalIndex }
-  /** The leader sends its own monotonic time as `sentAt`, and the response returns that time. */
-  | { readonly kind: 'heartbeat'; readonly term: Term; readonly sentAt: Micros }
+  /**
+   * The leader sends its own monotonic time as `sentAt`, and the response returns that time. `silentFor` is the age of
+   * the last heartbeat that this follower has answered.
+   */
+  | { readonly kind: 'heartbeat'; readonly term: Term; readonly sentAt: Micros; readonly silentFor: Micros }
   | { readonly kind: 'heartbeat-response'; readonly term: Term; readonly sentAt: Micros }
   /** A candidate asks for a vote. With `transfer`, the leader asked for the election, so voters ignore its lease. */
   | {

@@ -20,7 +20,7 @@ import { write, type Turn } from '../state/turn.ts'
 import { CANARY_KEY } from '../storage/keys.ts'
 
 /** Vault's interval between two echoes. */
-const ECHO_INTERVAL: Micros = seconds(5)
+export const ECHO_INTERVAL: Micros = seconds(5)
 
 /** The interval between two canaries; 0 for none. */
 const canaryInterval = ({ config }: NodeState): Micros =>

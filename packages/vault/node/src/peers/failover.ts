@@ -22,6 +22,7 @@ import { isSealed } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { writeLeaderRecord, type Turn } from '../state/turn.ts'
 import { LEADER_KEY } from '../storage/keys.ts'
+import { openHaConnection } from './ha-connection.ts'
 
 /** Vault sleeps for this long before it stops its server for forwarded requests (`ListenerAcceptDeadline`). */
 const DRAIN_PERIOD: Micros = milliseconds(500)
@@ -67,6 +68,7 @@ export const nextFailoverStep = ({ failover, raft }: NodeState): Micros | null =
 export function beginSetup(turn: Turn): void {
   const { node, raft, monotonicNow } = turn
   node.failover.advertised = node.id
+  node.failover.haConnection = null
   if (electsQuickly(raft)) return writeLeader(turn, true)
   const endsAt = micros(monotonicNow + node.config.max_request_duration)
   const written = raft.log.lastIndex < raft.firstIndexOfTerm ? 0 : 1
@@ -151,11 +153,13 @@ export function reachableActive({ node, raft, monotonicNow }: Turn): NodeId | nu
  * Updates which node a standby reports as active. It keeps the former active node, if it knew one, until the address of
  * the new one is committed.
  */
-export function findActive(node: NodeState): void {
+export function findActive(turn: Turn): void {
+  const { node } = turn
   const { active, failover } = node
   if (active === null || active === failover.advertised || !(failover.advertised === null || hasAddress(node))) return
   failover.advertised = active
   failover.reconnectsAt = micros(0)
+  openHaConnection(turn)
 }
 
 /**

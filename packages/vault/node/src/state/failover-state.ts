@@ -21,6 +21,15 @@ export interface FailoverState {
    * takes part in Raft, but stays a standby even if it is elected.
    */
   sleepsUntil: Micros | null
+  /** The connection is null on the active node, and on a former active node until it finds its successor. */
+  haConnection: HaConnection | null
+}
+
+/** A standby's connection to the active node. Its times are monotonic, and leave out the stalls of the machine. */
+interface HaConnection {
+  readonly openedAt: Micros
+  /** The last time at which the connection is known to have worked in both directions. */
+  confirmedAt: Micros
 }
 
 interface HeldRequest {
@@ -58,4 +67,5 @@ export const createFailoverState = (advertised: NodeId | null): FailoverState =>
   advertised,
   reconnectsAt: micros(0),
   sleepsUntil: null,
+  haConnection: null,
 })

@@ -3,12 +3,13 @@
  * Invariant: every node answers for itself, without a token. An invalid parameter is a 400 in every condition.
  */
 
-import { wholeSeconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { MICROS_PER_MS, wholeSeconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { goText, weakBool } from '@fourtwelve/vault-sdk/formats'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { gaugesOf } from '../peers/echo.ts'
+import { checkHaConnection, type HaHealth } from '../peers/ha-connection.ts'
 import { replicationRole } from '../records/replication-role.ts'
 import { effectiveRole, isSealed } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
@@ -48,6 +49,7 @@ function read(context: RequestContext): Outcome {
   const role = effectiveRole(node)
   const enterprise = node.config.switches.edition === 'enterprise'
   const keyless = isSealed(node)
+  const connection = checkHaConnection(context.turn)
   const body: JsonObject = {
     initialized: node.condition !== 'uninitialized',
     sealed: keyless,
@@ -63,10 +65,17 @@ function read(context: RequestContext): Outcome {
     ...(enterprise ? { license: LICENSE_IN_HEALTH } : {}),
     ...gaugesOf(node, now),
     ...describeRemoval(node.config),
+    ...(connection === null ? {} : describeConnection(connection)),
   }
-  const status = statuses[parameterOf(node, standbyOk, perfStandbyOk)]
+  const status = statuses[parameterOf(node, connection, standbyOk, perfStandbyOk)]
   const shown = isOpenBao ? Object.fromEntries(Object.entries(body).filter(([key]) => OPENBAO_FIELDS.has(key))) : body
   return { kind: 'plain', status, body: context.request.http.method === 'HEAD' ? null : shown }
+}
+
+/** Returns the fields about a standby's connection to the active node. Vault leaves out an age of 0. */
+function describeConnection({ isHealthy, echoAge }: HaHealth): JsonObject {
+  const ageMs = Math.floor(echoAge / MICROS_PER_MS)
+  return { ha_connection_healthy: isHealthy, ...(ageMs > 0 ? { last_request_forwarding_heartbeat_ms: ageMs } : {}) }
 }
 
 const OPENBAO_FIELDS = new Set([
@@ -94,9 +103,15 @@ const asVaultParameters = (given: JsonObject): JsonObject => ({
  * Returns the parameter that selects this node's status. `standbyok` applies only to plain standbys, and
  * `perfstandbyok` only to performance standbys.
  */
-function parameterOf(node: NodeState, standbyOk: boolean, perfStandbyOk: boolean): StatusParameter {
+function parameterOf(
+  node: NodeState,
+  connection: HaHealth | null,
+  standbyOk: boolean,
+  perfStandbyOk: boolean,
+): StatusParameter {
   if (node.condition === 'uninitialized') return 'uninitcode'
   if (node.condition === 'sealed') return 'sealedcode'
+  if (connection?.isHealthy === false) return 'haunhealthycode'
   if (node.condition === 'dr-secondary') return 'drsecondarycode'
   switch (effectiveRole(node)) {
     case 'active':
