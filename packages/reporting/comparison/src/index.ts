@@ -90,7 +90,7 @@ export {
   type JobTotals,
 } from './measuring/results.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
-export { hasStep, dryRun } from './measuring/dry-run.ts'
+export { hasStep, dryRun, removeLag } from './measuring/dry-run.ts'
 export {
   SNIPPETS,
   writeBatchRoleSnippet,
