@@ -31,7 +31,7 @@ const STATES = [
 const ANSWERS = {
   none: 'Do nothing',
   'active-only': 'Active node only',
-  go: 'Retry on 412',
+  go: 'Retry 412 and 5xx',
   'read-your-writes': 'Send X-Vault-Index',
   'new-token-forwarding': 'Forward new tokens',
   'proxy-forward': 'Vault Proxy',
@@ -236,7 +236,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     await page.keyboard.press('ArrowDown')
     await page.keyboard.press('ArrowDown')
     await settled(page)
-    expect(await page.locator('h1').innerText()).toContain('1.9 s behind and clients retry on 412')
+    expect(await page.locator('h1').innerText()).toContain('1.9 s behind and clients retry 412 and 5xx')
     expect(await page.locator('[aria-live]').innerText()).toBe(await page.locator('h1').innerText())
 
     const drawn = page.locator('.jobs svg')
@@ -485,10 +485,10 @@ describe.skipIf(!hasBrowser())('the page', () => {
   it('runs a scenario again in its report, with another lag and with each answer', async () => {
     const { page } = await open('workload')
     const result = page.locator('.what-if tr')
-    await result.filter({ hasText: 'Retry on 412', hasNotText: 'calculating' }).waitFor()
+    await result.filter({ hasText: /^Retry 412 and 5xx/, hasNotText: 'calculating' }).waitFor()
     expect(await result.filter({ hasText: 'As it ran' }).innerText()).toContain('failed after')
     expect(await result.filter({ hasText: 'Do nothing' }).count()).toBe(0)
-    expect(await result.filter({ hasText: 'Retry on 412' }).innerText()).toContain('done in')
+    expect(await result.filter({ hasText: /^Retry 412 and 5xx/ }).innerText()).toContain('done in')
 
     const failed = page.locator('.jobs .job.bad')
     const before = await failed.count()

@@ -1,7 +1,7 @@
 /** The report of `run --report`. */
 
 import { medianLag } from '@fourtwelve/runtime-contract'
-import { zoneKindsOf, type RunData } from '@fourtwelve/page'
+import { findCause, findCauseOfSimilarRun, zoneKindsOf, type RunData } from '@fourtwelve/page'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { judgeRun, type RunReport } from '@fourtwelve/report'
 
@@ -18,6 +18,8 @@ export function runData(report: RunReport, { file, recording, command, isChanged
   const violated = evaluation.invariants.find(({ verdict }) => verdict === 'violated')
   const lag = medianLag(scenario.lag)
   const { status, text } = judgeRun(report)
+  // The simulations that test the cause use fake cryptography.
+  const isRepeatable = runtime === 'simulation' && scenario.crypto === 'fake'
   return {
     view: 'run',
     title: file,
@@ -40,6 +42,7 @@ export function runData(report: RunReport, { file, recording, command, isChanged
             at: violated.counterexample.t / MICROS_PER_MS,
           },
     recording,
+    cause: isRepeatable ? findCause(scenario, recording) : findCauseOfSimilarRun(scenario, recording),
     command,
   }
 }

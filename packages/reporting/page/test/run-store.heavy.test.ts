@@ -107,13 +107,16 @@ describe('with a fault in the scenario', () => {
   const startWith = (faults: string): RunState => {
     const parsed = parseScenario(SCENARIO + faults, { file: 's' })
     if ('problems' in parsed) throw new Error(JSON.stringify(parsed.problems))
-    const run = simulate({ scenario: parsed.scenario, mitigation: null })
+    const run = simulate({ scenario: parsed.scenario, mitigation: null, needsCause: true })
     if ('problems' in run) throw new Error(run.problems.join('\n'))
     const simulator: SimulatorClient = {
       run: (task, done) => done(simulate(task)),
       runLater: (task, done) => done(simulate(task)),
     }
-    const state = createRunState({ ...DATA, scenario: parsed.scenario, lag: 10, recording: run.recording }, simulator)
+    const state = createRunState(
+      { ...DATA, scenario: parsed.scenario, lag: 10, recording: run.recording, cause: run.cause },
+      simulator,
+    )
     askWhatIf(state, simulator)
     return state
   }

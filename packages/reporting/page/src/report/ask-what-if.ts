@@ -12,9 +12,9 @@ import type { RunState } from './run-store.ts'
  * Simulates the mitigations one after another, and starts over when the user changes the lag or the fault's duration.
  */
 export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
-  const { data, asItRan, cause, times, whatIf, limit, taskOf } = state
+  const { data, asItRan, causeHandle, times, whatIf, limit, taskOf } = state
   if (data.scenario === null || !data.hasClients) return
-  if (cause !== null && clientJobs(asItRan).some(isWrong)) limit.value = 'calculating'
+  if (causeHandle !== null && clientJobs(asItRan).some(isWrong)) limit.value = 'calculating'
   const answers = listAnswers(data.scenario.server.dialect)
   whatIf.value = answers.map((answer) => ({ answer, times: '', outcomes: 'calculating' }))
   effect(() => {
@@ -22,7 +22,7 @@ export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
     const next = (at: number): void => {
       const answer = answers[at]
       if (answer === undefined) {
-        if (cause !== null && limit.peek() === 'calculating') findLimit(state, cause, simulator)
+        if (causeHandle !== null && limit.peek() === 'calculating') findLimit(state, causeHandle, simulator)
         return
       }
       const task = taskOf({ answer })

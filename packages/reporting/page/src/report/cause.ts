@@ -1,8 +1,10 @@
-/** Why jobs failed: a fault that lasted, or the lag. A reader can change how long or how large it was. */
+/** Says why jobs failed. If the cause is the lag or a lasting fault, a reader can change its size. */
 
+import { joinWords } from '@fourtwelve/text'
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
-import { firstProblem, isRefused, type Recording } from '../recording/recording.ts'
-import { lastingFaults, type LastingFault } from './lasting-faults.ts'
+import type { Cause } from '../recording/problems.ts'
+import { firstProblem, isRefused, type RecordedFault, type Recording } from '../recording/recording.ts'
+import { ENDED_BY, lastingFaults, nodeOf, type LastingFault } from './lasting-faults.ts'
 import { clientJobs, type RecordingWithSteps } from './run-data.ts'
 
 /** A time of the scenario that can be changed: the lag, or how long a fault lasts. */
@@ -13,20 +15,24 @@ export interface Handle extends LagControl {
 
 export const createHandle = (initial: number): Handle => ({ ...createLagControl(initial), initial })
 
-/**
- * Returns the lasting fault during which the most problems began, if any, unless more began outside all such faults.
- */
-export function findFault(recording: RecordingWithSteps): LastingFault | null {
+/** Of the lasting faults that belong to the cause, returns the one during which the most problems began. */
+export function findFault(recording: RecordingWithSteps, cause: Cause | null): LastingFault | null {
   const problems = problemTimes(recording)
-  const isDuring =
-    ({ began, ended }: LastingFault) =>
-    (time: number): boolean =>
-      time >= began && time <= ended
-  const faults = lastingFaults(recording)
-  const others = problems.filter((time) => !faults.some((fault) => isDuring(fault)(time))).length
-  const counts = faults.map((fault) => problems.filter(isDuring(fault)).length)
-  const most = Math.max(...counts)
-  return most >= others ? (faults[counts.indexOf(most)] ?? null) : null
+  const faults = lastingFaults(recording).filter(({ fault }) => cause?.faults.includes(fault) ?? true)
+  const counts = faults.map(({ began, ended }) => problems.filter((time) => time >= began && time <= ended).length)
+  return faults[counts.indexOf(Math.max(...counts))] ?? null
+}
+
+const VERBS: Readonly<Record<string, string>> = { 'step-down': 'stepped down', restart: 'restarted' }
+
+/** Describes one or more faults in a sentence, such as `n0 stepped down.` */
+export function describeFaults(faults: readonly RecordedFault[]): string {
+  const kinds = [...new Set(faults.map(({ fault }) => fault))]
+  if (kinds.length > 1) return `The cluster had the faults ${joinWords(kinds)}.`
+  const [kind = ''] = kinds
+  const nodes = [...new Set(faults.map((fault) => nodeOf(fault) || 'The cluster'))]
+  const verb = VERBS[kind] ?? ENDED_BY[kind]?.past ?? `had the fault “${kind}”`
+  return `${joinWords(nodes)} ${nodes.length > 1 ? verb.replace(/^was/, 'were') : verb}.`
 }
 
 /** Returns the time of each unsuccessful job's first problem. Without jobs, returns the times of refused requests. */

@@ -5,7 +5,9 @@ import type { Scenario, Step } from '@fourtwelve/scenario'
 import type { RecordedFault, Recording } from '../recording/recording.ts'
 
 /** For each lasting fault, the fault that ends it, and words for the node's state until then. */
-const ENDED_BY: Readonly<Record<string, { readonly end: string; readonly present: string; readonly past: string }>> = {
+export const ENDED_BY: Readonly<
+  Record<string, { readonly end: string; readonly present: string; readonly past: string }>
+> = {
   hold: { end: 'release', present: 'applies nothing', past: 'stood still' },
   cut: { end: 'heal', present: 'is cut off', past: 'was cut off' },
   kill: { end: 'restart', present: 'is down', past: 'was down' },
@@ -24,7 +26,7 @@ export interface LastingFault {
 }
 
 /** Returns the node that a fault affects. For a link such as `n0->n2`, that is the receiving node. */
-const nodeOf = ({ target }: RecordedFault): string => target.split('->').at(-1) ?? target
+export const nodeOf = ({ target }: RecordedFault): string => target.split('->').at(-1) ?? target
 
 export const lastingFaults = ({ faults, ended }: Recording): readonly LastingFault[] =>
   faults.flatMap((fault, nth) => {

@@ -42,17 +42,20 @@ export function simulateOpenedRun({ data, opened }: ComparisonState, simulator: 
     // The table adds up several runs, and a rare problem need not be in the first.
     const runOnce = (nth: number): void => {
       const seeded = nth === 0 ? source : withSeed(source, source.scenario.seed + nth)
-      own.run({ scenario: seeded.scenario, mitigation: source.mitigation, hasTexts: true }, (result) => {
-        if ('problems' in result) {
-          problem.value = result.problems.join('\n')
-          return
-        }
-        const isLast = nth + 1 >= RUNS_SEARCHED_MAX
-        if (!isLast && figures !== null && lacksProblem(result.recording, figures)) return runOnce(nth + 1)
-        const state = createRunState(runData(data, seeded, result), own)
-        run.value = state
-        askWhatIf(state, own)
-      })
+      own.run(
+        { scenario: seeded.scenario, mitigation: source.mitigation, hasTexts: true, needsCause: true },
+        (result) => {
+          if ('problems' in result) {
+            problem.value = result.problems.join('\n')
+            return
+          }
+          const isLast = nth + 1 >= RUNS_SEARCHED_MAX
+          if (!isLast && figures !== null && lacksProblem(result.recording, figures)) return runOnce(nth + 1)
+          const state = createRunState(runData(data, seeded, result), own)
+          run.value = state
+          askWhatIf(state, own)
+        },
+      )
     }
     runOnce(0)
   })
@@ -99,7 +102,7 @@ export function sourceOf({ again, lag, scenarios }: ComparisonData, { row, at }:
 function runData(
   { title }: ComparisonData,
   source: RunSource,
-  { recording, zones }: Exclude<SimulationResult, { readonly problems: readonly string[] }>,
+  { recording, cause, zones }: Exclude<SimulationResult, { readonly problems: readonly string[] }>,
 ): RunData {
   const lag = medianLag(source.scenario.lag)
   return {
@@ -117,5 +120,6 @@ function runData(
     unit: 'job',
     violation: null,
     recording,
+    cause,
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ZoneKinds } from '../timeline/marks.ts'
+import type { Cause } from '../recording/problems.ts'
 import type { RecordedJob, Recording } from '../recording/recording.ts'
 
 export interface RunData {
@@ -28,6 +29,8 @@ export interface RunData {
   readonly unit: 'job' | 'request'
   readonly violation: { readonly name: string; readonly text: string; readonly at: number } | null
   readonly recording: Recording
+  /** The tested cause of the run's problems. Without one, the report names only an error. */
+  readonly cause?: Cause | null
   /** The command that repeats the run or the check, or null if there is none. */
   readonly command: string | null
 }

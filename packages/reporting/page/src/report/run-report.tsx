@@ -57,6 +57,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
   const recording = state.recording.value
   const jobs = clientJobs(recording)
   const part = state.part.value
+  const tests = state.cause.value?.tests ?? []
   const hasNames = part !== null && jobs.some(({ client }) => client !== jobs[0]?.client)
   const isJob = state.data.hasClients && !(recording.hasSteps && state.job.value === 0)
   return (
@@ -73,6 +74,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
             <p class="explanation">{describeStaleReads(recording)} No job depended on that.</p>
           ) : null}
           <Handles state={state} />
+          {tests.length === 0 ? null : <p class="explanation">{tests.join(' ')}</p>}
           {state.error.value === null ? null : (
             <p class="error" role="alert">
               {state.error.value}

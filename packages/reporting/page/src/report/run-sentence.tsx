@@ -6,7 +6,7 @@ import { describeLag, getHandleLag, type HandleLag } from '../lag/handle-lag.ts'
 import { isOutdated } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
 import { LagWord } from '../lag/lag-word.tsx'
-import type { Handle } from './cause.ts'
+import { describeFaults, type Handle } from './cause.ts'
 import { describeStaleReads, refusedText, resultText } from './result-text.ts'
 import { clientJobs } from './run-data.ts'
 import { showAsItRan, type RunState } from './run-store.ts'
@@ -20,21 +20,39 @@ export function RunSentence({ state }: { readonly state: RunState }): JSX.Elemen
   const kind = jobs.some(({ outcome }) => outcome === 'failed') ? 'bad' : hasWrong ? 'old' : isDoubtful ? '' : 'ok'
   return (
     <h1 class="sentence short" aria-live="polite" aria-busy={state.isStale.value}>
-      <Cause state={state} />
+      <Causes state={state} />
       {jobs.length === 0 ? refusedText(recording) : <b class={kind}>{resultText(jobs, state.data.unit)}</b>}
       {isDoubtful ? <b class="old"> {describeStaleReads(recording)}</b> : null}
     </h1>
   )
 }
 
-function Cause({ state }: { readonly state: RunState }): JSX.Element | null {
-  const { fault, stall, lag } = state
-  if (fault !== null)
-    return (
-      <>
-        {fault.node} {fault.past} for <Time handle={stall} initial={fault.ended - fault.began} />.{' '}
-      </>
-    )
+/** Names the tested causes. If nothing went wrong, it names the fault or the lag that the jobs have survived. */
+function Causes({ state }: { readonly state: RunState }): JSX.Element {
+  const cause = state.cause.value
+  const faults = state.recording.value.faults.filter(({ fault }) => cause?.faults.includes(fault))
+  const isStall = cause === null ? state.fault !== null : faults.length === 1 && faults[0]?.fault === state.fault?.fault
+  return (
+    <>
+      {(cause?.isLag ?? !isStall) ? <Lag state={state} /> : null}
+      {isStall ? <Stall state={state} /> : null}
+      {isStall || faults.length === 0 ? null : `${describeFaults(faults)} `}
+      {cause === null || cause.error === null ? null : `${cause.error} `}
+    </>
+  )
+}
+
+function Stall({ state: { fault, stall } }: { readonly state: RunState }): JSX.Element | null {
+  if (fault === null) return null
+  return (
+    <>
+      {fault.node} {fault.past} for <Time handle={stall} initial={fault.ended - fault.began} />.{' '}
+    </>
+  )
+}
+
+function Lag({ state }: { readonly state: RunState }): JSX.Element | null {
+  const { lag } = state
   const initial = lag?.initial ?? state.data.lag
   if (initial === null) return null
   const stated = state.data.scenario === null ? null : getHandleLag(state.data.scenario.lag)

@@ -3,6 +3,7 @@
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
 import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { RAFT_LAG_MS } from '../lag/handle-lag.ts'
+import { createUntestedCause, type Cause } from '../recording/problems.ts'
 import { isKept, listWorstJobs } from '../recording/worst-job.ts'
 import type { ZoneKinds } from '../timeline/marks.ts'
 import { listAnswers, type Answer, type AnswerKey } from '../simulator/answers.ts'
@@ -50,7 +51,9 @@ export interface RunState {
   readonly pointed: Signal<RecordedRequest | null>
   /** The control for the lag, or null if the page cannot repeat the run. */
   readonly lag: Handle | null
-  /** The fault during which most problems began, or null if the lag is taken to be their cause. */
+  /** The cause of the problems in `recording`, or null if there are none. */
+  readonly cause: ReadonlySignal<Cause | null>
+  /** The lasting fault that belongs to the cause of the original run, if there is one. */
   readonly fault: LastingFault | null
   /** How long the fault lasts. Null if it cannot be changed. */
   readonly stall: Handle | null
@@ -69,8 +72,8 @@ export interface RunState {
   /**
    * The control for the cause of the problems, which is `stall` or `lag`. It is null if the cause cannot be changed.
    */
-  readonly cause: Handle | null
-  /** The highest value of `cause` at which all jobs succeed. It is negative if there is none, and null if unknown. */
+  readonly causeHandle: Handle | null
+  /** The highest value of `causeHandle` at which all jobs succeed: negative if there is none, and null if unknown. */
   readonly limit: Signal<number | null | 'calculating'>
   /** Returns the task for the selected lag, fault duration and mitigation, with `changes` overriding them. */
   taskOf(changes: Partial<Changes>): SimulationTask | null
@@ -86,7 +89,8 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
   const asItRan = withSteps(data.recording, data.scenario)
   const start = data.violation === null ? findStart(asItRan) : placeAt(asItRan, data.violation.at)
   const { scenario } = data
-  const fault = findFault(asItRan)
+  const cause = data.cause ?? createUntestedCause(data.recording)
+  const fault = findFault(asItRan, cause)
   const plan = scenario === null || fault === null ? null : planOf(scenario, asItRan, fault)
   const lag = scenario === null ? null : createHandle(data.lag ?? RAFT_LAG_MS)
   const stall = plan !== null ? createHandle(plan.for / MICROS_PER_MS) : null
@@ -114,7 +118,11 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
     effect(() => {
       const wanted = key.value
       const task = isAsItRan.value ? null : taskOf({})
-      if (task !== null) simulator.run({ ...task, hasTexts: true }, (result) => (again.value = { key: wanted, result }))
+      if (task !== null)
+        simulator.run(
+          { ...task, hasTexts: true, needsCause: true },
+          (result) => (again.value = { key: wanted, result }),
+        )
     })
   const recording = computed(() =>
     latest.value !== null && 'recording' in latest.value ? withSteps(latest.value.recording, scenario) : asItRan,
@@ -142,7 +150,8 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
     lag,
     fault,
     stall,
-    cause: fault === null ? lag : stall,
+    cause: computed(() => (latest.value !== null && 'cause' in latest.value ? latest.value.cause : cause)),
+    causeHandle: cause?.isLag === true && fault === null ? lag : stall,
     times,
     answer,
     isAsItRan,

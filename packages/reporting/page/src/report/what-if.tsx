@@ -19,7 +19,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
   if (whatIf.value.length === 0) return null
   const drawn = state.recording.value.jobs[state.job.value]
   const repeats = listRepeats(state)
-  const named = repeats.flatMap(({ answer: { key, title } }) => (key === 'none' ? [] : [title]))
+  const named = repeats.flatMap(({ answer: { key, title, rescue = title } }) => (key === 'none' ? [] : [rescue]))
   return (
     <>
       <h2>
@@ -39,7 +39,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
           </tr>
           {whatIf.value
             .filter((row) => !repeats.includes(row))
-            .map(({ answer: { key, title }, times, outcomes }) => (
+            .map(({ answer: { key, title, rescue = title }, times, outcomes }) => (
               <tr key={key} class={answer.value === key ? 'chosen' : ''}>
                 <td>
                   <button
@@ -47,7 +47,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
                     disabled={outcomes === null}
                     onClick={() => showAnswer(state, key, outcomes === 'calculating' ? null : outcomes)}
                   >
-                    {title}
+                    {rescue}
                   </button>
                 </td>
                 {times === state.times.value && outcomes !== 'calculating' ? (
@@ -60,7 +60,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
           <Limit state={state} />
         </tbody>
       </table>
-      {named.length === 0 ? null : <p class="small">No job changes with: {named.join(', ')}.</p>}
+      {named.length === 0 ? null : <p class="small">No job changes with: {named.join('; ')}.</p>}
     </>
   )
 }
@@ -69,17 +69,17 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
  * Shows the table row with the longest lag, or the longest duration of the fault, at which all jobs would have worked.
  */
 function Limit({ state }: { readonly state: RunState }): JSX.Element | null {
-  const { fault, cause } = state
+  const { fault, causeHandle } = state
   const limit = state.limit.value
-  if (limit === null || cause === null) return null
+  if (limit === null || causeHandle === null) return null
   const isEnough = limit !== 'calculating' && limit >= 0
   const choose = (): void =>
     batch(() => {
       showAsItRan(state)
-      if (isEnough) cause.setLag(limit)
+      if (isEnough) causeHandle.setLag(limit)
     })
   return (
-    <tr class={state.answer.value === null && cause.lag.value === limit ? 'chosen' : ''}>
+    <tr class={state.answer.value === null && causeHandle.lag.value === limit ? 'chosen' : ''}>
       <td>
         <button type="button" disabled={!isEnough} onClick={choose}>
           {fault === null ? 'Less lag' : (SHORTER[fault.fault] ?? 'A shorter fault')}

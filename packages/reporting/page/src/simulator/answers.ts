@@ -11,6 +11,8 @@ export interface Answer {
   readonly key: AnswerKey
   readonly title: string
   readonly subtitle: string
+  /** The name in a run's report, which shows no subtitle, if the title omits something that can save a job. */
+  readonly rescue?: string
   /** Ends the sentence "When standbys are 1.5 s behind ...". */
   readonly who: string
   /** The mitigation's name, as `compare --only` accepts it. */
@@ -43,9 +45,9 @@ export const ANSWERS: readonly Answer[] = [
   },
   {
     key: 'retry',
-    title: 'Retry on 412',
+    title: 'Retry 412 and 5xx',
     subtitle: 'default Go client, 2 retries',
-    who: 'and clients retry on 412',
+    who: 'and clients retry 412 and 5xx',
     mitigation: 'go',
     text: 'A retry comes 1.0 to 1.5 s after the 412, a second one 2 to 3 s later. Together they outlast 3.0 s of lag.',
     zones: { token: 'bad', write: 'old' },
@@ -53,6 +55,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'index',
     title: 'Send X-Vault-Index',
+    rescue: 'Send X-Vault-Index, retry 412 and 5xx',
     subtitle: 'Go, with retries',
     who: 'and clients send X-Vault-Index',
     mitigation: 'read-your-writes',
@@ -71,6 +74,7 @@ export const ANSWERS: readonly Answer[] = [
   {
     key: 'proxy',
     title: 'Vault Proxy',
+    rescue: 'Vault Proxy: forward, retry 5xx',
     subtitle: 'shared by all jobs',
     who: 'and jobs go through a Vault Proxy',
     mitigation: 'proxy-forward',
@@ -133,6 +137,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'strong',
     title: 'Strong consistency',
+    rescue: 'Strong consistency, retry 5xx',
     subtitle: 'a Go client for each job',
     who: 'and each job has a strongly consistent client',
     mitigation: 'go-strong',
@@ -142,6 +147,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'shared',
     title: 'Shared Go client',
+    rescue: 'Shared Go client, retry 5xx',
     subtitle: 'one for all jobs',
     who: 'and all jobs share one Go client',
     mitigation: 'go-strong-shared',
@@ -160,6 +166,7 @@ const OPENBAO_ANSWERS: readonly Answer[] = [
   {
     key: 'fail',
     title: 'Index, and retry',
+    rescue: 'Index, retry 429 and 5xx',
     subtitle: 'Go, 2 retries',
     who: 'and clients send X-Vault-Index and retry',
     mitigation: 'index-retry',

@@ -13,8 +13,10 @@ import {
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import type { ZoneKinds } from '../timeline/marks.ts'
+import type { Cause } from '../recording/problems.ts'
 import { createRecorder } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
+import { findCause } from './find-cause.ts'
 import { zoneKindsOf } from './zone-kinds.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
 
@@ -23,6 +25,8 @@ export interface SimulationTask extends WorkloadSource {
   readonly mitigation: string | null
   /** Whether to record the headers and bodies of requests and responses. */
   readonly hasTexts?: boolean
+  /** Whether to find the cause of the run's problems, which takes more simulations. */
+  readonly needsCause?: boolean
 }
 
 /** The seed and fingerprint, which the command line prints for the same run. */
@@ -34,6 +38,7 @@ export interface RunIdentity {
 export type SimulationResult =
   | {
       readonly recording: Recording
+      readonly cause: Cause | null
       readonly totals: JobTotals
       /** The workload with the mitigation. */
       readonly simulated: Workload
@@ -44,7 +49,12 @@ export type SimulationResult =
   /** The simulation has no result, for example because the scenario is invalid. */
   | { readonly problems: readonly string[]; readonly isNotApplicable?: true }
 
-export function simulate({ mitigation, hasTexts = false, ...task }: SimulationTask): SimulationResult {
+export function simulate({
+  mitigation,
+  hasTexts = false,
+  needsCause = false,
+  ...task
+}: SimulationTask): SimulationResult {
   try {
     const read = readWorkload(task)
     if ('problems' in read) return read
@@ -58,8 +68,10 @@ export function simulate({ mitigation, hasTexts = false, ...task }: SimulationTa
       onExchange: hasTexts ? recorder.exchange : undefined,
     })
     const totals = totalsOf(run, changed)
+    const recording = recorder.recording()
     return {
-      recording: recorder.recording(),
+      recording,
+      cause: needsCause ? findCause(changed, recording) : null,
       totals,
       simulated: changed,
       zones: zoneKindsOf(changed),

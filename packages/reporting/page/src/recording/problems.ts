@@ -1,0 +1,57 @@
+/** Measures what went wrong in a run, so that a report can compare the run with variants of it. */
+
+import { truncate } from '@fourtwelve/text'
+import { isRefused, type RecordedRequest, type Recording } from './recording.ts'
+import { isWrong } from './worst-job.ts'
+
+/** The reasons why jobs failed or read stale data. */
+export interface Cause {
+  /** Whether the problems go away in a simulation without lag. */
+  readonly isLag: boolean
+  /** The kinds of faults without which problems go away in a simulation. */
+  readonly faults: readonly string[]
+  /** A sentence about an error that neither the lag nor a fault is known to explain. */
+  readonly error: string | null
+  /** A sentence for each simulation that has tested the cause. */
+  readonly tests: readonly string[]
+}
+
+const TEXT_LENGTH_MAX = 60
+/** Matches the beginning of an error that Vault has wrapped in a list. */
+const ERROR_LIST = /^\d+ errors? occurred:\s*\* /
+
+/** Returns the share of the jobs that failed or read stale data. Without jobs, the refused requests count. */
+export const measureProblems = ({ jobs, requests }: Recording): number =>
+  jobs.length > 0
+    ? jobs.filter(isWrong).length / jobs.length
+    : requests.filter(isRefused).length / (requests.length || 1)
+
+/** Lists the error that ended each failed job. Without jobs, lists the refused requests. */
+export function listErrors({ jobs, requests }: Recording): readonly RecordedRequest[] {
+  if (jobs.length === 0) return requests.filter(isRefused)
+  const lastAttempts = new Map(requests.map((request) => [request.operation, request]))
+  return jobs
+    .filter(({ outcome }) => outcome === 'failed')
+    .map(({ operations }) => operations.flatMap((operation) => lastAttempts.get(operation) ?? []))
+    .flatMap((own) => own.findLast(({ status }) => status === 0 || status >= 300) ?? [])
+}
+
+/** Describes the first error with the most common status, as in `GET secret/data/a got 403 permission denied.` */
+export function describeCommonError(recording: Recording): string | null {
+  const errors = listErrors(recording)
+  const counts = new Map<number, number>()
+  for (const { status } of errors) counts.set(status, (counts.get(status) ?? 0) + 1)
+  const most = Math.max(...counts.values())
+  const request = errors.find(({ status }) => counts.get(status) === most)
+  if (request === undefined) return null
+  const { method, path, status, error } = request
+  const [text = ''] = error.replace(ERROR_LIST, '').split(/\n|\.$/)
+  const response = status === 0 ? 'no response' : `${status} ${truncate(text, TEXT_LENGTH_MAX)}`.trim()
+  return `${method} ${truncate(path, TEXT_LENGTH_MAX)} got ${response}.`
+}
+
+/** Returns the cause of a run that no simulation repeats, which is only its error, or null if nothing went wrong. */
+export const createUntestedCause = (recording: Recording): Cause | null =>
+  measureProblems(recording) === 0
+    ? null
+    : { isLag: false, faults: [], error: describeCommonError(recording), tests: [] }

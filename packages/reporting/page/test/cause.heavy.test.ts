@@ -1,0 +1,73 @@
+/** The heading of a run's report names only a cause that a simulation has confirmed. */
+
+import { APP_MARK, findCauseOfSimilarRun, listAnswers, renderPage, simulate } from '@fourtwelve/page'
+import { parseScenario } from '@fourtwelve/scenario'
+import { expect, it } from 'vitest'
+import { createRunState } from '../dist/report/run-store.js'
+
+const GIVEN = `
+topology: { standbys: 2 }
+lag: 300ms
+duration: 4s
+given:
+  policies: { ci: 'path "secret/data/app" { capabilities = ["read"] }' }
+  users: { ci: { password: pw, token_policies: [ci] } }
+  secrets: { secret/data/app: { a: b } }
+`
+const LOGIN =
+  '{ post: auth/userpass/login/ci, node: n0, token: none, body: { password: pw }, save: { t: auth.client_token } }'
+const jobs = (flow: string): string => `clients: [{ name: app, arrival: { rate: 5/s }, flow: [${flow}] }]\n`
+const useToken = (name: string): string => `${LOGIN}, { get: secret/data/${name}, node: n2, token: t }`
+const WRITER = jobs('{ post: secret/data/app, body: { data: { a: c } } }')
+const STEP_DOWN = 'faults: [{ at: 2s, do: step-down }]\n'
+
+function run(text: string, mitigation: string | null = null) {
+  const { scenario, problems } = parseScenario(GIVEN + text, { file: 's' })
+  expect(problems).toBeUndefined()
+  const result = simulate({ scenario, mitigation, needsCause: mitigation === null })
+  return { ...result, scenario, view: 'run', unit: 'job', lag: 300, verdict: null, violation: null, hasClients: true }
+}
+
+const readHeading = (data: object): string | undefined =>
+  /<h1.*?<\/h1>/.exec(renderPage(APP_MARK, data))?.[0].replaceAll(/<.*?>/g, '').replaceAll(/\s/g, ' ')
+
+it.each([
+  ['lag', jobs(useToken('app')), /^Standbys were 300 ms behind\. 20 of 20/],
+  ['lag, for steps', `steps: [${useToken('app')}]`, /^Standbys were 300 ms behind\. 1 of 2 requests/],
+  ['a step-down', WRITER + STEP_DOWN, /^n0 stepped down\. \d/],
+  ['a wrong policy behind a 412', jobs(useToken('db')), /^GET secret\/data\/db got 403 permission denied\. 20 of/],
+  [
+    'the one of two faults that matters',
+    `${WRITER}faults: [{ at: 1s, do: slow-disk, target: n2, by: 1ms, for: 3s }, { at: 2s, do: step-down }]`,
+    /^n0 stepped down\. \d/,
+  ],
+  [
+    'no fault that only coincides',
+    `${jobs('{ get: secret/data/absent }')}faults: [{ at: 0s, do: hold, target: n0->n1, for: 4s }]`,
+    /^GET secret\/data\/absent got 404\. 20 of/,
+  ],
+  ['two causes', jobs(useToken('app')) + STEP_DOWN, /^Standbys were 300 ms behind\. n0 stepped down\. \d/],
+])('names %s', (_, text, heading) => {
+  expect(readHeading(run(text))).toMatch(heading)
+})
+
+it('names only the error of a history, or of a live run that a simulation does not reproduce', () => {
+  const { scenario, recording, ...data } = run(jobs(useToken('app')))
+  const read = (cause?: object) => readHeading({ ...data, recording, scenario: null, cause })
+  expect(read(findCauseOfSimilarRun(scenario, recording))).toMatch(/^Standbys were/)
+  expect(read(findCauseOfSimilarRun(run(WRITER + STEP_DOWN).scenario, recording))).toMatch(/^GET \S+ got 412/)
+  expect(read()).toMatch(/^GET \S+ got 412/)
+})
+
+it('tests the cause again under another mitigation', () => {
+  const state = createRunState(run(jobs(useToken('app')) + STEP_DOWN), { run: (task, done) => done(simulate(task)) })
+  state.answer.value = 'token'
+  expect(state.cause.value).toMatchObject({ isLag: false, faults: ['step-down'] })
+})
+
+it.each(['vault', 'openbao'] as const)('on %s, exactly the rescues that name 5xx survive a step-down', (dialect) => {
+  for (const { mitigation, title, rescue = title } of listAnswers(dialect))
+    expect(run(`dialect: ${dialect}\n${WRITER}${STEP_DOWN}`, mitigation).totals?.failed === 0, rescue).toBe(
+      rescue.includes('5xx'),
+    )
+})
