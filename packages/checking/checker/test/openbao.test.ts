@@ -4,12 +4,13 @@ import { createHistoryChecker } from '@fourtwelve/checker'
 import {
   DEFAULT_SERVER_CONFIGS,
   runSettings,
+  term,
   type CallRecord,
   type HistoryRecord,
   type ReplyRecord,
 } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { call, CLUSTER, indexReturned, N0, N1, reply, run } from './history.ts'
+import { call, CLUSTER, entry, indexReturned, lead, N0, N1, reply, resign, run } from './history.ts'
 
 const indexOf = (value: number, cluster: string = CLUSTER): string =>
   btoa(JSON.stringify({ cluster, value: String(value) }))
@@ -49,3 +50,21 @@ test.each<[string, Partial<CallRecord>, number, object, string[]]>([
   ['obeying X-Vault-Forward', { forward: 'forward' }, 0, { ...FORWARDED, forwarded: 'header' }, ['forwarding-allowed']],
   ['forwarding without the option', {}, 0, { ...FORWARDED, forwarded: 'missing-header' }, ['forwarding-allowed']],
 ])('%s', (_, sent, ms, got, violated) => expect(listViolated(sent, ms, got)).toEqual(violated))
+
+test.each([
+  ['while it sleeps after its step-down', [2], false],
+  ['once it has taken the lock', [2, 3], true],
+])('a 429 of a leader %s, with the entries %j, is a violation: %s', (_, indexes, isViolation) => {
+  const history: readonly HistoryRecord[] = [
+    run(runSettings(DEFAULT_SERVER_CONFIGS.openbao)),
+    entry(0, N0, 1),
+    resign(1, N0, 1, 1),
+    lead(2, N0, 3, 1),
+    ...indexes.map((index) => entry(index, N0, index, { term: term(3), key: 'core/leader' })),
+    call(1, 10, N0, { index: [indexOf(77)] }),
+    reply(1, 10, 429, N0, 2, BEHIND),
+  ]
+  const checker = createHistoryChecker()
+  for (const record of history) checker.observe(record)
+  expect(checker.verdicts().find(({ name }) => name === '412-justified')?.verdict === 'violated').toBe(isViolation)
+})

@@ -228,7 +228,7 @@ export interface ApplyRecord {
   readonly chain: number
 }
 
-/** A node becomes active. Its entries follow `index`. */
+/** A node is elected. Its entries follow `index`. */
 export interface LeadRecord {
   readonly kind: 'lead'
   readonly t: Micros

@@ -268,7 +268,7 @@ export class RunFacts {
     if (servedBy === undefined) return false
     const { newest } = this.log.leaderships
     if (newest === null) return forwarded != null && servedBy !== node
-    // A node that is elected again can stay a standby until it takes the lock (docs/vault/failover.md#second-step-down).
+    // A re-elected node can stay a standby until it takes the lock (docs/vault/failover.md#second-step-down).
     const { failover, storage } = this.#switches
     const maySleep = failover === 'real' && storage === 'raft' && newest.hasLedBefore
     const activeSince = maySleep ? (newest.lockedAt ?? Infinity) : newest.since

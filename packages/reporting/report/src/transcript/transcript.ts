@@ -19,7 +19,7 @@
  *   commit    a majority has persisted the log up to this index
  *   apply     reads see these entries from now on
  *   fault     a fault is injected
- *   lead      a node becomes active; its log ends at this index
+ *   lead      a node is elected; its log ends at this index
  *   resign    a node is no longer active; it has discarded uncommitted entries after this index
  *   restart   a node has restarted from its disk
  *   renumber  after a promotion or a restore, the log of all nodes restarts at 1

@@ -13,7 +13,16 @@ import { limitTtl, ROOT, type ScenarioRequest, type SandboxedRequest, type Sandb
 import { moveSystemRequest } from './system-requests.ts'
 import { moveTokenRequest } from './token-requests.ts'
 
-const QUERY_KEYS = ['version', 'list', 'depth', 'standbyok', 'perfstandbyok', 'standbycode', 'performancestandbycode']
+const QUERY_KEYS = [
+  'version',
+  'list',
+  'depth',
+  'standbyok',
+  'perfstandbyok',
+  'standbycode',
+  'performancestandbycode',
+  'haunhealthycode',
+]
 
 /** Rewrites a request for the sandbox, or throws Refusal. Returns null for a row of `given` that needs no request. */
 export function moveRequest(request: VaultRequest, state: SandboxState, isGiven: boolean): SandboxedRequest | null {
