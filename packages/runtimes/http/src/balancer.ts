@@ -3,13 +3,17 @@
  * have been executed.
  */
 
-import type { ClusterControl, ClusterState } from '@fourtwelve/runtime-contract'
+import { activeNode, type ClusterControl, type ClusterState, type NodeControlState } from '@fourtwelve/runtime-contract'
 import { DIALECTS, type Dialect } from '@fourtwelve/protocol'
 import { startHealthChecks, type HealthChecks } from './health-checks.ts'
 import { withNodePaths } from './node-paths.ts'
 import { createProxy, type Backend, type ProxyOptions } from './proxy.ts'
+import { createSealedNodeChooser, isSealRequest, type SealedNode } from './sealed-nodes.ts'
 import { errorResponse } from './server/http-response.ts'
-import { chooseWorstNode } from './worst-case.ts'
+import type { HttpRequest } from './server/request-reader.ts'
+import { chooseWorstNode, listRunningNodes } from './worst-case.ts'
+
+type Control = Pick<ClusterControl, 'state'>
 
 interface FrontOptions extends Pick<ProxyOptions, 'tls'> {
   /** The nodes that a request can choose by its path, as in `/n1/v1/sys/health`. */
@@ -18,6 +22,8 @@ interface FrontOptions extends Pick<ProxyOptions, 'tls'> {
 
 export interface BalancerOptions extends FrontOptions {
   readonly backends: readonly Backend[]
+  /** The control knows the Raft leader of a sealed cluster, which no health check shows. */
+  readonly control?: Control
   /** Whether the health check accepts standbys that serve reads. */
   readonly perfStandbyOk: boolean
   /** The dialect determines the name of the health check's parameter for `perfStandbyOk`. The default is Vault. */
@@ -37,17 +43,29 @@ export interface Balancer {
  * standbys (473); `?perfstandbyok=true` keeps them. It checks every node once before it listens.
  */
 export function createBalancer(options: BalancerOptions): Balancer {
-  const { backends, perfStandbyOk, dialect = DIALECTS.vault } = options
+  const { backends, control, perfStandbyOk, dialect = DIALECTS.vault } = options
   const checks = startHealthChecks(
     backends,
     perfStandbyOk ? `/v1/sys/health?${dialect.standbyOk}=true` : '/v1/sys/health',
     options.readRunningTime,
   )
   let turn = 0
-  const proxy = createFront(options, (_, forward) => {
+  const chooseSealedNode = createSealedNodeChooser()
+  const chooseHealthyNode = (): Backend | undefined => {
     const healthy = checks.healthy()
-    const backend = healthy[turn++ % Math.max(1, healthy.length)]
-    return backend === undefined ? Promise.resolve(errorResponse(503, noHealthyNode(checks))) : forward(backend)
+    return healthy[turn++ % Math.max(1, healthy.length)]
+  }
+  const chooseInOutage = async (request: HttpRequest): Promise<Backend | undefined> => {
+    // A client uses a node as soon as it has unsealed it, which is before the next periodic check.
+    await Promise.all(listSealedNodes(checks).map(checks.refresh))
+    const healthy = chooseHealthyNode()
+    const sealed = listSealedNodes(checks)
+    if (healthy !== undefined || sealed.length === 0 || !isSealRequest(request)) return healthy
+    return chooseSealedNode(sealed, control === undefined ? null : activeNode((await readState(control)).nodes))
+  }
+  const proxy = createFront(options, async (request, forward) => {
+    const backend = chooseHealthyNode() ?? (await chooseInOutage(request))
+    return backend === undefined ? errorResponse(503, noHealthyNode(checks)) : forward(backend)
   })
   return {
     async listen(port, host) {
@@ -65,11 +83,33 @@ export function createBalancer(options: BalancerOptions): Balancer {
  * Creates a load balancer that sends reads to the standby that is furthest behind. It asks the nodes for their state
  * before each request, because a health check does not show how far behind a node is.
  */
-export const createWorstCaseBalancer = (control: Pick<ClusterControl, 'state'>, options: FrontOptions): Balancer =>
-  createFront(options, async (request, forward) => {
-    const backend = chooseWorstNode(await new Promise<ClusterState>((done) => control.state(done)), request)
+export function createWorstCaseBalancer(control: Control, options: FrontOptions): Balancer {
+  const chooseSealedNode = createSealedNodeChooser()
+  const chooseInOutage = (state: ClusterState): Backend | undefined => {
+    const nodes = listRunningNodes(state).filter(({ paused }) => !paused)
+    if (nodes.some((each) => each.role !== 'standby' && !isSealed(each))) return undefined
+    const sealed = nodes.filter(isSealed).map((each) => ({ ...each, isInitialized: each.condition === 'sealed' }))
+    return chooseSealedNode(sealed, activeNode(nodes))
+  }
+  return createFront(options, async (request, forward) => {
+    const state = await readState(control)
+    const sealed = isSealRequest(request) ? chooseInOutage(state) : undefined
+    const backend = sealed ?? chooseWorstNode(state, request)
     return backend === null ? errorResponse(503, 'no healthy node: none is running') : forward(backend)
   })
+}
+
+const readState = (control: Control): Promise<ClusterState> => new Promise((done) => control.state(done))
+
+const isSealed = ({ condition }: NodeControlState): boolean => condition === 'sealed' || condition === 'uninitialized'
+
+const HEALTH = { uninitialized: 501, sealed: 503 } as const
+
+const listSealedNodes = (checks: HealthChecks): readonly SealedNode[] =>
+  checks
+    .statuses()
+    .filter(({ status }) => status === HEALTH.uninitialized || status === HEALTH.sealed)
+    .map(({ node, address, status }) => ({ node, address, isInitialized: status === HEALTH.sealed }))
 
 const createFront = ({ tls, nodePaths }: FrontOptions, balance: ProxyOptions['handle']): Balancer =>
   createProxy({

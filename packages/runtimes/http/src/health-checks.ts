@@ -1,6 +1,6 @@
 /**
- * The health checks of a load balancer: a node is healthy if its last check returned 200. At most one check per node
- * runs.
+ * The health checks of a load balancer: a node is healthy if its last check returned 200. At most one periodic check
+ * per node runs.
  */
 
 import type { NodeId } from '@fourtwelve/protocol'
@@ -16,7 +16,9 @@ export interface HealthChecks {
   readonly first: Promise<void>
   healthy(): readonly CheckedNode[]
   /** The last status of each node; null without a response. */
-  statuses(): readonly { readonly node: NodeId; readonly status: number | null }[]
+  statuses(): readonly (CheckedNode & { readonly status: number | null })[]
+  /** Checks a node at once, and resolves when its status is up to date. */
+  refresh(node: CheckedNode): Promise<void>
   stop(): void
 }
 
@@ -47,9 +49,11 @@ export function startHealthChecks(
   const statuses = new Map<NodeId, number | null>()
   const timers = new Set<NodeJS.Timeout>()
   let isStopped = false
+  const refresh = async ({ node, address }: CheckedNode): Promise<void> => {
+    statuses.set(node, await check(`${address}${path}`, readRunningTime))
+  }
   const watch = async (checked: CheckedNode): Promise<void> => {
-    const status = await check(`${checked.address}${path}`, readRunningTime)
-    statuses.set(checked.node, status)
+    await refresh(checked)
     if (isStopped) return
     const timer = setTimeout(() => {
       timers.delete(timer)
@@ -60,7 +64,8 @@ export function startHealthChecks(
   return {
     first: Promise.all(nodes.map(watch)).then(() => undefined),
     healthy: () => nodes.filter(({ node }) => statuses.get(node) === 200),
-    statuses: () => nodes.map(({ node }) => ({ node, status: statuses.get(node) ?? null })),
+    statuses: () => nodes.map(({ node, address }) => ({ node, address, status: statuses.get(node) ?? null })),
+    refresh,
     stop() {
       isStopped = true
       for (const timer of timers) clearTimeout(timer)

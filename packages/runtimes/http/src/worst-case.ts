@@ -14,18 +14,22 @@ export const isRead = (method: string): boolean => READ_METHODS.has(method)
 /** Scripts wait until this path returns 200, which by default it does only on the active node. */
 const HEALTH_CHECK = /^\/v1\/sys\/health(?:\?|$)/
 
+/** Lists only nodes of the first cluster, because a service token works only in its own cluster. */
+export function listRunningNodes({ nodes }: ClusterState): readonly NodeControlState[] {
+  const [first] = nodes
+  return nodes.filter(
+    ({ node, running }) => running && first !== undefined && clusterOf(node) === clusterOf(first.node),
+  )
+}
+
 /**
  * Prefers the active node for a write or a health check, and otherwise the performance standby that is furthest behind.
- * Only the first cluster is used, because a service token works only in its own cluster.
  */
 export function chooseWorstNode(
   state: ClusterState,
   { method, target }: Pick<HttpRequest, 'method' | 'target'>,
 ): NodeControlState | null {
-  const [first] = state.nodes
-  const running = state.nodes.filter(
-    ({ node, running: isRunning }) => isRunning && first !== undefined && clusterOf(node) === clusterOf(first.node),
-  )
+  const running = listRunningNodes(state)
   const leader = activeNode(running)
   const active = running.find(({ node }) => node === leader)
   const isHeld = ({ node }: NodeControlState): number =>

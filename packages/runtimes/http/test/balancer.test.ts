@@ -90,6 +90,27 @@ describe('a load balancer', () => {
     expect(await reply.json()).toEqual({ errors: ['no healthy node: n0 returned 503, n1 returned 473'] })
   })
 
+  test('passes status, init and unseal to one sealed node, and uses it as soon as it is unsealed', async () => {
+    const [n0, n1] = [await backend('n0', 429), await backend('n1', 501)]
+    const url = await balance([n0, n1, await backend('n2', 501)], false)
+    expect((await fetch(`${url}/v1/sys/health`)).status).toBe(501)
+    expect(await names(`${url}/v1/sys/init`, 2)).toEqual(['n1', 'n1'])
+    n0.health = n1.health = 503
+    await until(async () => (await (await fetch(`${url}/v1/sys/mounts`)).text()).includes('n0 returned 503'))
+    for (const path of ['unseal', 'seal-status', 'leader'])
+      expect(await names(`${url}/v1/sys/${path}`, 2)).toEqual(['n1', 'n1'])
+    n1.health = 429
+    expect(await names(`${url}/v1/sys/unseal`, 1)).toEqual(['n0'])
+    n0.health = 200
+    expect(await names(`${url}/v1/sys/mounts`, 1)).toEqual(['n0'])
+  })
+
+  test('returns 503 for status, init and unseal in an outage without a sealed node', async () => {
+    const url = await balance([await backend('n0', 429), await backend('n1', 474)], true)
+    for (const path of ['seal-status', 'health', 'leader', 'init', 'unseal'])
+      expect((await fetch(`${url}/v1/sys/${path}`)).status).toBe(503)
+  })
+
   test('returns 502 if the node closes the connection, and tries no other node', async () => {
     const url = await balance([await backend('n0', 200)], false)
     expect((await fetch(`${url}/cut`)).status).toBe(502)

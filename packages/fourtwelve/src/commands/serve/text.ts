@@ -26,12 +26,10 @@ export function serveBanner(
   { flags, caFile, style }: ServeTextOptions,
 ): string {
   const { cluster, active, addresses, controlAddress, balancerAddress, isExisting, dialect } = running
-  const { program, variablePrefix: prefix } = dialect
+  const { variablePrefix: prefix } = dialect
   const [, ...others] = active
   const root = running.rootToken()
-  const unknownRoot = isExisting
-    ? 'Root Token: unchanged; only its hash is stored'
-    : `Not initialized. Next: ${program} operator init, and ${program} operator unseal on each node`
+  const unknownRoot = isExisting ? ['Root Token: unchanged; only its hash is stored'] : describeInitialization(running)
   const nodes = Object.entries(addresses).map(([node, address]) => {
     const leader = active.find((each) => clusterOf(each) === clusterOf(node as NodeId)) ?? active[0]
     const model = lagOfLink(served.lag, linkId(leader, node as NodeId))
@@ -67,13 +65,25 @@ export function serveBanner(
     ...(root === null ? [] : [`  export ${prefix}_TOKEN='${root}'`]),
     '',
     ...(cluster.unsealKey === null ? [] : [`  Unseal Key: ${cluster.unsealKey}`]),
-    `  ${root === null ? unknownRoot : `Root Token: ${root}`}`,
+    ...(root === null ? unknownRoot : [`Root Token: ${root}`]).map((line) => `  ${line}`),
     ...(others.length === 0 ? [] : noteLines(SEVERAL_CLUSTERS, style)),
     ...(flags.onePort === true ? noteLines(ONE_PORT, style) : []),
     '',
     style.dim('  Press Ctrl-C to stop.'),
     '',
   ].join('\n')
+}
+
+function describeInitialization({ dialect: { program }, addresses, active }: RunningCluster): readonly string[] {
+  const first = `Not initialized. Next: ${program} operator init, and ${program} operator unseal`
+  const standby = Object.entries(addresses).find(([node]) => node !== active[0])
+  if (standby === undefined) return [first]
+  const [, address] = standby
+  return [
+    first,
+    'Then unseal each standby at its own address, as in:',
+    `  ${program} operator unseal -address=${address}`,
+  ]
 }
 
 const SEVERAL_CLUSTERS: readonly string[] = [

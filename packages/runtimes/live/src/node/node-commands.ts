@@ -3,7 +3,7 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { NodeStatus } from '@fourtwelve/runtime-contract'
 import type { Epoch, HistoryRecord, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
-import type { ReplicationRole } from '@fourtwelve/vault-node'
+import type { NodeState, ReplicationRole } from '@fourtwelve/vault-node'
 import type { NodeFault } from './node-faults.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 
@@ -30,6 +30,7 @@ export type NodeCommand =
 
 export interface LiveStatus extends NodeStatus {
   readonly epoch: Epoch
+  readonly condition: NodeState['condition']
   /** The role of the node's cluster in performance replication, or null. */
   readonly replication: ReplicationRole | null
   /** The committed state as encoded key-value pairs. Only the reply to the `copy` command has it. */

@@ -212,6 +212,7 @@ const nodeStatus = (state: NodeState): LiveStatus => ({
   role: reportedRole(state),
   term: state.raft.term,
   epoch: epochOf(state),
+  condition: state.condition,
   replication: replicationRole(state),
   ...logStatus(state.raft),
 })

@@ -16,11 +16,16 @@ import {
 
 const NO_FORWARDING_FAULT: NodeControlState['forwarding'] = { delay: micros(0), fails: false }
 
+interface ReportedStatus extends Pick<NodeStatus, 'role' | 'term' | 'persisted' | 'applied' | 'chain'> {
+  /** A live node reports its condition, which requests such as `sys/unseal` change without a fault. */
+  readonly condition?: NodeControlState['condition']
+}
+
 /** Returns a node's state for the control API. Pass null as `status` if the node is not running. */
 export function describeNode(
   node: NodeId,
   address: string,
-  status: Pick<NodeStatus, 'role' | 'term' | 'persisted' | 'applied' | 'chain'> | null,
+  status: ReportedStatus | null,
   faults: ActiveFaults,
 ): NodeControlState {
   const { role = null, term = null, persisted = null, applied = null, chain = null } = status ?? {}
@@ -30,7 +35,7 @@ export function describeNode(
     address,
     running: status !== null,
     paused: status !== null && faults.get('pause', node) !== undefined,
-    condition: (status === null ? undefined : faults.get('condition', node)?.condition) ?? 'normal',
+    condition: status === null ? 'normal' : (status.condition ?? faults.get('condition', node)?.condition ?? 'normal'),
     role,
     term,
     persisted,
