@@ -36,6 +36,7 @@ export interface ServeFlags extends TlsChoice, DialectFlag {
   readonly controlPort?: number
   readonly rootToken?: string
   readonly uninitialized?: true
+  readonly kvV1?: true
   readonly allowRemoteKeys?: true
   readonly config?: string
   readonly set?: readonly Setting[]
@@ -131,6 +132,8 @@ export function checkServeFlags(flags: ServeFlags): void {
   if (problem !== undefined) throw new UserError(problem)
   if (uninitialized === true && rootToken !== undefined)
     throw new UserError('--root-token: with --uninitialized, sys/init creates the root token: remove one of them')
+  if (uninitialized === true && flags.kvV1 === true)
+    throw new UserError('--kv-v1: with --uninitialized, the cluster starts without secret/: remove one of them')
   if (balancerPort !== undefined && flags.onePort === true)
     throw new UserError('--balancer-port: with --one-port, the load balancer listens on --port: remove one of them')
   if (balancerPort !== undefined && balancer === undefined)

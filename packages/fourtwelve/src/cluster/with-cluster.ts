@@ -51,6 +51,7 @@ export async function withCluster<Result>(
       tls,
       rootToken: flags.rootToken ?? null,
       defaultRootToken,
+      hasKvV1: flags.kvV1,
       storage: storageOf(flags),
       data: dataDir ?? null,
       allowsRemoteKeys: flags.allowRemoteKeys,

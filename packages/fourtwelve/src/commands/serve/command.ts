@@ -81,6 +81,7 @@ export function addServeCommand(program: Command, { io, finish }: CommandContext
       '--root-token <token>',
       'root token to use (default for a new cluster: VAULT_DEV_ROOT_TOKEN_ID or BAO_DEV_ROOT_TOKEN_ID, otherwise random)',
     )
+    .option('--kv-v1', 'mount KV version 1 at secret/ in a new cluster, as `vault server -dev-kv-v1` does')
     .option('--uninitialized', 'wait for `vault operator init` and `unseal`, as `vault server` does without -dev')
     .option('--data-dir <dir>', 'keep data in this directory (default: temporary)')
     .option(

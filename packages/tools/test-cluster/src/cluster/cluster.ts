@@ -26,6 +26,7 @@ import { parseFaultParameters, type ServeConfig } from '@fourtwelve/scenario'
 import { checkGivenReplies, givenRequests } from '@fourtwelve/scenario/simulated'
 import { exactJson, systemError, UserError } from '@fourtwelve/text'
 import { drawConsole } from './console-page.ts'
+import { KV_V1_REQUESTS } from './kv-v1.ts'
 import { createLiveControl } from './live-control.ts'
 import { createLiveHistory, type LiveHistory } from './live-history.ts'
 import type { WorkerExtra } from './node-worker.ts'
@@ -43,6 +44,8 @@ export interface ServeOptions extends Listening {
   readonly rootToken: string | null
   /** The root token of a new cluster if `rootToken` is null. Default: a random token. */
   readonly defaultRootToken?: string | undefined
+  /** Whether `secret/` of a new cluster is KV version 1 instead of 2. */
+  readonly hasKvV1?: boolean | undefined
   readonly storage: StorageMode
   /** The data directory. With null, a temporary directory is used, or none if the storage is `memory`. */
   readonly data: string | null
@@ -202,6 +205,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
         : createBalancer({
             ...common,
             backends: balanced,
+            control,
             perfStandbyOk,
             dialect: dialectOf(served.config),
             readRunningTime: cluster.readRunningTime,
@@ -280,7 +284,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
       tokenLog: options.tokenLog,
     }
   }
-  const given = givenRequests(served.given)
+  const given = [...(options.hasKvV1 === true ? KV_V1_REQUESTS : []), ...givenRequests(served.given)]
   return startLiveCluster({
     topology: served.topology,
     config: served.config,
