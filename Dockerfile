@@ -22,6 +22,10 @@ FROM $BASE
 COPY --from=build /opt/fourtwelve /opt/fourtwelve
 COPY packages/fourtwelve/image/entrypoint.sh /opt/fourtwelve/
 RUN ln -s /opt/fourtwelve/bin/fourtwelve.js /usr/local/bin/fourtwelve
+# The command `vault` has only `status`, for health checks. It is last on the PATH, so that a real CLI takes precedence.
+COPY --from=build /source/packages/fourtwelve/image/dist/*.js /opt/fourtwelve/image/dist/
+COPY --chmod=755 packages/fourtwelve/image/bin/vault /opt/fourtwelve/image/bin/
+ENV PATH=$PATH:/opt/fourtwelve/image/bin
 # A number, so that Kubernetes can verify runAsNonRoot.
 USER 1000:1000
 # The only place that is written. As a volume, it stays writable with --read-only.

@@ -9,8 +9,8 @@ fail() {
   exit 4
 }
 
-# Sets $token and $address from the flags of `server -dev`. As in Vault, a flag has one or two dashes, and its value
-# follows an equals sign or a space.
+# Sets $token, $address and $kv_option from the flags of `server -dev`. As in Vault, a flag has one or two dashes, and
+# its value follows an equals sign or a space.
 read_dev_flags() {
   is_dev=
   while [ $# -gt 0 ]; do
@@ -28,6 +28,8 @@ read_dev_flags() {
     esac
     case $flag in
       -dev | -dev=true) is_dev=yes ;;
+      -dev-kv-v1 | -dev-kv-v1=true) is_dev=yes kv_option=--kv-v1 ;;
+      -dev-kv-v1=false) kv_option= ;;
       -dev-root-token-id=*) token=${flag#*=} ;;
       -dev-listen-address=*) address=${flag#*=} ;;
       # These flags change nothing that a client can see.
@@ -56,7 +58,7 @@ if [ "$options" = '--root-token=root --lag 300ms --balancer perfstandbyok' ]; th
   [ -z "$VAULT_DEV_ROOT_TOKEN_ID$BAO_DEV_ROOT_TOKEN_ID" ] || options=${options#* }
 fi
 
-token= address= listen_options=
+program=fourtwelve token= address= kv_option= listen_options=
 case "$1 $2" in
   'vault server' | 'bao server') shift ;;
 esac
@@ -64,13 +66,17 @@ esac
 case $1 in
   -h | --help | -V | --version) ;;
   -*) set -- serve "$@" ;;
+  vault)
+    program=vault
+    shift
+    ;;
   server)
     shift
     read_dev_flags "$@"
-    set -- serve $options ${token:+"--root-token=$token"}
+    set -- serve $options $kv_option ${token:+"--root-token=$token"}
     ;;
 esac
-if [ "$1" = serve ]; then
+if [ "$program $1" = 'fourtwelve serve' ]; then
   shift
   case " $*" in
     *' --host'* | *' --port'*) ;;
@@ -86,7 +92,7 @@ fi
 trap 'was_signaled=yes; kill -TERM "$!" 2>/dev/null || exit 143' TERM INT HUP
 # A command in the background would get an empty standard input.
 exec 3<&0
-fourtwelve "$@" <&3 3<&- &
+"$program" "$@" <&3 3<&- &
 # A signal ends the wait before the command has ended.
 while was_signaled=; wait "$!"; code=$?; [ -n "$was_signaled" ]; do :; done
 exit "$code"

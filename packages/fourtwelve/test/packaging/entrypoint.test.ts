@@ -27,6 +27,8 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the entry point', () => {
     ['--lag 1s', { BAO_DEV_LISTEN_ADDRESS: ':1234' }, '--lag 1s --host 0.0.0.0 --port 1234'],
     ['serve --port 9000', { VAULT_DEV_LISTEN_ADDRESS: '127.0.0.1:1234' }, '--port 9000'],
     ['server -dev -dev-no-store-token -log-level debug', {}, DEFAULTS],
+    ['server -dev-kv-v1', {}, `${DEFAULTS} --kv-v1`],
+    ['server -dev -dev-kv-v1=false', {}, DEFAULTS],
     ['bao server -dev', { BAO_DEV_ROOT_TOKEN_ID: 'ci' }, LAG],
     ['vault server --dev --dev-root-token-id a=*', { VAULT_DEV_ROOT_TOKEN_ID: 'ci' }, `${LAG} --root-token=a=*`],
     ['server -dev-root-token-id=ci -dev', { FOURTWELVE_OPTIONS: '--lag 1s' }, '--lag 1s --root-token=ci'],
@@ -45,7 +47,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the entry point', () => {
 
   test.each([
     ['server', 'add -dev'],
-    ['server -dev -dev-kv-v1', '"-dev-kv-v1" is not supported'],
+    ['server -dev -dev-tls', '"-dev-tls" is not supported'],
     ['server -dev -dev-root-token-id', '-dev-root-token-id has no value'],
     ['server -dev -dev-listen-address=8200', '"8200" is not HOST:PORT'],
     ['server -dev -dev-listen-address=vault:', '"vault:" is not HOST:PORT'],

@@ -3,11 +3,11 @@
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { chownSync, existsSync, readFileSync } from 'node:fs'
+import { chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '@fourtwelve/text'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { parse } from 'yaml'
+import { parse, stringify } from 'yaml'
 import { lacks, shouldSkip } from '../../../../test/skip.ts'
 import { COMMAND_MS_MAX, copyExample, folder, must, ROOT, run } from './packed-package.ts'
 import { buildImage, IMAGE, PODMAN } from './podman.ts'
@@ -48,6 +48,39 @@ async function waitUntilHealthy(id: string): Promise<void> {
 async function stopContainer(id: string): Promise<number> {
   await podman(`stop --time 120 ${id}`)
   return Number(await podman(`wait ${id}`))
+}
+
+/** Serves Docker's API for the store of these tests until the test ends. Returns the path of the socket. */
+async function startService(): Promise<string> {
+  const socket = join(folder, `${randomUUID()}.sock`)
+  const service = spawn('sh', ['-c', `exec ${PODMAN} system service --time 0 unix://${socket}`], {
+    stdio: 'ignore',
+  })
+  const ended = once(service, 'exit')
+  onTestFinished(async () => void (service.kill() && (await ended)))
+  await expect.poll(() => existsSync(socket), POLL).toBe(true)
+  return socket
+}
+
+/**
+ * Starts the service `vault` of a Compose file, and waits until its own health check passes. A second file replaces
+ * Compose's bridge with a published port, because a bridge would change the firewall of the machine.
+ */
+async function startWithCompose(file: string): ReturnType<typeof startContainer> {
+  const id = randomUUID()
+  const network = { container_name: id, pull_policy: 'never', network_mode: 'slirp4netns', ports: ['127.0.0.1::8200'] }
+  writeFileSync(join(folder, 'compose.yaml'), file)
+  writeFileSync(join(folder, 'compose.override.yaml'), stringify({ services: { vault: network } }))
+  const variables = `DOCKER_HOST=unix://${await startService()} DOCKER_CONFIG=${folder}/docker`
+  onTestFinished(async () => void (await podman(`rm --force --ignore --volumes --time 0 ${id}`)))
+  await must(`${variables} docker-compose --project-name ${id} up --detach vault`)
+  await waitUntilHealthy(id)
+  const [{ Config, State }] = JSON.parse(await podman(`inspect ${id}`))
+  expect([Config.Healthcheck.Test.join(' '), State.Health.Status]).toEqual([
+    expect.stringContaining('vault status'),
+    'healthy',
+  ])
+  return { id, url: `http://${await podman(`port ${id} 8200`)}` }
 }
 
 const isSkipped =
@@ -91,17 +124,44 @@ describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
     expect(await podman(`logs ${id}`)).toMatch(/lag 300ms[^]*perfstandbyok/)
   })
 
-  test.skipIf(lacks('vault', 'version'))('replaces the dev server in the Compose file of the manual', async () => {
-    const [, diff = ''] =
-      /^```diff\n([^]*?)^```/m.exec(readFileSync(`${ROOT}docs/guides/installation.md`, 'utf8')) ?? []
-    const { vault, setup } = parse(diff.replaceAll(/^(?:-.*\n|.)/gm, '')).services
-    const options = Object.entries(vault.environment).map((pair) => `--env ${pair.join('=')}`)
-    const { id, url } = await startContainer(options.join(' '), vault.command)
-    await podman(`exec ${id} ${vault.healthcheck.test.slice(1).join(' ')}`)
-    await podman(`exec ${id} fourtwelve ctl hold all`)
-    const variables = Object.entries(setup.environment).map((pair) => pair.join('=').replace('http://vault:8200', url))
-    const script = [...setup.entrypoint, ...setup.command].map((word) => shellQuote(word))
-    expect(await must([...variables, ...script].join(' '))).toMatch(/^role_id [^]*^version +1$/m)
+  describe.skipIf(lacks('docker-compose', 'version') || lacks('vault', 'version'))('with Compose', () => {
+    const manual = readFileSync(`${ROOT}docs/guides/installation.md`, 'utf8')
+    const [, diff = ''] = /^```diff\n([^]*?)^```/m.exec(manual) ?? []
+    const before = diff.replaceAll(/^(?:\+.*\n|.)/gm, '')
+    const after = diff.replaceAll(/^(?:-.*\n|.)/gm, '')
+
+    /** Runs the service `setup` with the CLI of this machine, because Vault's image would have to be pulled. */
+    async function expectSetupToPass(address: string): Promise<void> {
+      const { entrypoint, command, environment } = parse(after).services.setup
+      const script = [...entrypoint, ...command].map((word) => shellQuote(word)).join(' ')
+      const out = await must(`VAULT_ADDR=${address} VAULT_TOKEN=${environment.VAULT_TOKEN} ${script}`)
+      expect(out).toMatch(/^role_id [^]*^version +1$/m)
+    }
+
+    test('a dev server is healthy after only its image has changed, until it loses its quorum', async () => {
+      const { id, url } = await startWithCompose(before.replace('image: hashicorp/vault', 'image: fourtwelve'))
+      await podman(`exec ${id} fourtwelve ctl hold all`)
+      await expectSetupToPass(`${url}/n0`)
+      for (const node of ['n1', 'n2']) await podman(`exec ${id} fourtwelve ctl kill ${node}`)
+      await expect
+        .poll(async () => (await run(`${PODMAN} exec ${id} vault status`)).out, POLL)
+        .toContain('no healthy node')
+      expect((await run(`${PODMAN} healthcheck run ${id}`)).code).toBe(1)
+    })
+
+    test('lag does not affect the first run of the manual', async () => {
+      const { id, url } = await startWithCompose(after)
+      await podman(`exec ${id} fourtwelve ctl hold all`)
+      await expectSetupToPass(url)
+    })
+  })
+
+  test('`vault` names a recipe that the image has, and yields to another program of that name', async () => {
+    const { code, out } = await run(`${RUN} --rm ${IMAGE} vault kv get secret/app`)
+    expect([code, out]).toEqual([127, expect.stringContaining("not Vault's CLI")])
+    writeFileSync(join(folder, 'own-vault'), '#!/bin/sh\ntest -f "$1" && echo found\n', { mode: 0o755 })
+    const volume = `--volume ${folder}/own-vault:/usr/bin/vault:ro`
+    expect(await podman(`run --rm ${volume} ${IMAGE} vault ${/\S+\.md/.exec(out)?.[0]}`)).toBe('found')
   })
 
   test('a command that computes in its main thread ends at the signal', async () => {
@@ -153,13 +213,7 @@ client.auth.token.lookup_self()`
     })
 
     test('in Testcontainers', async () => {
-      const socket = join(folder, 'podman.sock')
-      const service = spawn('sh', ['-c', `exec ${PODMAN} system service --time 0 unix://${socket}`], {
-        stdio: 'ignore',
-      })
-      const ended = once(service, 'exit')
-      onTestFinished(async () => void (service.kill() && (await ended)))
-      await expect.poll(() => existsSync(socket), POLL).toBe(true)
+      const socket = await startService()
       copyExample('test_container.py')
       // Ryuk is an image that would have to be pulled.
       const variables = `DOCKER_HOST=unix://${socket} TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CONNECTION_MODE=docker_host TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1`

@@ -1,0 +1,77 @@
+/** The image's command `vault`, on a live cluster and next to the real CLI. */
+
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { lacks } from '../../../../test/skip.ts'
+import { serve } from '../serve-process.ts'
+import { call } from '../vault-calls.ts'
+import { folder, ROOT, run } from './packed-package.ts'
+
+const runOurs = (line: string) => run(line, [`${ROOT}packages/fourtwelve/image/bin`])
+
+/** The indexes rise between two calls. */
+const maskIndexes = (out: string): string => out.replaceAll(/(?<=(?:index|wal)(?:":)? +)\d+/gi, '1')
+
+async function expectSameStatus(address: string, code: number): Promise<void> {
+  for (const [line, read] of [
+    [`VAULT_ADDR=${address}/ vault status`, String],
+    [`VAULT_ADDR=${address}/other vault status --address ${address} -format=json`, JSON.parse],
+  ] as const) {
+    const [ours, real] = await Promise.all([runOurs(line), run(`HOME=${folder} ${line}`)])
+    expect([ours.code, real.code], ours.out).toEqual([code, code])
+    expect(read(maskIndexes(ours.out))).toEqual(read(maskIndexes(real.out)))
+  }
+}
+
+describe('vault status', { timeout: 120_000 }, () => {
+  test.skipIf(lacks('vault', 'version'))('has the output and the exit codes of the real CLI', async () => {
+    const { ready } = await serve({}, '--one-port', '--standbys', '1', '--uninitialized', '--set', 'version=1.19.0+ent')
+    const { n0, n1 } = ready.addresses
+    await expectSameStatus(n0, 2)
+    const { keys } = (await call(n0, 'PUT', 'sys/init', { body: { secret_shares: 1, secret_threshold: 1 } })).body
+    await expect.poll(async () => (await call(n1, 'GET', 'sys/health')).status, { timeout: 60_000 }).toBe(503)
+    await expectSameStatus(n0, 2)
+    for (const address of [n0, n1]) {
+      await call(address, 'PUT', 'sys/unseal', { body: { key: keys[0] } })
+      await expectSameStatus(address, 0)
+    }
+  })
+
+  test('asks its own cluster by default, verifies certificates, and fails when the server has ended', async () => {
+    const file = join(folder, 'ready.json')
+    const { ready, end } = await serve({}, '--standbys', '0', '--tls', '--ready-file', file)
+    const status = `vault status -address=${ready.vault_addr}`
+    expect((await runOurs(`FOURTWELVE_READY_FILE=${file} vault status`)).code).toBe(0)
+    expect(await runOurs(status)).toEqual({ code: 1, out: expect.stringContaining('certificate') })
+    expect((await runOurs(`${status} -tls-skip-verify`)).code).toBe(0)
+    expect((await runOurs(`VAULT_CACERT=${ready.ca_file} ${status}`)).code).toBe(0)
+    await end('SIGTERM')
+    expect(await runOurs(status)).toEqual({ code: 1, out: expect.stringContaining('ECONNREFUSED') })
+  })
+
+  test.each([
+    [503, 'no healthy node', '{"errors":["no healthy node"]}'],
+    [200, 'no seal status', '{}'],
+    [200, 'too long', ' '.repeat(100_000)],
+  ])('fails for a %i: %s', async (status, message, body) => {
+    const server = createServer((_, response) => response.writeHead(status).end(body)).listen(0, '127.0.0.1')
+    onTestFinished(() => void server.close())
+    await once(server, 'listening')
+    const ended = await runOurs(`vault status -address=http://127.0.0.1:${server.address().port}`)
+    expect(ended).toEqual({ code: 1, out: expect.stringContaining(message) })
+  })
+})
+
+test.each([
+  ['kv get secret/app', 127, /not Vault's CLI[^]*"Replace a dev server"/],
+  ['status', 1, /no cluster is ready/],
+  ['status -help', 0, /^Usage/],
+  ['status -address', 1, /-address has no value/],
+  ['status -address=8200', 1, /"8200" is not a URL/],
+  ['status -format=yaml', 1, /use table or json/],
+  ['status now', 1, /"now" is not supported/],
+])('vault %s exits with %i', async (words, code, message) => {
+  expect(await runOurs(`FOURTWELVE_READY_FILE= vault ${words}`)).toEqual({ code, out: expect.stringMatching(message) })
+})
