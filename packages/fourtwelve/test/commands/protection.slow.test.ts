@@ -122,6 +122,19 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     context.expect(listChanged()).toEqual([])
   })
 
+  test('after SIGKILL, an apply fails with a message, and other calls run', async (context) => {
+    const { shell, start, read, waitFor } = createProject(context, { 'main.tf': MAIN })
+    await shell(`tofu ${APPLY} value=mine`)
+    const program = 'echo "$PATH" > path; touch started; while kill -0 $PPID; do sleep .1; done'
+    const { child, ended } = start(['exec', ...ONE_NODE, '--', 'sh', '-c', program])
+    await waitFor('started')
+    child.kill('SIGKILL')
+    await ended
+    const calls = `tofu ${APPLY} value=test 2> refusal || echo failed; tofu init > /dev/null; tofu output -raw value`
+    context.expect(await shell(`PATH=$(cat path); ${calls}`)).toBe('failed\nmine')
+    context.expect(read('refusal')).toMatch(/"tofu apply" was not run.*has ended/s)
+  })
+
   test('a real apply that holds the lock keeps its state, although our command wrote that state too', async (context) => {
     const waitInShell = (name) => `until [ -e ${name} ] || [ ! -e main.tf ]; do sleep .1; done`
     const { shell, start, waitFor } = createProject(context, {

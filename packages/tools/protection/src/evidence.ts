@@ -9,17 +9,20 @@ import { resolveLinks, type SavedEntry } from './file-snapshot.ts'
 import { appendPaths, readPaths, readRunFile, RUN_FILES } from './saved-copies.ts'
 import { removeBackupSuffix } from './state-files.ts'
 import type { TerraformCall } from './terraform-calls.ts'
-import { parseCallLog } from './terraform-wrapper.ts'
+import { parseReportedCalls } from './wrapper-script.ts'
 import { listWrittenPaths, predictWorkspaces } from './written-paths.ts'
 
 /** Returns whether there is evidence that a run's commands wrote `path`, which now has the content `entry`. */
 export type HasWritten = (path: string, entry: SavedEntry | undefined) => boolean
 
+type IsIntercepted = (call: TerraformCall) => boolean
+
 export class Evidence {
   readonly #directory: string
   readonly #tokenFiles: readonly string[]
   #expectedCalls: readonly TerraformCall[] = []
-  #takenCalls = 0
+  #isIntercepted: IsIntercepted = () => false
+  #reportedPaths = new Set<string>()
   #takenHandOvers = 0
 
   constructor(directory: string, tokenFiles: readonly string[]) {
@@ -27,10 +30,20 @@ export class Evidence {
     this.#tokenFiles = tokenFiles
   }
 
-  /** Sets the calls that are known from the text of the commands that run next. */
-  expect(calls: readonly TerraformCall[]): void {
+  /**
+   * Sets the calls that are known from the text of the commands that run next. A call that a wrapper intercepts is no
+   * evidence, because the wrapper reports whether it really happens.
+   */
+  expect(calls: readonly TerraformCall[], isIntercepted: IsIntercepted): void {
     this.#expectedCalls = predictWorkspaces(calls)
-    appendPaths(this.#directory, RUN_FILES.expected, this.#expectedCalls.flatMap(listWrittenPaths))
+    this.#isIntercepted = isIntercepted
+    this.#publish(this.#listExpectedPaths())
+  }
+
+  /** Adds the paths of a call that a wrapper is about to start. */
+  report(paths: readonly string[]): void {
+    for (const path of paths) this.#reportedPaths.add(path)
+    this.#publish(paths)
   }
 
   /**
@@ -38,24 +51,29 @@ export class Evidence {
    * `takeNew`.
    */
   takeNew(): HasWritten {
-    const calls = this.#readCalls().slice(this.#takenCalls)
+    const reported = this.#reportedPaths
     const handedOver = readPaths(this.#directory, RUN_FILES.handedOver).slice(this.#takenHandOvers)
-    this.#takenCalls += calls.length
+    this.#reportedPaths = new Set()
     this.#takenHandOvers += handedOver.length
-    return this.#combine([...this.#expectedCalls, ...calls], handedOver.map(resolveLinks))
+    return this.#combine([...this.#listExpectedPaths(), ...reported, ...handedOver])
   }
 
   /** Returns the evidence from all tokens and calls since the start of the run. The run may be another process's. */
   readAll(): HasWritten {
-    return this.#combine(this.#readCalls(), readPaths(this.#directory, RUN_FILES.expected))
+    const logged = parseReportedCalls(readRunFile(this.#directory, RUN_FILES.calls)).flatMap(listWrittenPaths)
+    return this.#combine([...logged, ...readPaths(this.#directory, RUN_FILES.expected)])
   }
 
-  #readCalls(): readonly TerraformCall[] {
-    return parseCallLog(readRunFile(this.#directory, RUN_FILES.calls))
+  #listExpectedPaths(): readonly string[] {
+    return this.#expectedCalls.filter((call) => !this.#isIntercepted(call)).flatMap(listWrittenPaths)
   }
 
-  #combine(calls: readonly TerraformCall[], paths: readonly string[]): HasWritten {
-    const written = new Set([...paths, ...calls.flatMap(listWrittenPaths)])
+  #publish(paths: readonly string[]): void {
+    appendPaths(this.#directory, RUN_FILES.expected, paths.map(resolveLinks))
+  }
+
+  #combine(paths: readonly string[]): HasWritten {
+    const written = new Set(paths.map(resolveLinks))
     const tokenLog = join(this.#directory, RUN_FILES.tokens)
     return (path, entry) =>
       this.#tokenFiles.includes(path)

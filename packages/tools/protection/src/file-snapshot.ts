@@ -5,7 +5,7 @@
 
 import { UserError } from '@fourtwelve/text'
 import * as fs from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { findKind } from './user-commands.ts'
 
 interface SavedFile {
@@ -30,10 +30,14 @@ export type FileSnapshot = ReadonlyMap<string, SavedEntry>
 
 const SNAPSHOT_BYTES_MAX = 1_024 * 2 ** 20
 
-/** Reads the given paths into memory. Throws UserError if the total size of the files exceeds `SNAPSHOT_BYTES_MAX`. */
-export function takeSnapshot(paths: readonly string[]): FileSnapshot {
+/**
+ * Reads the given paths into memory. Throws UserError if their size, together with that of the files in `held`, exceeds
+ * `SNAPSHOT_BYTES_MAX`.
+ */
+export function takeSnapshot(paths: readonly string[], held: FileSnapshot = new Map()): FileSnapshot {
   const snapshot = new Map<string, SavedEntry>()
   let bytes = 0
+  for (const entry of held.values()) if (typeof entry === 'object') bytes += entry.bytes.length
   for (const path of paths) {
     const kind = findKind(path)
     if (kind === 'directory') snapshot.set(path, kind)
@@ -57,7 +61,7 @@ function readFile(path: string, bytesMax: number): SavedFile | null {
     const { mode, mtime, size } = fs.statSync(path)
     if (size > bytesMax)
       throw new UserError(
-        `${path} cannot be saved, because the Terraform state below this directory exceeds ${SNAPSHOT_BYTES_MAX / 2 ** 20} MiB: run the command in a subdirectory`,
+        `${path} cannot be saved, because the Terraform state to protect exceeds ${SNAPSHOT_BYTES_MAX / 2 ** 20} MiB: run the command in a subdirectory, or with a smaller state`,
       )
     return { bytes: fs.readFileSync(path), mode, modified: mtime, link: readLink(path) }
   } catch (error) {
@@ -82,6 +86,23 @@ export function resolveLinks(path: string): string {
     return fs.realpathSync(path)
   } catch {
     return dirname(path) === path ? path : join(resolveLinks(dirname(path)), basename(path))
+  }
+}
+
+/** Makes a path absolute as the operating system does: `link/..` is the parent of the link's target. */
+export function resolvePath(directory: string, path: string): string {
+  if (process.platform === 'win32') return resolve(directory, path)
+  let resolved = isAbsolute(path) ? '/' : directory
+  for (const name of path.split('/')) resolved = name === '..' ? dirname(resolveLinks(resolved)) : join(resolved, name)
+  return resolved
+}
+
+/** Lists the names in a directory, which are none if it is missing or unreadable. */
+export function listNames(directory: string): readonly string[] {
+  try {
+    return fs.readdirSync(directory)
+  } catch {
+    return []
   }
 }
 

@@ -5,9 +5,17 @@ import { basename, isAbsolute, relative } from 'node:path'
 import { resolveLinks } from './file-snapshot.ts'
 import { DIRECTORIES_MAX, startStateSearch, STATE_FILE, type StateSearch } from './state-files.ts'
 import { readBackend } from './terraform-backend.ts'
-import { findTerraformCall, isTerraform, listStateFlagFiles, type TerraformCall } from './terraform-calls.ts'
+import {
+  findTerraformCall,
+  isTerraform,
+  listBackendFlagPaths,
+  listStateFlagFiles,
+  splitArguments,
+  type TerraformCall,
+} from './terraform-calls.ts'
 import {
   findKind,
+  INHERITED_PATH,
   listCallsInScript,
   listNamedPaths,
   listProgramCalls,
@@ -32,10 +40,16 @@ export interface ProtectionPlan {
    */
   readonly changedDirectories: readonly string[]
   readonly warnings: readonly string[]
+  /**
+   * Returns the warning for a call that is about to change the state of a directory, whose backend has the given type.
+   * Returns null if the state is local, if remote state is allowed, or if `warnings` already names the directory.
+   */
+  describeRemoteChange(directory: string, type: string): string | null
 }
 
 /** The width to which an error message is wrapped, so that it fits into 80 columns after the prefix `fourtwelve: `. */
 const MESSAGE_COLUMNS = 68
+const CANNOT_RESTORE = 'fourtwelve cannot restore it. --allow-remote-state hides this warning.'
 
 /**
  * Works out which Terraform state the user's commands could change. Throws UserError if a direct call of Terraform
@@ -48,7 +62,7 @@ export function planProtection(
   cwd: string = process.cwd(),
 ): ProtectionPlan {
   const parse = (command: UserCommand | undefined): readonly ProgramCall[] =>
-    command === undefined ? [] : listProgramCalls(command, cwd, env)
+    command === undefined ? [] : listProgramCalls(command, cwd, { ...env, PATH: INHERITED_PATH })
   const setupCalls = parse(commands.setup)
   const mainCalls = commands.main.flatMap(parse)
   const calls = [...setupCalls, ...mainCalls]
@@ -57,15 +71,15 @@ export function planProtection(
   const named = [...new Set(otherCalls.flatMap((call) => listNamedPaths(call, env)))]
   const configurations = named.filter((path) => findKind(path) === 'directory' && readBackend(path) !== null)
 
-  const extraWords = Object.entries(env).flatMap(([name, text]) =>
-    name.startsWith('TF_CLI_ARGS') ? (text?.split(/[\s"']+/) ?? []) : [],
-  )
+  const extraArguments = Object.keys(env)
+    .filter((name) => name.startsWith('TF_CLI_ARGS'))
+    .map((name) => splitArguments(env[name]))
   const directories = [cwd, ...configurations, ...terraformCalls.map(({ directory }) => directory)]
   const files = [
-    ...named.filter((path) => STATE_FILE.test(path)).flatMap((path) => [path, `${path}.backup`]),
-    ...terraformCalls.flatMap(({ words, directory }) => listStateFlagFiles(words, directory)),
-    ...directories.flatMap((directory) => listStateFlagFiles(extraWords, directory)),
-  ]
+    ...named.filter((path) => STATE_FILE.test(path)),
+    ...terraformCalls.flatMap(({ words, directory }) => listFlagFiles(words, directory)),
+    ...directories.flatMap((directory) => extraArguments.flatMap((words) => listFlagFiles(words, directory))),
+  ].flatMap((path) => [path, `${path}.backup`])
   const search = startStateSearch(directories.map(resolveLinks), files, env['TF_DATA_DIR'] || '.terraform')
   if (!allowsRemoteState) for (const call of terraformCalls) refuseRemoteChange(call, search.configurations, cwd)
   // A script that runs Terraform can compute its working directory, so every Terraform directory that was found may be
@@ -80,23 +94,35 @@ export function planProtection(
     ...terraformCalls.flatMap(({ changesState, directory }) => (changesState ? [directory] : [])),
     ...(runsTerraform ? configurations : []),
   ]
-  const parsedCalls = {
-    setup: setupCalls.flatMap((call) => listKnownCalls(call, env)),
-    main: mainCalls.flatMap((call) => listKnownCalls(call, env)),
+  const warnedOf = suspected.find((directory) => describeRemoteBackend(directory, cwd) !== null)
+  return {
+    parsedCalls: { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) },
+    search,
+    changedDirectories: [...new Set(changed.map(resolveLinks))],
+    warnings,
+    describeRemoteChange(directory, type) {
+      const backend = describeRemoteBackend(directory, cwd, type)
+      if (backend === null || allowsRemoteState || directory === warnedOf) return null
+      return `warning: ${backend}. Your command is about to change that state, and ${CANNOT_RESTORE}`
+    },
   }
-  return { parsedCalls, search, changedDirectories: [...new Set(changed.map(resolveLinks))], warnings }
 }
+
+const listFlagFiles = (words: readonly string[], directory: string): readonly string[] => [
+  ...listStateFlagFiles(words, directory),
+  ...listBackendFlagPaths(words, directory).flatMap(({ setting, path }) => (setting === 'path' ? [path] : [])),
+]
 
 /**
  * Lists the calls of Terraform in a command, and those that its shell script makes by a path or with a `PATH` of its
  * own. The script's other calls are left to the wrapper, which sees whether they really happen.
  */
-function listKnownCalls(call: ProgramCall, inherited: Environment): readonly TerraformCall[] {
+function listKnownCalls(call: ProgramCall): readonly TerraformCall[] {
   const direct = findTerraformCall(call)
   if (direct !== null) return [direct]
   return listCallsInScript(call)
     .flatMap((each) => findTerraformCall(each) ?? [])
-    .filter(({ program, env }) => basename(program) !== program || env['PATH'] !== inherited['PATH'])
+    .filter(({ program, env }) => basename(program) !== program || env['PATH'] !== INHERITED_PATH)
 }
 
 /** Formats a path for a message: relative if it is inside the working directory, and unchanged otherwise. */
@@ -109,8 +135,11 @@ export function showPath(path: string, cwd: string = process.cwd()): string {
  * Returns a clause such as `infra keeps its Terraform state in the backend "s3"`, or null if the directory's state is
  * local.
  */
-function describeRemoteBackend(directory: string, cwd: string): string | null {
-  const type = readBackend(directory)?.type ?? 'local'
+function describeRemoteBackend(
+  directory: string,
+  cwd: string,
+  type: string = readBackend(directory)?.type ?? 'local',
+): string | null {
   const place = directory === cwd ? 'this directory' : showPath(directory, cwd)
   return type === 'local' ? null : `${place} keeps its Terraform state in the backend "${type}"`
 }
@@ -136,7 +165,7 @@ function warnOfRemoteState(configurations: readonly string[], cwd: string): read
   if (backends.length === 0) return []
   const others = backends.length === 1 ? '' : ` (${backends.length} directories have a remote backend)`
   return [
-    `warning: ${backends[0]}${others}. If your command runs Terraform there, it changes that state, and fourtwelve cannot restore it. --allow-remote-state hides this warning.`,
+    `warning: ${backends[0]}${others}. If your command runs Terraform there, it changes that state, and ${CANNOT_RESTORE}`,
   ]
 }
 

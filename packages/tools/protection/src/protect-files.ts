@@ -2,14 +2,23 @@
  * Protects the token file and local Terraform state while the user's commands run (docs/guides/your-files.md).
  * Invariants:
  * - A file is restored or deleted only with evidence that our commands wrote it, and only while it is not locked.
- * - A file is copied to the disk before any command starts, and no content is replaced without a copy and a message.
+ * - A file is copied to the disk before any command starts, or else before the first wrapped call that can write it.
+ * - No content is replaced without a copy and a message.
  */
 
 import { UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { CallCopier } from './call-copier.ts'
 import { Evidence } from './evidence.ts'
-import { hasSameContent, isSame, listChanges, type FileSnapshot } from './file-snapshot.ts'
+import {
+  hasSameContent,
+  isSame,
+  listChanges,
+  resolveLinks,
+  type FileSnapshot,
+  type SavedEntry,
+} from './file-snapshot.ts'
 import { inheritEnvironment } from './inherited-environment.ts'
 import {
   describeError,
@@ -24,10 +33,14 @@ import { listOtherRuns, type OtherRun } from './other-runs.ts'
 import { showPath, type ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
 import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
-import { installWrappers } from './terraform-wrapper.ts'
+import { readPlannedBackend } from './saved-plan.ts'
+import { readBackend } from './terraform-backend.ts'
+import type { TerraformCall } from './terraform-calls.ts'
+import { TerraformWrappers } from './terraform-wrapper.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
 import type { Environment } from './user-commands.ts'
 import { listTokenFiles } from './vault-files.ts'
+import { listWritablePaths, listWrittenPaths, predictWorkspaces } from './written-paths.ts'
 
 interface ProtectionOptions {
   /**
@@ -70,62 +83,61 @@ class Protection {
   readonly #tokenFiles: readonly string[]
   readonly #evidence: Evidence
   readonly #files: TrackedFiles
-  readonly #original: FileSnapshot
   readonly #replacer: Replacer
+  readonly #copier: CallCopier
+  readonly #wrappers: TerraformWrappers
+  readonly #said = new Set<string>()
+  /** The content that every run of the main command starts from. */
+  #afterSetup = new Map<string, SavedEntry>()
 
   constructor(plan: ProtectionPlan, options: ProtectionOptions, copies: SavedCopies) {
-    const { env, say } = options
+    const { env } = options
     const { directory } = copies
     this.#plan = plan
     this.#options = options
     this.#copies = copies
     this.#tokenFiles = listTokenFiles(env)
     this.#evidence = new Evidence(directory, this.#tokenFiles)
-    const listPaths = (): readonly string[] => [...plan.search.listPaths(), ...this.#tokenFiles]
-    const paths = listPaths()
-    this.#files = new TrackedFiles(paths, {
+    this.#copier = new CallCopier(plan.search, copies)
+    const listPaths = (): readonly string[] => [...this.#copier.listPaths(), ...this.#tokenFiles]
+    this.#files = new TrackedFiles({
       listPaths,
       listOtherRuns: () => this.#listOtherRuns(),
       evidence: this.#evidence,
+      saveOriginals: (paths, originals) => this.#saveOriginals(paths, originals),
     })
-    this.#original = new Map(this.#files.users)
+    this.#files.track(listPaths())
     this.#replacer = new Replacer(this.#files.current, copies)
-    warnOfOutsideResources(this.#original, plan.changedDirectories, say)
+    warnOfOutsideResources(this.#files.original, plan.changedDirectories, this.#sayOnce)
 
-    copies.write(ORIGINALS, this.#original, this.#original.keys())
-    appendPaths(directory, RUN_FILES.saved, [...this.#original.keys()])
-    appendPaths(
-      directory,
-      RUN_FILES.protected,
-      paths.filter((path) => this.#mayRestore(path)),
-    )
-    this.#evidence.expect(plan.parsedCalls.setup)
-    const wrappers = installWrappers(join(directory, RUN_FILES.wrappers), join(directory, RUN_FILES.calls), env)
-    this.env = { ...inheritEnvironment(env), ...wrappers }
+    this.#wrappers = new TerraformWrappers(join(directory, RUN_FILES.wrappers), env, (call) => this.#prepareCall(call))
+    this.env = { ...inheritEnvironment(env), ...this.#wrappers.env }
+    this.#expect(plan.parsedCalls.setup, {})
     this.tokenLog = join(directory, RUN_FILES.tokens)
     process.on('exit', this.end)
   }
 
   /**
    * Marks the start of the main command, also if there was no setup. Returns a function that undoes what our commands
-   * have done to the Terraform state since then.
+   * have done to the Terraform state since then. `variables` are those that the setup passes to the main command.
    */
-  endSetup(): () => void {
+  endSetup(variables: Environment = {}): () => void {
     const { current, ours } = this.#files
     const isOurState = (path: string): boolean => ours.has(path) && !this.#tokenFiles.includes(path)
     if (this.#options.restoresState) this.#examine()
     // The setup's state is copied now, because it may be the only record of resources outside Vault.
     const written = [...ours].filter(isOurState)
     this.#replacer.copy(written)
-    warnOfTemporaryState(written, this.#original, this.#options.say)
-    this.#evidence.expect(this.#plan.parsedCalls.main)
+    warnOfTemporaryState(written, this.#files.original, this.#options.say)
+    this.#expect(this.#plan.parsedCalls.main, variables)
     const afterSetup = new Map(current)
+    this.#afterSetup = afterSetup
     return () => {
       for (const path of this.#examine()) if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
       const failures = this.#replacer.replace(listChanges(afterSetup, current).filter(isOurState), afterSetup)
       for (const [path, reason] of failures)
         throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
-      this.#evidence.expect(this.#plan.parsedCalls.main)
+      this.#expect(this.#plan.parsedCalls.main, variables)
     }
   }
 
@@ -133,6 +145,7 @@ class Protection {
   readonly end = (): void => {
     if (!process.listeners('exit').includes(this.end)) return
     process.off('exit', this.end)
+    this.#wrappers.stop()
     try {
       const left = this.#restore()
       this.#copies.close((copy) => left.some((file) => file.copy === copy))
@@ -143,6 +156,51 @@ class Protection {
     }
   }
 
+  #saveOriginals(paths: readonly string[], originals: FileSnapshot): void {
+    const { directory } = this.#copies
+    const restorable = paths.filter((path) => this.#mayRestore(path))
+    this.#copies.write(ORIGINALS, originals, originals.keys())
+    appendPaths(directory, RUN_FILES.saved, [...originals.keys()])
+    appendPaths(directory, RUN_FILES.protected, restorable)
+  }
+
+  #expect(calls: readonly TerraformCall[], variables: Environment): void {
+    const searchPath = variables['PATH'] ?? this.env['PATH'] ?? ''
+    this.#evidence.expect(calls, (call) => this.#wrappers.intercepts(call, searchPath))
+  }
+
+  /** Copies what a call that waits in its wrapper can write. Returns null, or the reason why that has failed. */
+  #prepareCall(reported: TerraformCall): string | null {
+    const [call = reported] = predictWorkspaces([reported])
+    const written = listWrittenPaths(call)
+    try {
+      for (const path of this.#copier.addPaths(listWritablePaths(call), this.#files))
+        setEntry(this.#afterSetup, path, this.#files.current.get(path))
+      if (call.changesState) this.#copier.copyChanges(written)
+    } catch (error) {
+      const reason = describeError(error)
+      // The wrapper prints the reason too, but a test or `grade` may hide its output.
+      this.#sayOnce(`error: Terraform is not allowed to change a state that has no copy: ${reason}`)
+      if (call.changesState) return reason
+    }
+    if (call.changesState) this.#warnOfChange(call)
+    this.#evidence.report(written)
+    return null
+  }
+
+  #warnOfChange(call: TerraformCall): void {
+    const directory = resolveLinks(call.directory)
+    const backend = readPlannedBackend(call) ?? readBackend(directory)
+    const warning = this.#plan.describeRemoteChange(directory, backend?.type ?? 'local')
+    if (warning !== null) this.#sayOnce(warning)
+    warnOfOutsideResources(this.#files.original, [directory], this.#sayOnce)
+  }
+
+  readonly #sayOnce = (message: string): void => {
+    if (!this.#said.has(message)) this.#options.say(message)
+    this.#said.add(message)
+  }
+
   /**
    * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
    */
@@ -150,6 +208,7 @@ class Protection {
     const { users, current, ours, mixed } = this.#files
     const { directory } = this.#copies
     appendPaths(directory, RUN_FILES.ending, [])
+    this.#copier.releaseTemporary(this.#files)
     this.#files.examine()
     const changed = listChanges(users, current).filter((path) => ours.has(path))
     const restorable = changed.filter((path) => this.#mayRestore(path))
@@ -161,10 +220,10 @@ class Protection {
     )
 
     const left = [
-      ...listChanges(this.#original, users).flatMap((path) =>
+      ...listChanges(this.#files.original, users).flatMap((path) =>
         this.#leave(
           path,
-          this.#original,
+          this.#files.original,
           mixed.has(path) ? 'another process changed the file afterwards, so compare it with the copy' : null,
         ),
       ),
@@ -179,7 +238,7 @@ class Protection {
       restored: undone.filter((path) => users.has(path)),
       deleted: undone.filter((path) => !users.has(path)),
       handedOver: handedOver.filter((path) => !disputed.includes(path)),
-      hasDiscarded: this.#replacer.hasCopies(),
+      hasDiscarded: this.#replacer.hasCopies() || this.#copier.hasIntermediateCopies(),
       outsideResource: this.#replacer.outsideResource,
       left,
     }
@@ -210,7 +269,7 @@ class Protection {
     const entry = earlier.get(path)
     if (typeof entry !== 'object')
       return typeof this.#files.current.get(path) === 'object' ? [{ path, copy: null, reason }] : []
-    const folder = isSame(entry, this.#original.get(path)) ? ORIGINALS : UPDATED
+    const folder = isSame(entry, this.#files.original.get(path)) ? ORIGINALS : UPDATED
     const copy = this.#copies.locate(folder, path)
     if (folder === UPDATED || !existsSync(copy)) this.#copies.write(folder, earlier, [path])
     return [{ path, copy, reason }]
@@ -218,6 +277,7 @@ class Protection {
 
   /** Examines the files, and copies those that the user has changed, because our next command may overwrite them. */
   #examine(): readonly string[] {
+    for (const path of this.#copier.releaseTemporary(this.#files)) this.#afterSetup.delete(path)
     const changedByOthers = this.#files.examine()
     this.#copies.write(UPDATED, this.#files.users, changedByOthers)
     appendPaths(this.#copies.directory, RUN_FILES.updated, changedByOthers)

@@ -8,13 +8,14 @@
 import { createDir, dirError } from '@fourtwelve/files'
 import { findLockHolder } from '@fourtwelve/test-cluster'
 import { systemError, UserError } from '@fourtwelve/text'
+import { createHash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import type { FileSnapshot } from './file-snapshot.ts'
+import { listNames, type FileSnapshot } from './file-snapshot.ts'
 import type { Environment } from './user-commands.ts'
 
-/** The folder with the files as they were when the run started. */
+/** The folder with the files as they were when the run started, or before the first call that could write them. */
 export const ORIGINALS: string = 'original'
 /** The folder with the newest content of the files that the user has changed during the run. */
 export const UPDATED: string = 'updated'
@@ -27,10 +28,11 @@ export const RUN_FILES = {
   updated: 'updated-paths',
   /** Lists the paths that the run restores if its commands write them, including paths that do not exist yet. */
   protected: 'protected-paths',
-  /** Lists the paths that the run's commands write according to their text. */
+  /** Lists the paths that the run's commands write, according to the wrappers or to their text. */
   expected: 'expected-paths',
   /** Lists the paths that other runs have written, and have left to this run to restore. */
   handedOver: 'handed-over-paths',
+  /** Only format 2 has this log of the wrappers, whose paths are missing from its `expected-paths`. */
   calls: 'terraform-calls',
   tokens: 'token-digests',
   wrappers: 'wrappers',
@@ -40,7 +42,7 @@ export const RUN_FILES = {
 } as const
 
 /** A directory without a format file has format 1, whose lock, `saved-paths` and originals are read in the same way. */
-const FORMAT = 2
+const FORMAT = 3
 
 /** Maps the directory of each run of this process to the file descriptor of its lock. */
 const ownLocks = new Map<string, number>()
@@ -48,6 +50,8 @@ const ownLocks = new Map<string, number>()
 export class SavedCopies {
   readonly directory: string
   readonly #stores: readonly string[]
+  /** Maps the path of each copy to the digest of its content. */
+  readonly #digests = new Map<string, string>()
 
   /** Creates and locks the directory of a new run. Throws if that fails. */
   constructor(env: Environment) {
@@ -75,6 +79,7 @@ export class SavedCopies {
     for (const path of paths) {
       const entry = snapshot.get(path)
       const copy = this.locate(name, path)
+      this.#digests.delete(copy)
       try {
         if (entry === undefined) fs.rmSync(copy, { recursive: true, force: true })
         if (entry === 'directory') fs.mkdirSync(copy, { recursive: true, mode: 0o700 })
@@ -82,10 +87,17 @@ export class SavedCopies {
         fs.mkdirSync(dirname(copy), { recursive: true, mode: 0o700 })
         this.#hideFromGit()
         fs.writeFileSync(copy, entry.bytes, { mode: 0o600, flush: true })
+        this.#digests.set(copy, computeDigest(entry.bytes))
       } catch (error) {
         throw new UserError(`${path} cannot be copied to ${this.directory}: ${systemError(error)}`)
       }
     }
+  }
+
+  /** Returns whether this run has a copy with this content on the disk. */
+  hasCopyOf(bytes: Buffer): boolean {
+    const wanted = computeDigest(bytes)
+    return [...this.#digests].some(([copy, digest]) => digest === wanted && fs.existsSync(copy))
   }
 
   locate(name: string, path: string): string {
@@ -120,6 +132,8 @@ export class SavedCopies {
     if (!fs.existsSync(file)) fs.writeFileSync(file, '*\n')
   }
 }
+
+const computeDigest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 
 export const findHome = (env: Environment): string => env['HOME'] || homedir()
 
@@ -174,12 +188,4 @@ function prune(path: string, isNeeded: (copy: string) => boolean): void {
   if (isNeeded(path)) return
   for (const name of listNames(path)) prune(join(path, name), isNeeded)
   if (listNames(path).length === 0) fs.rmSync(path, { recursive: true, force: true })
-}
-
-function listNames(directory: string): readonly string[] {
-  try {
-    return fs.readdirSync(directory)
-  } catch {
-    return []
-  }
 }

@@ -2,6 +2,7 @@
 
 import { readdirSync, type Dirent } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { listNames } from './file-snapshot.ts'
 import { CONFIGURATION_FILE, listBackendPaths } from './terraform-backend.ts'
 import { findKind } from './user-commands.ts'
 
@@ -29,6 +30,14 @@ const SKIPPED: ReadonlySet<string> = new Set(['.git', '.terraform', 'node_module
 
 /** Returns the path of the state that a backup belongs to. Any other path is returned unchanged. */
 export const removeBackupSuffix = (path: string): string => path.replace(/(?:\.\d{9,})?\.backup$/, '')
+
+/** Lists a path, the path of its usual backup, and its existing backups with a time in their names. */
+export function listWithBackups(path: string): readonly string[] {
+  const backups = listNames(dirname(path))
+    .filter((name) => removeBackupSuffix(name) === basename(path))
+    .map((name) => join(dirname(path), name))
+  return [...new Set([path, `${path}.backup`, ...backups])]
+}
 
 /**
  * Searches `roots` and their subdirectories for Terraform state. `named` has additional state files that the user's

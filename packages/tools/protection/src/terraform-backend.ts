@@ -3,8 +3,8 @@
 import { INPUT_BYTES_MAX, readTextFile } from '@fourtwelve/files'
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { tryJson } from '@fourtwelve/text'
-import { readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { listNames, resolvePath } from './file-snapshot.ts'
 import { findKind } from './user-commands.ts'
 
 export interface Backend {
@@ -17,7 +17,7 @@ export interface Backend {
   readonly paths: readonly BackendPath[]
 }
 
-interface BackendPath {
+export interface BackendPath {
   /** `path` is the state of the default workspace, and `workspace_dir` is the parent directory of the others. */
   readonly setting: string
   readonly path: string
@@ -69,19 +69,40 @@ function readInitializedPaths(directory: string, dataDirectory: string): readonl
 
 const makeAbsolute = (directory: string, { setting, path }: BackendPath): BackendPath => ({
   setting,
-  path: resolve(directory, path),
+  path: resolvePath(directory, path),
 })
 
+/** Describes a backend whose settings are given as an object. */
+export const toBackend = (type: string, settings: JsonValue, directory: string): Backend => ({
+  type,
+  paths: listJsonPaths(settings).map((each) => makeAbsolute(directory, each)),
+})
+
+/** Lists the locations in one value of `-backend-config`, which is either `NAME=VALUE` or a file of settings. */
+export function readBackendConfig(value: string, directory: string): readonly BackendPath[] {
+  const [, name, setting = ''] = /^([^=]*)=(.*)$/s.exec(value) ?? []
+  if (name !== undefined) return toBackend('local', { [name.trim()]: setting }, directory).paths
+  const text = readText(resolvePath(directory, value))
+  const paths = value.endsWith('.json') ? listJsonPaths(tryJson(text) ?? null) : listHclPaths(removeComments(text))
+  return paths.map((each) => makeAbsolute(directory, each))
+}
+
+const removeComments = (text: string): string =>
+  text.replaceAll(STRING_OR_COMMENT, (_, quoted?: string) => quoted ?? '')
+
+const listHclPaths = (code: string): readonly BackendPath[] =>
+  Array.from(code.matchAll(/\b(path|workspace_dir)\s*=\s*"([^"]+)"/g), ([, setting = '', path = '']) => ({
+    setting,
+    path,
+  }))
+
 function findHclBackends(text: string): readonly Backend[] {
-  const code = text.replaceAll(STRING_OR_COMMENT, (_, quoted?: string) => quoted ?? '')
+  const code = removeComments(text)
   return [...code.matchAll(/^\s*terraform\s*\{/gm)].flatMap(({ index }) => {
     const block = cutBlock(code.slice(index))
     const found = /\b(?:backend\s*"?([\w-]+)"?|cloud)\s*\{/.exec(block)
     if (found === null) return []
-    const settings = cutBlock(block.slice(found.index)).matchAll(/\b(path|workspace_dir)\s*=\s*"([^"]+)"/g)
-    return [
-      { type: found[1] ?? 'cloud', paths: Array.from(settings, ([, setting = '', path = '']) => ({ setting, path })) },
-    ]
+    return [{ type: found[1] ?? 'cloud', paths: listHclPaths(cutBlock(block.slice(found.index))) }]
   })
 }
 
@@ -120,12 +141,4 @@ function listFields(value: JsonValue | undefined, name: string): readonly JsonVa
 export function readText(path: string): string {
   const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX) : { text: '' }
   return 'text' in read ? read.text : ''
-}
-
-function listNames(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory)
-  } catch {
-    return []
-  }
 }

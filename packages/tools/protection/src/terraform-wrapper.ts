@@ -1,42 +1,99 @@
-/**
- * Records the calls of Terraform that a script or `make` starts. A shell script at the front of `PATH` appends each
- * call to a log, and then replaces itself with the installed program.
- */
+/** Puts wrappers for Terraform at the front of `PATH`, and answers the calls that they report (`wrapper-script.ts`). */
 
-import { shellQuote } from '@fourtwelve/text'
+import { showControlCharacters } from '@fourtwelve/text'
 import * as fs from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
-import { findTerraformCall, type TerraformCall } from './terraform-calls.ts'
-import { findKind, type Environment } from './user-commands.ts'
+import { delimiter, isAbsolute, join, resolve } from 'node:path'
+import { listNames } from './file-snapshot.ts'
+import { readRunFile } from './saved-copies.ts'
+import type { TerraformCall } from './terraform-calls.ts'
+import { findKind, INHERITED_PATH, type Environment } from './user-commands.ts'
+import { COPIED, formatWrapper, parseReportedCalls } from './wrapper-script.ts'
+
+/** Copies the files that a call can write. Returns null, or the reason why that has failed. */
+type PrepareCall = (call: TerraformCall) => string | null
 
 const PROGRAMS = ['terraform', 'tofu']
 const INSTALLATION_FOLDERS = ['etc', 'lib', 'libexec', 'plugins', 'share']
-/** The wrapper records these variables besides the workspace, because they affect which files a call writes. */
-const VARIABLES = [
-  'TF_DATA_DIR',
-  'TF_CLI_ARGS',
-  ...['apply', 'destroy', 'import', 'init', 'refresh', 'taint', 'untaint'].map((name) => `TF_CLI_ARGS_${name}`),
-]
-/** Every field in the log ends with a zero byte, and every call ends with this field. */
-const END_OF_CALL = 'fourtwelve:end'
+/** The requests are polled, because `fs.watch` misses changes on some file systems. */
+const POLL_INTERVAL_MS = 20
 
-/**
- * Writes a wrapper for each installed program into `folder`, and returns the variables that activate the wrappers.
- * Windows gets no wrappers.
- */
-export function installWrappers(folder: string, log: string, env: Environment): Environment {
-  const searchPath = env['PATH']
-  if (searchPath === undefined || process.platform === 'win32') return {}
-  const wrappers = PROGRAMS.flatMap((name) => {
+export class TerraformWrappers {
+  /** The variables that activate the wrappers. */
+  readonly env: Environment = {}
+  readonly #folder: string
+  readonly #requests: string
+  readonly #answers: string
+  readonly #timer: NodeJS.Timeout | undefined
+
+  /** Writes a wrapper for each installed program into `folder`. Windows gets no wrappers. */
+  constructor(folder: string, env: Environment, prepareCall: PrepareCall) {
+    this.#folder = folder
+    this.#requests = join(folder, 'requests')
+    this.#answers = join(folder, 'answers')
+    const searchPath = env['PATH']
+    if (searchPath === undefined || process.platform === 'win32') return
+    const directories = PROGRAMS.flatMap((name) => this.#install(name, searchPath) ?? [])
+    if (directories.length === 0) return
+    this.env = { PATH: [...directories, searchPath].join(delimiter) }
+    this.#timer = setInterval(() => this.#answerRequests(prepareCall), POLL_INTERVAL_MS).unref()
+  }
+
+  /**
+   * Returns whether a call from the text of a command is sure to reach a wrapper if it runs. `searchPath` is the `PATH`
+   * that the command starts with.
+   */
+  intercepts({ program, followsPath, env }: TerraformCall, searchPath: string): boolean {
+    const own = this.#locate(program)
+    if (!followsPath || !PROGRAMS.includes(program) || !isExecutable(join(own, program))) return false
+    const entries = (env['PATH'] ?? '').replaceAll(INHERITED_PATH, () => searchPath).split(delimiter)
+    // The text of a command does not show reliably what it adds to `PATH`, as in `PATH=$(pwd)/bin:$PATH`. So only the
+    // entries in front of the wrapper that are existing directories without the program are harmless.
+    const mayHaveProgram = (entry: string): boolean =>
+      !isAbsolute(entry) || findKind(entry) !== 'directory' || isExecutable(join(entry, program))
+    return entries.find(mayHaveProgram) === own
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+  }
+
+  #locate(name: string): string {
+    return join(this.#folder, name, 'bin')
+  }
+
+  /** Writes one wrapper and returns its directory, or returns null if the program is not installed. */
+  #install(name: string, searchPath: string): string | null {
     const program = findProgram(name, searchPath)
-    if (program === undefined) return []
-    const directory = join(folder, name, 'bin')
-    fs.mkdirSync(directory, { recursive: true })
-    fs.writeFileSync(join(directory, name), formatWrapper(program, directory, log), { mode: 0o700 })
-    linkInstallation(program, join(folder, name))
-    return [directory]
-  })
-  return { PATH: [...wrappers, searchPath].join(delimiter) }
+    if (program === undefined) return null
+    const directory = this.#locate(name)
+    for (const each of [directory, this.#requests, this.#answers]) fs.mkdirSync(each, { recursive: true })
+    const script = formatWrapper({
+      name,
+      directory,
+      program,
+      // Bash is preferred because dash drops variables such as `TF_VAR_db-name`. With `-p`, Bash ignores `BASH_ENV`.
+      shell: isExecutable('/bin/bash') ? '/bin/bash -p' : '/bin/sh',
+      sleep: findProgram('sleep', `/bin:/usr/bin:${searchPath}`) ?? 'sleep',
+      requests: this.#requests,
+      answers: this.#answers,
+    })
+    fs.writeFileSync(join(directory, name), script, { mode: 0o700 })
+    linkInstallation(program, join(this.#folder, name))
+    return directory
+  }
+
+  #answerRequests(prepareCall: PrepareCall): void {
+    for (const id of listNames(this.#requests)) {
+      const [call] = parseReportedCalls(readRunFile(this.#requests, id))
+      if (call === undefined) continue
+      try {
+        fs.rmSync(join(this.#requests, id))
+        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(prepareCall(call) ?? COPIED)}\n`)
+      } catch {
+        // A wrapper that gets no answer, as on a full disk, refuses the call at its time limit.
+      }
+    }
+  }
 }
 
 /** Links the program's other folders, because scripts find them as in `$(dirname "$(command -v tofu)")/../plugins`. */
@@ -45,32 +102,6 @@ function linkInstallation(program: string, prefix: string): void {
     const installed = resolve(fs.realpathSync(program), '..', '..', name)
     if (findKind(installed) === 'directory') fs.symlinkSync(installed, join(prefix, name))
   }
-}
-
-function formatWrapper(program: string, directory: string, log: string): string {
-  // Bash is preferred because dash drops variables such as `TF_VAR_db-name`. With `-p`, Bash does not read `BASH_ENV`.
-  return `#!${isExecutable('/bin/bash') ? '/bin/bash -p' : '/bin/sh'}
-(
-  start=$(pwd -P)
-  case $1 in -chdir=*) CDPATH= cd -P -- "\${1#-chdir=}" ;; esac
-  [ -n "$TF_WORKSPACE" ] || read -r TF_WORKSPACE <"\${TF_DATA_DIR:-.terraform}/environment"
-  printf '%s\\000' "$start" "$TF_WORKSPACE" ${VARIABLES.map((name) => `"$${name}"`).join(' ')} "$@" ${END_OF_CALL}
-) 2>/dev/null >>${shellQuote(log)}
-# The wrapper removes itself from PATH, because a version manager that searches PATH would call it again.
-fourtwelve_entry=${shellQuote(directory + delimiter)}
-case $PATH in *"$fourtwelve_entry"*) PATH=\${PATH%%"$fourtwelve_entry"*}\${PATH#*"$fourtwelve_entry"} ;; esac
-exec ${shellQuote(program)} "$@"
-`
-}
-
-/** Parses the log of the wrappers. A call that is still being appended is left out. */
-export function parseCallLog(log: string): readonly TerraformCall[] {
-  const records = log.split(`\0${END_OF_CALL}\0`).slice(0, -1)
-  return records.flatMap((record) => {
-    const [directory = '', workspace, ...fields] = record.split('\0')
-    const env = { ...Object.fromEntries(VARIABLES.map((name, at) => [name, fields[at]])), TF_WORKSPACE: workspace }
-    return findTerraformCall({ words: ['terraform', ...fields.slice(VARIABLES.length)], directory, env }) ?? []
-  })
 }
 
 const findProgram = (name: string, searchPath: string): string | undefined =>

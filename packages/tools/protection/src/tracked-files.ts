@@ -5,7 +5,7 @@
  */
 
 import type { Evidence } from './evidence.ts'
-import { isSame, listChanges, readEntry, takeSnapshot, type SavedEntry } from './file-snapshot.ts'
+import { isSame, listChanges, readEntry, takeSnapshot, type FileSnapshot, type SavedEntry } from './file-snapshot.ts'
 import type { OtherRun } from './other-runs.ts'
 import { isLocked } from './state-locks.ts'
 
@@ -13,30 +13,53 @@ interface Sources {
   readonly listPaths: () => readonly string[]
   readonly listOtherRuns: () => readonly OtherRun[]
   readonly evidence: Evidence
+  /** Writes the first copies of newly tracked paths to the disk, or throws. */
+  readonly saveOriginals: (paths: readonly string[], originals: FileSnapshot) => void
 }
 
 export class TrackedFiles {
+  /** The user's content of each file when it was first tracked. */
+  readonly original: Map<string, SavedEntry> = new Map()
   /** For each file, the newest content that came from the user and not from a run of fourtwelve. */
-  readonly users: Map<string, SavedEntry>
+  readonly users: Map<string, SavedEntry> = new Map()
   /** The content of each file when it was last examined or replaced. */
-  readonly current: Map<string, SavedEntry>
+  readonly current: Map<string, SavedEntry> = new Map()
   /** The paths that our commands have changed since the user last did. */
   readonly ours: Set<string> = new Set()
   /** The paths that somebody else has changed while they held what our commands had written. */
   readonly mixed: Set<string> = new Set()
   readonly #sources: Sources
   /** The states that the user's Terraform had locked at the start of the interval, and may therefore have written. */
-  #locked: ReadonlySet<string>
+  #locked: ReadonlySet<string> = new Set()
 
-  constructor(paths: readonly string[], sources: Sources) {
+  constructor(sources: Sources) {
     this.#sources = sources
+  }
+
+  /** Reads and saves paths that were not tracked before. If saving throws, they stay untracked. */
+  track(paths: readonly string[]): void {
     // Another run can start or end while the snapshot is taken, so the runs are listed both before and after it.
-    const earlierRuns = sources.listOtherRuns()
-    this.current = new Map(takeSnapshot(paths))
-    this.users = new Map(this.current)
-    const runs = [...sources.listOtherRuns(), ...earlierRuns]
-    for (const path of paths) this.#learnFromOtherRun(path, runs)
-    this.#locked = listLocked(paths, runs)
+    const earlierRuns = this.#sources.listOtherRuns()
+    const snapshot = takeSnapshot(paths, this.current)
+    const runs = [...this.#sources.listOtherRuns(), ...earlierRuns]
+    const originals = new Map<string, SavedEntry>()
+    try {
+      for (const path of paths) {
+        for (const files of [this.current, this.users]) setEntry(files, path, snapshot.get(path))
+        this.#learnFromOtherRun(path, runs)
+        for (const files of [this.original, originals]) setEntry(files, path, this.users.get(path))
+      }
+      this.#sources.saveOriginals(paths, originals)
+    } catch (error) {
+      for (const path of paths) this.forget(path)
+      throw error
+    }
+    this.#locked = new Set([...this.#locked, ...listLocked(paths, runs)])
+  }
+
+  /** Treats a path as if it had never existed. */
+  forget(path: string): void {
+    for (const files of [this.original, this.users, this.current]) files.delete(path)
   }
 
   /** Reads the files again, and returns the paths that somebody other than our commands has changed. */

@@ -18,12 +18,24 @@ export interface ProgramCall {
   /** The working directory of the program, after every `cd` before it. */
   readonly directory: string
   readonly env: Environment
+  /** Whether `env.PATH` decides which program a name runs. A sourced file or a shell function can change that. */
+  readonly followsPath: boolean
 }
+
+/** Stands for the `PATH` that a command starts with, which is not known yet when its text is read. */
+export const INHERITED_PATH: string = '<inherited PATH>'
 
 /** The size of the largest script that is searched for the paths it mentions. */
 const SCRIPT_BYTES_MAX = 2 ** 20
 const SHELL = /^(?:(?:ba|da|z|k)?sh|cmd|pwsh|powershell)$/
 const SCRIPT_FLAG = /^(?:-[a-z]*c|\/c|-command)$/i
+/** Matches the flags with which a shell reads the user's profile. */
+const PROFILE_FLAG = /^(?:-[a-z]*[il][a-z]*|--login)$/
+/** Matches the shell commands that can change which program a name runs, in ways that the text does not show. */
+const CHANGES_LOOKUP = /^(?:\.|source|eval|alias|function|hash)$/
+const TERRAFORM_FUNCTION = /\b(?:terraform|tofu)\s*\(\s*\)/
+/** Matches the words in launchers that pass `PATH` on, such as `timeout 60s`, but not `sudo` or `mise exec`. */
+const PLAIN_LAUNCHER = /^(?:env|exec|command|time|timeout|nice|nohup|xargs|[\d.]+[smh]?)$/
 const DECLARATION = /^(?:export|set|local|readonly|declare)$/
 const ASSIGNMENT = /^(\w+)=(.*)$/s
 /**
@@ -57,6 +69,7 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
   const pushedDirectories: string[] = []
   let directory = start
   let words: string[] = []
+  let followsPath = true
   const endCall = (): void => {
     const callEnv = { ...env }
     for (const [, name, value] of words.map((word) => ASSIGNMENT.exec(word) ?? []))
@@ -72,13 +85,20 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
     if (first === 'pushd') pushedDirectories.push(directory)
     if (first === 'cd' || first === 'pushd') directory = resolve(directory, expandHome(target, env))
     else if (first === 'popd') directory = pushedDirectories.pop() ?? directory
-    else if (scriptAt > 0) calls.push(...listProgramCalls(words.slice(scriptAt).join(' '), directory, callEnv))
-    else if (first !== undefined && !BUILT_INS.has(first)) calls.push({ words, directory, env: callEnv })
+    else if (scriptAt > 0) {
+      const shellAt = words.findIndex(isShell)
+      const readsProfile = words.slice(shellAt, scriptAt).some((word) => PROFILE_FLAG.test(word))
+      const isPlainShell = followsPath && !readsProfile && keepsPath(words.slice(0, shellAt))
+      for (const call of listProgramCalls(words.slice(scriptAt).join(' '), directory, callEnv))
+        calls.push({ ...call, followsPath: call.followsPath && isPlainShell })
+    } else if (first !== undefined && !BUILT_INS.has(first)) calls.push({ words, directory, env: callEnv, followsPath })
+    if (CHANGES_LOOKUP.test(first ?? '')) followsPath = false
     words = []
   }
   if (typeof command !== 'string') words = [...command]
   else
     for (const line of command.replaceAll(/\\\r?\n/g, '').split(/\r?\n/)) {
+      if (TERRAFORM_FUNCTION.test(line)) followsPath = false
       for (const entry of splitWords(line)) {
         if (typeof entry === 'string') words.push(expandVariables(entry, env))
         else endCall()
@@ -90,6 +110,10 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
   endCall()
   return calls
 }
+
+/** Returns whether a program that follows these words is looked up in the `PATH` that the text shows. */
+export const keepsPath = (launcher: readonly string[]): boolean =>
+  launcher.every((word) => ASSIGNMENT.test(word) || PLAIN_LAUNCHER.test(word))
 
 const isShell = (word: string): boolean => SHELL.test(nameProgram(word))
 

@@ -1,13 +1,29 @@
 /** Works out which files a call of Terraform writes. */
 
-import { join, resolve } from 'node:path'
-import { resolveLinks } from './file-snapshot.ts'
+import { basename, dirname, join } from 'node:path'
+import { listNames, resolveLinks, resolvePath } from './file-snapshot.ts'
+import { readPlannedBackend } from './saved-plan.ts'
 import { WORKSPACES } from './state-files.ts'
-import { listBackendPaths, readText } from './terraform-backend.ts'
-import { listStateFlagFiles, type TerraformCall } from './terraform-calls.ts'
+import { listBackendPaths, readBackend, readText, type BackendPath } from './terraform-backend.ts'
+import {
+  listBackendFlagPaths,
+  listFlagValues,
+  listOperands,
+  listStateFlagFiles,
+  type TerraformCall,
+} from './terraform-calls.ts'
+import { findKind } from './user-commands.ts'
+
+/** Where a local backend keeps the state of the default workspace, and the directories of the other workspaces. */
+interface Location {
+  readonly state: string
+  readonly workspaces: string
+}
 
 const DEFAULT_WORKSPACE = 'default'
 const STATE = 'terraform.tfstate'
+/** Terraform writes this file if it cannot save the state in its backend. */
+const EMERGENCY_STATE = 'errored.tfstate'
 
 /**
  * Sets `TF_WORKSPACE` in calls that are about to run in this order. A call without that variable gets the workspace
@@ -24,45 +40,77 @@ export function predictWorkspaces(calls: readonly TerraformCall[]): readonly Ter
 }
 
 /**
- * Lists the files and directories that a call writes, with symbolic links resolved. A state also stands for its
- * backups. The call's `TF_WORKSPACE` must name the workspace that it runs in.
+ * Lists the files and directories that a call writes. A state also stands for its backups. The call's `TF_WORKSPACE`
+ * must name the workspace that it runs in.
  */
 export function listWrittenPaths(call: TerraformCall): readonly string[] {
   return [
     ...(call.words[0] === 'init' ? [join(locateDataDirectory(call), STATE)] : []),
     ...(selectsWorkspace(call) ? [locateSelection(call)] : []),
     ...(call.changesState ? listStatePaths(call) : []),
-  ].map(resolveLinks)
+  ].map(resolveParent)
 }
+
+/**
+ * Lists what a call writes, and what it may write besides: any `init` can migrate states after a question, and a
+ * concurrent call can select another workspace.
+ */
+export function listWritablePaths(call: TerraformCall): readonly string[] {
+  const possible = [...listAllWorkspaces(call), locateSelection(call), join(call.directory, EMERGENCY_STATE)]
+  return [...new Set([...listWrittenPaths(call), ...possible.map(resolveParent)])]
+}
+
+/** Resolves the links that lead to a file, but not the file itself, because Terraform puts a backup beside the link. */
+const resolveParent = (path: string): string => join(resolveLinks(dirname(path)), basename(path))
 
 function listStatePaths(call: TerraformCall): readonly string[] {
   const { words, directory, env } = call
   const [subcommand] = words
-  if (subcommand === 'workspace') return listWorkspacePaths(call, findWorkspaceArgument(call))
+  if (subcommand === 'init') return listAllWorkspaces(call)
+  if (subcommand === 'workspace') return listWorkspacePaths(locateCurrent(call), findWorkspaceArgument(call))
   const named = listStateFlagFiles(words, directory)
-  if (words.some((word) => /^--?state(?:=|$)/.test(word))) return named
-  // A migration also empties the state at the default location.
-  const migrated = subcommand === 'init' ? [join(directory, STATE)] : []
-  return [...named, ...migrated, ...listWorkspacePaths(call, env['TF_WORKSPACE'] || DEFAULT_WORKSPACE)]
+  if (listFlagValues(words, 'state').length > 0) return named
+  return [...named, ...listWorkspacePaths(locateCurrent(call), env['TF_WORKSPACE'] || DEFAULT_WORKSPACE)]
 }
 
-function listWorkspacePaths(call: TerraformCall, workspace: string): readonly string[] {
-  const { directory } = call
-  const configured = listBackendPaths(directory, locateDataDirectory(call))
-  const locate = (name: string, fallback: string): string =>
-    configured.find(({ setting }) => setting === name)?.path ?? join(directory, fallback)
-  if (workspace === DEFAULT_WORKSPACE) return [locate('path', STATE)]
-  const parent = locate('workspace_dir', WORKSPACES)
-  return [parent, join(parent, workspace), join(parent, workspace, STATE)]
+/** Lists the paths of every workspace. For `init`, that includes both ends of a migration. */
+function listAllWorkspaces(call: TerraformCall): readonly string[] {
+  const { words, directory } = call
+  const locations = [locateCurrent(call)]
+  if (words[0] === 'init') {
+    const next = [...listBackendFlagPaths(words, directory), ...(readBackend(directory)?.paths ?? [])]
+    // A migration also empties the states at the default location.
+    locations.push(locate(next, directory), locate([], directory))
+  }
+  const names = locations.flatMap(({ workspaces }) =>
+    listNames(workspaces).filter((name) => findKind(join(workspaces, name)) === 'directory'),
+  )
+  const paths = locations.flatMap((each) =>
+    [DEFAULT_WORKSPACE, ...names].flatMap((name) => listWorkspacePaths(each, name)),
+  )
+  return [...new Set(paths)]
 }
+
+function locateCurrent(call: TerraformCall): Location {
+  const { directory } = call
+  return locate(readPlannedBackend(call)?.paths ?? listBackendPaths(directory, locateDataDirectory(call)), directory)
+}
+
+function locate(configured: readonly BackendPath[], directory: string): Location {
+  const find = (name: string, fallback: string): string =>
+    configured.find(({ setting }) => setting === name)?.path ?? join(directory, fallback)
+  return { state: find('path', STATE), workspaces: find('workspace_dir', WORKSPACES) }
+}
+
+const listWorkspacePaths = ({ state, workspaces }: Location, name: string): readonly string[] =>
+  name === DEFAULT_WORKSPACE ? [state] : [workspaces, join(workspaces, name), join(workspaces, name, STATE)]
 
 const selectsWorkspace = ({ words: [subcommand, action] }: TerraformCall): boolean =>
   subcommand === 'workspace' && (action === 'new' || action === 'select')
 
-const findWorkspaceArgument = ({ words }: TerraformCall): string =>
-  words.slice(2).find((word) => !word.startsWith('-')) ?? ''
+const findWorkspaceArgument = (call: TerraformCall): string => listOperands(call)[2] ?? ''
 
 const locateDataDirectory = ({ directory, env }: TerraformCall): string =>
-  resolve(directory, env['TF_DATA_DIR'] || '.terraform')
+  resolvePath(directory, env['TF_DATA_DIR'] || '.terraform')
 
 const locateSelection = (call: TerraformCall): string => join(locateDataDirectory(call), 'environment')

@@ -1,16 +1,30 @@
 /** Two runs overlap with each other, and with the user's own applies and logins. */
 
 import fc from 'fast-check'
-import { execFileSync } from 'node:child_process'
-import { chmodSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import { lacksOnWindows } from '../../../../test/skip.ts'
 import { createProject, TOKEN_FILE } from './project.ts'
 
-const FILES = ['a/terraform.tfstate', 'b/terraform.tfstate', TOKEN_FILE]
-/** This program writes a state as `tofu apply` does. The real OpenTofu is too slow for hundreds of calls. */
-const TOFU = '#!/bin/sh\nprintf %s "$3" > "${1#-chdir=}/terraform.tfstate"\n'
+/** Maps each state to the command that writes `$TEXT` to it. Only the first state is found before the command runs. */
+const COMMANDS = {
+  'a/terraform.tfstate': 'tofu -chdir=a apply',
+  '../outside/terraform.tfstate': 'cd ../outside; tofu apply',
+  '../flag.json': 'tofu apply -state=../flag.json',
+  '../backend.json': 'tofu -chdir=b init -backend-config=dev.hcl; tofu -chdir=b apply',
+}
+const FILES = [...Object.keys(COMMANDS), TOKEN_FILE]
+const CONFIGURATIONS = {
+  'a/main.tf': '',
+  '../outside/main.tf': '',
+  'b/main.tf': '',
+  'b/dev.hcl': 'path = "../../backend.json"',
+}
+/** This program writes files as OpenTofu does, which is too slow for hundreds of calls. */
+const TOFU = `if [ "$2" = init ]; then
+  mkdir -p b/.terraform
+  echo '{"backend":{"type":"local","config":{"path":"../../backend.json"}}}' > b/.terraform/terraform.tfstate
+else printf %s "$TEXT" > "$STATE"; fi`
 
 const anyRun = fc.constantFrom('first', 'second')
 const anyFile = fc.constantFrom(...FILES)
@@ -20,12 +34,11 @@ const anyStep = fc.oneof(
   { weight: 2, arbitrary: fc.record({ who: anyRun, does: fc.constantFrom('next-trial', 'next-trial', 'end') }) },
 )
 
-function checkInterleaving(existing, steps) {
+async function checkInterleaving(existing, steps) {
   const initial = Object.fromEntries(existing.map((file) => [file, `original ${file}`]))
-  const project = createProject({ ...initial, 'a/main.tf': '', 'b/main.tf': '', '../bin/tofu': TOFU })
+  const project = createProject({ ...initial, ...CONFIGURATIONS })
   const { at, read, said } = project
-  chmodSync(at('../bin/tofu'), 0o700)
-  project.env.PATH = at('../bin')
+  project.installTofu(TOFU)
   const running = new Map()
   const writtenByUser = new Set()
   const writtenByRuns = new Set()
@@ -43,6 +56,15 @@ function checkInterleaving(existing, steps) {
     }
   }
 
+  /** Writes a state through the wrapper, and checks that the user's content in it has a copy by then. */
+  async function apply({ env }, file, text) {
+    const before = read(file)
+    const { code } = await project.shell({ env: { ...env, TEXT: text, STATE: at(file) } }, COMMANDS[file])
+    expect([code, read(file)]).toEqual([0, text])
+    const copies = project.readCopies().map((copy) => copy.text)
+    if (/^(?:user|original)/.test(before)) expect(copies).toContain(before)
+  }
+
   try {
     for (const [number, { who, does, file }] of steps.entries()) {
       const text = `${who} ${number}`
@@ -56,7 +78,7 @@ function checkInterleaving(existing, steps) {
       if (does === 'write') {
         writtenByRuns.add(file)
         if (file === TOKEN_FILE) project.logIn(run.protection, text)
-        else execFileSync('tofu', [`-chdir=${file[0]}`, 'apply', text], { cwd: at('.'), env: run.protection.env })
+        else await apply(run.protection, file, text)
       }
       if (does === 'next-trial') watch(() => (run.reset ??= run.protection.endSetup())())
       if (does === 'end') {
@@ -78,7 +100,10 @@ function checkInterleaving(existing, steps) {
 test.skipIf(lacksOnWindows('shell syntax'))(
   'a file that only the user wrote is untouched, one that only runs wrote is restored, and all replaced content has a named copy',
   () =>
-    fc.assert(fc.property(fc.subarray(FILES), fc.array(anyStep, { maxLength: 16, size: 'max' }), checkInterleaving), {
-      numRuns: runs(40, 2000),
-    }),
+    fc.assert(
+      fc.asyncProperty(fc.subarray(FILES), fc.array(anyStep, { maxLength: 16, size: 'max' }), checkInterleaving),
+      {
+        numRuns: runs(20, 400),
+      },
+    ),
 )

@@ -1,6 +1,7 @@
 /** A temporary project whose files stand for the user's. */
 
 import { openTokenLog } from '@fourtwelve/test-cluster'
+import { execFile } from 'node:child_process'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -25,8 +26,8 @@ export function createProject(files: Record<string, string>, variables: Record<s
   const said: string[] = []
   const say = (...lines) => said.push(lines.join('\n'))
   const plan = (setup, allows = false, main = setup) => planProtection({ setup, main: [main] }, allows, env, at('.'))
-  const protect = (setup = 'tofu apply', { restoresState = true, main = setup } = {}) =>
-    protectFiles(plan(setup, false, main), { restoresState, env, say })
+  const protect = (setup = 'tofu apply', { restoresState = true, main = setup, allows = false } = {}) =>
+    protectFiles(plan(setup, allows, main), { restoresState, env, say })
   const logIn = ({ tokenLog }, token: string) => {
     openTokenLog(tokenLog)({ path: 'auth/token/lookup-self', token, status: 200, responseBody: {} })
     write(TOKEN_FILE, token)
@@ -45,5 +46,18 @@ export function createProject(files: Record<string, string>, variables: Record<s
     readCopies()
       .map(({ folder, text }) => `${folder} ${text}`)
       .toSorted()
-  return { at, env, write, read, plan, protect, logIn, said, store, readCopies, listCopies }
+  /** Installs a script as the `tofu` on `PATH`. */
+  const installTofu = (script: string) => {
+    write('../bin/tofu', `#!/bin/sh\n${script}\n`)
+    fs.chmodSync(at('../bin/tofu'), 0o700)
+    env.PATH = `${at('../first')}:${at('../bin')}:/usr/bin:/bin`
+  }
+  /** Runs a command without blocking this thread, which must answer the wrapper. */
+  const shell = (protection, command: string) =>
+    new Promise((resolve) =>
+      execFile('/bin/sh', ['-ec', command], { cwd: at('.'), env: protection.env }, (error, out, err) =>
+        resolve({ code: error?.code ?? 0, out, err }),
+      ),
+    )
+  return { installTofu, shell, at, env, write, read, plan, protect, logIn, said, store, readCopies, listCopies }
 }

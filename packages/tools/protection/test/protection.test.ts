@@ -99,6 +99,8 @@ describe('local files', () => {
     ['tofu -chdir=../infra apply', '../infra/terraform.tfstate', {}],
     ['sh up.sh', '../infra/terraform.tfstate', { 'up.sh': 'cd ../infra; /bin/tofu apply', '../infra/a.tf': '' }],
     ['pushd ../infra > /dev/null && tofu apply', '../infra/terraform.tfstate', {}],
+    ['tofu init -force-copy -backend-config=a.hcl', '../my.json', { 'a.hcl': 'path = "../my.json"\r\n# path = "b"' }],
+    ['tofu init -force-copy -backend-config a.json', '../my.json', { 'a.json': '{"path": "../my.json"}' }],
     ['tofu apply -state ../my.json', '../my.json', {}],
     ['tofu init -migrate-state -backend-config=path=../my.json', '../my.json', {}],
     ['tofu apply', '../my.json', { 'a.tf': 'terraform {\n backend "local" { path = "../my.json" }\n}' }],
@@ -209,6 +211,21 @@ describe('local files', () => {
     write(join(run, 'original', at('terraform.tfstate').replace(':', '')), 'mine')
     protect().end()
     expect(said).toEqual([expect.stringContaining('an earlier run was killed')])
+  })
+
+  test('a live run in format 2 provides the original of a state that its wrapper has logged', () => {
+    const { protect, write, read, at, store } = createProject({ 'terraform.tfstate': 'mine' })
+    const earlier = protect('make')
+    const run = join(
+      store,
+      fs.readdirSync(store).find((name) => name !== '.gitignore'),
+    )
+    fs.writeFileSync(join(run, 'format'), '2\n')
+    fs.writeFileSync(join(run, 'terraform-calls'), `${at('.')}${'\0'.repeat(11)}apply\0fourtwelve:end\0`)
+    write('terraform.tfstate', 'temporary')
+    protect().end()
+    earlier.end()
+    expect(read('terraform.tfstate')).toBe('mine')
   })
 
   test('each run starts from the state of the setup, and every discarded state is kept', () => {

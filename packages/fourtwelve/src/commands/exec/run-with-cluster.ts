@@ -55,7 +55,7 @@ export function runWithCluster(
             : await (await import('./set-up.ts')).setUp(setupCommand, running, env, io, signal, countRequests)
         if (setup === null) return codeOfSignal(await signal)
         try {
-          files.endSetup()
+          files.endSetup(setup?.variables)
           if (setup !== undefined) {
             await running.cluster.collectRecords()
             tally = createRequestTally(dialect)

@@ -76,6 +76,7 @@ async function gradeOnCluster(
     say: (...message) => say(io.stderr, ...message),
   })
   const progress = startProgressLine(io, 'Grading the client: it runs once or more for each trial.')
+  let setupVariables: Readonly<Record<string, string>> = {}
   return withServer((server) =>
     gradeClient({
       stage: server.stage,
@@ -87,9 +88,12 @@ async function gradeOnCluster(
       until: flags.until ?? null,
       always: flags.always ?? null,
       ignoredFields: flags.ignoreField ?? [],
-      onSetup,
+      onSetup(variables) {
+        setupVariables = variables
+        onSetup(variables)
+      },
       warn: (warning) => say(io.stderr, warning),
-      saveLocalState: () => files.endSetup(),
+      saveLocalState: () => files.endSetup(setupVariables),
       tokenLog: files.tokenLog,
       positionsMax: flags.positions ?? POSITIONS_DEFAULT,
       prepareEnvironment: (address) => ({ ...files.env, ...server.listVariables(address) }),

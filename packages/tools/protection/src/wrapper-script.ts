@@ -1,0 +1,128 @@
+/**
+ * Defines the shell script that wraps `terraform` or `tofu`, and the format in which the script reports a call.
+ *
+ * Before a call that can write files, the script creates an empty file in `answers`, and writes the call to a file of
+ * the same name in `requests`. It then waits for a line in the first file: `COPIED`, or the reason of a failure.
+ */
+
+import { shellQuote } from '@fourtwelve/text'
+import { findTerraformCall, STATE_CHANGES, type TerraformCall } from './terraform-calls.ts'
+
+interface WrapperSettings {
+  /** The wrapper's name, which is `terraform` or `tofu`. */
+  readonly name: string
+  /** The wrapper's entry in `PATH`. */
+  readonly directory: string
+  /** The program that had the wrapper's name when the run started. */
+  readonly program: string
+  readonly shell: string
+  readonly sleep: string
+  readonly requests: string
+  readonly answers: string
+}
+
+export const COPIED: string = 'copied'
+const WAIT_SECONDS_MAX = 30
+const POLLS_PER_SECOND = 20
+/** How long the script waits although it cannot find our process, which a sandbox may hide. */
+const UNSEEN_SECONDS_MAX = 2
+/** The script reports these variables besides the workspace, because they affect which files a call writes. */
+const VARIABLES = [
+  'TF_DATA_DIR',
+  'TF_CLI_ARGS',
+  ...['apply', 'destroy', 'import', 'init', 'refresh', 'taint', 'untaint'].map((name) => `TF_CLI_ARGS_${name}`),
+]
+/** Every field of a reported call ends with a zero byte, and every call ends with this field. */
+const END_OF_CALL = 'fourtwelve:end'
+
+/** The script's functions run in a subshell, so that their variables do not reach the program. */
+export const formatWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
+${formatRequestCopies(settings)}
+${formatPrepareCall(settings)}
+(prepare_call "$@") </dev/null || exit 1
+${formatRunProgram(settings)}
+`
+
+/** Formats a shell function that reports the call, and sets `answer`. */
+const formatRequestCopies = ({ requests, answers, sleep }: WrapperSettings): string => `request_copies() {
+  requests=${shellQuote(requests)} answers=${shellQuote(answers)} id=$$ polls=0
+  answer="$requests cannot be written"
+  # A process ID can be reused, so the name grows until it is new.
+  until (set -C; true >"$answers/$id"); do
+    [ -e "$answers/$id" ] || return
+    id=$id+
+  done
+  printf '%s\\000' "$(pwd -P)" "$TF_WORKSPACE" ${VARIABLES.map((name) => `"$${name}"`).join(' ')} \\
+    \${chdir:+"$chdir"} "$@" ${END_OF_CALL} >"$requests/$id" || return
+  until read -r answer <"$answers/$id"; do
+    polls=$((polls + 1))
+    if [ $polls -gt ${UNSEEN_SECONDS_MAX * POLLS_PER_SECOND} ] && ! kill -0 ${process.pid}; then
+      answer='the run of fourtwelve that started this command has ended'
+    elif [ $polls -gt ${WAIT_SECONDS_MAX * POLLS_PER_SECOND} ]; then
+      answer='fourtwelve (process ${process.pid}) has not answered for ${WAIT_SECONDS_MAX} s'
+    else
+      ${shellQuote(sleep)} ${1 / POLLS_PER_SECOND} || ${shellQuote(sleep)} 1
+      continue
+    fi
+    # The request is withdrawn, because a call that does not run is no evidence.
+    true >"$requests/$id"
+    return
+  done
+}`
+
+/**
+ * Formats a shell function that fails if the call must not run. The script classifies the call itself, because that
+ * must also work after our process has died.
+ */
+const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call() {
+  set -f
+  chdir= extra=
+  for word; do case $word in -h | -help | --help) return 0 ;; esac; done
+  while :; do
+    case $1 in -chdir=*) chdir=$1 ;; -*) ;; *) break ;; esac
+    shift
+  done
+  if [ $# = 0 ]; then set -- $TF_CLI_ARGS; TF_CLI_ARGS=; fi
+  case $1 in *' '*) return 0 ;; esac
+  # "env" is the old name of "workspace".
+  if [ "$1" = env ]; then shift; set -- workspace "$@"; fi
+  case "$1 $2" in
+    'init '*) extra=$TF_CLI_ARGS_init ;;
+    'state replace-provider') TF_CLI_ARGS="$TF_CLI_ARGS $TF_CLI_ARGS_state_replace_provider" ;;
+    *[!a-z\\ ]* | *' '*' '*) ;;
+    'state '* | 'workspace '*) eval "TF_CLI_ARGS=\\"\\$TF_CLI_ARGS \\$TF_CLI_ARGS_$1_$2\\"" ;;
+  esac
+  case "$* $TF_CLI_ARGS $extra" in
+    ${STATE_CHANGES.map((pattern) => pattern.replaceAll(' ', '\\ ')).join(' | ')})
+      request_copies "$@" 2>/dev/null
+      [ "$answer" = ${COPIED} ] && return 0
+      printf 'fourtwelve: "%s" was not run, because its state was not copied:\\n  %s\\n' "${name} $1" "$answer" >&2
+      return 1 ;;
+    'init '* | 'workspace select '*) request_copies "$@" 2>/dev/null ;;
+  esac
+  return 0
+}`
+
+/**
+ * Formats the commands that run the next program of the wrapper's name on `PATH`. The wrapper leaves `PATH`, and skips
+ * the entries before its own, because a version manager or a shim would otherwise call it again without end.
+ */
+const formatRunProgram = ({ name, directory, program }: WrapperSettings): string =>
+  `fourtwelve_entry=${shellQuote(`${directory}:`)} fourtwelve_program=
+case $PATH in *"$fourtwelve_entry"*)
+  fourtwelve_program=$(PATH=\${PATH#*"$fourtwelve_entry"}; command -v ${name})
+  PATH=\${PATH%%"$fourtwelve_entry"*}\${PATH#*"$fourtwelve_entry"} ;;
+esac
+[ -n "$fourtwelve_program" ] || fourtwelve_program=${shellQuote(program)}
+exec "$fourtwelve_program" "$@"`
+
+/** Parses the calls that wrappers have reported. A call that is still being written is left out. */
+export function parseReportedCalls(text: string): readonly TerraformCall[] {
+  const records = text.split(`\0${END_OF_CALL}\0`).slice(0, -1)
+  return records.flatMap((record) => {
+    const [directory = '', workspace, ...fields] = record.split('\0')
+    const env = { ...Object.fromEntries(VARIABLES.map((name, at) => [name, fields[at]])), TF_WORKSPACE: workspace }
+    const words = ['terraform', ...fields.slice(VARIABLES.length)]
+    return findTerraformCall({ words, directory, env, followsPath: true }) ?? []
+  })
+}

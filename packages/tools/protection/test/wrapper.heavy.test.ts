@@ -1,0 +1,117 @@
+/** What the wrapper does around a call. The files that the real OpenTofu writes are in opentofu.slow.test.ts. */
+
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { lacksOnWindows } from '../../../../test/skip.ts'
+import { createProject } from './project.ts'
+
+const OUTSIDE = '../infra/terraform.tfstate'
+
+function createWithTofu(files = {}) {
+  const project = createProject({ [OUTSIDE]: 'mine', ...files })
+  project.installTofu('[ "$1" != apply ] || printf %s "$2" > terraform.tfstate; echo "ran $1"')
+  return project
+}
+
+describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
+  test('keeps the first copy, and copies a real apply between two calls', async () => {
+    const { protect, shell, write, read, listCopies } = createWithTofu()
+    const protection = protect('make')
+    await shell(protection, 'cd ../infra; tofu apply first')
+    write(OUTSIDE, 'real')
+    await shell(protection, 'cd ../infra; tofu apply second')
+    expect(listCopies()).toContain('original mine')
+    protection.end()
+    expect([read(OUTSIDE), listCopies()]).toEqual(['mine', ['before-call-1 real', 'discarded-1 second']])
+  })
+
+  test('resets a state that concurrent calls have found after the setup', async () => {
+    const { protect, shell, read } = createWithTofu()
+    const protection = protect('make')
+    const reset = protection.endSetup()
+    const { out } = await shell(protection, 'cd ../infra; for n in 1 2 3 4 5; do tofu apply $n & done; wait')
+    reset()
+    expect([out, read(OUTSIDE)]).toEqual(['ran apply\n'.repeat(5), 'mine'])
+    protection.end()
+  })
+
+  test('refuses only calls that change state while the copy fails', async () => {
+    const { protect, shell, read, said } = createWithTofu()
+    const protection = protect('make')
+    const obstacle = join(protection.tokenLog, '..', 'original')
+    const call = (command) => shell(protection, `cd ../infra; ${command}`)
+    fs.writeFileSync(obstacle, '')
+    for (const command of ['tofu apply a', 'tofu state rm a.b', 'TF_CLI_ARGS_init=-force-copy tofu init'])
+      expect(await call(command)).toEqual({
+        code: 1,
+        out: '',
+        err: expect.stringMatching(/was not run.*cannot be copied/s),
+      })
+    for (const words of ['plan', 'init', 'state list', 'workspace select a', 'destroy -help', '-version', '"apply a"'])
+      expect(await call(`tofu ${words}`)).toEqual({ code: 0, out: expect.stringMatching(/^ran /), err: '' })
+    expect(said).toEqual([expect.stringMatching(/^error: .*cannot be copied/)])
+    fs.rmSync(obstacle)
+    expect((await call('tofu apply a')).code).toBe(0)
+    protection.end()
+    expect(read(OUTSIDE)).toBe('mine')
+  })
+
+  test.each([
+    [`printf '#!/bin/sh\\necho pinned' > ../first/tofu`, 'pinned\n'],
+    ['ln -s "$(command -v tofu)" ../first/tofu', 'ran version\n'],
+    [`printf '#!/bin/sh\\necho shim; exec "%s" version' "$(command -v tofu)" > ../first/tofu`, 'shim\nran version\n'],
+  ])('runs the program that is installed by %s', async (install, expected) => {
+    const { protect, shell } = createWithTofu()
+    const protection = protect('make')
+    const { out } = await shell(protection, `mkdir ../first; ${install}; chmod +x ../first/tofu; tofu version`)
+    protection.end()
+    expect(out).toBe(expected)
+  })
+
+  test.each([
+    ['if false; then tofu apply; fi', false],
+    [['sh', '-ec', 'A=b timeout 60 tofu apply'], false],
+    ['PATH="$HOME:$PATH" tofu apply', false],
+    ['/opt/bin/tofu apply', true],
+    ['PATH="$HOME/../bin:$PATH" tofu apply', true],
+    ['PATH=$(pwd)/bin:$PATH tofu apply', true],
+    ['mise exec -- tofu apply', true],
+    ['env -i sh -c "tofu apply"', true],
+    ['bash -lc "tofu apply"', true],
+    ['. ./tools.sh; tofu apply', true],
+    ['tofu1.9 apply', true],
+    ['tofu apply', true, { PATH: '/opt/bin' }],
+  ])('the text %j is evidence: %s', (main, isEvidence, variables = {}) => {
+    const { protect, write, read } = createWithTofu({ 'terraform.tfstate': 'mine' })
+    const protection = protect('true', { main })
+    protection.endSetup(variables)
+    write('terraform.tfstate', 'changed')
+    protection.end()
+    expect(read('terraform.tfstate')).toBe(isEvidence ? 'mine' : 'changed')
+  })
+
+  test.each([
+    ['make', false, [/infra keeps its Terraform state in the backend "s3". Your command is about to/]],
+    ['make -C ../infra', false, [/If your command runs Terraform there/]],
+    ['make', true, []],
+  ])('%s warns at most once of a remote state (allowed: %s), and the calls run', async (command, allows, warnings) => {
+    const { protect, shell, said } = createWithTofu({ '../infra/main.tf': 'terraform {\n backend "s3" {}\n}' })
+    const protection = protect(command, { allows })
+    const { out } = await shell(protection, 'cd ../infra; tofu refresh; tofu destroy')
+    expect([out, said]).toEqual(['ran refresh\nran destroy\n', warnings.map((each) => expect.stringMatching(each))])
+    protection.end()
+  })
+
+  test("brings back the user's removed directory, but not the command's temporary copy of it", async () => {
+    const { protect, shell, read, at } = createWithTofu()
+    const protection = protect('make')
+    await shell(
+      protection,
+      'cd ../infra; tofu apply a; cp -R . ../copy; cd ../copy; tofu apply b; cd ..; rm -r infra copy',
+    )
+    protection.end()
+    const hasCreationTimes = fs.statSync(at('.')).birthtimeMs > 0
+    expect([read(OUTSIDE), fs.existsSync(at('../copy'))]).toEqual(['mine', !hasCreationTimes])
+  })
+})
