@@ -103,3 +103,12 @@ test('a client that already sends its index needs no change, unless the log show
   })
   expect(await adviseOn({ lag_errors: [{ ...ERRORS, ...OWN }] })).toMatchObject({ mitigation: 'active-only' })
 })
+
+test.each([
+  [true, 'safe'],
+  [false, 'unconfirmed'],
+])('stale reads that are not reproduced get the index, and with own_write: %s it is %s', async (isOwn, verdict) => {
+  const observed = { jobs: 50, old_reads: 20, missing_reads: 0, own_write: isOwn }
+  const { recommendation } = await advise('none,index-forward', {}, { observed })
+  expect(recommendation).toMatchObject({ mitigation: 'index-forward', verdict })
+})

@@ -68,9 +68,9 @@ test('reads count for their client, also those that its flow leaves out', () => 
   const reads = repeat(30, (nth) => readSecret(token, 20 + 5 * nth, 'a', 1))
   const { clients } = read([write(0, 2), logIn(token, 10), reads, get(500, 2)])
   expect(Object.fromEntries(clients.map(({ name, observed }) => [name, observed]))).toEqual({
-    app: { reads: 30, oldReads: 30, missingReads: 0 },
-    reader: { reads: 1, oldReads: 0, missingReads: 0 },
-    writer: { reads: 0, oldReads: 0, missingReads: 0 },
+    app: { reads: 30, oldReads: 30, missingReads: 0, afterOwnWrite: 0 },
+    reader: { reads: 1, oldReads: 0, missingReads: 0, afterOwnWrite: 0 },
+    writer: { reads: 0, oldReads: 0, missingReads: 0, afterOwnWrite: 0 },
   })
 })
 

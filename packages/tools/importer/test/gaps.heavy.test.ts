@@ -4,7 +4,7 @@ import { findGaps, findWorstLag } from '@fourtwelve/comparison'
 import { statedLag } from '@fourtwelve/runtime-contract'
 import { parseScenario } from '@fourtwelve/scenario'
 import { describe, expect, test } from 'vitest'
-import { hash, importTexts, logIn, makeToken, send, writeSecret } from './made-up-log.ts'
+import { hash, importTexts, logIn, makeToken, readSecret, repeat, send, writeSecret } from './made-up-log.ts'
 
 const [ci, other] = [makeToken('ci'), makeToken('other')]
 
@@ -139,6 +139,24 @@ describe('a read counts as following its own write', () => {
     ['errors and silent reads of two addresses', enroll(elsewhere), [false, false]],
     ["errors after another role's policy change", add(enroll(ci), other, 10, 'sys policy/app'), [false, true]],
   ])('or not, for %s', async (_, logs, expected) => expect(await listOwn(logs)).toEqual(expected))
+})
+
+test.each([
+  ['10.0.0.1', true],
+  ['10.0.0.2', undefined],
+])('stale reads from %s lack only their own write: %s', async (address, isOwnWrite) => {
+  const writes = repeat(5, (nth) => writeSecret(ci, nth * 1_000, 'a', nth + 2))
+  const reads = repeat(5, (nth) => readSecret({ ...ci, address }, nth * 1_000 + 20, 'a', nth + 1))
+  const { clients } = await importScenario([writes.join('\n'), reads.join('\n'), '', writeProbe()])
+  expect(clients[0].observed).toMatchObject({ oldReads: 5, isOwnWrite })
+})
+
+test('a public read on a standby that lacks the token keeps the role of its login', async () => {
+  const issue = send(ci, { at: 10, operation: 'update', path: 'pki issue/web', engine: 'pki' })
+  const read = { at: 20, path: 'pki cert/ca', engine: 'pki', response: { data: { a: hash('a') } } }
+  const logs = [[...logIn(ci, 0), ...issue], send(ci, read, { client_token: ci.auth.client_token }), []]
+  const { unsimulatedReads } = await importScenario([...logs.map((lines) => lines.join('\n')), writeProbe()])
+  expect(unsimulatedReads).toMatchObject([{ client: 'ci' }])
 })
 
 test('a read on the active node is a gap only if the log does not say which node answered', async () => {

@@ -212,6 +212,8 @@ export interface Observed {
   readonly jobs: number
   readonly oldReads: number
   readonly missingReads: number
+  /** Whether each of those reads lacked only a write of its own program. */
+  readonly isOwnWrite?: boolean | undefined
 }
 
 /**

@@ -51,7 +51,13 @@ const observed: z.ZodType<Observed> = strictObject({
     .int()
     .min(0)
     .describe('How many reads of these jobs did not find a secret that had already been written.'),
-}).transform(({ jobs, old_reads, missing_reads }) => ({ jobs, oldReads: old_reads, missingReads: missing_reads }))
+  own_write: z.boolean().optional().describe('True if each of those reads lacked only a write of its own program.'),
+}).transform(({ jobs, old_reads, missing_reads, own_write }) => ({
+  jobs,
+  oldReads: old_reads,
+  missingReads: missing_reads,
+  isOwnWrite: own_write,
+}))
 
 export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
   return strictObject({

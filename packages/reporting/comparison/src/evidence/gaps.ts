@@ -29,25 +29,24 @@ interface Risk {
   readonly fromLag: number
 }
 
-const UNKNOWN = { client: '', harm: 0, isOwnWrite: false, fromLag: 0 }
-
 function listRisks(workload: Workload, { logChecks, lagErrorChecks }: Evidence): readonly Risk[] {
   const risks: Risk[] = []
   const servesReads = hasStandbyReads(workload)
   if (servesReads && getSituation(workload).guessed?.includes('nodes') === true)
-    risks.push({ ...UNKNOWN, gap: 'missing-log' })
+    risks.push({ gap: 'missing-log', client: '', harm: 0, isOwnWrite: false, fromLag: 0 })
   for (const check of lagErrorChecks.filter(({ isReproduced }) => !isReproduced)) {
-    const { client, request } = check
-    const harm = countHarm(check)
-    // If a client was harmed although it already sends its index, then the index is not the cure.
-    const isOwnWrite = check.isOwnWrite && (harm === 0 || findOwnWriteTolerance(client, workload) === 0)
-    risks.push({ gap: 'lag-errors', client, request, harm, isOwnWrite, fromLag: 0 })
+    const { client, request, isOwnWrite } = check
+    risks.push({ gap: 'lag-errors', client, request, harm: countHarm(check), isOwnWrite, fromLag: 0 })
   }
-  for (const { name, observed } of logChecks.filter(({ isUnexplained }) => isUnexplained))
-    risks.push({ ...UNKNOWN, gap: 'stale-reads', client: name, harm: observed.oldReads + observed.missingReads })
+  for (const { name, observed } of logChecks.filter(({ isUnexplained }) => isUnexplained)) {
+    const { oldReads, missingReads, isOwnWrite = false } = observed
+    risks.push({ gap: 'stale-reads', client: name, harm: oldReads + missingReads, isOwnWrite, fromLag: 0 })
+  }
   for (const { pause, ...read } of servesReads ? (workload.unsimulatedReads ?? []) : [])
     risks.push({ ...read, gap: 'unsimulated-reads', harm: 0, fromLag: pause })
-  return risks
+  // If a client was harmed although it already sends its index, then the index is not the cure.
+  const isRefuted = ({ harm, client }: Risk): boolean => harm > 0 && findOwnWriteTolerance(client, workload) > 0
+  return risks.map((risk) => (isRefuted(risk) ? { ...risk, isOwnWrite: false } : risk))
 }
 
 const isWithinLag = ({ fromLag }: Risk, workload: Workload): boolean => fromLag <= findWorstLag(workload)

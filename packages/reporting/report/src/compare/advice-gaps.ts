@@ -60,7 +60,7 @@ export function listChecks(risks: readonly RemainingRisk[]): readonly string[] {
   const keys = new Set(harmless.map(({ gap }) => (gap === 'lag-errors' ? '`lag_errors`' : '`unsimulated_reads`')))
   const advice = [
     more > 0 ? `The file has ${more} more.` : '',
-    risks.some(({ sendsIndex, gap }) => sendsIndex && gap !== 'missing-log')
+    risks.some(({ sendsIndex, harm }) => sendsIndex && harm > 0)
       ? 'The index helps only if the reading client made the write, and got an index for it. The log does not show that.'
       : '',
     keys.size === 0
@@ -88,6 +88,15 @@ export function describeLoggedHarm({ lagErrorChecks, logChecks }: ComparisonRepo
   ] as const
   const found = counts.filter(([number]) => number > 0).map(([number, noun]) => count(number, noun))
   return found.length === 0 ? '' : `The audit log has ${joinWords(found)}.`
+}
+
+/** Names the clients whose logged harm a mitigation cures, although the simulation does not reproduce that harm. */
+export function describeCure(report: ComparisonReport, { mitigation }: ComparedMitigation): string {
+  const harmful = listRemainingRisks(mitigation, report.scenario, report).filter(({ harm }) => harm > 0)
+  const cured = harmful.filter(({ isOpen }) => !isOpen).map(({ client }) => client)
+  return cured.length === 0
+    ? ''
+    : `The index keeps the jobs of ${joinWords([...new Set(cured)])} from missing their own writes.`
 }
 
 /** States the assumption under which an index closes a gap, and the lag at which the next gap opens. */

@@ -19,7 +19,7 @@ import {
 } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
-import { describeLoggedHarm } from './advice-gaps.ts'
+import { describeCure, describeLoggedHarm } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
@@ -84,7 +84,8 @@ export function explainChoice(report: ComparisonReport, { best, verdict }: Recom
     return `${before}${subject}, the jobs work ${describeReach(best)}, but overload a node.`
   if (verdict === 'no-margin')
     return `${before}${subject}, the jobs work only ${describeReach(best)}, which leaves no room for a stall.`
-  if (verdict !== 'safe') return `${before}${subject}, no simulated job fails or reads a stale value.`
+  if (verdict !== 'safe')
+    return `${before}${subject}, no simulated job fails or reads a stale value. ${describeCure(report, best)}`.trimEnd()
   if (!isBaseline(best.mitigation)) return before + explainWin(report, best)
   const excuse = before === '' ? '' : `${before}No job in the file depends on those requests. `
   return `${excuse}The jobs are safe ${describeReach(best)}.`

@@ -4,6 +4,7 @@
  */
 
 import {
+  countHarm,
   describeRead,
   findGaps,
   isBaseline,
@@ -130,9 +131,13 @@ function describeGap(gap: Gap, report: ComparisonReport): string {
     case 'missing-log':
       return `A node's audit log is missing, so reads on standbys are unconfirmed. ${MISSING_LOG_REMEDY}`
     case 'lag-errors': {
-      const areOwn = lagErrorChecks.every(({ isReproduced, isOwnWrite }) => isReproduced || isOwnWrite)
+      // An unconfirmed conclusion names the reads that may have been fresh, so the warning keeps to the harm.
+      const missed = lagErrorChecks.filter(({ isReproduced }) => !isReproduced)
+      const harmed = missed.filter((check) => countHarm(check) > 0)
+      const named = harmed.length > 0 && report.recommendation?.verdict === 'unconfirmed' ? harmed : missed
+      const areOwn = named.every(({ isOwnWrite }) => isOwnWrite)
       const consequence = areOwn ? 'Each followed a write of the same program.' : ONLY_ACTIVE_IS_SAFE
-      return `${describeUnreproduced(lagErrorChecks)} ${consequence} ${describeRemedy(lagErrorChecks)}`.trimEnd()
+      return `${describeUnreproduced(named)} ${consequence} ${describeRemedy(named)}`.trimEnd()
     }
     case 'stale-reads':
       return describeAuditDoubt(report)
@@ -203,7 +208,7 @@ function describeAuditDoubt({ logChecks, scenario }: ComparisonReport): string {
     return `${check.name} had ${seen === 0 ? 'no old or missing read' : count(seen, 'old or missing read')} in ${count(check.observed.jobs, 'job')}, but the simulation predicts ${predicted}`
   })
   const more = differing.length - facts.length
-  const advice = differing.some(({ isUnexplained }) => isUnexplained)
+  const advice = differing.some(({ isUnexplained, observed }) => isUnexplained && observed.isOwnWrite !== true)
     ? `Either the file lacks a hand-over (one job reads what another has just written), or its lag or stalls are too low. ${ONLY_ACTIVE_IS_SAFE}`
     : explainDifference(differing, scenario.server.dialect)
   return `The audit log disagrees with this prediction: ${facts.join('; ')}${more > 0 ? `. The same goes for ${count(more, 'more client')}` : ''}. ${advice}`

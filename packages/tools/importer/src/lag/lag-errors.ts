@@ -106,12 +106,10 @@ interface Sources {
   readonly writes: RelatedWrites
   readonly roleOf: (request: LoggedRequest) => NodeRole
   readonly tokens: TokenUses
-  readonly senders: Senders
-  readonly changeRows: ChangeRows
   readonly chanceMax: number
 }
 
-/** Finds the errors that lag has caused, and sets the `blame` of those requests in the log. */
+/** Finds the errors that lag has caused, and sets `blame` and `followsOwnWrite` of the requests in the log. */
 export function findLagErrors(log: RequestLog, history: History, worstLag: number): LagErrors {
   const rows = history.answered
   const nodes = new ActiveNodes(log, history)
@@ -122,11 +120,10 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
   const writes = new RelatedWrites(log, rows, refused)
   const senders = new Senders(log, rows)
   const changeRows = pairWithChanges(log, rows, { roleOf, writes, worstLag })
+  markOwnWrites(log, changeRows, senders)
   const sources: Sources = {
     log,
     writes,
-    senders,
-    changeRows,
     roleOf,
     tokens: new TokenUses(log, rows, refused),
     chanceMax: CHANCE_MAX.alone / requestKinds.length,
@@ -279,19 +276,21 @@ function summarize(kind: RequestKind, errors: readonly Refused[], isCertain: boo
     requests: kind.rows.length,
     retried: countRetried(kind, errors, sources),
     isCertain,
-    isOwnWrite: errors.every(({ request }) => followsOwnWrite(request, sources)),
+    isOwnWrite: errors.every(({ request }) => request.followsOwnWrite),
     isHarmless: errors.every(
       ({ request }) => request.operation.variant === 'optional' && sources.tokens.goesOnAfter(request),
     ),
   }
 }
 
-function followsOwnWrite(request: LoggedRequest, { log, senders, changeRows }: Sources): boolean {
-  const writes = (changeRows.get(request.row) ?? []).map((row) => log.at(row))
-  // Every request follows a login, so a login alone does not show which write the standby lacked.
-  const isOwn = (write: LoggedRequest): boolean =>
-    write.operation.action !== 'login' && senders.isOwnWrite(write, request)
-  return writes.length > 0 && writes.every(isOwn)
+function markOwnWrites(log: RequestLog, changeRows: ChangeRows, senders: Senders): void {
+  for (const [row, writes] of changeRows) {
+    const request = log.at(row)
+    // Every request follows a login, so a login alone does not show which write the standby lacked.
+    const isOwn = (write: LoggedRequest): boolean =>
+      write.operation.action !== 'login' && senders.isOwnWrite(write, request)
+    if (writes.every((write) => isOwn(log.at(write)))) log.markAfterOwnWrite(row)
+  }
 }
 
 /**

@@ -55,6 +55,8 @@ export interface LoggedRequest extends References {
    * The cause of the refusal: certainly lag, probably lag, or something else. It is null if the request was accepted.
    */
   readonly blame: LagBlame | 'other' | null
+  /** Whether a standby can have lacked only a write of the request's own program, which got an index for it. */
+  readonly followsOwnWrite: boolean
 }
 
 /**

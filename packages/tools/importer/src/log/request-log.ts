@@ -69,6 +69,8 @@ export class RequestLog {
   readonly #rowsById: Int32Array
   readonly #codec: RowCodec
   readonly #lagRows = new Map<number, LagBlame>()
+  /** Has a 1 for each row whose request follows a write of its own program. */
+  readonly #afterOwnWrite: Uint8Array
   readonly #sources = new LogSources()
   #rows = 0
   #cutOff = Infinity
@@ -76,6 +78,7 @@ export class RequestLog {
   constructor(rowsMax: number = REQUESTS_MAX) {
     this.#rowsMax = rowsMax
     this.#cells = new Float64Array(rowsMax * WIDTH)
+    this.#afterOwnWrite = new Uint8Array(rowsMax)
     this.#codec = new RowCodec(this.#cells)
     this.#rowsById = new Int32Array(2 * rowsMax)
   }
@@ -161,11 +164,18 @@ export class RequestLog {
   /**
    * Fills in the role of each request that was refused for a bad login or an unknown token, because the log names no
    * role for such a request. The role is copied from a successful request with the same token or credentials, if the
-   * log has one.
+   * log has one. A public path, such as a CA certificate, accepts an unknown token, so its reads get a role, too.
    */
   #restoreCallers(rows: Uint32Array, failedRows: Uint32Array): void {
     const credentialOf = (row: number): number => this.#cell(row, COLUMN.token) || this.#cell(row, COLUMN.call)
-    const nameless = failedRows.filter((row) => this.at(row).policies.length === 0)
+    const hasUnknownToken = (row: number): boolean =>
+      this.#cell(row, COLUMN.token) !== 0 &&
+      !this.detailsAt(row).isTokenKnown &&
+      this.at(row).operation.action === 'read'
+    const nameless = [
+      ...failedRows.filter((row) => this.at(row).policies.length === 0),
+      ...rows.filter(hasUnknownToken),
+    ]
     const wanted = new Set(Array.from(nameless, credentialOf))
     const named = new Map<number, number>()
     for (const row of wanted.size === 0 ? [] : rows)
@@ -187,7 +197,7 @@ export class RequestLog {
   }
 
   at(row: number): LoggedRequest {
-    return this.#codec.decode(row, this.#lagRows.get(row))
+    return this.#codec.decode(row, this.#lagRows.get(row), this.#afterOwnWrite[row] === 1)
   }
 
   detailsAt(row: number): RequestDetails {
@@ -196,6 +206,10 @@ export class RequestLog {
 
   blameOnLag(row: number, blame: LagBlame): void {
     this.#lagRows.set(row, blame)
+  }
+
+  markAfterOwnWrite(row: number): void {
+    this.#afterOwnWrite[row] = 1
   }
 
   #cell(row: number, column: number): number {

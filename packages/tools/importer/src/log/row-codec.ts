@@ -144,7 +144,7 @@ export class RowCodec {
     ]
   }
 
-  decode(row: number, lagBlame: LagBlame | undefined): LoggedRequest {
+  decode(row: number, lagBlame: LagBlame | undefined, followsOwnWrite: boolean): LoggedRequest {
     const facts = this.#cell(row, COLUMN.facts)
     const traits = this.#cell(row, COLUMN.traits)
     const logged = REFUSALS[(traits % TRAIT_BASE) - 1] ?? null
@@ -171,6 +171,7 @@ export class RowCodec {
       method: METHODS[Math.floor(traits / TRAIT_BASE) % TRAIT_BASE] ?? 'read',
       refusal,
       blame: refusal === null ? null : (lagBlame ?? 'other'),
+      followsOwnWrite,
     }
   }
 

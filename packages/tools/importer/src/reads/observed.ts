@@ -18,9 +18,11 @@ export interface Observed {
   readonly oldReads: number
   /** The number of reads that got a 404 although the secret had already been written. */
   readonly missingReads: number
+  /** The number of old and missing reads that lacked only a write of their own program. */
+  readonly afterOwnWrite: number
 }
 
-export const NOT_OBSERVED: Observed = { reads: 0, oldReads: 0, missingReads: 0 }
+export const NOT_OBSERVED: Observed = { reads: 0, oldReads: 0, missingReads: 0, afterOwnWrite: 0 }
 const FRESH: Observed = { ...NOT_OBSERVED, reads: 1 }
 const OLD: Observed = { ...FRESH, oldReads: 1 }
 const MISSING: Observed = { ...FRESH, missingReads: 1 }
@@ -35,11 +37,21 @@ const MISSING_TIME_MAX = 600_000
 export const addObserved = (a: Observed, b: Observed): Observed =>
   b.reads === 0
     ? a
-    : { reads: a.reads + b.reads, oldReads: a.oldReads + b.oldReads, missingReads: a.missingReads + b.missingReads }
+    : {
+        reads: a.reads + b.reads,
+        oldReads: a.oldReads + b.oldReads,
+        missingReads: a.missingReads + b.missingReads,
+        afterOwnWrite: a.afterOwnWrite + b.afterOwnWrite,
+      }
 
 export const countStale = ({ oldReads, missingReads }: Observed): number => oldReads + missingReads
 
 export function observeRead(read: LoggedRequest, writes: WriteIndex): Observed {
+  const observed = judgeRead(read, writes)
+  return read.followsOwnWrite ? { ...observed, afterOwnWrite: countStale(observed) } : observed
+}
+
+function judgeRead(read: LoggedRequest, writes: WriteIndex): Observed {
   const { operation, version, wantedVersion } = read
   // A 404 that was blamed on lag is a stale read. It is checked first, because the 404 for a version that a standby
   // still considers deleted has no version number.

@@ -245,8 +245,9 @@ function writeProgram({ name, kind }: Client): readonly string[] {
 
 function writeClient(flow: Flow, duration: number, hasLog: boolean): readonly string[] {
   const { client, lines } = flow
-  const { reads, oldReads, missingReads } = client.observed
-  const observed = { jobs: countJobs(client), old_reads: oldReads, missing_reads: missingReads }
+  const { reads, oldReads, missingReads, afterOwnWrite } = client.observed
+  const ownWrite = afterOwnWrite > 0 && afterOwnWrite === oldReads + missingReads ? { own_write: true } : {}
+  const observed = { jobs: countJobs(client), old_reads: oldReads, missing_reads: missingReads, ...ownWrite }
   return [
     ...(hasLog ? comment(describeClient(client), '  ') : []),
     `  - name: ${inline(client.name)}`,
