@@ -10,6 +10,9 @@ test('waits for sys/init; its nodes join, and are unsealed one by one', async ()
   const { n0 = '', n1 = '' } = ready.addresses
   const health = async (address: string): Promise<number> => (await call(address, 'GET', 'sys/health')).status
   expect([await health(n0), await health(n1)]).toEqual([501, 501])
+  const readConditions = async (): Promise<string[]> =>
+    (await (await fetch(`${ready.control}/status`)).json()).nodes.map(({ condition }) => condition)
+  expect(await readConditions()).toEqual(['uninitialized', 'uninitialized'])
 
   const keys = { secret_shares: 1, secret_threshold: 1 }
   const { body } = await call(n0, 'PUT', 'sys/init', { body: keys })
@@ -21,6 +24,11 @@ test('waits for sys/init; its nodes join, and are unsealed one by one', async ()
   for (const address of [n0, n1]) await call(address, 'PUT', 'sys/unseal', { body: { key } })
   expect([await health(n0), await health(n1)]).toEqual([200, 473])
   expect((await call(n1, 'GET', 'auth/token/lookup-self', { token })).status).toBe(200)
+
+  const post = { method: 'POST', headers: { 'Content-Type': 'application/json' } }
+  await fetch(`${ready.control}/pause`, { ...post, body: '{"node":"n1"}' })
+  await fetch(`${ready.control}/condition`, { ...post, body: '{"node":"n1","condition":"sealed"}' })
+  expect(await readConditions()).toEqual(['normal', 'sealed'])
   // On Windows, a process cannot handle SIGTERM, so it has no exit code.
   expect(await end('SIGTERM')).toBe(process.platform === 'win32' ? null : 0)
 })

@@ -11,7 +11,7 @@ const POLL = { timeout: 60_000, interval: 200 }
 
 async function startUninitialized(...flags: readonly string[]) {
   const { ready } = await serve({}, '--one-port', '--uninitialized', '--lag', '0s', ...flags)
-  let secrets = { root_token: '', unseal_keys_hex: [] }
+  let secrets = { root_token: '', unseal_keys_hex: [] as string[] }
 
   /** The CLI does not retry, so each command must work at once. */
   async function vault(words: string, code = 0, address = ready.vault_addr): Promise<string> {

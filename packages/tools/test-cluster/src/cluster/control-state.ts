@@ -30,12 +30,16 @@ export function describeNode(
 ): NodeControlState {
   const { role = null, term = null, persisted = null, applied = null, chain = null } = status ?? {}
   const { delay, fails } = faults.get('forwarding', node) ?? NO_FORWARDING_FAULT
+  const paused = status !== null && faults.get('pause', node) !== undefined
+  const injected = status === null ? undefined : faults.get('condition', node)?.condition
+  // A paused node does not report an injected condition before it resumes.
+  const condition = paused ? (injected ?? status.condition) : (status?.condition ?? injected)
   return {
     node,
     address,
     running: status !== null,
-    paused: status !== null && faults.get('pause', node) !== undefined,
-    condition: status === null ? 'normal' : (status.condition ?? faults.get('condition', node)?.condition ?? 'normal'),
+    paused,
+    condition: condition ?? 'normal',
     role,
     term,
     persisted,
