@@ -2,6 +2,7 @@
 
 import { APP_MARK, findCauseOfSimilarRun, listAnswers, renderPage, simulate } from '@fourtwelve/page'
 import { parseScenario } from '@fourtwelve/scenario'
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { createRunState } from '../dist/report/run-store.js'
 
@@ -49,6 +50,12 @@ it.each([
   ['two causes', jobs(useToken('app')) + STEP_DOWN, /^Standbys were 300 ms behind\. n0 stepped down\. \d/],
 ])('names %s', (_, text, heading) => {
   expect(readHeading(run(text))).toMatch(heading)
+})
+
+it('finds the lag between two clusters', () => {
+  const file = new URL('../../../../scenarios/44-read-in-another-cluster.yaml', import.meta.url)
+  const { scenario } = parseScenario(readFileSync(file, 'utf8'), { file: 's' })
+  expect(simulate({ scenario, mitigation: null, needsCause: true }).cause).toMatchObject({ isLag: true, error: null })
 })
 
 it('names only the error of a history, or of a live run that a simulation does not reproduce', () => {

@@ -1,8 +1,9 @@
 /** Finds why jobs failed or read stale data, by simulating their scenario without its lag and without its faults. */
 
 import { removeLag } from '@fourtwelve/comparison'
+import { milliseconds } from '@fourtwelve/protocol'
 import { faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
-import type { Scenario } from '@fourtwelve/scenario'
+import type { Scenario, Step } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   createUntestedCause,
@@ -20,6 +21,8 @@ import { refusedText, resultText } from '../report/result-text.ts'
 const SUSPECTS_MAX = 4
 /** The lag or a fault is one of several causes only if at most this share of the problems remains without it. */
 const REMAINING_SHARE_MAX = 0.5
+/** Without this wait, a step could arrive at a node in the same instant as the write of the step before it. */
+const SETTLING: Step = { kind: 'wait', for: milliseconds(1), note: null }
 
 /** The kinds of faults that are removed together. An entry with random faults can have several kinds. */
 type Suspect = readonly FaultName[]
@@ -95,10 +98,11 @@ const showsLag = ({ requests }: Recording): boolean => requests.some((each) => i
  * the network or a disk. Their delays are removed only if that happens, because they can also cause timeouts.
  */
 function recordWithoutLag(scenario: Scenario): readonly [Scenario, Recording] {
-  const { lag, network, disk } = removeLag(scenario)
+  const { lag, network, disk, clients } = removeLag(scenario)
   const recording = record({ ...scenario, lag })
   if (measureProblems(recording) === 0 || !showsLag(recording)) return [{ ...scenario, lag }, recording]
-  const instant = { ...scenario, lag, network, disk }
+  const steps = scenario.steps.flatMap((step) => (step.kind === 'request' ? [step, SETTLING] : [step]))
+  const instant = { ...scenario, lag, network, disk, clients, steps }
   return [instant, record(instant)]
 }
 
