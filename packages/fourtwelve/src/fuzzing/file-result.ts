@@ -26,11 +26,15 @@ export interface FileFinding {
 
 export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
-  /** Format 2 leaves prose out of `digest`, and adds `earlier_digests`. */
-  readonly version: 1 | 2
+  /**
+   * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`, and is written only
+   * for a search that has one.
+   */
+  readonly version: 1 | 2 | 3
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   readonly name: string
   readonly mutant: string | null
+  readonly mitigation?: string
   readonly lag: string
   readonly faults: readonly string[]
   readonly expectations: readonly string[]
@@ -72,7 +76,7 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2]),
+  version: z.literal([1, 2, 3]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),
@@ -82,6 +86,7 @@ const schema: z.ZodType<FileResult> = z.object({
   // The name is restricted to safe characters, because it becomes part of a file name.
   name: z.string().regex(/^[\w-]+$/),
   mutant: z.string().nullable(),
+  mitigation: z.string().exactOptional(),
   lag: z.string(),
   faults: texts,
   expectations: texts,

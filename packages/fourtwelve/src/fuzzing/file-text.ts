@@ -37,8 +37,9 @@ export function printFileResult(
   io: Io,
   fileWarnings: readonly string[] = [],
 ): ExitCode {
-  const { finding, mutant, name, verdict } = result
-  const written = finding === null ? null : writeFinding({ ...finding, invariant: name }, mutant, options.out, io)
+  const { finding, mutant, mitigation, name, verdict } = result
+  const written =
+    finding === null ? null : writeFinding({ ...finding, invariant: name, mitigation }, mutant, options.out, io)
   const text = `${verdict === 'inconclusive' ? 'The search is inconclusive. ' : ''}${applyCurrentWording(describeVerdict(result))}`
   const warnings = [...fileWarnings, ...listWarnings(result)]
   if (verdict === 'pass') writeFuzzJunit(options.junit, name, null, io, warnings)
@@ -89,16 +90,17 @@ const describeShrinking = ({ tries, cut_short }: FileFinding): string =>
     : `The smallest scenario, found in ${count(tries, 'run')}:`
 
 function describeRuns(result: FileResult): readonly string[] {
-  const { seeds_run, seeds_failed, jobs, operations, shard, lag, faults, finding } = result
+  const { seeds_run, seeds_failed, jobs, operations, shard, lag, faults, finding, mitigation } = result
   if (seeds_run === 0) return []
   const work = jobs === 0 ? count(operations, 'operation') : count(jobs, 'job')
   const part = shard === null ? '' : ` of part ${shard.place}/${shard.of}`
   const drawn = `random lags of ${lag} and ${faults.length === 0 ? 'no added faults' : `random faults (${faults.join(', ')})`}`
+  const applied = mitigation === undefined ? '' : ` and the mitigation ${mitigation}`
   const failed =
     finding === null
       ? ''
       : ` ${countOutOf(seeds_failed, seeds_run, 'seed')} failed. The first was seed ${finding.seed}, which broke ${finding.expectation}.`
-  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}, under ${drawn}.${failed}`]
+  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}${applied}, under ${drawn}.${failed}`]
 }
 
 const listWarnings = ({ finding, verdict, on_standbys }: FileResult): readonly string[] => [

@@ -16,8 +16,10 @@ import {
 } from '@fourtwelve/fuzzer'
 import { MICROS_PER_MS, type JsonObject } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
+import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
+import type { Mitigate } from '../inputs/load-mitigation.ts'
 import { simulateScenario } from '../runners/simulate-scenario.ts'
 import type { FileFinding, SeedCounts } from './file-result.ts'
 
@@ -25,6 +27,7 @@ export interface FileTask extends SeedPlan {
   readonly file: JsonObject
   readonly bounds: Bounds
   readonly mutant: string | null
+  readonly mitigation: string | undefined
   readonly shrinks: boolean
 }
 
@@ -37,12 +40,20 @@ export interface FileFound extends FileFinding {
   readonly kind: 'found'
 }
 
-export function createSimulator(): Simulator {
+export function createSimulator(mitigate: Mitigate = (scenario) => scenario): Simulator {
   const traces = createTraceSource('.', readTextFile, [])
   return {
     parse(file) {
       const read = parseScenario(JSON.stringify(file), { file: 'drawn.yaml', traces })
       return 'problems' in read ? read.problems.map(formatProblem).join('\n') : read.scenario
+    },
+    mitigate(scenario) {
+      try {
+        return mitigate(scenario)
+      } catch (error) {
+        if (error instanceof UserError || error instanceof GivenError) return error.message
+        throw error
+      }
     },
     run(scenario, listeners) {
       try {
@@ -66,9 +77,13 @@ export function parsePrepared(file: JsonObject, simulator: Simulator): Scenario 
   return scenario
 }
 
-export function fuzzFileSeeds(task: FileTask, post: (message: FileSeedRun | FileFound) => void): void {
-  const { file, bounds } = task
-  const simulator = createSimulator()
+export function fuzzFileSeeds(
+  task: FileTask,
+  post: (message: FileSeedRun | FileFound) => void,
+  mitigate?: Mitigate,
+): void {
+  const { file, bounds, mitigation } = task
+  const simulator = createSimulator(mitigate)
   const subject: Subject = { file, bounds, simulator, scenario: parsePrepared(file, simulator) }
   const end = performance.now() + (task.milliseconds ?? Infinity)
   for (let nth = 0; nth < task.count && (nth === 0 || performance.now() < end); nth += 1) {
@@ -88,7 +103,10 @@ export function fuzzFileSeeds(task: FileTask, post: (message: FileSeedRun | File
       sentence: shrunk.sentence,
       lag_ms: shrunk.lag / MICROS_PER_MS,
       faults: shrunk.faults.map(({ name }) => name),
-      scenario: writeScenarioFile(shrunk.file, ['Found by `fourtwelve fuzz FILE`, then shrunk.']),
+      scenario: writeScenarioFile(shrunk.file, [
+        'Found by `fourtwelve fuzz FILE`, then shrunk.',
+        ...(mitigation === undefined ? [] : [`Run it with --mitigation ${mitigation}.`]),
+      ]),
       tries: shrunk.tries,
       cut_short: shrunk.isCutShort,
     })

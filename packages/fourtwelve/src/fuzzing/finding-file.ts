@@ -18,6 +18,11 @@ export interface FindingFile {
   readonly withoutMutant: string | null
 }
 
+interface Finding extends Pick<FuzzFinding, 'invariant' | 'seed' | 'scenario'> {
+  /** The mitigation that `run` must apply to the scenario. */
+  readonly mitigation?: string | undefined
+}
+
 const DEFAULT_OUT = 'failures'
 
 export const outOption = (): Option =>
@@ -39,7 +44,7 @@ function findPlace(path: string, scenario: string, io: Io): { readonly file: str
 }
 
 export function writeFinding(
-  { invariant, seed, scenario }: Pick<FuzzFinding, 'invariant' | 'seed' | 'scenario'>,
+  { invariant, seed, scenario, mitigation }: Finding,
   mutant: string | null,
   out: string,
   io: Io,
@@ -47,7 +52,12 @@ export function writeFinding(
   const name = `${mutant === null ? '' : `${mutant}-`}${invariant}-${seed}.yaml`
   const { file, isWritten } = findPlace(join(out, name), scenario, io)
   const problem = isWritten ? null : writeFile(file, scenario, 'refuse', io)
-  const repro = `npx fourtwelve run ${shellQuote(problem === null ? file : name)}${mutant === null ? '' : ` --mutant ${mutant}`}`
+  const words = [
+    problem === null ? file : name,
+    ...(mitigation === undefined ? [] : ['--mitigation', mitigation]),
+    ...(mutant === null ? [] : ['--mutant', mutant]),
+  ]
+  const repro = `npx fourtwelve run ${words.map(shellQuote).join(' ')}`
   if (mutant === null) return { file, problem, repro, withoutMutant: null }
   const loaded = loadScenario(file, { set: [], seed: null, readText: () => ({ text: scenario }) })
   if ('problems' in loaded) throw new Error(`${file} was written, but cannot be read: ${loaded.problems.join('\n')}`)

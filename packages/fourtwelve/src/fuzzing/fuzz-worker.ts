@@ -4,6 +4,7 @@ import type { FuzzTask } from '@fourtwelve/fuzzer'
 import { loadMutant, requireMutant } from '@fourtwelve/mutants/loader'
 import { UserError } from '@fourtwelve/text'
 import { parentPort, workerData } from 'node:worker_threads'
+import { loadMitigation } from '../inputs/load-mitigation.ts'
 import type { FileFound, FileSeedRun, FileTask } from './file-thread.ts'
 import type { FuzzMessage } from './threads.ts'
 
@@ -18,7 +19,7 @@ async function runTask(): Promise<void> {
   const { fuzzSeeds } = await import('./thread.ts')
   const { fuzzFileSeeds } = await import('./file-thread.ts')
   if (task.mutant !== null) requireMutant(task.mutant)
-  if ('file' in task) fuzzFileSeeds(task, post)
+  if ('file' in task) fuzzFileSeeds(task, post, await loadMitigation(task.mitigation))
   else fuzzSeeds(task, post)
   post({ kind: 'over' })
 }

@@ -52,15 +52,15 @@ const UPDATE_INTERVAL_MS = 200
 const clearLine = (prefix: string = CSI): string => `\r${prefix}K`
 
 /**
- * Starts a line on standard error that shows the progress of a long command. Where the line is not shown, as in CI or
- * without a terminal, `beginning` is printed once instead.
+ * Prints `beginning` on standard error at once, and starts a line below it that shows the progress of a long command.
+ * The progress is shown only on a terminal, and not in CI.
  */
 export function startProgressLine(
   { stderr, env, now }: Pick<Io, 'stderr' | 'env' | 'now'>,
   beginning?: string,
 ): ProgressLine {
   const isVisible = stderr.isTerminal && (env['CI'] ?? '') === '' && env['TERM'] !== 'dumb'
-  if (!isVisible && beginning !== undefined) stderr.write(`${beginning}\n`)
+  if (beginning !== undefined) stderr.write(`${beginning}\n`)
   let updated: number | null = null
   return {
     isVisible,

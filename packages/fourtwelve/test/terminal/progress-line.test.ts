@@ -3,17 +3,18 @@ import { startProgressLine } from '../../dist/terminal/output.js'
 import { memoryIo } from '../memory-io.ts'
 
 describe('the progress line', () => {
-  it('is updated at intervals, and cleared at the end', () => {
+  it('follows a first line that is printed at once, is updated at intervals, and cleared at the end', () => {
     let now = 0
     const io = { ...memoryIo({ isTerminal: true }), now: () => now }
     const line = startProgressLine(io, '3 runs')
+    expect(io.err()).toBe('3 runs\n')
     line.update(() => 'one')
     line.update(() => 'too soon')
     now = 1_000
     line.update(() => 'two '.repeat(100))
     line.end()
-    const [nothing, one, two, end] = io.err().split('\r\u001B[K')
-    expect([nothing, one, end]).toEqual(['', 'one', ''])
+    const [, one, two, end] = io.err().split('\r\u001B[K')
+    expect([one, end]).toEqual(['one', ''])
     expect(two?.length).toBeLessThan(80)
   })
 

@@ -20,7 +20,7 @@ export function reproCommand({ file, seed, set, live = false, mitigation }: Repr
     String(seed),
     ...(live ? ['--live'] : []),
     ...flagsOf(set),
-    ...(mitigation === undefined ? [] : ['--mitigation', mitigation]),
+    ...writeMitigation(mitigation),
   ])
 }
 
@@ -29,10 +29,16 @@ export const compareCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>
   commandOf(['compare', named(file), ...set.flatMap((one) => (one[0] === 'lag' ? ['--lag', one[1]] : flagsOf([one])))])
 
 /** Runs the same file under random lags, which replace a lag from the command line. */
-export const fuzzCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>): string =>
-  commandOf(['fuzz', named(file), ...flagsOf(set.filter(([path]) => !/^lag(\.|$)/.test(path)))])
+export const fuzzCommand = ({ file, set, mitigation }: Pick<ReproOptions, 'file' | 'set' | 'mitigation'>): string =>
+  commandOf([
+    'fuzz',
+    named(file),
+    ...flagsOf(set.filter(([path]) => !/^lag(\.|$)/.test(path))),
+    ...writeMitigation(mitigation),
+  ])
 
 /** Puts `./` before a file name that would otherwise be parsed as an option. */
 const named = (file: string): string => (file.startsWith('-') ? `./${file}` : file)
 const flagsOf = (set: readonly Setting[]): string[] => set.flatMap(([path, value]) => ['--set', `${path}=${value}`])
+const writeMitigation = (name: string | undefined): string[] => (name === undefined ? [] : ['--mitigation', name])
 const commandOf = (words: readonly string[]): string => ['npx', 'fourtwelve', ...words].map(shellQuote).join(' ')

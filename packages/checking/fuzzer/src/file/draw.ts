@@ -8,16 +8,23 @@ import type { Micros, NodeId } from '@fourtwelve/protocol'
 import { measureLead, type ClientLoad, type Scenario, type TimeRange } from '@fourtwelve/scenario'
 import type { Dice } from '../dice.ts'
 import { findFirstNode, listFollowers, listNodes, type Bounds, type Conditions, type DrawnFault } from './conditions.ts'
-import { isAbsolute } from './simulate-once.ts'
+import { isAbsolute, type Simulator } from './simulate-once.ts'
 
 /**
- * Returns the clients that the fuzzer may give a fixed route: those with `round-robin` or `random` routing. Returns
- * none if the scenario has faults, because a fixed route would keep sending a client to a node that is down.
+ * Returns the clients that the fuzzer may give a fixed route: those with `round-robin` or `random` routing after the
+ * mitigation. Returns none if the scenario has faults, because a fixed route would keep sending a client to a node that
+ * is down.
  */
-export const listBalanced = ({ clients, faults, steps }: Scenario): readonly ClientLoad[] =>
-  faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
-    ? []
-    : clients.filter(({ routing }) => routing.kind === 'round-robin' || routing.kind === 'random')
+export function listBalanced(scenario: Scenario, simulator: Simulator): readonly ClientLoad[] {
+  const { clients, faults, steps } = scenario
+  if (faults.length > 0 || steps.some(({ kind }) => kind === 'fault')) return []
+  const mitigated = simulator.mitigate(scenario)
+  if (typeof mitigated === 'string') throw new Error(`the mitigation was not checked: ${mitigated}`)
+  const balanced = mitigated.clients.filter(
+    ({ routing }) => routing.kind === 'round-robin' || routing.kind === 'random',
+  )
+  return clients.filter(({ name }) => balanced.some((one) => one.name === name))
+}
 
 /**
  * Returns the node for each request of a client's flow. A request that names its node keeps it. For any other, `choose`
@@ -61,8 +68,12 @@ const WORST_CASE_RUNS = 6
  * highest lag. Returns none if no client may get a fixed route, or if the scenario has no threshold that a single job
  * can break, because other thresholds are not checked with fixed routes.
  */
-export function drawWorstCases(dice: Dice, scenario: Scenario, bounds: Bounds): readonly Conditions[] {
-  const balanced = listBalanced(scenario)
+export function drawWorstCases(
+  dice: Dice,
+  scenario: Scenario,
+  bounds: Bounds,
+  balanced: readonly ClientLoad[],
+): readonly Conditions[] {
   if (balanced.length === 0 || !scenario.expect.thresholds.some(isAbsolute)) return []
   return Array.from({ length: WORST_CASE_RUNS }, (_, nth) => {
     const lag = nth % 2 === 0 ? { min: bounds.lag.max, max: bounds.lag.max } : bounds.lag

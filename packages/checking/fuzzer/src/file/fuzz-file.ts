@@ -5,7 +5,7 @@ import { findJobRate, type Scenario } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
-import { drawFaults, drawLags, drawWorstCases } from './draw.ts'
+import { drawFaults, drawLags, drawWorstCases, listBalanced } from './draw.ts'
 import { isAbsolute, simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
 
 /** The scenario that is being fuzzed, and the settings that are the same for all seeds. */
@@ -22,7 +22,10 @@ export interface Trial {
   readonly conditions: Conditions
 }
 
-export interface SimulatedTrial extends Trial, SimulatedRun {}
+export interface SimulatedTrial extends Trial, SimulatedRun {
+  /** The parsed file with its conditions. The mitigation is left out, so that the requests match those of the file. */
+  readonly scenario: Scenario
+}
 
 export interface FileTotals {
   readonly runs: number
@@ -65,13 +68,15 @@ export function prepareFile(value: JsonObject, { clients, expect }: Scenario): J
 export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): SimulatedTrial | string {
   const parsed = simulator.parse(addConditions(trial.file, scenario, trial.conditions))
   if (typeof parsed === 'string') return parsed
-  const simulated = simulateOnce(parsed, simulator)
+  const mitigated = simulator.mitigate(parsed)
+  if (typeof mitigated === 'string') return mitigated
+  const simulated = simulateOnce(mitigated, simulator)
   // With fixed routes, check only the thresholds that a single job can break. Others, such as `rate<0.05`, are
   // meaningless if all jobs take the same route.
   const isPinned = Object.keys(trial.conditions.routes).length > 0
   const skipped = parsed.expect.thresholds.flatMap((one) => (isPinned && !isAbsolute(one) ? one.text : []))
   const broken = simulated.broken.filter(({ name }) => !skipped.includes(name))
-  return { file: trial.file, conditions: trial.conditions, ...simulated, broken }
+  return { file: trial.file, conditions: trial.conditions, scenario: parsed, ...simulated, broken }
 }
 
 /**
@@ -97,7 +102,12 @@ export function simulateSeed(subject: Subject, seed: number, streams: Streams): 
   const rate = scenario.clients.reduce((sum, client) => sum + findJobRate(client, scenario.clients), 0)
   const short = Math.ceil((WORST_CASE_JOBS / rate) * MICROS_PER_SECOND)
   const shorter: JsonObject = short < (scenario.duration ?? 0) ? { duration: formatDuration(micros(short)) } : {}
-  for (const conditions of drawWorstCases(diceOf(streams('unlucky')), scenario, bounds)) {
+  for (const conditions of drawWorstCases(
+    diceOf(streams('unlucky')),
+    scenario,
+    bounds,
+    listBalanced(scenario, subject.simulator),
+  )) {
     const first = simulateWith(conditions, shorter)
     // Confirm a failure at full length. A job can fail just because the run is short, for example a reader whose writer
     // has not started yet.

@@ -111,7 +111,7 @@ function dropClients(search: Search, isFair: (trial: Trial) => boolean): void {
 function* listRoutes({ best, broken, subject }: Search): Generator<Partial<Trial>> {
   const { conditions, scenario } = best
   if (conditions.faults.length > 0) return
-  const balanced = listBalanced(subject.scenario).filter(({ name }) =>
+  const balanced = listBalanced(subject.scenario, subject.simulator).filter(({ name }) =>
     scenario.clients.some((one) => one.name === name),
   )
   const route = (

@@ -28,6 +28,11 @@ export interface Simulator {
   /** Parses a scenario file. If the file is invalid, returns a description of its problems instead. */
   parse(file: JsonObject): Scenario | string
   /**
+   * Applies the user's mitigation, if there is one. Returns a reason instead if the mitigation does not apply, as when
+   * shrinking has removed the login that it changes.
+   */
+  mitigate(scenario: Scenario): Scenario | string
+  /**
    * Runs a scenario. A string result is the message of an error that stopped the run, and counts as a violation. An
    * error in the user's input is thrown instead.
    */
@@ -62,7 +67,6 @@ interface WrongJob {
 }
 
 export interface SimulatedRun {
-  readonly scenario: Scenario
   /** The result of the run, or null if an error stopped it. */
   readonly result: FileRun | null
   readonly broken: readonly Broken[]
@@ -113,7 +117,7 @@ export function simulateOnce(scenario: Scenario, simulator: Simulator): Simulate
       for (const operation of job.operations) byOperation.delete(operation)
     },
   })
-  const simulated = { scenario, times, faultTimes }
+  const simulated = { times, faultTimes }
   return typeof result === 'string'
     ? { ...simulated, result: null, broken: [violate(RUN_COMPLETES, result)] }
     : { ...simulated, result, broken: listBroken(scenario, result, [...wrongJobs.values()]) }

@@ -25,6 +25,7 @@ const EXAMPLES = `
 Examples:
   $ fourtwelve fuzz mine.yaml
   $ fourtwelve fuzz mine.yaml --lag 0s..2s --faults step-down,crash --seeds 1..200
+  $ fourtwelve fuzz mine.yaml --mitigation new-token-forwarding --lag 0s..30s
   $ fourtwelve fuzz --for 30s --seed 1 --mutant off-by-one
   $ fourtwelve fuzz --seeds 1..2000 --wide --dialect openbao
   $ fourtwelve fuzz --seeds 1..2000 --shard 2/4 --save part-2.json
@@ -37,6 +38,7 @@ Exit codes: 0 nothing broke, 1 something broke, 2 inconclusive, 4 invalid input,
 
 interface FuzzOptions extends DialectFlag, BoundFlags {
   readonly set?: readonly Setting[]
+  readonly mitigation?: string
   readonly for: Micros
   readonly seed: number
   readonly seeds?: Seeds
@@ -65,6 +67,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
     .argument('[file]', 'a scenario, such as one from `import`')
   for (const option of createBoundOptions()) command.addOption(option)
   command
+    .option('--mitigation <name>', 'with a file: apply a mitigation that compare prints, such as batch')
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .addOption(
       new Option('--for <time>', 'how long to run').argParser(readTime).default(readTime(DEFAULT_TIME), DEFAULT_TIME),
@@ -110,7 +113,7 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
     const set = listSettings(options)
     return fuzzFile(file, { ...options, bounds: readBounds(options), set, time, mutant, shard: shard ?? null }, io)
   }
-  const lone = (['lag', 'faults', 'outage', 'set'] as const).find((flag) => options[flag] !== undefined)
+  const lone = (['lag', 'faults', 'outage', 'set', 'mitigation'] as const).find((flag) => options[flag] !== undefined)
   if (lone !== undefined)
     throw new UserError(`--${lone} is for a scenario: name its file, as in \`fourtwelve fuzz mine.yaml\``)
   const liveness = options.liveness ?? bug?.liveness

@@ -5,6 +5,7 @@ import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@
 import type { Shard } from '@fourtwelve/report'
 import { describeFault, findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
+import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { digestOf, digestScenario } from '../../shards/digest.ts'
 import { listWordings } from '../../shards/legacy-scenarios.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
@@ -38,6 +39,7 @@ interface FileOptions extends PrintOptions {
   readonly time: Micros
   readonly jobs: number
   readonly shard: Shard | null
+  readonly mitigation?: string
   readonly save?: string
   readonly mutant: string | null
 }
@@ -52,12 +54,15 @@ const PROGRESS_INTERVAL_MS = 250
 const QUICK_JOBS_MAX = 20_000
 
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
-  const { bounds, mutant, seeds, shard } = options
+  const { bounds, mutant, mitigation, seeds, shard } = options
+  const mitigate = await loadMitigation(mitigation)
   const { name, file } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
+  // A mitigation that does not apply is reported before anything is saved.
+  mitigate(scenario)
   const head = {
     kind: 'fuzz-file',
-    version: 2,
+    version: mitigation === undefined ? 2 : 3,
     command: writeCommand(path, options),
     digest: digestScenario(file, scenario, SEEDS_SINCE),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
@@ -70,6 +75,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     verdict: 'inconclusive',
     name,
     mutant,
+    ...(mitigation === undefined ? {} : { mitigation }),
     lag: formatRange(bounds.lag),
     faults: bounds.faults,
     expectations: listExpectations(scenario),
@@ -85,10 +91,10 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
   if (result.version === 1) result = { ...result, ...head }
-  const task = { file, bounds, mutant }
+  const task = { file, bounds, mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
-  const [began, line] = [io.now(), startProgressLine(io)]
+  const [began, line] = [io.now(), startProgressLine(io, `fuzzing ${path}`)]
   let describeProgress = (): string => {
     const done = `${count(result.seeds_run, 'seed')} finished`
     if (seeds !== undefined) return done
@@ -140,7 +146,10 @@ function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {
 const describeTimeUp = ({ time, seed }: FileOptions): string =>
   `No seed finished within ${formatDuration(time)}: raise --for, shorten the runs with --set duration=..., or wait for one seed with --seeds ${seed}..${seed}.`
 
-async function shrinkSeed(seed: number, task: Pick<FileTask, 'file' | 'bounds' | 'mutant'>): Promise<FileFinding> {
+async function shrinkSeed(
+  seed: number,
+  task: Pick<FileTask, 'file' | 'bounds' | 'mutant' | 'mitigation'>,
+): Promise<FileFinding> {
   const plan = { first: seed, step: 1, count: 1, milliseconds: null }
   const found = await runFuzzThread<FileSeedRun, FileFound>({ ...task, ...plan, shrinks: true }, () => undefined)
   if (found === null) throw new Error(`seed ${seed} broke an expectation, and does not break it again`)
@@ -183,13 +192,14 @@ const listExpectations = ({ expect, steps }: Scenario): readonly string[] => [
   ...(steps.some((step) => step.kind === 'request' && step.request.expect !== null) ? ['the steps'] : []),
 ]
 
-function writeCommand(path: string, { bounds, set, seeds, seed, time, mutant }: FileOptions): string {
+function writeCommand(path: string, { bounds, set, seeds, seed, time, mutant, mitigation }: FileOptions): string {
   const words = [
     path,
     ...(bounds.faults.length === 0
       ? []
       : ['--faults', bounds.faults.join(','), '--outage', formatRange(bounds.outage)]),
     ...set.flatMap(([key, value]) => ['--set', `${key}=${value}`]),
+    ...(mitigation === undefined ? [] : ['--mitigation', mitigation]),
     ...(mutant === null ? [] : ['--mutant', mutant]),
     ...(seeds === undefined
       ? ['--for', formatDuration(time), '--seed', `${seed}`]

@@ -59,7 +59,7 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
   const saved = openSavedPart(save, start, SEED_RANGE_FORMAT)
   let range = saved.earlier ?? start
   if (!range.finished) {
-    const line = startProgressLine(io)
+    const line = startProgressLine(io, 'fuzzing random scenarios')
     exitAtSignal(io, () => line.end())
     try {
       range = await runSeeds(range, options, (now, all) => {

@@ -32,7 +32,7 @@ interface TimedFuzzOptions {
 export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Promise<ExitCode> {
   const { jobs, json, mutant, out, seed, shard, time } = options
   const signal = io.untilSignal().then(() => 'interrupted' as const)
-  const [began, line] = [io.now(), startProgressLine(io)]
+  const [began, line] = [io.now(), startProgressLine(io, 'fuzzing random scenarios')]
   let totals = NO_TOTALS
   const step = shard.of * jobs
   // The number of scenarios of each thread tells which seeds are done.

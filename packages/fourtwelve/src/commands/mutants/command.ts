@@ -85,7 +85,7 @@ async function mutants(options: MutantsOptions, io: Io): Promise<ExitCode> {
   }
   if (out !== undefined) requireWritableDir('--out', out, io)
   const baselineSeeds = options.baselineSeeds ?? (only === undefined ? DEFAULT_BASELINE_SEEDS : 0)
-  const [began, line] = [io.now(), startProgressLine(io)]
+  const [began, line] = [io.now(), startProgressLine(io, 'testing whether the invariants catch each mutant')]
   exitAtSignal(io, () => line.end())
   const onProgress = (progress: MutationTestProgress): void =>
     line.update(() => formatProgress(progress, baselineSeeds))

@@ -27,7 +27,7 @@ import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from '../../terminal/e
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { formatFilesVerdict, type FileEnding } from './files-verdict.ts'
-import { readMitigation } from './mitigation-option.ts'
+import { readMitigation } from '../../inputs/mitigation-option.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { simulateScenario } from '../../runners/simulate-scenario.ts'
 

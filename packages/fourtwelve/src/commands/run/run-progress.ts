@@ -25,7 +25,10 @@ export async function showRunProgress<T>(
       if (!io.stderr.isTerminal && Math.max(rest, elapsed) < LOGGED_REST_MS) return
       const goal = rest > 0 ? ` of ${formatDuration(planned)}` : ''
       const text = `${scenario.name}: at ${formatDuration(seconds(wholeSeconds(time)))}${goal}. Ctrl-C stops the run.`
-      line ??= startProgressLine(io, text)
+      if (line === undefined) {
+        line = startProgressLine(io)
+        if (!line.isVisible) io.stderr.write(`${text}\n`)
+      }
       line.update(() => text)
     })
   } finally {

@@ -95,7 +95,7 @@ describe('fuzz', () => {
       '--out',
       'no/finds',
     )
-    expect({ code, err }).toEqual({ code: 0, err: '' })
+    expect({ code, err }).toEqual({ code: 0, err: 'fuzzing random scenarios\n' })
     expect(out).toMatch(/^seeds 6 to \d+.*, shard 2\/3, 2 threads$/m)
     expect(existsSync(join(folder, 'no'))).toBe(false)
   })

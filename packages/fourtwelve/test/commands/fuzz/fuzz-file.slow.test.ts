@@ -222,7 +222,46 @@ describe('parts', () => {
   })
 })
 
+describe('--mitigation', () => {
+  const text = writeJobs('routing: random')
+
+  it.each(['active-only', 'new-token-forwarding'])('passes with %s, which cures the jobs', async (mitigation) => {
+    const result = await fuzzJson(text, '--seeds', '1..3', '--mitigation', mitigation)
+    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 3, mitigation })
+  })
+
+  it.each([
+    ['sticky', 2000],
+    ['child-batch', 1],
+  ])('refutes %s with a scenario that `run` confirms', async (mitigation, lagMin) => {
+    const flags = ['--mitigation', mitigation]
+    const { finding } = await fuzzJson(text, '--seeds', '1..3', ...flags)
+    expect(finding.lag_ms).toBeGreaterThanOrEqual(lagMin)
+    expect(await run(finding.scenario, ...flags)).toBe(3)
+    expect(await run(finding.scenario, ...flags, '--lag', `${finding.lag_ms - 1}ms`)).toBe(0)
+  })
+
+  it('stays with saved and merged parts, which do not mix with others', async () => {
+    const first = ['--seeds', '1..2', '--json', '--shard', '1/2', '--save', join(folder, 'mitigated.json')]
+    const second = ['--seeds', '1..2', '--json', '--shard', '2/2']
+    const files = {
+      one: (await fuzz(text, ...first, '--mitigation', 'go')).out,
+      two: (await fuzz(text, ...second, '--mitigation', 'go')).out,
+      plain: (await fuzz(text, ...second)).out,
+    }
+    const merge = (other: string) => command(['merge', 'one', other], { files })
+    expect((await merge('two')).out).toContain('npx fourtwelve run failures/a-1.yaml --mitigation go\n')
+    expect((await merge('plain')).err).toContain('different commands')
+    expect(JSON.parse(files.plain).version).toBe(2)
+    expect((await fuzz(text, ...first, '--mitigation', 'go')).out).toBe(files.one)
+    expect((await fuzz(text, ...first)).err).toContain('has another result')
+  })
+})
+
 it.each([
+  [['a.yaml', '--mitigation', 'bach'], 'did you mean "batch"'],
+  [['a.yaml', '--mitigation', 'writers-index'], 'does not apply'],
+  [['--mitigation', 'batch'], '--mitigation is for a scenario'],
   [['a.yaml', '--lag', '2s'], "write '0s..2s'"],
   [['a.yaml', '--lag', '5s..1s'], 'write 1s..5s'],
   [['a.yaml', '--faults', 'crash,kill'], 'There is no fault "kill"'],

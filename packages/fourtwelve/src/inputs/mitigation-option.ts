@@ -1,4 +1,4 @@
-/** Reads `run --mitigation`, which takes the names that `compare` prints. */
+/** Reads the `--mitigation` of `run` and `fuzz`, which takes the names that `compare` prints. */
 
 import { listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
