@@ -2,7 +2,7 @@
 
 import { compareMitigations, parseMitigation, shareRuns } from '@fourtwelve/comparison'
 import { prepareFile, simulateSeed } from '@fourtwelve/fuzzer'
-import { seconds } from '@fourtwelve/protocol'
+import { milliseconds, seconds } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -16,6 +16,10 @@ const READ_VERSION = { get: DB, save: { v: 'data.metadata.version' } }
 const ENCRYPT = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: { c: 'data.ciphertext' } }
 const DECRYPT = { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }
 const ROTATE = { post: 'transit/keys/k/rotate' }
+const IS_FREE = { get: 'secret/data/lock', expect: 404 }
+const TAKE = { post: 'secret/data/lock', body: { options: { cas: 0 }, data: { by: 'job' } } }
+const RELEASE = { delete: 'secret/metadata/lock' }
+const RENEW = { post: 'auth/token/renew-self', pause: '54s' }
 
 /** Each kind has the flow of the job, and perhaps the requests of an unrelated writer and of a hand-over's reader. */
 const KINDS = {
@@ -28,7 +32,13 @@ const KINDS = {
   'rotation by another client': [[ENCRYPT, DECRYPT], ROTATE],
   'rotation by each job': [[ENCRYPT, DECRYPT, ROTATE]],
   'decryption by a reader': [[{ ...ENCRYPT, hand_over: 'text' }], ROTATE, { ...DECRYPT, after: 'text' }],
+  lock: [[TAKE, WRITE, RELEASE]],
+  'checked lock': [[IS_FREE, TAKE, RELEASE]],
+  'delete and restore': [[{ get: DB }, { delete: DB }, WRITE]],
+  renewal: [[RENEW, { get: DB, pause: ['1s', '15s', '7s'] }]],
 }
+/** These jobs conflict even without lag if they arrive at random. */
+const EXCLUSIVE = ['check-and-set', 'lock', 'checked lock', 'delete and restore']
 const PRESETS = {
   vault: [
     'none',
@@ -54,6 +64,7 @@ const CHOICES = fc
     arrival: fc.constantFrom({ rate: '1/s' }, { rate: '1/s', executor: 'poisson' }, { closed: true, think: '1s' }),
     routing: fc.constantFrom('random', 'random', 'round-robin', 'sticky'),
     pauseAt: fc.nat(3),
+    pause: fc.constantFrom('300ms', ['600ms', '10ms', '300ms']),
     forwardsTokens: fc.boolean(),
     outage: fc.constantFrom(
       null,
@@ -66,8 +77,15 @@ const CHOICES = fc
       ['kill', 'n2', '1s'],
     ),
   })
-  // Check-and-set jobs that arrive at random conflict even without lag.
-  .filter(({ kind, arrival }) => kind !== 'check-and-set' || arrival.executor === undefined)
+  .filter(({ kind, arrival }) => !EXCLUSIVE.includes(kind) || arrival.executor === undefined)
+  .map((choices) => (choices.kind === 'renewal' ? { ...choices, token: 'service', ttl: '60s' } : choices))
+
+/** A short series of random choices could miss these jobs, whose limits are the hardest to find. */
+const PLAIN = { preset: ['vault', 'none'], routing: 'random', pauseAt: 2, pause: '300ms', forwardsTokens: true }
+const EXAMPLES = [
+  [{ ...PLAIN, kind: 'checked lock', token: 'root', ttl: '20m', arrival: { closed: true, think: '1s' } }],
+  [{ ...PLAIN, kind: 'renewal', token: 'service', ttl: '60s', arrival: { rate: '1/s' } }],
+]
 
 function writeFile({
   kind,
@@ -77,11 +95,12 @@ function writeFile({
   arrival,
   routing,
   pauseAt,
+  pause,
   forwardsTokens,
   outage,
 }) {
   const [requests, other, handed] = KINDS[kind]
-  const paused = requests.map((request, at) => (at === pauseAt ? { ...request, pause: '300ms' } : request))
+  const paused = requests.map((request, at) => (at === pauseAt ? { pause, ...request } : request))
   const flow = token === 'root' ? paused : [LOGIN, ...paused.map((request) => ({ ...request, token: 'tok' }))]
   const replication = {
     allow_forwarding_via_header: true,
@@ -95,7 +114,7 @@ function writeFile({
     network: { client: '5ms' },
     ...(dialect === 'vault' && { server: { replication } }),
     given: {
-      policies: { ci: 'path "*" { capabilities = ["create", "read", "update"] }' },
+      policies: { ci: 'path "*" { capabilities = ["create", "read", "update", "delete"] }' },
       users: {
         ci: {
           password: 'pw',
@@ -145,9 +164,9 @@ it('finds no failed or stale job below a limit that is called safe', { timeout: 
     if (recommendation?.verdict !== 'safe') return
     safe += 1
     const { limit } = recommendation.best
-    for (const lag of limit === 'any' ? [seconds(4), seconds(50)] : [Math.floor(0.97 * limit)])
+    for (const lag of limit === 'any' ? [milliseconds(1200), seconds(4), seconds(50)] : [Math.floor(0.97 * limit)])
       expect(await refute(file, lag)).toBeNull()
   })
-  await fc.assert(property, { seed: 1, numRuns })
+  await fc.assert(property, { seed: 1, numRuns, examples: EXAMPLES })
   expect(safe).toBeGreaterThan(numRuns / 3)
 })

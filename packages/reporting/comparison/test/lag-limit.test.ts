@@ -20,11 +20,33 @@ const ENCRYPT = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: 
 const DECRYPT = { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }
 const CREATE = [{ put: 'secret/data/${session}', body: { options: { cas: 0 }, data: { a: 'b' } } }]
 
+const IS_FREE = { get: 'secret/data/lock', expect: 404 }
+const TAKE = { post: 'secret/data/lock', body: { options: { cas: 0 }, data: { by: 'app' } } }
+const RELEASE = { delete: 'secret/metadata/lock' }
+const PUT = { put: 'secret/data/db', body: { data: { password: 'x' } } }
+const loop = (...flow) => together(client('app', flow, LOOP))
+const renewAndRead = (pause) =>
+  jobs(
+    [
+      { post: 'auth/token/renew-self', token: 'tok', pause: '24s' },
+      { ...READ, pause },
+    ],
+    {
+      user: { token_ttl: '30s' },
+      server: { replication: { allow_forwarding_via_token: 'new_token' } },
+    },
+  )
+
 const BATCH = jobs([READ], { user: { token_type: 'batch' }, client: { mitigation: 'read-your-writes' } })
 const withCut = (cut, mitigation = 'go') =>
   jobs([READ], { client: { mitigation }, faults: [{ do: 'cut', target: 'n0->n2', ...cut }] })
 
 it.each([
+  ['a lock that is held', loop(IS_FREE, TAKE, { ...RELEASE, pause: '500ms' }), 1000, 'shared-data'],
+  ['a lock that is released at once', loop(IS_FREE, TAKE, RELEASE), 1000, 'shared-data'],
+  ["a check of a lock's metadata", loop({ ...IS_FREE, get: RELEASE.delete }, TAKE, RELEASE), 1000, 'shared-data'],
+  ['a secret that is deleted and restored', loop({ get: PUT.put }, { delete: PUT.put }, PUT), 1000, 'shared-data'],
+  ['the middle pause of a list', renewAndRead(['1s', '15s', '7s']), 7000, 'timing'],
   ['check-and-set in a loop', together(client('app', CHECK_AND_SET, LOOP)), 1000, 'shared-data'],
   [
     'a rotation before a late encryption',
@@ -40,6 +62,9 @@ it.each([
 })
 
 it.each([
+  ['a lock that no job reads', loop(TAKE, PUT, { ...RELEASE, pause: '500ms' })],
+  ['a lock on the active node', together(client('app', [IS_FREE, TAKE, RELEASE], { ...LOOP, routing: 'active-only' }))],
+  ['pauses that the token outlasts without its renewal', renewAndRead(['1s', '2s'])],
   ['a user that has logged in before', BATCH],
   ['a job that only encrypts beside a rotation', together(ROTATOR, client('app', [ENCRYPT]))],
   [
@@ -50,6 +75,13 @@ it.each([
   ['clients with numbered names', together(client('cache', CREATE), client('cache-2', CREATE))],
 ])('finds no limit for %s', async (_, file) => {
   expect(await findLimit(file)).toEqual({ limit: 'any' })
+})
+
+it('calls the limit unknown if the copies of a job fail without lag, unless no standby answers them', async () => {
+  const createOnce = (routing) =>
+    findLimit(together(client('app', [TAKE, { get: TAKE.post }], { arrival: 'once', routing })))
+  expect(await createOnce('random')).toMatchObject({ isLimitUnknown: true })
+  expect(await createOnce('active-only')).toEqual({ limit: 'any' })
 })
 
 it('keeps a limit for retries that outlast a cut', async () => {

@@ -27,6 +27,8 @@ const REDIRECT = 307
 export interface FlowStep {
   /** The first successful attempt. Null if there was none. */
   example: Exchange | null
+  /** The first attempt that got another status, such as an expected 404. Null if there was none. */
+  rejection: Exchange | null
   /** The work of whichever node was active in each cluster. */
   readonly onActive: Map<ClusterName, NodeWork>
   /** The work of each node while it was a standby. */
@@ -65,6 +67,7 @@ export class FlowSteps {
   record(client: string, position: number, exchange: Exchange, isActive: (node: NodeId) => boolean): void {
     const step = this.find(client, position)
     if (exchange.reply.status < 300) step.example ??= exchange
+    else step.rejection ??= exchange
     const { status } = exchange.reply
     if (!isBehind(exchange.reply)) step.statuses.set(status, (step.statuses.get(status) ?? 0) + 1)
     recordWork(step, exchange, isActive)
@@ -81,6 +84,7 @@ export class FlowSteps {
     this.#steps.set(client, steps)
     return (steps[position] ??= {
       example: null,
+      rejection: null,
       onActive: new Map(),
       onStandby: new Map(),
       stale: 0,

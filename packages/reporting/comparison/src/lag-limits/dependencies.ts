@@ -121,9 +121,9 @@ export function findSharedReads(scenario: Scenario, reader: ClientLoad): readonl
     return reader.flow.flatMap((reading, read) =>
       writer.flow.flatMap((writing, write) => {
         if (!reusesSession && [reading, writing].every(({ path }) => path.includes('${session}'))) return []
+        const { example, rejection } = flowSteps.find(reader.name, read)
         const isShared =
-          isReadBack(reading, writing) ||
-          isReadOf(flowSteps.find(reader.name, read).example, flowSteps.find(writer.name, write).example)
+          isReadBack(reading, writing) || isReadOf(example ?? rejection, flowSteps.find(writer.name, write).example)
         return isShared ? [{ writer, write, read, canFailJob: removes || usesAnswer(reading) }] : []
       }),
     )

@@ -11,7 +11,7 @@ import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
 
-const JOBS_TOGETHER = 3
+export const JOBS_TOGETHER = 3
 /** Two sessions, or two jobs of a burst, stand for any higher number. */
 const PARALLEL_JOBS_MAX = 2
 /** A longer time between jobs is shortened to this, which is still above every lag that the search tries. */
@@ -75,7 +75,7 @@ function findLoginWeakness(scenario: Scenario, client: ClientLoad): Weakness | n
   return isFirst ? 'first-login' : null
 }
 
-function planJobs(
+export function planJobs(
   scenario: Scenario,
   clients: readonly ClientLoad[],
   chooseRoute: (client: ClientLoad) => Route,

@@ -9,11 +9,11 @@ import type { Scenario } from '@fourtwelve/scenario'
 import { listInterruptions } from './interrupted-jobs.ts'
 import { listTestsTogether } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
-import type { LimitTest, Weakness } from './limit-test.ts'
+import { countHarm, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
-import type { JobTotals } from '../measuring/results.ts'
-import type { RunWorkload } from '../measuring/sample.ts'
-import { planWorstCaseJobs } from './worst-case-jobs.ts'
+import { createOneJobCheck } from './one-job.ts'
+import { listSlowerVariants, type Variant } from './pauses.ts'
+import { listUndoneWrites } from './undone-writes.ts'
 
 /** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
 export type LagLimit = Micros | 'any'
@@ -43,24 +43,15 @@ export interface FoundLimit {
   readonly isLimitUnknown?: true
 }
 
-interface LimitSearch {
-  /** How long a job takes without lag. */
-  readonly jobTime: Micros
-  readonly run: RunWorkload
-  /** Whether a job that reads a stale value still counts as working. */
-  readonly allowsStale?: boolean
-}
-
 export type IsEnough = (limit: LagLimit) => boolean
-
-const countHarm = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
-  failed + (allowsStale ? 0 : missedWrites)
 
 /** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
 export async function findLagLimit(scenario: Scenario, search: LimitSearch): Promise<FoundLimit> {
-  const limit = await findLimitOfOneJob(scenario, search)
+  const quickest = planQuickest(scenario)
+  const variants = [quickest, ...listSlowerVariants(quickest.scenario)]
+  const { limit, isHidden } = await searchVariants(variants, search)
   let found: FoundLimit = limit === 'any' ? { limit } : { limit, weakness: 'timing' }
-  for (const test of limit === 0 ? [] : listLimitTests(scenario)) {
+  for (const test of limit === 0 ? [] : listLimitTests(scenario, quickest, variants)) {
     const holdsAt = (lag: Micros): Promise<boolean> => passesTest(test, lag, search)
     if (found.limit === 0) break
     if (await holdsAt(chooseLag(found.limit))) continue
@@ -68,36 +59,56 @@ export async function findLagLimit(scenario: Scenario, search: LimitSearch): Pro
     found = { limit: await searchBelow(found.limit, holdsAt), weakness: test.weakness }
   }
   const hasFewRetries = found.limit !== 'any' && found.limit > 0 && found.limit < SEARCHED_LAG_MAX
-  if (hasFewRetries && mayRetryOnStoppedNode(scenario)) found = { ...found, isLimitUnknown: true }
+  if (isHidden || (hasFewRetries && mayRetryOnStoppedNode(scenario))) found = { ...found, isLimitUnknown: true }
   const isStranded = found.limit !== 'any' && found.weakness !== 'outage' && strandsClients(scenario)
   return isStranded ? { ...found, weakness: 'step-down' } : found
 }
 
 /**
- * Returns the highest lag at which each worst-case job works by itself, which is an upper bound of `findLagLimit`. A
- * caller that only needs to know whether the limit is high enough can pass `isEnough`, and gets a rougher bound sooner.
+ * Returns the highest lag at which each worst-case job works by itself with its shortest pauses, which is an upper bound
+ * of `findLagLimit`. A caller that only needs to know whether the limit is high enough can pass `isEnough`, and gets a
+ * rougher bound sooner.
  */
 export async function findLimitOfOneJob(
   scenario: Scenario,
-  { jobTime, run, allowsStale }: LimitSearch,
+  search: LimitSearch,
   isEnough?: IsEnough,
 ): Promise<LagLimit> {
-  // The jobs must also work after a step-down, which can leave clients connected to a standby.
+  return (await searchVariants([planQuickest(scenario)], search, isEnough)).limit
+}
+
+/** The jobs must also work after a step-down, which can leave clients connected to a standby. */
+function planQuickest(scenario: Scenario): Variant {
   const afterStepDown = applyStepDown(scenario)
-  const holdsAt = async (lag: Micros): Promise<boolean> => {
-    for (const planned of planWorstCaseJobs(afterStepDown, jobTime, lag))
-      if (countHarm(await run(planned), allowsStale) > 0) return false
-    return true
+  return { scenario: afterStepDown, clients: afterStepDown.clients }
+}
+
+/** Returns the lowest limit of the variants' worst-case jobs, and whether other failures may hide a lower one. */
+async function searchVariants(
+  variants: readonly Variant[],
+  search: LimitSearch,
+  isEnough?: IsEnough,
+): Promise<{ readonly limit: LagLimit; readonly isHidden: boolean }> {
+  let limit: LagLimit = 'any'
+  let isHidden = false
+  for (const variant of variants) {
+    const check = createOneJobCheck(variant, search)
+    const holdsAt = async (lag: Micros): Promise<boolean> => {
+      const outcome = await check(lag)
+      isHidden ||= outcome === 'hidden'
+      return outcome !== 'harmed'
+    }
+    if (limit !== 0 && !(await holdsAt(chooseLag(limit)))) limit = await searchBelow(limit, holdsAt, isEnough)
   }
-  return (await holdsAt(STUCK)) ? 'any' : searchBelow('any', holdsAt, isEnough)
+  return { limit, isHidden }
 }
 
 /** The hypothetical tests come last, so that they test the final limit. */
-function listLimitTests(scenario: Scenario): readonly LimitTest[] {
-  const afterStepDown = applyStepDown(scenario)
+function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonly Variant[]): readonly LimitTest[] {
   return [
-    ...afterStepDown.clients.flatMap((client) => listInterruptions(afterStepDown, client)),
-    ...afterStepDown.clients.flatMap((client) => listTestsTogether(afterStepDown, client)),
+    ...quickest.clients.flatMap((client) => listInterruptions(quickest.scenario, client)),
+    ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
+    ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
   ].toSorted((a, b) => Number(a.isHypothetical === true) - Number(b.isHypothetical === true))
 }

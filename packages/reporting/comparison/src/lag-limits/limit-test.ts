@@ -3,6 +3,8 @@
 import type { Micros } from '@fourtwelve/protocol'
 import { constantLag } from '@fourtwelve/runtime-contract'
 import type { Scenario } from '@fourtwelve/scenario'
+import type { JobTotals } from '../measuring/results.ts'
+import type { RunWorkload } from '../measuring/sample.ts'
 
 /**
  * What makes a job fail above a lag limit:
@@ -25,6 +27,17 @@ export interface LimitTest {
   /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */
   readonly isHypothetical?: boolean
 }
+
+export interface LimitSearch {
+  /** How long a job takes without lag. */
+  readonly jobTime: Micros
+  readonly run: RunWorkload
+  /** Whether a job that reads a stale value still counts as working. */
+  readonly allowsStale?: boolean
+}
+
+export const countHarm = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
+  failed + (allowsStale ? 0 : missedWrites)
 
 export const withConstantLag = (scenario: Scenario, lag: Micros): Scenario => ({
   ...scenario,

@@ -11,7 +11,7 @@ export interface Route {
 }
 
 export const ON_ACTIVE: Route = { from: Infinity, until: Infinity }
-const ON_STANDBY: Route = { from: 0, until: Infinity }
+export const ON_STANDBY: Route = { from: 0, until: Infinity }
 
 /** Returns the wanted routes, or the only route that the client's routing allows. */
 export function restrictRoutes({ routing }: ClientLoad, wanted: readonly Route[]): readonly Route[] {

@@ -47,24 +47,33 @@ interface WorstCase {
 
 /**
  * Returns scenarios that run every worst-case job of each client at the given lag. One ordinary job per client runs
- * before the lag begins, because a standby would forward a user's first login, which would hide the lag.
+ * before the lag begins, because a standby would forward a user's first login, which would hide the lag. Each
+ * case of a `colliding` client gets a scenario of its own.
  */
-export function planWorstCaseJobs(scenario: Scenario, jobTime: Micros, lag: Micros): readonly Scenario[] {
+export function planWorstCaseJobs(
+  scenario: Scenario,
+  { clients, colliding }: { readonly clients: readonly ClientLoad[]; readonly colliding: ReadonlySet<ClientLoad> },
+  jobTime: Micros,
+  lag: Micros,
+): readonly Scenario[] {
   const { jobs } = dryRun(scenario)
   const dependencies = findDependencies(scenario)
-  const cases = scenario.clients.flatMap((client, at) =>
-    listWorstCases(
-      client,
-      jobs[at] ?? [],
-      dependencies[at] ?? { own: [], handed: [] },
-      listChain(client, scenario.clients).length,
-    ).map((worstCase) => ({ client, worstCase })),
-  )
+  const cases = scenario.clients
+    .flatMap((client, at) =>
+      listWorstCases(
+        client,
+        jobs[at] ?? [],
+        dependencies[at] ?? { own: [], handed: [] },
+        listChain(client, scenario.clients).length,
+      ).map((worstCase) => ({ client, worstCase })),
+    )
+    .filter(({ client }) => clients.includes(client))
   // The cases wait in the middle of their jobs, where another case's write would make a check-and-set fail.
   const conflicting = scenario.clients.filter(
     (client, at) =>
-      jobs[at]?.some(({ kind }) => kind === 'write') === true &&
-      findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob),
+      colliding.has(client) ||
+      (jobs[at]?.some(({ kind }) => kind === 'write') === true &&
+        findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob)),
   )
   const together = cases.filter(({ client }) => !conflicting.includes(client))
   const alone = cases.filter(({ client }) => conflicting.includes(client))
@@ -157,6 +166,9 @@ export function separate(client: ClientLoad, nth: number, isPrepared: boolean): 
     })),
   }
 }
+
+/** Returns whether `separate` has made this name from that of the client. */
+export const isCopyOf = (name: string, client: ClientLoad): boolean => name.replace(/ \d+$/, '') === client.name
 
 /**
  * Returns the reader together with the clients whose writes it waits for, timed so that the lag begins at the chosen
