@@ -1,6 +1,6 @@
 import { rateOf, thinSample } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
-import { jobs, load, READ } from './run-comparison.ts'
+import { jobs, load, READ, run } from './run-comparison.ts'
 
 const LAG = { lag: '300ms..3s' }
 
@@ -12,7 +12,25 @@ it.each([20, 80])('simulates 400 jobs over the same lags at %i jobs a second', (
 })
 
 it.each([
-  ['jobs that queue', 'job', { rate: '180/s' }],
+  ['job', '300ms..3s', 300],
+  ['jwt', '1.5s', 3000],
+  ['hand-over', '0..20ms', 3000],
+])('simulates 200 jobs of %s with a lag of %s at %i jobs a second, and charges that rate', async (flow, lag, rate) => {
+  const totals = await run(thinSample(load(flow, { lag, rate: `${rate}/s` })))
+  expect(totals.jobs).toBe(200)
+  expect(totals.jobRate).toBeCloseTo(rateOf(load(flow, { rate: `${rate}/s` })))
+})
+
+it.each(['raft', '0..5ms'])(
+  'keeps the rate at a lag of %s, where the rate decides whether a standby is behind',
+  (lag) => {
+    const { clients } = thinSample(load('job', { lag, rate: '300/s' }))
+    expect(rateOf({ clients })).toBeCloseTo(300, 0)
+  },
+)
+
+it.each([
+  ['a stated duration', 'job', { rate: '180/s', duration: '20s' }],
   ['stalls', 'job', { rate: '80/s', stalls: '5s/1h' }],
   ["a user's file", jobs([READ]), { rate: '80/s' }],
 ])('keeps the whole sample for %s', (_, source, flags) => {

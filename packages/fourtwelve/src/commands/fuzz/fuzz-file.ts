@@ -1,5 +1,6 @@
 /** Implements `fourtwelve fuzz FILE`, which simulates a user's scenario under random lags and faults. */
 
+import { strandsClients } from '@fourtwelve/comparison'
 import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
@@ -59,7 +60,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const { name, file } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
-  mitigate(scenario)
+  const mitigated = mitigate(scenario)
   const head = {
     kind: 'fuzz-file',
     version: mitigation === undefined ? 2 : 3,
@@ -87,7 +88,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   }
   const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
   let result = saved.earlier ?? start
-  const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario)]
+  const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario), ...listPlatformWarnings(mitigated)]
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
   if (result.version === 1) result = { ...result, ...head }
@@ -184,6 +185,11 @@ const listRootWarnings = ({ clients }: Scenario): readonly string[] =>
       ? `${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
       : []
   })
+
+const listPlatformWarnings = (scenario: Scenario): readonly string[] =>
+  strandsClients(scenario)
+    ? ['On this platform, open connections stay on a former active node. Only compare simulates that.']
+    : []
 
 const formatRange = ({ min, max }: TimeRange): string => `${formatDuration(min)}..${formatDuration(max)}`
 

@@ -56,7 +56,7 @@ describe('compare', () => {
   it('prints the answer last, with the figures of its JSON', async () => {
     const argv = ['--client', 'hvac', '--can-change', 'jobs', '--runs', '1', '--set', 'duration=3s']
     const { out } = await compare(...argv)
-    expect(out).toMatch(/none \(today\).* in Python.*\nRecommended: hvac-read-your-writes .*\n {2}Why .*\n {2}Cost /s)
+    expect(out).toMatch(/ in Python.*none \(today\).*\nRecommended: hvac-read-your-writes .*\n {2}Why .*\n {2}Cost /s)
     expect(out).not.toContain('vault.hcl')
     const lines = out.trimEnd().split('\n')
     expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([])
@@ -78,18 +78,33 @@ describe('compare', () => {
     '--flow hand-over --platform kubernetes',
     '--dialect openbao',
     '--client hvac,go --can-change jobs',
-  ])('fits %s into 30 lines besides the code, and recommends on the last screen', async (flags) => {
+  ])('fits %s into 32 lines besides the code, and recommends on the last screen', async (flags) => {
     const { out } = await compare(...flags.split(' '), '--runs', '1', '--set', 'duration=2s')
-    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
+    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(32)
     expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
   })
 
-  it('fits an imported audit log into 30 lines besides the code', async () => {
+  it("shows the README's table and recommendation on one screen, above the prompt", async () => {
+    const { out } = await compare('--lag', '300ms..3s')
+    expect(out.split('\n').slice(-24).join('\n')).toMatch(/^ {2}mitigation .*shown above the table.*^Recommended: /ms)
+    expect(out).toMatch(/option httpchk.*^ {2}mitigation /ms)
+  })
+
+  it('shows the load of named rows, and says where p95 omits the waiting that it causes', async () => {
+    const argv = '--flow jwt --lag 0..800ms --only active-only --rate'.split(' ')
+    const { out } = await compare(...argv, '3000/s')
+    expect(out).toMatch(/p95 +busy.*\n\? active-only .* \d+ms +\d{4}% /)
+    expect(out).toContain('p95 omits')
+    expect(json(await compare(...argv, '3000/s', '--json')).assumptions.join()).toContain('p95 omits')
+    expect((await compare(...argv, '20/s')).out).not.toContain('p95 omits')
+  })
+
+  it('fits an imported audit log into 32 lines besides the code', async () => {
     const log = gunzipSync(readFileSync(new URL('../../../../../test/releases/de84f95/audit.log.gz', import.meta.url)))
     const imported = await command(['import', 'audit.log'], { files: { 'audit.log': String(log) } })
     const argv = 'compare mine.yaml --jobs 1 --lag 1.5s --runs 1 --set duration=2s'.split(' ')
     const { out } = await command(argv, { files: { 'mine.yaml': imported.out }, env: { COLUMNS: '80' } })
-    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
+    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(32)
     expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
   })
 

@@ -241,6 +241,11 @@ describe('--mitigation', () => {
     expect(await run(finding.scenario, ...flags, '--lag', `${finding.lag_ms - 1}ms`)).toBe(0)
   })
 
+  it('warns that a pass of active-only leaves out the connections that Kubernetes keeps', async () => {
+    const { out } = await fuzz(`${text}platform: kubernetes`, '--seeds', '1..3', '--mitigation', 'active-only')
+    expect(out).toContain('warning: On this platform, open connections')
+  })
+
   it('stays with saved and merged parts, which do not mix with others', async () => {
     const first = ['--seeds', '1..2', '--json', '--shard', '1/2', '--save', join(folder, 'mitigated.json')]
     const second = ['--seeds', '1..2', '--json', '--shard', '2/2']

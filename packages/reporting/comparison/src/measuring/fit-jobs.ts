@@ -24,7 +24,7 @@ const SPARSE_RUN_TIME: Micros = seconds(500)
 /** A round, in which a changing lag takes all its values, is sped up if it would last longer than this. */
 const ROUND_TIME_MAX: Micros = seconds(3_600)
 /** With a changing lag or stalls, this time takes the place of RUN_TIME_MIN. */
-const CHANGING_LAG_TIME: Micros = seconds(50)
+export const CHANGING_LAG_TIME: Micros = seconds(50)
 const STALLS_IN_RUN = 2
 /** The time between simulated stalls is not a round number, so that evenly spaced jobs hit every phase of a stall. */
 const BETWEEN_STALLS: Micros = micros(7_309_000)
@@ -103,11 +103,24 @@ export function fitJobs(scenario: Scenario): Workload {
   const timeMin = stalls !== null || measureRound(scenario.lag) > 0 ? CHANGING_LAG_TIME : RUN_TIME_MIN
   const wanted = Math.max(JOBS_MIN, countJobs(scenario), (rate * timeMin) / MICROS_PER_SECOND)
   const jobs = Math.min(RUN_JOBS_MAX, Math.ceil(wanted))
-  const statedTime = Math.ceil((jobs / rate) * MICROS_PER_SECOND)
+  return spreadJobs(scenario, { jobs, rate, time: Math.ceil((jobs / rate) * MICROS_PER_SECOND) })
+}
 
+interface RunSize {
+  readonly jobs: number
+  /** The jobs a second that the user has stated. */
+  readonly rate: number
+  /** The time in which the jobs should arrive. The lag and its stalls may need a longer one. */
+  readonly time: number
+}
+
+export function spreadJobs(scenario: Scenario, { jobs, rate, time: wanted }: RunSize): Workload {
+  const stalls = findStalls(scenario.lag)
+  const presentRate = rateOf({ clients: scenario.clients }) ?? rate
+  const presentTime = Math.ceil((jobs / presentRate) * MICROS_PER_SECOND)
   const stallTime = stalls === null ? 0 : stalls.for + stalls.add
   const every = micros(Math.min(stalls?.every ?? 0, stallTime + BETWEEN_STALLS))
-  const shortest = Math.max(Math.min(statedTime, SPARSE_RUN_TIME), (STALLS_IN_RUN + 1) * every)
+  const shortest = Math.max(Math.min(wanted, SPARSE_RUN_TIME), (STALLS_IN_RUN + 1) * every)
   const fitted = changeLags(scenario.lag, (model) => fitRound(model, shortest))
   const round = measureRound(fitted)
   const time = round === 0 ? shortest : Math.ceil(shortest / round) * round
@@ -123,8 +136,8 @@ export function fitJobs(scenario: Scenario): Workload {
     if (!('per' in arrival)) return client
     return {
       ...client,
-      arrival: { ...arrival, per: micros(Math.round(arrival.per * (time / statedTime))) },
-      flowsMax: Math.max(1, Math.round((jobs * (rateOf({ clients: [client] }) ?? 0)) / rate)),
+      arrival: { ...arrival, per: micros(Math.round(arrival.per * (time / presentTime))) },
+      flowsMax: Math.max(1, Math.round((jobs * (rateOf({ clients: [client] }) ?? 0)) / presentRate)),
     }
   }
   const stated = { rate, lag: scenario.lag, weight: isCompressed ? every / stalls.every : 1 }
@@ -133,7 +146,7 @@ export function fitJobs(scenario: Scenario): Workload {
     duration: micros(Math.ceil(SPARE_TIME * time)),
     clients: scenario.clients.map(fitClient),
     lag,
-    ...(time === statedTime && round === 0 && stalls === null ? {} : { stated }),
+    ...(time === presentTime && round === 0 && stalls === null ? {} : { stated }),
   }
 }
 

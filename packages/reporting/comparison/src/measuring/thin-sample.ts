@@ -1,42 +1,51 @@
 /** Limits a sample to the jobs that its precision needs, however high the user's rate is. */
 
-import { micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { findStalls } from './fit-jobs.ts'
-import type { Workload } from '../workloads/workload.ts'
+import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { CHANGING_LAG_TIME, findStalls, measureRound, spreadJobs } from './fit-jobs.ts'
+import { getStatedLag, rateOf, type Workload } from '../workloads/workload.ts'
+import { findWorstLag } from '../workloads/worst-lag.ts'
 
 /** With this many jobs, the 95% confidence interval of a share is at most 5 points to each side. */
 const SAMPLE_JOBS = 400
+/**
+ * Where the load can decide, the shortlist rules out few mitigations, and about three times as many are simulated. Each
+ * then gets this many jobs, with an interval of at most 7 points.
+ */
+const BUSY_SAMPLE_JOBS = 200
+/** The load can decide if the requests alone would keep a single node busier than this. */
+const BUSY_MIN = 0.5
 /** A sample that is only a little too large is not worth changing. */
 const FACTOR_MIN = 1.1
-/** On a node that is busier than this, jobs wait for each other, and a lower rate would hide that. */
-const BUSY_WITHOUT_QUEUE = 0.5
+/**
+ * A changing lag gets this multiple of its highest value to take all its values. In a longer run, the jobs would be too
+ * far apart to overlap within the lag, as the user's jobs do. That matters to jobs that share an index.
+ */
+const LAGS_IN_RUN = 50
 
 /**
- * Reduces a built-in workload with a changing lag to about `jobs` jobs in the same time, so that they still cover the
- * whole range of lags. A user's file is returned unchanged, because its jobs may affect each other. So is a workload
- * with stalls or a busy node.
+ * Reduces a built-in workload to about `jobs` jobs. They keep their rate, unless a changing lag needs a longer run. The
+ * model of load always uses the stated rate, so it still finds a node that is full. A user's file is returned
+ * unchanged, because its jobs may affect each other. So is a workload with stalls, or with a duration from the user.
  */
-export function thinSample(workload: Workload, jobs: number = SAMPLE_JOBS): Workload {
-  const { clients, stated, lag, isBuiltIn } = workload
-  if (isBuiltIn !== true || stated === undefined || findStalls(lag) !== null) return workload
-  const factor = clients.reduce((sum, { flowsMax }) => sum + (flowsMax ?? 0), 0) / jobs
-  if (factor < FACTOR_MIN || mayQueue(workload, stated.rate)) return workload
-  return {
-    ...workload,
-    isThinned: true,
-    clients: clients.map((client) => {
-      const { arrival, flowsMax } = client
-      if (!('per' in arrival) || flowsMax === null) return client
-      const per = micros(Math.round(arrival.per * factor))
-      return { ...client, arrival: { ...arrival, per }, flowsMax: Math.max(1, Math.round(flowsMax / factor)) }
-    }),
-  }
+export function thinSample(workload: Workload, jobs: number = chooseJobs(workload)): Workload {
+  const { clients, lag, isBuiltIn } = workload
+  const rate = rateOf(workload)
+  if (isBuiltIn !== true || rate === null || findStalls(lag) !== null) return workload
+  const counted = clients.filter(({ flowsMax }) => flowsMax !== null)
+  // The readers of a hand-over have no number of jobs of their own.
+  const share = (rateOf({ clients: counted }) ?? 1) / (rateOf({ clients }) ?? 1)
+  const planned = counted.reduce((sum, { flowsMax }) => sum + (flowsMax ?? 0), 0) / share
+  if (planned < FACTOR_MIN * jobs) return workload
+  const forLag = measureRound(lag) === 0 ? 0 : Math.min(CHANGING_LAG_TIME, LAGS_IN_RUN * findWorstLag(workload))
+  const time = Math.max(forLag, Math.ceil((jobs / rate) * MICROS_PER_SECOND))
+  return { ...spreadJobs({ ...workload, lag: getStatedLag(workload) }, { jobs, rate, time }), isThinned: true }
 }
 
-/** Returns whether jobs might wait for each other if one node got all their requests. */
-function mayQueue({ clients, serviceTime: { read, write, login } }: Workload, rate: number): boolean {
-  const jobTimes = clients.map(({ flow }) =>
+function chooseJobs(workload: Workload): number {
+  const { read, write, login } = workload.serviceTime
+  const jobTimes = workload.clients.map(({ flow }) =>
     flow.reduce((sum, { method }) => sum + (method === 'GET' ? read : Math.max(write, login)), 0),
   )
-  return (rate * Math.max(...jobTimes)) / MICROS_PER_SECOND > BUSY_WITHOUT_QUEUE
+  const busy = ((rateOf(workload) ?? 0) * Math.max(...jobTimes)) / MICROS_PER_SECOND
+  return busy > BUSY_MIN ? BUSY_SAMPLE_JOBS : SAMPLE_JOBS
 }

@@ -100,6 +100,7 @@ async function countRuns(
   isLazy: boolean,
 ): Promise<number> {
   const inRound = countRunsInRound(workload)
+  if (workload.isThinned === true) return inRound
   const eligible = candidates.filter(({ mitigation }) => isEligible(mitigation, workload))
   // The smallest changes come first, because they are the most likely to be shown.
   const deciding = (eligible.length > 0 ? eligible : candidates).toSorted(

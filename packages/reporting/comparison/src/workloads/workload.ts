@@ -14,7 +14,7 @@ export interface Workload extends Scenario {
   }
   /** The role of a built-in workload is only an example, so its snippets have a placeholder. */
   readonly isBuiltIn?: true
-  /** Whether `thinSample` has lowered the simulated rate. */
+  /** Whether `thinSample` has reduced the number of jobs. */
   readonly isThinned?: true
 }
 

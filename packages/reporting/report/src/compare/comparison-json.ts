@@ -30,6 +30,7 @@ import {
 import { comparisonRow, type ComparisonRow } from './comparison-rows.ts'
 import { formatCsv } from '../escape.ts'
 import { lagErrorsJson, type LagErrorJson } from './lag-errors.ts'
+import { listOmittedWaits } from './load-text.ts'
 import { restoreReleasedWording } from '../released-wording.ts'
 
 export interface ComparisonJson {
@@ -142,7 +143,7 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
       active_busy: activeBusy,
       platform: findPlatform(scenario),
     },
-    assumptions: [...listAssumptions(scenario), ...describeSample(report)],
+    assumptions: [...listAssumptions(scenario), ...describeSample(report), ...listOmittedWaits(results, report)],
     rows: results.map((result) => comparisonRow(result, report)),
     not_applicable: notApplicable.map(({ mitigation }) => mitigation),
     not_applicable_reasons: Object.fromEntries(notApplicable.map(({ mitigation, reason }) => [mitigation, reason])),

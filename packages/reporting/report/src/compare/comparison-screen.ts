@@ -1,9 +1,11 @@
 /**
- * Formats the output of `compare` for the terminal: a summary of the jobs, the table of mitigations, the configuration
- * to paste, and finally the recommendation.
+ * Formats the output of `compare` for the terminal: a summary of the jobs, the configuration to paste, and finally the
+ * table of mitigations and the recommendation, which should share the last screen.
  */
 
 import {
+  BUSY_MAX,
+  estimateBusy,
   failedShare,
   findLack,
   getSituation,
@@ -16,12 +18,14 @@ import {
 } from '@fourtwelve/comparison'
 import type { Part } from '@fourtwelve/scenario'
 import {
+  formatHint,
   formatLabeled,
   formatMark,
   formatScreen,
   JOB_TERMS,
   textWidth,
   wrapText,
+  type Screen,
   type Section,
   type Status,
   type TextStyle,
@@ -33,7 +37,7 @@ import { formatLimit, listFigures, writeLegend } from './comparison-columns.ts'
 import { acrossClustersText, describeShortSample, summarizeJobs, type ComparisonReport } from './comparison-report.ts'
 import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
-import { listOverloads } from './load-text.ts'
+import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
 import { listRowReasons } from './row-reasons.ts'
 
@@ -50,17 +54,27 @@ export interface ComparisonView {
  * The target height of the output in lines, not counting the code to paste. Optional table rows and hints are added
  * only if they fit.
  */
-const LINES_MAX = 30
+const LINES_MAX = 32
+/** A terminal of 24 lines shows this many above its prompt. */
+const SCREEN_LINES = 23
+const HOW_TO_HINT = 'how to apply the recommendation is shown above the table'
 
 const PART_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
 
-const SHORT_COLUMNS: readonly Column[] = [
+const FIRST_COLUMNS: readonly Column[] = [
   { title: '  mitigation', align: 'left' },
   { title: 'fail', align: 'right' },
   { title: 'stale', align: 'right' },
   { title: 'safe up to', align: 'right' },
+]
+const LAST_COLUMNS: readonly Column[] = [
   { title: 'p95', align: 'right', importance: 1 },
   { title: 'you change', align: 'left', importance: 2 },
+]
+const LAST_COLUMNS_WITH_LOAD: readonly Column[] = [
+  { title: 'p95', align: 'right', importance: 2 },
+  { title: 'busy', align: 'right', importance: 3 },
+  { title: 'you change', align: 'left', importance: 1 },
 ]
 
 const wrap = (text: string, style: TextStyle): Section => (text === '' ? [] : wrapText(text, textWidth(style)))
@@ -71,7 +85,14 @@ function judgeStatus(result: ComparedMitigation, { scenario }: ComparisonReport)
   return verdict === 'no-margin' || verdict === 'unconfirmed' ? 'unknown' : 'fail'
 }
 
-function writeShortTable(report: ComparisonReport, results: readonly ComparedMitigation[], style: TextStyle): Section {
+function writeShortTable(
+  report: ComparisonReport,
+  results: readonly ComparedMitigation[],
+  style: TextStyle,
+  view: ComparisonView,
+): Section {
+  // The load is shown where the user weighs chosen rows against each other, and where it affects the recommendation.
+  const showsLoad = view.rows === 'named' || results.some((result) => estimateBusy(result, report.scenario) > BUSY_MAX)
   const formatShare = (share: number): string => (share === 0 ? '0' : percent(share))
   const statuses = results.map((result) => judgeStatus(result, report))
   const rows = results.map((result) => {
@@ -83,11 +104,12 @@ function writeShortTable(report: ComparisonReport, results: readonly ComparedMit
       formatShare(outdatedShare(result.totals)),
       formatLimit(row).replace(' or more', '+') || '-',
       time.p95 === null ? '-' : formatJobTime(time.p95),
+      ...(showsLoad ? [percent(row.active_busy)] : []),
       parts.map((part) => (parts.length === 1 ? (PART_NAMES[part] ?? part) : part)).join(', '),
     ]
     return { cells: texts.map((text) => ({ text })) }
   })
-  const lines = textTable(SHORT_COLUMNS, rows, { style })
+  const lines = textTable([...FIRST_COLUMNS, ...(showsLoad ? LAST_COLUMNS_WITH_LOAD : LAST_COLUMNS)], rows, { style })
   // In a narrow terminal, the table has extra lines for cells that do not fit. Its lines then do not match its rows, so
   // the status marks are left out.
   if (lines.length !== rows.length + 1) return lines
@@ -174,36 +196,66 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
           ? 2
           : 3
   const clients = writeClientTable(report, style)
-  const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): string => {
+  const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): Screen => {
     const shown = view.rows === 'all' ? chosen : chosen.toSorted((a, b) => order(a) - order(b))
-    const table = shown.length === 0 ? [] : (isFull ? writeFullTable : writeShortTable)(report, shown, style)
+    const table =
+      shown.length === 0
+        ? []
+        : isFull
+          ? writeFullTable(report, shown, style)
+          : writeShortTable(report, shown, style, view)
     const exclusions =
       isFull || view.rows === 'named'
         ? listExclusions(report, shown)
-        : [...listLacks(report), ...listOverloads(shown, report.scenario), ...listRowReasons(shown, report.scenario)]
+        : [
+            ...listLacks(report),
+            ...listOverloads(shown, report.scenario),
+            ...listOmittedWaits(shown, report),
+            ...listRowReasons(shown, report.scenario),
+          ]
     const warnings = [report.machineWarning ?? '', advice.doubt, describeShortSample(report), ...advice.warnings]
-    return formatScreen(
-      {
-        subject: wrap(summarizeJobs(report), style),
-        results: [[...table, ...wrapAll(exclusions)], hasClients ? clients : [], ...details, howTo],
-        warnings: warnings.filter((warning) => warning !== ''),
-        hints: notes,
-        verdict: writeVerdict(advice, style),
-      },
-      style,
-    )
+    return {
+      subject: wrap(summarizeJobs(report), style),
+      results: [[...table, ...wrapAll(exclusions)], hasClients ? clients : [], ...details],
+      warnings: warnings.filter((warning) => warning !== ''),
+      hints: notes,
+      verdict: writeVerdict(advice, style),
+    }
   }
   const hints = listHints(report, view)
-  if (view.rows !== 'main') return layOut(results, true, hints)
-  const main = listMainResults(report)
-  if (view.isVerbose) return layOut(main, true, hints)
+  const chosen = view.rows === 'main' ? listMainResults(report) : results
+  if (isFull) {
+    const screen = layOut(chosen, true, hints)
+    return formatScreen({ ...screen, results: [...screen.results, howTo] }, style)
+  }
+  if (view.rows === 'named') return formatScreen(placeHowTo(layOut(chosen, true, hints), howTo, style), style)
   const codeLines = advice.code.reduce((sum, { text }) => sum + text.split('\n').length, 0)
-  const fits = (text: string): boolean => text.trimEnd().split('\n').length - codeLines <= LINES_MAX
-  const needed = main.filter((result) => order(result) < 2 || isAlwaysShown(result.mitigation))
+  const needed = chosen.filter((result) => order(result) < 2 || isAlwaysShown(result.mitigation))
+  const fits = (screen: Screen): boolean => countLines(placeHowTo(screen, howTo, style), style) - codeLines <= LINES_MAX
   const notes = [hints, hints.slice(0, 1)].find((some) => fits(layOut(needed, false, some))) ?? []
   const hasClients = report.scenario.isBuiltIn !== true && fits(layOut(needed, true, notes))
+  const keepsTable = (screen: Screen): boolean =>
+    fitsScreen(howTo.length === 0 ? screen : { ...screen, hints: [HOW_TO_HINT] }, style)
+  const canKeepTable = keepsTable(layOut(needed, hasClients, notes))
   let shown = needed
-  for (const result of main.filter((one) => !needed.includes(one)))
-    if (fits(layOut([...shown, result], hasClients, notes))) shown = [...shown, result]
-  return layOut(shown, hasClients, notes)
+  for (const result of chosen.filter((one) => !needed.includes(one))) {
+    const longer = layOut([...shown, result], hasClients, notes)
+    if (fits(longer) && (keepsTable(longer) || !canKeepTable)) shown = [...shown, result]
+  }
+  return formatScreen(placeHowTo(layOut(shown, hasClients, notes), howTo, style), style)
+}
+
+const countLines = (screen: Screen, style: TextStyle): number =>
+  formatScreen(screen, style).trimEnd().split('\n').length
+
+/** Returns whether everything from the table on fits the last screen. */
+const fitsScreen = (screen: Screen, style: TextStyle): boolean =>
+  countLines({ ...screen, subject: [] }, style) <= SCREEN_LINES
+
+/** Puts the instructions below the table if the last screen has room for both, and otherwise above it, with the hints. */
+function placeHowTo(screen: Screen, howTo: Section, style: TextStyle): Screen {
+  const { results, hints = [] } = screen
+  const below = { ...screen, results: [...results, howTo] }
+  if (howTo.length === 0 || fitsScreen(below, style)) return below
+  return { ...screen, results: [howTo, hints.map((hint) => formatHint(hint, style)), ...results], hints: [HOW_TO_HINT] }
 }

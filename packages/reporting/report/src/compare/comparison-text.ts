@@ -16,7 +16,7 @@ import {
 } from './comparison-report.ts'
 import { comparisonRow } from './comparison-rows.ts'
 import { escapeMarkdown, formatCodeSpan } from '../escape.ts'
-import { listOverloads } from './load-text.ts'
+import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
 import { listRowReasons } from './row-reasons.ts'
 
@@ -54,9 +54,10 @@ export function groupByReason(
  * user cannot adopt or that lack a tick despite a sample without failures, with the reasons.
  */
 export function listExclusions(
-  { notApplicable, scenario, recommendation }: ComparisonReport,
+  report: ComparisonReport,
   shown: readonly ComparedMitigation[],
 ): readonly string[] {
+  const { notApplicable, scenario, recommendation } = report
   // Leave out a combination such as `a+b` if `a` or `b` is already listed as not applicable.
   const plain = notApplicable.filter((row) =>
     notApplicable.every((other) => other === row || !row.mitigation.split('+').includes(other.mitigation)),
@@ -73,6 +74,7 @@ export function listExclusions(
     ...groupByReason('Not applicable', plain),
     ...groupByReason('Not recommended', blocked),
     ...listOverloads(shown, scenario),
+    ...listOmittedWaits(shown, report),
     ...listRowReasons(shown, scenario),
   ]
 }

@@ -1,15 +1,19 @@
 /** Says how many jobs a mitigation allows, and why an overloaded one is not safe. */
 
 import {
+  estimateBusy,
   estimateCapacity,
   getCores,
   getSituation,
   hasOwnServiceTimes,
   isOverloaded,
+  jobTime,
+  rateOf,
   type MitigationResult,
   type Workload,
 } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
+import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 
 const NODE_NAMES = { active: 'the active node', standby: 'a standby' } as const
@@ -24,6 +28,31 @@ export function describeCapacity(result: MitigationResult, workload: Workload): 
   const capacity = estimateCapacity(result, workload)
   if (capacity === null) return ''
   return `With ${describeSize(workload)}, ${NODE_NAMES[capacity.fullFirst]} is full at ${capacity.jobsPerSecond} jobs/s.`
+}
+
+/** On a node that is busier than this, requests wait noticeably for each other. */
+const BUSY_WITH_QUEUE = 0.5
+/** On a node that is busier than this, the queue is still growing when a thinned sample ends. */
+const BUSY_WITH_GROWING_QUEUE = 0.9
+/** A simulated rate counts as the stated one from this share on, because the time between jobs is rounded. */
+const SAME_RATE = 0.99
+
+/** Returns the load up to which the simulated jobs wait at a node about as long as real ones would. */
+function findSimulatedLoad(workload: Workload): number {
+  const { clients, serviceTime, isThinned } = workload
+  const hasQueue = serviceTime.read + serviceTime.write + serviceTime.login > 0
+  const hasRate = (rateOf({ clients }) ?? 0) >= SAME_RATE * (rateOf(workload) ?? 0)
+  if (!hasQueue || !hasRate || getSituation(workload).activeBusy > 0) return BUSY_WITH_QUEUE
+  return isThinned === true ? BUSY_WITH_GROWING_QUEUE : Infinity
+}
+
+/** Returns a sentence if the `p95` of one of these results is too low for the load of its busiest node. */
+export function listOmittedWaits(results: readonly MitigationResult[], { scenario, runtime }: ComparisonReport): readonly string[] {
+  const simulated = findSimulatedLoad(scenario)
+  const isTooLow = (result: MitigationResult): boolean =>
+    jobTime(result.totals, 95) !== null && Math.max(estimateBusy(result, scenario), result.totals.standbyLoad) > simulated
+  if (runtime === 'live' || !results.some(isTooLow)) return []
+  return [`p95 omits some or all of the waiting at a node that is over ${percent(simulated)} busy.`]
 }
 
 /** Names the overloaded results, if any. Failed jobs do less work, so their rows are left out. */
