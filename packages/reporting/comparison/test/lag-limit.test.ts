@@ -25,10 +25,10 @@ const TAKE = { post: 'secret/data/lock', body: { options: { cas: 0 }, data: { by
 const RELEASE = { delete: 'secret/metadata/lock' }
 const PUT = { put: 'secret/data/db', body: { data: { password: 'x' } } }
 const loop = (...flow) => together(client('app', flow, LOOP))
-const renewAndRead = (pause) =>
+const renewAndRead = (pause, untilRenewal = '24s') =>
   jobs(
     [
-      { post: 'auth/token/renew-self', token: 'tok', pause: '24s' },
+      { post: 'auth/token/renew-self', token: 'tok', pause: untilRenewal },
       { ...READ, pause },
     ],
     {
@@ -64,7 +64,7 @@ it.each([
 it.each([
   ['a lock that no job reads', loop(TAKE, PUT, { ...RELEASE, pause: '500ms' })],
   ['a lock on the active node', together(client('app', [IS_FREE, TAKE, RELEASE], { ...LOOP, routing: 'active-only' }))],
-  ['pauses that the token outlasts without its renewal', renewAndRead(['1s', '2s'])],
+  ['pauses that the token outlasts without its renewal', renewAndRead(['1s', '1500ms'])],
   ['a user that has logged in before', BATCH],
   ['a job that only encrypts beside a rotation', together(ROTATOR, client('app', [ENCRYPT]))],
   [
@@ -82,6 +82,13 @@ it('calls the limit unknown if the copies of a job fail without lag, unless no s
     findLimit(together(client('app', [TAKE, { get: TAKE.post }], { arrival: 'once', routing })))
   expect(await createOnce('random')).toMatchObject({ isLimitUnknown: true })
   expect(await createOnce('active-only')).toEqual({ limit: 'any' })
+})
+
+it('finds a limit that a higher lag hides, because the standby then lacks the token and forwards', async () => {
+  const file = renewAndRead('1s', '26s')
+  // The waits for a first login and for the renewal make the read come after the token's first TTL.
+  const { limit } = await findLimit({ ...file, given: { ...file.given, requests: [] } })
+  expect(limit).toBe(milliseconds(3000))
 })
 
 it('keeps a limit for retries that outlast a cut', async () => {

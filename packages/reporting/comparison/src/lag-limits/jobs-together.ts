@@ -34,6 +34,7 @@ export function listTestsTogether(scenario: Scenario, client: ClientLoad): reado
       shared.map(({ read }) => read),
     ).map((route) => ({
       weakness,
+      hiddenAbove: findRenewedTtl(scenario, client),
       plan: (lag) => plan(route, lag),
       control: () => plan(ON_ACTIVE, micros(0)),
     }))
@@ -62,6 +63,15 @@ function nameOrigin({ clients }: Scenario, client: ClientLoad): string {
 function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
   const { index } = CLIENT_PRESETS[mitigation]
   return index.kind === 'remember' && (index.sharedBy === 'all' || sessions !== null)
+}
+
+/**
+ * Returns the TTL of a token that the job renews. A standby rejects that token only if it has the login but not the
+ * renewal. A standby that lags by more than the TTL may lack both, and forward the request.
+ */
+function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
+  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
+  return steps.some(({ kind }) => kind === 'renewal') ? steps.find((step) => step.kind === 'login')?.ttl : undefined
 }
 
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */

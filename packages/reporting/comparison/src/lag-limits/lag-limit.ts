@@ -54,9 +54,10 @@ export async function findLagLimit(scenario: Scenario, search: LimitSearch): Pro
   for (const test of limit === 0 ? [] : listLimitTests(scenario, quickest, variants)) {
     const holdsAt = (lag: Micros): Promise<boolean> => passesTest(test, lag, search)
     if (found.limit === 0) break
-    if (await holdsAt(chooseLag(found.limit))) continue
+    const refuted = await findRefuted(test, found.limit, holdsAt)
+    if (refuted === null) continue
     if (test.isHypothetical === true) return { ...found, isLimitUnknown: true }
-    found = { limit: await searchBelow(found.limit, holdsAt), weakness: test.weakness }
+    found = { limit: await searchBelow(refuted, holdsAt), weakness: test.weakness }
   }
   const hasFewRetries = found.limit !== 'any' && found.limit > 0 && found.limit < SEARCHED_LAG_MAX
   if (isHidden || (hasFewRetries && mayRetryOnStoppedNode(scenario))) found = { ...found, isLimitUnknown: true }
@@ -111,6 +112,18 @@ function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonl
     ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
   ].toSorted((a, b) => Number(a.isHypothetical === true) - Number(b.isHypothetical === true))
+}
+
+/** Returns `limit` or a lower one at which the test fails, or null if it passes. */
+async function findRefuted(
+  { hiddenAbove }: LimitTest,
+  limit: LagLimit,
+  holdsAt: (lag: Micros) => Promise<boolean>,
+): Promise<LagLimit | null> {
+  const lower = STEPS.findLast((step) => step <= (hiddenAbove ?? 0))
+  const limits = lower !== undefined && (limit === 'any' || lower < limit) ? [lower, limit] : [limit]
+  for (const tried of limits) if (!(await holdsAt(chooseLag(tried)))) return tried
+  return null
 }
 
 async function passesTest(test: LimitTest, lag: Micros, { run, allowsStale }: LimitSearch): Promise<boolean> {

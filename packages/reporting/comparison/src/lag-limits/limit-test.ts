@@ -22,6 +22,8 @@ export interface LimitTest {
   readonly plan: (lag: Micros) => Scenario
   /** Returns the same jobs on the active node, which shows the failures that no mitigation could prevent. */
   readonly control: (lag: Micros) => Scenario
+  /** A lag above which the test may pass again, so that it must also be tried below this lag. */
+  readonly hiddenAbove?: Micros | undefined
   /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
   readonly countsOnlyFailures?: boolean
   /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */
