@@ -213,7 +213,8 @@ function print(
     style: textStyle(stdout, env),
     repro,
     compare: compareCommand({ file, set }),
-    fuzz: fuzzCommand({ file, set, mitigation }),
+    // `fuzz` has no --mitigation, so it would test another scenario.
+    fuzz: mitigation === undefined ? fuzzCommand({ file, set }) : undefined,
     mitigation,
     wrongJobs,
     isChanged: isChanged(options),
