@@ -9,7 +9,7 @@ import { createGeometry, DESKTOP } from '../dist/timeline/geometry.js'
 import { explainStep } from '../dist/timeline/steps.js'
 import { tellStory, type Story } from '../dist/timeline/story.js'
 import { requestsOf } from '../dist/recording/recording.js'
-import { resultText } from '../dist/report/result-text.js'
+import { resultText } from '../dist/frame/result-text.js'
 import { withOperations } from '../dist/report/run-data.js'
 import { createRunState, showAnswer, type RunState } from '../dist/report/run-store.js'
 

@@ -7,7 +7,7 @@ import { isOutdated } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import { describeFaults, type Handle } from './cause.ts'
-import { describeStaleReads, refusedText, resultText } from './result-text.ts'
+import { describeStaleReads, refusedText, resultText } from '../frame/result-text.ts'
 import { clientJobs } from './run-data.ts'
 import { showAsItRan, type RunState } from './run-store.ts'
 

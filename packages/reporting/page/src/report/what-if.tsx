@@ -8,7 +8,7 @@ import type { JSX } from 'preact'
 import { formatLag, formatTime } from '../frame/format.ts'
 import { isSameJob, type RecordedJob } from '../recording/recording.ts'
 import { MarkIcon } from '../timeline/shapes.tsx'
-import { resultText } from './result-text.ts'
+import { resultText } from '../frame/result-text.ts'
 import { clientJobs } from './run-data.ts'
 import { listRepeats, showAnswer, showAsItRan, type Outcomes, type RunState } from './run-store.ts'
 

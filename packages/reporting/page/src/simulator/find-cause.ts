@@ -15,7 +15,7 @@ import {
 import { createRecorder } from '../recording/recorder.ts'
 import { isOutdated, isRefused, type Recording } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
-import { refusedText, resultText } from '../report/result-text.ts'
+import { refusedText, resultText } from '../frame/result-text.ts'
 
 /** The number of kinds of faults that are tested one by one. Each takes another simulation. */
 const SUSPECTS_MAX = 4

@@ -2,12 +2,11 @@
 
 import { dialectOf } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
-import { listOutdated } from '../frame/wrong-words.ts'
-import { countFates, listFates } from '../frame/fates.ts'
+import { listOutdated } from './wrong-words.ts'
+import { countFates, listFates } from './fates.ts'
 import { isRefused, type RecordedJob, type Recording } from '../recording/recording.ts'
-import type { RunData } from './run-data.ts'
 
-export function resultText(jobs: readonly RecordedJob[], unit: RunData['unit']): string {
+export function resultText(jobs: readonly RecordedJob[], unit: 'job' | 'request'): string {
   const wrong = countFates(listFates(jobs))
   const outdated = listOutdated(wrong, 'past')
   const all = `${jobs.length} ${unit}s`
