@@ -5,7 +5,7 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import { fetchStatus } from './local-request.ts'
-import { startRunningTimeout } from './running-timeout.ts'
+import { startRunningTimeout } from './server/running-timeout.ts'
 
 /** The interval is shorter than in most load balancers (2 s or more), to keep tests fast. */
 const CHECK_INTERVAL_MS = 250

@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net'
 import { createServer, type TlsOptions } from 'node:tls'
-import { startRunningTimeout } from '../running-timeout.ts'
+import { startRunningTimeout } from './running-timeout.ts'
 import { LINGER_MS } from './options.ts'
 
 const RECORD_HEADER_BYTES = 5

@@ -26,7 +26,7 @@ import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
 import { createRealCrypto } from '../machine/real-crypto.ts'
 import { packPairs } from '../storage/rows.ts'
-import { becomesIdle } from '../threads/idle-thread.ts'
+import { becomesIdle } from './idle-thread.ts'
 import { createStallWatch } from '../machine/running-time.ts'
 import { clockFrom, followJumps, type Clock } from '../machine/wall-clock.ts'
 
