@@ -45,6 +45,24 @@ test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
   },
 )
 
+test.skipIf(lacksOnWindows('signals'))('a secondary does not lose its primary in a suspension', async () => {
+  const { ready, process: server } = await serve({}, ...QUICK, '--clusters', '2', '--standbys', '0')
+  const [east, west] = Object.values(ready.addresses)
+  await send(`${east}/v1/sys/policy/writer`, { policy: 'path "secret/*" { capabilities = ["create", "update"] }' })
+  const { auth } = await send(`${east}/v1/auth/token/create-orphan`, { type: 'batch', policies: ['writer'] })
+  const write = async () => (await send(`${west}/v1/secret/data/app`, { data: { v: 1 } }, auth.client_token)).status
+  await expect.poll(write, PATIENTLY).toBe(200)
+  // The pause keeps a forwarded write in flight. The suspension is longer than a primary may be silent.
+  await send(`${ready.control}/pause`, { node: 'east/n0' })
+  const writing = write()
+  await sleep(100)
+  server.kill('SIGSTOP')
+  await sleep(4_200)
+  server.kill('SIGCONT')
+  await send(`${ready.control}/resume`, { node: 'east/n0' })
+  expect(await writing).toBe(200)
+})
+
 test('a health check waits for a thread that did not run, but not for a paused node', async () => {
   await using cluster = await startCluster({ standbys: 0, balancer: 'plain' })
   const askHealth = () => fetch(`${cluster.url}/v1/sys/health`, { signal: AbortSignal.timeout(300) })

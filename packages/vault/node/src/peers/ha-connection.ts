@@ -8,7 +8,7 @@
 import { micros, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { heartbeatInterval } from '@fourtwelve/raft'
 import { isSealed, knownActive } from '../state/node-condition.ts'
-import type { Turn } from '../state/turn.ts'
+import { readRunningTime, type Turn } from '../state/turn.ts'
 import { isVersionAtLeast } from '../state/version.ts'
 import { ECHO_INTERVAL } from './echo.ts'
 
@@ -20,9 +20,6 @@ export interface HaHealth {
   /** The time since the last successful echo. */
   readonly echoAge: Micros
 }
-
-/** Returns the monotonic time without the stalls of the machine, which say nothing about a connection. */
-const readRunningTime = ({ monotonicNow, raft }: Turn): Micros => micros(monotonicNow - raft.postponedBy)
 
 /** Begins the echoes of a standby that has started or found a new active node. As in Vault, it is healthy at first. */
 export function openHaConnection(turn: Turn): void {

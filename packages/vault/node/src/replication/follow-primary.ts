@@ -27,7 +27,7 @@ import { primaryPosition, replicationRole, scopeOfChange, type PrimaryPosition }
 import { createPrimaryFeed, type Received, type Values } from '../state/feeds.ts'
 import { isActiveAndNormal } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
-import { writeCopy, type Turn } from '../state/turn.ts'
+import { readRunningTime, writeCopy, type Turn } from '../state/turn.ts'
 import { PRIMARY_POSITION_KEY } from '../storage/keys.ts'
 import { abandonCopies, continueCopied, failPrimaryCalls } from './after-primary.ts'
 
@@ -51,7 +51,8 @@ function primaryNodes(node: NodeState): readonly NodeId[] {
 
 /** Assumes that the primary's first node is active, as it is when all clusters start together. */
 export function expectPrimary(node: NodeState, now: Micros): void {
-  node.primaryFeed = { ...createPrimaryFeed(), active: primaryNodes(node)[0] ?? null, heardAt: now }
+  const heardAt = micros(now - node.raft.postponedBy)
+  node.primaryFeed = { ...createPrimaryFeed(), active: primaryNodes(node)[0] ?? null, heardAt }
 }
 
 /** When `askPrimaryIfDue` is due, in monotonic time; null for never. */
@@ -64,7 +65,7 @@ export function askPrimaryIfDue(turn: Turn): void {
   if (node.others.length === 0 || monotonicNow < feed.askAt) return
   const nodes = primaryNodes(node)
   if (nodes.length === 0) return
-  if (feed.active !== null && monotonicNow - feed.heardAt > SILENT_MAX) losePrimary(turn)
+  if (feed.active !== null && readRunningTime(turn) - feed.heardAt > SILENT_MAX) losePrimary(turn)
   ask(turn, nodes)
 }
 
@@ -101,13 +102,13 @@ export function restartFeed(turn: Turn): void {
 }
 
 export function receiveWal(turn: Turn, from: NodeId, message: FromPrimary): void {
-  const { node, monotonicNow, effects } = turn
+  const { node, effects } = turn
   const { primaryFeed: feed } = node
   if (!primaryNodes(node).includes(from)) return
   // The former active node may never answer, for example when it is paused.
   if (feed.active !== null && feed.active !== from) losePrimary(turn)
   feed.active = from
-  feed.heardAt = monotonicNow
+  feed.heardAt = readRunningTime(turn)
   const news = newsIn(node, message)
   const last = news.at(-1)
   if (last === undefined) return

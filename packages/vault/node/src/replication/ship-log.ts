@@ -25,15 +25,15 @@ import { replicationRole } from '../records/replication-role.ts'
 import type { Secondary } from '../state/feeds.ts'
 import { isActiveAndNormal } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
-import type { Turn } from '../state/turn.ts'
+import { readRunningTime, type Turn } from '../state/turn.ts'
 import { LOG_START_KEY } from '../storage/keys.ts'
 import { changesFor, pathsFilterOf } from './paths-filter.ts'
 
 /** The primary stops sending to a secondary that has not polled for this long. Secondaries poll once a second. */
 const SILENT_MAX: Micros = seconds(5)
 
-export const isConnected = ({ askedAt }: Secondary, monotonicNow: Micros): boolean =>
-  monotonicNow - askedAt <= SILENT_MAX
+export const isConnected = ({ askedAt }: Secondary, turn: Turn): boolean =>
+  readRunningTime(turn) - askedAt <= SILENT_MAX
 
 /**
  * Identifies the log that a secondary copies. The name changes after a DR promotion, a restore or a change of the paths
@@ -47,10 +47,11 @@ export function logName(node: NodeState, secondary: ClusterName): string {
 }
 
 export function receiveWalRequest(turn: Turn, from: NodeId, { log, received, room }: MessageOf<'wal-request'>): void {
-  const { node, monotonicNow } = turn
+  const { node } = turn
   if (!isActiveAndNormal(node) || replicationRole(node)?.mode !== 'primary') return
   const limit = walIndex(received + room)
-  const secondary: Secondary = { log, receivedIndex: received, sentIndex: received, limit, askedAt: monotonicNow }
+  const askedAt = readRunningTime(turn)
+  const secondary: Secondary = { log, receivedIndex: received, sentIndex: received, limit, askedAt }
   for (const id of node.secondaries.keys()) if (clusterOf(id) === clusterOf(from)) node.secondaries.delete(id)
   node.secondaries.set(from, secondary)
   ship(turn, from, secondary, true)
@@ -65,9 +66,8 @@ function copiedIndex({ others, secondaries }: NodeState): WalIndex {
 
 /** Sends newly committed entries to the connected secondaries. */
 export function shipLog(turn: Turn): void {
-  const { node, monotonicNow } = turn
-  for (const [to, secondary] of node.secondaries)
-    if (isConnected(secondary, monotonicNow)) ship(turn, to, secondary, false)
+  for (const [to, secondary] of turn.node.secondaries)
+    if (isConnected(secondary, turn)) ship(turn, to, secondary, false)
 }
 
 /**

@@ -10,6 +10,7 @@ export interface PrimaryFeed {
   askAt: Micros
   /** The active node of the primary; null if none answers. */
   active: NodeId | null
+  /** When the primary last answered, in running time. */
   heardAt: Micros
   /** The position of the last entry that has arrived. If it is null, the stored position applies. */
   received: PrimaryPosition | null
@@ -40,5 +41,6 @@ export interface Secondary {
   sentIndex: WalIndex
   /** The last index that the secondary has room for. */
   readonly limit: WalIndex
+  /** When the secondary last polled, in running time. */
   readonly askedAt: Micros
 }

@@ -1,6 +1,7 @@
 /** A turn is a node's handling of one event. This file defines its effects, and the functions that write to the log. */
 
 import {
+  micros,
   NO_INDEX,
   WAL_FORMAT,
   type Change,
@@ -63,6 +64,9 @@ export interface Turn extends RaftTurn {
   changed: number[]
   readonly consulted: number[]
 }
+
+/** Returns the monotonic time without the stalls of the machine, which say nothing about a connection. */
+export const readRunningTime = ({ monotonicNow, raft }: Turn): Micros => micros(monotonicNow - raft.postponedBy)
 
 /**
  * Writes one key, as one entry with one index. Null deletes. Throws on a standby: it must forward the request instead.

@@ -3,7 +3,7 @@
  * (docs/vault/system.md#replication-status).
  */
 
-import { clusterOf, micros, type ClusterName, type JsonObject, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, micros, type ClusterName, type JsonObject, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-sdk/formats'
 import { errorOutcome, fieldsOf, readString, readStringList } from '@fourtwelve/vault-sdk'
 import { put, putAll, type RequestContext } from '../backend/context.ts'
@@ -103,18 +103,25 @@ function performanceStatus({ turn }: RequestContext): JsonObject {
   return role.mode === 'primary' ? { ...common, ...ofPrimary(turn) } : { ...common, ...ofSecondary(node, role.primary) }
 }
 
-const ofPrimary = ({ node, monotonicNow }: Turn): JsonObject => ({
-  known_secondaries: node.others.map(({ name }) => name),
-  last_performance_wal: node.localIndex,
-  primary_cluster_addr: '',
-  secondaries: Array.from(node.secondaries, ([id, secondary]) => ({
-    ...addressesOf(node, id),
-    node_id: clusterOf(id),
-    connection_status: isConnected(secondary, monotonicNow) ? 'connected' : 'disconnected',
-    last_heartbeat: rfc3339Nano(micros(node.clockSkew + secondary.askedAt)),
-  })),
-  state: 'running',
-})
+/** Formats a running time as the time on the node's clock. */
+const formatHeartbeat = ({ clockSkew, raft }: NodeState, at: Micros): string =>
+  rfc3339Nano(micros(at + raft.postponedBy + clockSkew))
+
+function ofPrimary(turn: Turn): JsonObject {
+  const { node } = turn
+  return {
+    known_secondaries: node.others.map(({ name }) => name),
+    last_performance_wal: node.localIndex,
+    primary_cluster_addr: '',
+    secondaries: Array.from(node.secondaries, ([id, secondary]) => ({
+      ...addressesOf(node, id),
+      node_id: clusterOf(id),
+      connection_status: isConnected(secondary, turn) ? 'connected' : 'disconnected',
+      last_heartbeat: formatHeartbeat(node, secondary.askedAt),
+    })),
+    state: 'running',
+  }
+}
 
 function ofSecondary(node: NodeState, primary: ClusterName | null): JsonObject {
   const { active, heardAt, waiting } = node.primaryFeed
@@ -130,7 +137,7 @@ function ofSecondary(node: NodeState, primary: ClusterName | null): JsonObject {
             {
               ...addressesOf(node, active),
               connection_status: 'connected',
-              last_heartbeat: rfc3339Nano(micros(node.clockSkew + heardAt)),
+              last_heartbeat: formatHeartbeat(node, heardAt),
             },
           ],
     primary_cluster_addr: active === null ? '' : addressOf(node, active).cluster,
