@@ -122,6 +122,20 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     context.expect(listChanged()).toEqual([])
   })
 
+  test.for([
+    ['exec', 'ln -s "$TOFU" bin/tofu'],
+    ['grade', 'ln -s "$TOFU" tools/tofu; echo "PATH=$PWD/tools:$PATH" >> "$FOURTWELVE_ENV"'],
+  ])('%s restores a state after the setup has installed the program: %s', async ([command, setup], context) => {
+    const { shell, run, read } = createProject(context, { '../infra/main.tf': MAIN })
+    await shell(`mkdir bin tools; tofu -chdir=../infra ${APPLY} value=mine`)
+    const mine = read('../infra/terraform.tfstate')
+    const [TOFU, PATH] = (await shell('command -v tofu; echo "$PWD/bin:/usr/bin:/bin"')).split('\n')
+    const program = `cd "$(echo ../inf)ra" && tofu ${APPLY} value=test && ${READ}`
+    const words = command === 'grade' ? BASELINE : ['exec', ...ONE_NODE]
+    const { code, err } = await run([...words, '--setup', setup, '--', 'sh', '-c', program], { TOFU, PATH })
+    context.expect([code, read('../infra/terraform.tfstate')], err).toEqual([0, mine])
+  })
+
   test('after SIGKILL, an apply fails with a message, and other calls run', async (context) => {
     const { shell, start, read, waitFor } = createProject(context, { 'main.tf': MAIN })
     await shell(`tofu ${APPLY} value=mine`)

@@ -32,9 +32,9 @@ export interface GradeOptions extends SummaryOptions {
   readonly port: number
   /**
    * Returns the environment variables that point a command at `address`, including the root token. It is called before
-   * the setup and before each run.
+   * the setup and before each run. `variables`, such as those of the setup, override the defaults.
    */
-  readonly prepareEnvironment: (address: string) => NodeJS.ProcessEnv
+  readonly prepareEnvironment: (address: string, variables?: NodeJS.ProcessEnv) => NodeJS.ProcessEnv
   /** Whether the client gets the root token. */
   readonly hasToken: boolean
   /** The shell command of `--setup`, or null if there is none. */
@@ -124,11 +124,11 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     const { variables } = setup ?? {}
     const forUntil = Object.fromEntries(Object.entries(variables ?? {}).filter(([name]) => !ACCESS.test(name)))
     const prepareCheck = (command: string | null): RunSetup['until'] =>
-      command === null ? null : { command, env: { ...options.prepareEnvironment(bypassAddress), ...forUntil } }
+      command === null ? null : { command, env: options.prepareEnvironment(bypassAddress, forUntil) }
     const [until, always] = [prepareCheck(options.until), prepareCheck(options.always)]
     return await runAllTrials(options, bypassAddress, values, (start, aim) => {
       restoreLocalState()
-      const env = { ...options.prepareEnvironment(address), ...(options.hasToken ? {} : NO_TOKEN), ...variables }
+      const env = options.prepareEnvironment(address, { ...(options.hasToken ? {} : NO_TOKEN), ...variables })
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
       return runTrial(start, {
         stage,

@@ -75,6 +75,8 @@ export function protectFiles(plan: ProtectionPlan, options: ProtectionOptions): 
 class Protection {
   /** The environment for the user's commands. */
   readonly env: Environment
+  /** The variables that wrap a Terraform which the setup has installed. They override the setup's own variables. */
+  wrapperVariables: Environment = {}
   /** The file in which the cluster must record the tokens of the user's commands. */
   readonly tokenLog: string
   readonly #plan: ProtectionPlan
@@ -110,8 +112,8 @@ class Protection {
     this.#replacer = new Replacer(this.#files.current, copies)
     warnOfOutsideResources(this.#files.original, plan.changedDirectories, this.#sayOnce)
 
-    this.#wrappers = new TerraformWrappers(join(directory, RUN_FILES.wrappers), env, (call) => this.#prepareCall(call))
-    this.env = { ...inheritEnvironment(env), ...this.#wrappers.env }
+    this.#wrappers = new TerraformWrappers(join(directory, RUN_FILES.wrappers), (call) => this.#prepareCall(call))
+    this.env = { ...inheritEnvironment(env), ...this.#wrappers.activate(env['PATH']) }
     this.#expect(plan.parsedCalls.setup, {})
     this.tokenLog = join(directory, RUN_FILES.tokens)
     process.on('exit', this.end)
@@ -129,6 +131,7 @@ class Protection {
     const written = [...ours].filter(isOurState)
     this.#replacer.copy(written)
     warnOfTemporaryState(written, this.#files.original, this.#options.say)
+    this.wrapperVariables = this.#wrappers.activate(variables['PATH'] ?? this.env['PATH'])
     this.#expect(this.#plan.parsedCalls.main, variables)
     const afterSetup = new Map(current)
     this.#afterSetup = afterSetup
@@ -165,7 +168,7 @@ class Protection {
   }
 
   #expect(calls: readonly TerraformCall[], variables: Environment): void {
-    const searchPath = variables['PATH'] ?? this.env['PATH'] ?? ''
+    const searchPath = this.wrapperVariables['PATH'] ?? variables['PATH'] ?? this.env['PATH'] ?? ''
     this.#evidence.expect(calls, (call) => this.#wrappers.intercepts(call, searchPath))
   }
 
@@ -181,7 +184,9 @@ class Protection {
       const reason = describeError(error)
       // The wrapper prints the reason too, but a test or `grade` may hide its output.
       this.#sayOnce(`error: Terraform is not allowed to change a state that has no copy: ${reason}`)
-      if (call.changesState) return reason
+      // A call that changes no state still runs.
+      if (!call.changesState) this.#evidence.report(written)
+      return reason
     }
     if (call.changesState) this.#warnOfChange(call)
     this.#evidence.report(written)

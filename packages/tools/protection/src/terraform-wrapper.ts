@@ -18,24 +18,29 @@ const INSTALLATION_FOLDERS = ['etc', 'lib', 'libexec', 'plugins', 'share']
 const POLL_INTERVAL_MS = 20
 
 export class TerraformWrappers {
-  /** The variables that activate the wrappers. */
-  readonly env: Environment = {}
   readonly #folder: string
   readonly #requests: string
   readonly #answers: string
-  readonly #timer: NodeJS.Timeout | undefined
+  readonly #prepareCall: PrepareCall
+  #timer: NodeJS.Timeout | undefined
 
-  /** Writes a wrapper for each installed program into `folder`. Windows gets no wrappers. */
-  constructor(folder: string, env: Environment, prepareCall: PrepareCall) {
+  constructor(folder: string, prepareCall: PrepareCall) {
     this.#folder = folder
     this.#requests = join(folder, 'requests')
     this.#answers = join(folder, 'answers')
-    const searchPath = env['PATH']
-    if (searchPath === undefined || process.platform === 'win32') return
+    this.#prepareCall = prepareCall
+  }
+
+  /**
+   * Returns the variables that put a wrapper in front of each program on `searchPath`. A missing program gets no
+   * wrapper, because a script would then take it for installed. Windows gets no wrappers.
+   */
+  activate(searchPath: string | undefined): Environment {
+    if (searchPath === undefined || process.platform === 'win32') return {}
     const directories = PROGRAMS.flatMap((name) => this.#install(name, searchPath) ?? [])
-    if (directories.length === 0) return
-    this.env = { PATH: [...directories, searchPath].join(delimiter) }
-    this.#timer = setInterval(() => this.#answerRequests(prepareCall), POLL_INTERVAL_MS).unref()
+    if (directories.length === 0) return {}
+    this.#timer ??= setInterval(() => this.#answerRequests(), POLL_INTERVAL_MS).unref()
+    return { PATH: [...directories, searchPath].join(delimiter) }
   }
 
   /**
@@ -61,12 +66,14 @@ export class TerraformWrappers {
     return join(this.#folder, name, 'bin')
   }
 
-  /** Writes one wrapper and returns its directory, or returns null if the program is not installed. */
+  /** Writes one wrapper and returns its directory, or returns null if the program is missing or already wrapped. */
   #install(name: string, searchPath: string): string | null {
     const program = findProgram(name, searchPath)
-    if (program === undefined) return null
     const directory = this.#locate(name)
-    for (const each of [directory, this.#requests, this.#answers]) fs.mkdirSync(each, { recursive: true })
+    const wrapper = join(directory, name)
+    if (program === undefined || program === wrapper) return null
+    if (fs.existsSync(wrapper)) return directory
+    for (const each of [directory, this.#requests, this.#answers]) fs.mkdirSync(each, { recursive: true, mode: 0o700 })
     const script = formatWrapper({
       name,
       directory,
@@ -77,18 +84,18 @@ export class TerraformWrappers {
       requests: this.#requests,
       answers: this.#answers,
     })
-    fs.writeFileSync(join(directory, name), script, { mode: 0o700 })
+    fs.writeFileSync(wrapper, script, { mode: 0o700 })
     linkInstallation(program, join(this.#folder, name))
     return directory
   }
 
-  #answerRequests(prepareCall: PrepareCall): void {
+  #answerRequests(): void {
     for (const id of listNames(this.#requests)) {
       const [call] = parseReportedCalls(readRunFile(this.#requests, id))
       if (call === undefined) continue
       try {
         fs.rmSync(join(this.#requests, id))
-        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(prepareCall(call) ?? COPIED)}\n`)
+        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#prepareCall(call) ?? COPIED)}\n`)
       } catch {
         // A wrapper that gets no answer, as on a full disk, refuses the call at its time limit.
       }

@@ -13,7 +13,7 @@ interface WrapperSettings {
   readonly name: string
   /** The wrapper's entry in `PATH`. */
   readonly directory: string
-  /** The program that had the wrapper's name when the run started. */
+  /** The program that had the wrapper's name when the wrapper was written. */
   readonly program: string
   readonly shell: string
   readonly sleep: string
@@ -32,6 +32,8 @@ const VARIABLES = [
   'TF_CLI_ARGS',
   ...['apply', 'destroy', 'import', 'init', 'refresh', 'taint', 'untaint'].map((name) => `TF_CLI_ARGS_${name}`),
 ]
+/** `prepare_call` returns this status for an `init` that may run, but must not migrate a state. */
+const MUST_NOT_MIGRATE = 3
 /** Every field of a reported call ends with a zero byte, and every call ends with this field. */
 const END_OF_CALL = 'fourtwelve:end'
 
@@ -39,7 +41,13 @@ const END_OF_CALL = 'fourtwelve:end'
 export const formatWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
 ${formatRequestCopies(settings)}
 ${formatPrepareCall(settings)}
-(prepare_call "$@") </dev/null || exit 1
+(prepare_call "$@") </dev/null
+case $? in
+  0) ;;
+  # A plain "init" migrates a state only after a question, and fails if it cannot ask.
+  ${MUST_NOT_MIGRATE}) export TF_INPUT=0 ;;
+  *) exit 1 ;;
+esac
 ${formatRunProgram(settings)}
 `
 
@@ -71,8 +79,8 @@ const formatRequestCopies = ({ requests, answers, sleep }: WrapperSettings): str
 }`
 
 /**
- * Formats a shell function that fails if the call must not run. The script classifies the call itself, because that
- * must also work after our process has died.
+ * Formats a shell function that fails if the call must not run as it is. The script classifies the call itself,
+ * because that must also work after our process has died.
  */
 const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call() {
   set -f
@@ -98,7 +106,12 @@ const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call()
       [ "$answer" = ${COPIED} ] && return 0
       printf 'fourtwelve: "%s" was not run, because its state was not copied:\\n  %s\\n' "${name} $1" "$answer" >&2
       return 1 ;;
-    'init '* | 'workspace select '*) request_copies "$@" 2>/dev/null ;;
+    'init '*)
+      request_copies "$@" 2>/dev/null
+      [ "$answer" = ${COPIED} ] && return 0
+      printf 'fourtwelve: "${name} init" runs without input, because its state was not copied:\\n  %s\\n' "$answer" >&2
+      return ${MUST_NOT_MIGRATE} ;;
+    'workspace select '*) request_copies "$@" 2>/dev/null ;;
   esac
   return 0
 }`

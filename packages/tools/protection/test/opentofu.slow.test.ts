@@ -1,5 +1,7 @@
 /** The real OpenTofu writes states outside the working directory, in calls that only the wrapper sees. */
 
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { sampleRows } from '../../../../test/long-tests.ts'
 import { lacks } from '../../../../test/skip.ts'
@@ -14,6 +16,23 @@ const BACKEND = `printf 'terraform {\\n backend "local" {}\\n}' > backend.tf`
 const DEV = 'tofu init -reconfigure -backend-config=dev.hcl'
 const PROD = 'tofu init -reconfigure -backend-config path=../prod.json'
 const LIST = 'cd ../real; find . -type f -exec cksum {} + -o -type l -print | sort'
+
+test.skipIf(lacks('tofu', 'version'))('a plain init migrates a state only if it has a copy', async () => {
+  const variables = { PATH: process.env['PATH'], CHECKPOINT_DISABLE: '1' }
+  const { env, shell, protect, read, listCopies } = createProject(FILES, variables)
+  await shell({ env }, `cd ../real/infra; ${APPLY} -state=../dev.json; ${APPLY}; ${BACKEND}`)
+  const mine = read('../real/dev.json')
+  const protection = protect('make')
+  const migrate = () => shell(protection, 'cd ../real/infra; echo yes | tofu init -input=true -backend-config=dev.hcl')
+  const obstacle = join(protection.tokenLog, '..', 'original')
+  writeFileSync(obstacle, '')
+  expect(await migrate()).toMatchObject({ code: 1, err: expect.stringContaining('state was not copied') })
+  expect(read('../real/dev.json')).toBe(mine)
+  rmSync(obstacle)
+  expect(await migrate()).toMatchObject({ code: 0 })
+  protection.end()
+  expect(listCopies()).toContain(`original ${mine}`)
+})
 
 describe.skipIf(lacks('tofu', 'version'))('all files are restored after', () => {
   test.each(

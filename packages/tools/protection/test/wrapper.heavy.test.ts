@@ -48,8 +48,13 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
         out: '',
         err: expect.stringMatching(/was not run.*cannot be copied/s),
       })
-    for (const words of ['plan', 'init', 'state list', 'workspace select a', 'destroy -help', '-version', '"apply a"'])
+    for (const words of ['plan', 'state list', 'workspace select a', 'destroy -help', '-version', '"apply a"'])
       expect(await call(`tofu ${words}`)).toEqual({ code: 0, out: expect.stringMatching(/^ran /), err: '' })
+    expect(await call('tofu init')).toEqual({
+      code: 0,
+      out: 'ran init\n',
+      err: expect.stringContaining('without input'),
+    })
     expect(said).toEqual([expect.stringMatching(/^error: .*cannot be copied/)])
     fs.rmSync(obstacle)
     expect((await call('tofu apply a')).code).toBe(0)

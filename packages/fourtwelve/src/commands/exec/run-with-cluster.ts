@@ -60,7 +60,7 @@ export function runWithCluster(
             await running.cluster.collectRecords()
             tally = createRequestTally(dialect)
           }
-          code = await runCommand(words, { ...env, ...setup?.variables }, signal)
+          code = await runCommand(words, { ...env, ...setup?.variables, ...files.wrapperVariables }, signal)
         } finally {
           await setup?.stop()
         }

@@ -96,7 +96,12 @@ async function gradeOnCluster(
       saveLocalState: () => files.endSetup(setupVariables),
       tokenLog: files.tokenLog,
       positionsMax: flags.positions ?? POSITIONS_DEFAULT,
-      prepareEnvironment: (address) => ({ ...files.env, ...server.listVariables(address) }),
+      prepareEnvironment: (address, variables) => ({
+        ...files.env,
+        ...server.listVariables(address),
+        ...variables,
+        ...files.wrapperVariables,
+      }),
       only: flags.only ?? listTrials(plan.served.config.dialect, flags.strict),
       isStrict: flags.strict === true,
       timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
