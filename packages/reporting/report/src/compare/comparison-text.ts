@@ -53,10 +53,7 @@ export function groupByReason(
  * Returns sentences that list the mitigations that do not apply to the scenario, and the shown mitigations that the
  * user cannot adopt or that lack a tick despite a sample without failures, with the reasons.
  */
-export function listExclusions(
-  report: ComparisonReport,
-  shown: readonly ComparedMitigation[],
-): readonly string[] {
+export function listExclusions(report: ComparisonReport, shown: readonly ComparedMitigation[]): readonly string[] {
   const { notApplicable, scenario, recommendation } = report
   // Leave out a combination such as `a+b` if `a` or `b` is already listed as not applicable.
   const plain = notApplicable.filter((row) =>

@@ -47,10 +47,14 @@ function findSimulatedLoad(workload: Workload): number {
 }
 
 /** Returns a sentence if the `p95` of one of these results is too low for the load of its busiest node. */
-export function listOmittedWaits(results: readonly MitigationResult[], { scenario, runtime }: ComparisonReport): readonly string[] {
+export function listOmittedWaits(
+  results: readonly MitigationResult[],
+  { scenario, runtime }: ComparisonReport,
+): readonly string[] {
   const simulated = findSimulatedLoad(scenario)
   const isTooLow = (result: MitigationResult): boolean =>
-    jobTime(result.totals, 95) !== null && Math.max(estimateBusy(result, scenario), result.totals.standbyLoad) > simulated
+    jobTime(result.totals, 95) !== null &&
+    Math.max(estimateBusy(result, scenario), result.totals.standbyLoad) > simulated
   if (runtime === 'live' || !results.some(isTooLow)) return []
   return [`p95 omits some or all of the waiting at a node that is over ${percent(simulated)} busy.`]
 }
