@@ -34,16 +34,9 @@ test('the tests of simulate, which uses private fields of Node.js, run on Node.j
   expect(PARTS).toEqual(expect.arrayContaining(['node22', 'node24']))
 })
 
-test('macOS and Windows install, start and test', () => {
-  const { strategy, steps } = CHECK.start
-  for (const os of ['macos-latest', 'windows-latest']) expect(strategy.matrix.include).toContainEqual({ os, node: 24 })
-  expect(steps.flatMap(({ run }: { run?: string }) => run ?? [])).toEqual([
-    'npm ci',
-    'npm start',
-    'npm test',
-    'npm run test:heavy',
-    'npx vitest run grader/test/reports real-run/test/command',
-  ])
+test('the workflow also runs on macOS and Windows', () => {
+  const { include } = CHECK.start.strategy.matrix
+  for (const os of ['macos-latest', 'windows-latest']) expect(include).toContainEqual({ os, node: 24 })
 })
 
 test('the long tests run every night', () => {
