@@ -1,8 +1,7 @@
 /**
  * Client presets: what real clients do about lag by default, or with the one option that the name says.
  *
- * To add one, add its name to `VaultPreset` and its entry below. The scenario schema (`mitigation`), its errors and
- * the documentation are derived.
+ * To add a preset, follow docs/development/extending.md#add-a-client-preset.
  */
 
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'

@@ -5,8 +5,8 @@
 
 import { explainMissingFault } from '@fourtwelve/runtime-contract'
 import { DIALECTS, isJsonObject, type DialectName, type Switches } from '@fourtwelve/protocol'
-import { MITIGATIONS } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from './dice.ts'
+import { listDrawnPresets } from './drawn-presets.ts'
 import { generateCluster } from './generate-cluster.ts'
 import { generateFaultChoices, generateLaterFaultChoices } from './generate-faults.ts'
 import { generateLoad } from './generate-load.ts'
@@ -57,17 +57,6 @@ export function withFailover({ file, forgeries }: Draft, chosen?: Switches['fail
 }
 
 /**
- * Only `fuzz --wide` draws these presets, because adding a preset would change the scenario of every existing Vault
- * seed.
- */
-const NOT_DRAWN: readonly string[] = ['hvac-read-your-writes', 'vault-ruby-retry-20', 'java-retry']
-
-function isDrawn(preset: string, dialect: DialectName, isWide: boolean): boolean {
-  if (dialect === 'openbao') return preset.startsWith('bao-') || preset === 'none' || preset === 'go'
-  return !preset.startsWith('bao-') && (isWide || !NOT_DRAWN.includes(preset))
-}
-
-/**
  * Generates the scenario of a seed. If `kind` is null, the seed chooses between a script and a load. With `isWide`, the
  * scenario uses separate random streams, and can include features that were added after the first seeds were released.
  */
@@ -92,7 +81,7 @@ export function generateScenario(
     (name) => explainMissingFault({ kind: name }, DIALECTS[dialect]) === null,
   )
   const mixes = diceOf(streams('behaviour'))
-  const mitigations = MITIGATIONS.filter((name) => isDrawn(name, dialect, isWide) && mixes.happens(0.6))
+  const mitigations = listDrawnPresets(dialect, isWide).filter(() => mixes.happens(0.6))
   const known = mitigations.length === 0 ? ['none'] : mitigations
   const common = {
     question: `Does every invariant hold in the scenario of seed ${seed}?`,

@@ -11,12 +11,13 @@ import {
 } from '@fourtwelve/fuzzer'
 import { FAULT_NAMES, faultSpec } from '@fourtwelve/runtime-contract'
 import { SWITCHES } from '@fourtwelve/protocol'
-import { MITIGATIONS, parseScenario } from '@fourtwelve/scenario'
+import { parseScenario } from '@fourtwelve/scenario'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
+import { listDrawnPresets } from '../dist/drawn-presets.js'
 
 const drawn = (seed: number, kind: 'script' | 'load' | null = null): Draft =>
   generateScenario((name) => createRandomStreams(seed).stream(name), seed, kind)
@@ -50,7 +51,8 @@ describe('a drawn scenario', () => {
     const drafts = Array.from({ length: 400 }, (_, seed) =>
       generateScenario((name) => createRandomStreams(seed).stream(name), seed, null, dialect),
     )
-    expect(createHash('sha256').update(JSON.stringify(drafts)).digest('hex').slice(0, 16)).toBe(digest)
+    const hint = 'Released seeds changed. Look for a new random draw, or an edited list that the fuzzer draws from'
+    expect(createHash('sha256').update(JSON.stringify(drafts)).digest('hex').slice(0, 16), hint).toBe(digest)
   })
 
   it('is another for another seed', () => {
@@ -96,10 +98,7 @@ describe('over many seeds', () => {
     },
   )
 
-  // The fuzzer leaves these presets out, so that the seeds of earlier releases keep their scenarios.
-  const presets = MITIGATIONS.filter(
-    (name) => !['hvac-read-your-writes', 'vault-ruby-retry-20', 'java-retry'].includes(name),
-  )
+  const presets = [...new Set([...listDrawnPresets('vault', false), ...listDrawnPresets('openbao', false)])]
   const ofOpenBao = JSON.stringify(
     Array.from({ length: 100 }, (_, seed) =>
       generateScenario((name) => createRandomStreams(seed).stream(name), seed, null, 'openbao'),

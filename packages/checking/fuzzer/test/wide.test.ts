@@ -2,10 +2,10 @@
 
 import { generateScenario, reductions, tryScenarioFile, withFailover } from '@fourtwelve/fuzzer'
 import { SWITCHES, type DialectName } from '@fourtwelve/protocol'
-import { MITIGATIONS } from '@fourtwelve/scenario'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { expect, it } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
+import RELEASED_PRESETS from '../../../../test/releases/e196a85/presets.json' with { type: 'json' }
 
 const draw = (seed: number, kind: 'load' | null = null, dialect: DialectName = 'vault') =>
   generateScenario((name) => createRandomStreams(seed).stream(name), seed, kind, dialect, true)
@@ -30,8 +30,10 @@ it('draws every value of every switch that is not the default', () => {
   expect([...values, '"failover":"real"'].filter((value) => !all.includes(value))).toEqual([])
 })
 
-it("draws every preset of Vault's clients", () => {
-  expect(MITIGATIONS.filter((name) => !name.startsWith('bao-') && !all.includes(`"mitigation":"${name}"`))).toEqual([])
+it('draws exactly the Vault presets of release 1.4.0, so that a new preset changes no seed', () => {
+  const released = Object.keys(RELEASED_PRESETS).filter((name) => !/^bao-|-1\.0\.0$/.test(name))
+  const drawn = Array.from(all.matchAll(/"mitigation":"([^"]+)"/g), ([, name]) => name)
+  expect(new Set(drawn)).toEqual(new Set(released))
 })
 
 it('shrinks a hand-over to its writer, and to a script that passes on its values', () => {

@@ -1,29 +1,28 @@
 /** The mitigations that `compare` simulates, and the names that `--only` accepts. */
 
-import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { dialectOf, type DialectName } from '@fourtwelve/protocol'
-import { closestMatch, hasHandOver } from '@fourtwelve/scenario'
+import { closestMatch } from '@fourtwelve/scenario'
 import { CHANGES, type ChangeName } from './changes.ts'
-import { isFor, type Mitigation } from './mitigation.ts'
-import { OWN_CODE_PROGRAMS } from './own-code.ts'
+import { isFor, type Change, type Mitigation } from './mitigation.ts'
+import { needsChangePerClient } from './per-client-changes.ts'
 import { CHANGES_BY_SETTING } from './settings.ts'
 import { listPrograms } from '../workloads/situation.ts'
 import type { Workload } from '../workloads/workload.ts'
 
-const SINGLE = Object.keys(CHANGES) as readonly ChangeName[]
+/** These are the pairs that people combine. A pair does not inherit `isListed` from its changes. */
+const COMBINED: Readonly<Record<string, Pick<Change, 'isListed'>>> = {
+  'batch+read-your-writes': {},
+  'batch+fast-read-your-writes': {},
+  'batch+hvac-read-your-writes': { isListed: (workload) => listPrograms(workload).join() === 'hvac' },
+  'batch+index-per-client': { isListed: needsChangePerClient },
+  'sticky+longer-wal-wait': {},
+  'go+new-token-forwarding': {},
+  'go+sticky': {},
+  'go-strong+longer-wait': {},
+  'await-state+longer-wait': {},
+}
 
-/** Pairs that people combine. */
-const COMBINED: readonly string[] = [
-  'batch+read-your-writes',
-  'batch+fast-read-your-writes',
-  'batch+hvac-read-your-writes',
-  'batch+index-per-client',
-  'sticky+longer-wal-wait',
-  'go+new-token-forwarding',
-  'go+sticky',
-  'go-strong+longer-wait',
-  'await-state+longer-wait',
-]
+const NAMES: readonly string[] = [...Object.keys(CHANGES), ...Object.keys(COMBINED)]
 
 /**
  * Parses names of changes or of their settings, joined with `+`. No two of the changes may have the same `decides`. The
@@ -49,14 +48,13 @@ export function parseMitigation(name: string): Mitigation | { readonly error: st
 function explainUnknown(word: string): string {
   // A pasted setting may come with its block and its value, as in `replication.allow_forwarding_via_token=new_token`.
   const settings = [...CHANGES_BY_SETTING.keys()]
-  const match =
-    settings.find((setting) => word.includes(setting)) ?? closestMatch(word, [...SINGLE, ...COMBINED, ...settings])
+  const match = settings.find((setting) => word.includes(setting)) ?? closestMatch(word, [...NAMES, ...settings])
   return `unknown mitigation "${word}"${match === null ? ': compare --help lists the names' : ` (did you mean "${match}"?)`}`
 }
 
 const isChangeName = (word: string): word is ChangeName => Object.hasOwn(CHANGES, word)
 
-const ALL: readonly Mitigation[] = [...SINGLE, ...COMBINED].map((name) => {
+const ALL: readonly Mitigation[] = NAMES.map((name) => {
   const parsed = parseMitigation(name)
   if ('error' in parsed) throw new Error(`${name}: ${parsed.error}`)
   return parsed
@@ -72,15 +70,8 @@ export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATIONS.vault
 
 /** Lists what `compare` simulates by default, without mitigations that would only repeat others for these clients. */
 export function listMitigations(workload: Workload): readonly Mitigation[] {
-  const programs = listPrograms(workload)
   return MITIGATIONS[dialectOf(workload.server).name].filter(({ name }) => {
-    if (name === 'vault-ruby-retry-20') return programs.includes('ruby')
-    if (name === 'writers-index') return hasHandOver(workload.clients)
-    if (name === 'java-retry') return programs.includes('java')
-    if (name === 'longer-wait')
-      return workload.clients.some(({ mitigation }) => CLIENT_PRESETS[mitigation].inconsistent?.[0] === 'await-state')
-    return name.endsWith('-per-client')
-      ? programs.length > 1 || programs.some((program) => OWN_CODE_PROGRAMS.includes(program))
-      : name !== 'batch+hvac-read-your-writes' || programs.join() === 'hvac'
+    const entry = isChangeName(name) ? CHANGES[name] : COMBINED[name]
+    return entry?.isListed?.(workload) ?? true
   })
 }

@@ -35,7 +35,10 @@ function addForwarding(preset: ClientPreset, change: Change): Change {
   }
 }
 
-interface JobChange extends Pick<Change, 'phrase' | 'like' | 'line' | 'effort' | 'isInferior' | 'coversOneCluster'> {
+interface JobChange extends Pick<
+  Change,
+  'phrase' | 'like' | 'line' | 'effort' | 'isListed' | 'isInferior' | 'coversOneCluster'
+> {
   readonly cost: string
 }
 
@@ -152,6 +155,7 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
   'vault-ruby-retry-20': changeJobs('vault-ruby-retry-20', {
     phrase: 'make vault-ruby retry a 412 up to 20 times',
     line: 'with_retries(attempts: 20)',
+    isListed: (workload) => listPrograms(workload).includes('ruby'),
     effort: EFFORT.retryCode,
     cost: 'The retries end after 15 to 31 s.',
   }),
@@ -159,6 +163,7 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
   'java-retry': changeJobs('java-retry', {
     phrase: 'make the Java driver retry five times',
     line: 'withRetries(5, 1000)',
+    isListed: (workload) => listPrograms(workload).includes('java'),
     effort: EFFORT.retryCode,
     cost: 'The retries end after 5 s. They also repeat a request after a 5xx.',
   }),

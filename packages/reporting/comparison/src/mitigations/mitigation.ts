@@ -67,6 +67,11 @@ export interface Change {
   readonly parts: readonly Part[]
   /** The programs that can use the change. It is absent if all can. */
   readonly programs?: readonly ProgramName[]
+  /**
+   * Whether `compare` simulates this change alone for a workload, when `--only` is not given. The default is always.
+   * Set it if the change would only repeat another row for most workloads.
+   */
+  readonly isListed?: (workload: Workload) => boolean
   readonly effort: number
   /** Marks a change that never beats a similar one. The full table still shows it, because people try it. */
   readonly isInferior?: true
@@ -74,7 +79,7 @@ export interface Change {
   /** Marks a change whose real tool tracks the index of only one cluster, although the simulated client tracks all. */
   readonly coversOneCluster?: true
   readonly decides: Subject
-  /** A summary of the edit, in at most 30 characters, so that the table fits 100 columns. */
+  /** A summary of the edit, in at most 27 characters, so that the table fits 100 columns. */
   readonly line: string
   /** Returns the snippets to paste, for the workload's own programs and roles. */
   readonly code: (workload: Workload) => readonly Snippet[]

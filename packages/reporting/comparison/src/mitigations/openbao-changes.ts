@@ -1,6 +1,6 @@
 /** What OpenBao's servers and clients can do about a standby that lags (docs/openbao.md#choose-a-mitigation). */
 
-import type { OpenBaoPreset } from '@fourtwelve/client'
+import { CLIENT_PRESETS, type OpenBaoPreset } from '@fourtwelve/client'
 import { formatDuration, seconds, type ListenerStanza, type Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { offerSnippets, setPreset } from './client-changes.ts'
@@ -101,6 +101,8 @@ export const OPENBAO_CHANGES: Readonly<Record<OpenBaoChangeName, Change>> = {
     effort: EFFORT.setting,
     decides: 'the wait of standbys',
     line: 'a longer wait',
+    isListed: ({ clients }) =>
+      clients.some(({ mitigation }) => CLIENT_PRESETS[mitigation].inconsistent?.[0] === 'await-state'),
     code: () => [SNIPPETS.baoLongerIndexWait],
     cost: () => `${RESTART} A request after a write takes as long as the lag, up to ${formatDuration(INDEX_WAIT)}.`,
     apply: (scenario) =>

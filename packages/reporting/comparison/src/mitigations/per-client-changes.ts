@@ -4,8 +4,16 @@ import { PROGRAMS, type RetryPreset } from '@fourtwelve/client'
 import type { ClientLoad } from '@fourtwelve/scenario'
 import { CLIENT_CHANGES, KV_PREFLIGHT, setPreset } from './client-changes.ts'
 import { EFFORT, type Change } from './mitigation.ts'
-import { describeOwnCode, needsOwnCode, OWN_CODE_PRESETS } from './own-code.ts'
+import { describeOwnCode, needsOwnCode, OWN_CODE_PRESETS, OWN_CODE_PROGRAMS } from './own-code.ts'
+import { listPrograms } from '../workloads/situation.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
+import type { Workload } from '../workloads/workload.ts'
+
+/** A single program with snippets needs no change per client, because its presets have their own rows. */
+export function needsChangePerClient(workload: Workload): boolean {
+  const programs = listPrograms(workload)
+  return programs.length > 1 || programs.some((program) => OWN_CODE_PROGRAMS.includes(program))
+}
 
 function changeEachClient(
   kind: 'retry' | 'index',
@@ -18,6 +26,7 @@ function changeEachClient(
   return {
     ...change,
     needs: kind === 'retry' ? 'token-index' : 'index',
+    isListed: needsChangePerClient,
     parts: ['jobs'],
     decides: 'retries',
     code: (workload) =>

@@ -49,6 +49,7 @@ export const WRITERS_INDEX: Change = {
   needs: (workload) => (hasOperator(workload) ? 'event-index' : 'index'),
   parts: ['jobs'],
   programs: ['hvac', 'curl', 'go', 'operator', 'spring', 'other'],
+  isListed: ({ clients }) => hasHandOver(clients),
   effort: EFFORT.indexCode + EFFORT.retryCode,
   decides: 'retries',
   line: "the writer's X-Vault-Index",
