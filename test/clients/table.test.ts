@@ -13,16 +13,34 @@ import { AS_IT_COMES, measuredOf, nameRow, readGrades, ROWS } from './graded.ts'
 
 const PAGE = fileURLToPath(new URL('../../docs/reference/clients.md', import.meta.url))
 const TRIALS = listTrials('vault').filter((name) => name !== 'baseline')
-const CELLS = { pass: '**pass**', fail: 'fail', 'not-exercised': 'not exercised' }
 
+function describeFailures(row) {
+  const { results } = measuredOf(row)
+  const select = (result) => TRIALS.filter((name) => (results[name] ?? 'not-exercised') === result)
+  const format = (names) => names.map((name) => `\`${name}\``).join(', ')
+  const [failed, skipped] = [select('fail'), select('not-exercised')]
+  const note = skipped.length === 0 ? '' : ` (${format(skipped)} was not exercised)`
+  return { count: failed.length, text: `${format(failed) || 'none'}${note}` }
+}
+
+/** Lists the clients by their setting. A client's version is given once, with its default setting. */
+function describeClients(rows) {
+  const name = ({ client, setting }) => (setting === AS_IT_COMES ? `${client.name} ${versionOf(client)}` : client.name)
+  const settings = new Set(rows.map(({ setting }) => setting))
+  return Array.from(settings, (setting) => {
+    const clients = rows.filter((row) => row.setting === setting).map(name)
+    return `**${setting}:** ${clients.join('; ')}`
+  }).join('<br>')
+}
+
+/** Clients with the same results share a row, and the row with the most failures comes first. */
 function writeTable() {
-  const titles = ['Client', 'Setting', ...TRIALS]
-  const rows = ROWS.map((row) => {
-    const measured = measuredOf(row)
-    const client = row.setting === AS_IT_COMES ? `${row.client.name} ${versionOf(row.client)}` : ''
-    const results = TRIALS.map((name) => CELLS[measured.results[name] ?? 'not-exercised'])
-    return [client, row.setting, ...results]
-  })
+  const failures = ROWS.map(describeFailures).toSorted((a, b) => b.count - a.count)
+  const rows = Array.from(new Set(failures.map(({ text }) => text)), (text) => [
+    describeClients(ROWS.filter((row) => describeFailures(row).text === text)),
+    text,
+  ])
+  const titles = ['Setting and clients', 'Failed trials']
   return [titles, titles.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('')
 }
 
