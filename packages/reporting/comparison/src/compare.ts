@@ -4,7 +4,8 @@
  */
 
 import { chooseCandidates, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
-import { checkEvidence, type Evidence } from './steps/check-evidence.ts'
+import type { Evidence } from './evidence/gaps.ts'
+import { checkEvidence } from './steps/check-evidence.ts'
 import { findLimits } from './steps/find-limits.ts'
 import { findOtherCauses, type OtherCauses } from './steps/find-other-causes.ts'
 import { measureFailover, type Failover } from './steps/read-outage.ts'

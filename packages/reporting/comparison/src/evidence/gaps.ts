@@ -4,12 +4,20 @@ import { micros } from '@fourtwelve/protocol'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import { hasStandbyReads } from '../mitigations/standby-reads.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
-import type { Evidence } from '../steps/check-evidence.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import { getSituation, type Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { countHarm } from './logged-harm.ts'
+import { countHarm } from '../workloads/logged-harm.ts'
+import type { LagErrorCheck } from './lag-error-check.ts'
+import type { LogCheck } from './log-check.ts'
 import { findOwnWriteTolerance } from './own-writes.ts'
+
+export interface Evidence {
+  /** Has one check for each client that has counts from an audit log. */
+  readonly logChecks: readonly LogCheck[]
+  /** Has one check for each kind of request in which lag has caused errors in an audit log. */
+  readonly lagErrorChecks: readonly LagErrorCheck[]
+}
 
 /** A gap is a reason why the simulation cannot show what standbys do to the jobs of an audit log. */
 export type Gap = 'missing-log' | 'lag-errors' | 'stale-reads' | 'unsimulated-reads'
@@ -64,7 +72,7 @@ export interface RemainingRisk extends Risk {
   readonly isOpen: boolean
 }
 
-/** Returns the risks as they are under a mitigation. None remains if standbys serve no reads, even after a step-down. */
+/** Returns the risks under a mitigation. None remains if standbys serve no reads, even after a step-down. */
 export function listRemainingRisks(
   mitigation: Mitigation,
   workload: Workload,

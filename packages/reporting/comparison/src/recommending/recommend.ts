@@ -5,7 +5,7 @@
 
 import { seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
-import { showsHarm } from '../evidence/logged-harm.ts'
+import { showsHarm } from '../workloads/logged-harm.ts'
 import type { FoundLimit, LagLimit } from '../lag-limits/lag-limit.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
 import {

@@ -1,7 +1,6 @@
 /** Completes the rows of the candidates with their lag limits. */
 
 import type { Candidate } from './choose-candidates.ts'
-import type { Evidence } from './check-evidence.ts'
 import { findLagLimit, findLimitOfOneJob, type IsEnough, type LagLimit } from '../lag-limits/lag-limit.ts'
 import { rank } from '../recommending/rank.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
@@ -10,7 +9,7 @@ import { countOutdated } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
 import { measureShortlist } from '../recommending/shortlist.ts'
 import type { Samples } from './simulate-candidates.ts'
-import { applyGaps } from '../evidence/gaps.ts'
+import { applyGaps, type Evidence } from '../evidence/gaps.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 interface LimitInputs {

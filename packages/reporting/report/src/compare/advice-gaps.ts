@@ -43,8 +43,8 @@ const listRequests = (risks: readonly RemainingRisk[]): readonly RemainingRisk[]
 const lacksLog = (risks: readonly RemainingRisk[]): boolean => risks.some(({ gap }) => gap === 'missing-log')
 
 export function writeHarmlessHeadline(risks: readonly RemainingRisk[]): string {
-  const reservation = lacksLog(risks) ? "a node's log is missing" : `check ${count(listRequests(risks).length, 'read')}`
-  return `No harm seen in the audit log, but ${reservation}`
+  if (lacksLog(risks)) return "No harm seen, but a node's audit log is missing"
+  return `No harm seen in the audit log, but check ${count(listRequests(risks).length, 'read')}`
 }
 
 function describeRisk({ client, request, after, harm }: RemainingRisk): string {

@@ -28,7 +28,7 @@ function isSimulated(read: ReadAfterChange, flow: Flow): boolean {
       // A flow joins the programs that share a token into one job, which would wrongly know the writer's index.
       return simulatesDependency(read, flow, (write, isOfSameJob) => !isOfSameJob && isChange(write))
     case 'other':
-      // For a request that a flow simulates, the search for hand-overs has decided whether it needs another job's write.
+      // For a simulated request, the search for hand-overs has decided whether it needs another job's write.
       return (
         simulatesRequest(flow, read.role, read.operation) ||
         simulatesDependency(read, flow, (write, isOfSameJob) => !isOfSameJob && isChange(write))
