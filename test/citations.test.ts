@@ -8,8 +8,9 @@ import { expect, test } from 'vitest'
 import { linksIn, prose } from './markdown-links.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
-/** These look like paths of the repository, but name a library or a user's own files. */
+/** These look like paths of the repository, but name a library, a built file or a user's own files. */
 const FOREIGN_NAMES = new Set([
+  'dist/index.js',
   'ipaddr.js',
   'scenarios/my-question.yaml',
   'scenarios/a.yaml',
