@@ -16,6 +16,9 @@ function watchThreads() {
   return threads
 }
 
+const runNode = (...words: string[]) =>
+  spawnSync(process.execPath, words, { cwd: new URL('../../../../test/', import.meta.url), encoding: 'utf8' })
+
 const send = (url: string, path: string, token = 'root', body?: object) =>
   fetch(`${url}/v1/${path}`, {
     headers: { 'X-Vault-Token': token },
@@ -63,6 +66,20 @@ test('a thread is not used again after the environment has changed, which can na
   expect(threads).toHaveLength(2)
 })
 
+test('a kept thread stays with its new cluster, which starts while the timers of node:test are faked', () => {
+  const program = `
+    const { mock } = require('node:test')
+    import('fourtwelve').then(async ({ startCluster }) => {
+      await (await startCluster({ standbys: 0 })).stop()
+      mock.timers.enable({ apis: ['setTimeout'] })
+      require('node:module').syncBuiltinESMExports()
+      const { url } = await startCluster({ standbys: 0 })
+      mock.timers.reset()
+      setTimeout(async () => process.exit((await fetch(url + '/v1/sys/health')).status), 6_500)
+    })`
+  expect(runNode('--input-type=commonjs', '--eval', program)).toMatchObject({ status: 200 })
+})
+
 test('a thread that still waits for keys ends with its cluster, and closes that connection', async () => {
   const threads = watchThreads()
   const server = createServer().listen(0, '127.0.0.1')
@@ -92,8 +109,7 @@ test('a process prints all output of its nodes, and ends without waiting for the
       await stop()
     }
     process.on('exit', () => console.log('kept:', threads.some(({ threadId }) => threadId > 0)))`
-  const options = { cwd: new URL('../../../../test/', import.meta.url), encoding: 'utf8' }
-  const { status, stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], options)
+  const { status, stdout } = runNode('--input-type=module', '--eval', program)
   expect(status).toBe(0)
   expect(stdout.match(/"path":"cubbyhole\/\w+"/g)).toHaveLength(4)
   expect(stdout).toContain('kept: true')

@@ -1,6 +1,9 @@
 /** A timeout that does not count the time in which the machine was suspended, or too busy to run this thread. */
 
-import { clearInterval, setInterval } from 'node:timers'
+import timers from 'node:timers'
+
+// These functions are saved, because a test may install fake timers between the start and the end of a timeout.
+const { clearInterval, setInterval } = timers
 
 /** A timer that fires late counts only as this many milliseconds. */
 const SLICE_MS = 100

@@ -16,8 +16,7 @@ export interface Thread {
 const SPARES_MAX = 16
 /** How long the thread of a stopped node is kept. Under Jest, the threads of all test files would otherwise add up. */
 const IDLE_MS_MAX = 6_000
-/** The spare threads. Those of stopped nodes have the timer that ends them. */
-const spares = new Map<Thread, NodeJS.Timeout | undefined>()
+const spares = new Set<Thread>()
 
 /** A thread has a copy of the environment, so it can replace a new thread only while that is unchanged. */
 const describeOrigin = (entry: URL): string => JSON.stringify([entry.href, process.env])
@@ -36,16 +35,11 @@ export function prepareThreads(entry: URL, count: number): void {
   while (spares.size < Math.min(count, SPARES_MAX)) addSpare(startThread(entry))
 }
 
-function addSpare(thread: Thread, idleTimer?: NodeJS.Timeout): void {
-  const onEnd = (): void => removeSpare(thread)
+function addSpare(thread: Thread): void {
+  const onEnd = (): void => void spares.delete(thread)
   // A spare thread's error is ignored here. `takeThread` then starts another thread, which reports the error.
   thread.worker.on('error', onEnd).on('exit', onEnd).unref()
-  spares.set(thread, idleTimer)
-}
-
-function removeSpare(thread: Thread): void {
-  clearTimeout(spares.get(thread))
-  spares.delete(thread)
+  spares.add(thread)
 }
 
 /** The listeners of other events must stay, because Node.js uses them to start and stop the thread's port. */
@@ -56,9 +50,9 @@ function removeListeners({ worker }: Thread): void {
 /** Returns a spare or new thread that runs `entry` and waits for the setup of a node. */
 export function takeThread(entry: URL): Thread {
   const origin = describeOrigin(entry)
-  const spare = [...spares.keys()].find((thread) => thread.origin === origin)
+  const spare = [...spares].find((thread) => thread.origin === origin)
   if (spare === undefined) return startThread(entry)
-  removeSpare(spare)
+  spares.delete(spare)
   removeListeners(spare)
   spare.worker.ref()
   return spare
@@ -66,12 +60,14 @@ export function takeThread(entry: URL): Thread {
 
 /** Takes back a thread whose node has stopped, and that waits for the setup of another node. */
 export function returnThread(thread: Thread): void {
+  // Each return gets its own entry, so that the timer needs no clearing, which a test's fake timers would prevent.
+  const spare = { ...thread }
   const dismiss = (): void => {
-    removeSpare(thread)
-    thread.worker.postMessage(NOT_NEEDED)
+    if (spares.delete(spare)) spare.worker.postMessage(NOT_NEEDED)
   }
-  removeListeners(thread)
-  addSpare(thread, setTimeout(dismiss, IDLE_MS_MAX).unref())
+  removeListeners(spare)
+  addSpare(spare)
+  setTimeout(dismiss, IDLE_MS_MAX).unref()
   if (spares.size > SPARES_MAX) dismiss()
 }
 
@@ -86,8 +82,8 @@ const EXIT_TIMEOUT_MS = 30_000
  * the process.
  */
 export async function endSpareThreads(): Promise<void> {
-  const unused = [...spares.keys()]
-  unused.forEach(removeSpare)
+  const unused = [...spares]
+  spares.clear()
   await Promise.all(unused.map(({ worker }) => waitForExit(worker)))
 }
 
