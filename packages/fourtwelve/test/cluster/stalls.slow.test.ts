@@ -75,6 +75,8 @@ test('a health check waits for a thread that did not run, but not for a paused n
   expect((await send(`${cluster.url}/v1/sys/health`)).status).toBe(200)
   await cluster.pause('n0')
   await expect.poll(async () => (await askHealth()).status, PATIENTLY).toBe(503)
+  await cluster.reset()
+  expect((await send(`${cluster.url}/v1/sys/health`)).status, 'right after a reset').toBe(200)
 })
 
 test('after a sleep, a fresh JWT is accepted and an expired token is refused, without a failover', async () => {

@@ -35,6 +35,8 @@ export interface BalancerOptions extends FrontOptions {
 export interface Balancer {
   /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
   listen(port: number, host: string): Promise<number>
+  /** Checks the health of every node at once. A load balancer without health checks lacks this method. */
+  refresh?(): Promise<void>
   close(): Promise<void>
 }
 
@@ -71,6 +73,9 @@ export function createBalancer(options: BalancerOptions): Balancer {
     async listen(port, host) {
       await checks.first
       return proxy.listen(port, host)
+    },
+    async refresh() {
+      await Promise.all(backends.map(checks.refresh))
     },
     async close() {
       checks.stop()

@@ -18,7 +18,7 @@ export interface HealthChecks {
   /** The last status of each node; null without a response. */
   statuses(): readonly (CheckedNode & { readonly status: number | null })[]
   /** Checks a node at once, and resolves when its status is up to date. */
-  refresh(node: CheckedNode): Promise<void>
+  readonly refresh: (node: CheckedNode) => Promise<void>
   stop(): void
 }
 

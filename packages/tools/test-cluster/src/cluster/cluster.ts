@@ -12,7 +12,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import zlib from 'node:zlib'
 import { CONTROL_HOST, nodesOfTopology, type ClusterControl, lagOfLink } from '@fourtwelve/runtime-contract'
-import { createBalancer, createControlServer, createWorstCaseBalancer, nodeAddressAt } from '@fourtwelve/http'
+import {
+  createBalancer,
+  createControlServer,
+  createWorstCaseBalancer,
+  nodeAddressAt,
+  type Balancer,
+} from '@fourtwelve/http'
 import { startLiveCluster, type LiveCluster, type StorageMode } from '@fourtwelve/live'
 import {
   clusterOf,
@@ -165,6 +171,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const rootToken = (): string | null => cluster.rootToken ?? givenToken
 
   let running: RunningCluster | null = null
+  let loadBalancer: Balancer | null = null
   const control = createLiveControl({
     cluster,
     dialect: dialectOf(served.config),
@@ -173,8 +180,10 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     history,
     keepsLogs: folder !== null,
     rootToken: () => givenToken,
-    onReset: () => {
+    onReset: async () => {
       if (running !== null) options.onReset(running)
+      // The load balancer's last checks were of the earlier cluster, or were lost with it.
+      await loadBalancer?.refresh?.()
     },
   })
   const controlServer = createControlServer({
@@ -210,6 +219,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
             dialect: dialectOf(served.config),
             readRunningTime: cluster.readRunningTime,
           })
+    loadBalancer = server
     undo.push(() => server.close())
     await server.listen(balancerPort ?? 0, host)
   }
