@@ -10,8 +10,7 @@ import { startCluster } from 'fourtwelve'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Forwarding } from '@fourtwelve/benchmark'
 import { CLUSTER_COSTS } from '@fourtwelve/comparison'
-import { deriveCosts, type TimesRow } from '../bench/dist/cluster-costs.js'
-import { readResult } from '../bench/dist/result.js'
+import { deriveCosts } from '../bench/dist/cluster-costs.js'
 
 const MAIN = fileURLToPath(new URL('../bench/dist/main.js', import.meta.url))
 
@@ -56,19 +55,18 @@ test('standbys add capacity unless every request reaches the active node', async
   const listRates = (name: string): number[] =>
     (result.capacity?.rows ?? []).flatMap((row) => (row.mitigation === name ? [row.jobsPerSecond] : []))
   // Four cores have 4,000 ms in a second. A login takes 3.6 ms, or 0.75 ms for a batch token, and a read 1.4 ms.
-  expect(listRates('active-only')).toEqual([435, 435, 435])
+  // The end of a service token takes 4 ms.
+  expect(listRates('active-only')).toEqual([303, 303, 303])
   expect(listRates('batch')).toEqual([1260, 2520, 3780])
-  expect(Math.max(...listRates('disable-performance-standby'))).toBeLessThan(435)
+  expect(Math.max(...listRates('disable-performance-standby'))).toBeLessThan(303)
   expect(listRates('go')).toEqual(listRates('go').toSorted((a, b) => a - b))
-  expect(Math.min(...listRates('go'))).toBeGreaterThan(435)
+  expect(Math.min(...listRates('go'))).toBeGreaterThan(303)
   expect(text).toContain('--only capacity --reads 4 --cores 4\n')
   expect(readFileSync(join(out, 'forwarding.svg'), 'utf8')).toContain('come from a model')
 })
 
 test('the costs of the model are those of the stored measurements', () => {
-  const readRows = (connections: number): readonly TimesRow[] =>
-    readResult<{ rows: TimesRow[] }>(`cluster-times-${connections}`).rows
-  expect(CLUSTER_COSTS).toEqual(deriveCosts(readRows(1), readRows(16)))
+  expect(CLUSTER_COSTS).toEqual(deriveCosts())
 })
 
 test('--against measures any server, and reports a token that it rejects', async () => {

@@ -12,7 +12,16 @@ import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatLoadCheck, type LoadCheck } from './load-table.ts'
-import { createCpuMeter, prepareCluster, readToken, send, type CpuMeter } from './real-load.ts'
+import {
+  countTokens,
+  createCpuMeter,
+  logIn,
+  prepareCluster,
+  readToken,
+  send,
+  SHORT_TTL_MS,
+  type CpuMeter,
+} from './real-load.ts'
 import { readResult, showProgress, writeResult } from './result.ts'
 
 const ROUNDS = 7
@@ -21,14 +30,23 @@ const JOBS_IN_ROUND = 50
 const RATE = 20
 const PAUSE_MS = 20
 const MITIGATIONS = ['none', 'index-forward', 'active-only', 'disable-standby-reads'] as const
-const CREDENTIALS = { role_id: 'service', secret_id: 'id' }
+const CREDENTIALS = { role_id: 'short', secret_id: 'id' }
 const SECRET = { data: { color: 'red' } }
 
-type Step = 'login' | 'write' | 'read'
+type Step = 'login' | 'write' | 'read' | 'revoke'
 
 const WORKLOADS: Readonly<Record<string, readonly Step[]>> = {
   'A job writes a secret, and reads 12 times.': ['write', ...Array<Step>(12).fill('read')],
-  'A job logs in, reads 3 times, writes, and reads twice.': ['login', 'read', 'read', 'read', 'write', 'read', 'read'],
+  'A job logs in, reads 3 times, writes, and reads twice. Its token expires.': [
+    'login',
+    'read',
+    'read',
+    'read',
+    'write',
+    'read',
+    'read',
+  ],
+  'A job logs in, reads 10 times, and revokes its token.': ['login', ...Array<Step>(10).fill('read'), 'revoke'],
 }
 
 interface Case {
@@ -44,6 +62,7 @@ function predict({ steps, mitigation }: Case): number {
     login: LOG_IN,
     write: { post: 'secret/data/${session}', body: SECRET, ...common },
     read: { get: 'secret/data/app', ...common },
+    revoke: { post: 'auth/token/revoke-self', ...common },
   }
   const arrival = { rate: `${RATE}/s`, executor: 'poisson' }
   const clients = [{ name: 'job', arrival, routing: 'random', flow: steps.map((step) => requests[step]) }]
@@ -62,7 +81,7 @@ interface Servers {
 async function startServers(disablesReads: boolean): Promise<Servers> {
   const cluster = await startRealCluster(BAO, { server: () => ({ disable_standby_reads: disablesReads }) })
   await prepareCluster(cluster)
-  const token = readToken(await send(cluster.active.address, 'auth/approle/login', {}, CREDENTIALS))
+  const token = await logIn(cluster, 'service')
   return { cluster, token, meter: await createCpuMeter(cluster) }
 }
 
@@ -77,8 +96,9 @@ async function runJob({ steps, mitigation }: Case, { cluster, token }: Servers):
       login: () => send(address, 'auth/approle/login', headers, CREDENTIALS),
       write: () => send(address, `secret/data/${writtenSecrets++}`, headers, SECRET),
       read: () => send(address, 'secret/data/app', headers),
+      revoke: () => send(address, 'auth/token/revoke-self', headers, {}),
     }[step]()
-    if (reply.status !== 200) throw new Error(`with ${mitigation}, a ${step} returned ${reply.status}: ${reply.body}`)
+    if (reply.status >= 300) throw new Error(`with ${mitigation}, a ${step} returned ${reply.status}: ${reply.body}`)
     if (step === 'login') headers['X-Vault-Token'] = readToken(reply)
     // The client of this mitigation also remembers the index of a read.
     if (mitigation === 'index-forward' && reply.index !== undefined)
@@ -86,10 +106,16 @@ async function runJob({ steps, mitigation }: Case, { cluster, token }: Servers):
   }
 }
 
-/** Returns the active node's CPU time for one job, in microseconds. */
+/** Returns the active node's CPU time for one job and the end of its token, in microseconds. */
 async function measureRound(one: Case, servers: Servers): Promise<number> {
   const startJob = (): Promise<void> => sleep(randomInt((1000 * JOBS_IN_ROUND) / RATE)).then(() => runJob(one, servers))
-  const [active = 0] = await servers.meter(() => Promise.all(Array.from({ length: JOBS_IN_ROUND }, startJob)))
+  const tokensBefore = await countTokens(servers.cluster)
+  const [active = 0] = await servers.meter(async () => {
+    await Promise.all(Array.from({ length: JOBS_IN_ROUND }, startJob))
+    if (one.steps.includes('login') && !one.steps.includes('revoke')) await sleep(SHORT_TTL_MS)
+  })
+  if ((await countTokens(servers.cluster)) !== tokensBefore)
+    throw new Error('some tokens ended after the measurement: run this on a quieter machine')
   return Math.round(active / JOBS_IN_ROUND)
 }
 

@@ -1,10 +1,13 @@
-/** Derives the costs of the model of load from the CPU times that `cluster-times.ts` has measured. */
+/** Derives the costs of the model of load from the CPU times that `cluster-times.ts` and `token-end.ts` have stored. */
 
 import type { ClusterCosts } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
+import { readResult } from './result.ts'
 
 /** The position of the standby that forwards every request, also on OpenBao. */
 export const FORWARDER = 2
+
+export const CONNECTIONS_UNDER_LOAD = 16
 
 export interface TimesRow {
   readonly server: string
@@ -18,24 +21,28 @@ export interface TimesRow {
 
 const divide = (part: number, whole: number): number => Number((part / whole).toFixed(2))
 
+const readRows = (name: string): readonly TimesRow[] => readResult<{ rows: TimesRow[] }>(name).rows
+
 const readTimes =
-  (rows: readonly TimesRow[], product: string) =>
+  (rows: readonly TimesRow[], product: string, standbys: number = 2) =>
   (request: string, sentTo: number = 0, node: number = 0): number =>
     rows.find(
-      (row) => row.server.startsWith(product) && row.request === request && row.standbys === 2 && row.sentTo === sentTo,
+      (row) =>
+        row.server.startsWith(product) && row.request === request && row.standbys === standbys && row.sentTo === sentTo,
     )?.cpuMicros[node] ?? Number.NaN
 
 /**
  * The rows `single` were measured with one request at a time, as the service times were. The cost of applying comes
  * from the rows `underLoad`, because Raft replicates several writes at once before a node is full.
  */
-export function deriveCosts(
-  single: readonly TimesRow[],
-  underLoad: readonly TimesRow[],
-): Readonly<Record<DialectName, ClusterCosts>> {
+export function deriveCosts(): Readonly<Record<DialectName, ClusterCosts>> {
+  const single = readRows('cluster-times-1')
+  const underLoad = readRows(`cluster-times-${CONNECTIONS_UNDER_LOAD}`)
+  const tokenEnds = readRows('token-end')
   const ofOpenBao = readTimes(single, 'OpenBao')
   const derive = (product: string): ClusterCosts => {
     const [time, loaded] = [readTimes(single, product), readTimes(underLoad, product)]
+    const [endAlone, endInCluster] = [readTimes(tokenEnds, product, 0), readTimes(tokenEnds, product)]
     return {
       forward: divide(time('read', FORWARDER, FORWARDER), time('read')),
       receive: divide(time('read', FORWARDER) - time('read'), time('read')),
@@ -43,6 +50,9 @@ export function deriveCosts(
       refuse: divide(ofOpenBao('refusal', 1, 1), ofOpenBao('read')),
       applyWrite: divide(loaded('write', 0, 1), loaded('write')),
       applyToken: divide(loaded('login', 0, 1), loaded('login')),
+      // In the model, an AppRole login takes as long as a write, so a ratio to that login is a number of writes.
+      endToken: divide(endAlone('expiry'), endAlone('login')),
+      applyTokenEnd: divide(endInCluster('revocation', 0, 1), endInCluster('login')),
     }
   }
   return { vault: derive('Vault'), openbao: derive('OpenBao') }

@@ -7,13 +7,12 @@ import { median } from '@fourtwelve/benchmark/measuring/result'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { BAO, startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
-import { deriveCosts, FORWARDER, type TimesRow } from './cluster-costs.ts'
+import { CONNECTIONS_UNDER_LOAD, deriveCosts, FORWARDER, type TimesRow } from './cluster-costs.ts'
 import { createCpuMeter, prepareCluster, readToken, send, type CpuMeter, type Reply } from './real-load.ts'
 import { showProgress, writeResult } from './result.ts'
 
 const ROUNDS = 5
 const ROUND_MS = 450
-const CONNECTIONS_UNDER_LOAD = 16
 const STANDBY_COUNTS = [0, 2, 4]
 
 interface Case extends Pick<TimesRow, 'standbys' | 'request' | 'sentTo'> {
@@ -74,7 +73,7 @@ async function measureRound({ request, meter, run }: Case, connections: number):
   return used.map((micros) => micros / requests)
 }
 
-async function measureServers(connections: number): Promise<readonly TimesRow[]> {
+async function measureServers(connections: number): Promise<void> {
   const rows: TimesRow[] = []
   for (const binary of [BAO, VAULT]) {
     const server = versionOf(binary)
@@ -93,7 +92,8 @@ async function measureServers(connections: number): Promise<readonly TimesRow[]>
     }
   }
   writeResult(`cluster-times-${connections}`, { rows })
-  return rows
 }
 
-console.log('CLUSTER_COSTS:', deriveCosts(await measureServers(1), await measureServers(CONNECTIONS_UNDER_LOAD)))
+await measureServers(1)
+await measureServers(CONNECTIONS_UNDER_LOAD)
+console.log('CLUSTER_COSTS:', deriveCosts())

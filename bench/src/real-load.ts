@@ -11,6 +11,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 const SETTLE_MS = 120
 const IDLE_MS = 3000
 
+export const SHORT_TTL_MS = 2000
+
+const ROLES = {
+  service: { token_type: 'service', token_ttl: '20m' },
+  batch: { token_type: 'batch', token_ttl: '20m' },
+  short: { token_type: 'service', token_ttl: `${SHORT_TTL_MS}ms` },
+}
+
 const POLICY = 'path "secret/*" { capabilities = ["create", "read", "update"] }'
 
 export interface Reply {
@@ -35,15 +43,25 @@ export async function send(
 export const readToken = ({ body }: Reply): string =>
   (JSON.parse(body) as { auth: { client_token: string } }).auth.client_token
 
-/** Creates the secret `app`, the policy `ci`, and the AppRoles `service` and `batch` with the secret ID `id`. */
+/** Logs in on the active node, and returns the token. */
+export const logIn = async ({ active }: RealCluster, role: 'service' | 'short'): Promise<string> =>
+  readToken(await send(active.address, 'auth/approle/login', {}, { role_id: role, secret_id: 'id' }))
+
+/** Counts the stored tokens, including those that have expired and are not deleted yet. */
+export async function countTokens({ active }: RealCluster): Promise<number> {
+  const { body } = await send(active.address, 'auth/token/accessors?list=true', { 'X-Vault-Token': active.token })
+  return (JSON.parse(body) as { data: { keys: readonly string[] } }).data.keys.length
+}
+
+/** Creates the secret `app`, the policy `ci`, and the AppRoles of ROLES with the secret ID `id`. */
 export async function prepareCluster({ active }: RealCluster): Promise<void> {
   await ask(active, 'POST', 'sys/mounts/secret', { type: 'kv-v2' })
   await ask(active, 'POST', 'sys/policy/ci', { policy: POLICY })
   await ask(active, 'POST', 'sys/auth/approle', { type: 'approle' })
-  for (const type of ['service', 'batch']) {
-    const role = { token_type: type, token_policies: ['ci'], token_ttl: '20m', role_id: type }
-    await ask(active, 'POST', `auth/approle/role/${type}`, role)
-    await ask(active, 'POST', `auth/approle/role/${type}/custom-secret-id`, { secret_id: 'id' })
+  for (const [name, settings] of Object.entries(ROLES)) {
+    const role = { ...settings, token_policies: ['ci'], role_id: name }
+    await ask(active, 'POST', `auth/approle/role/${name}`, role)
+    await ask(active, 'POST', `auth/approle/role/${name}/custom-secret-id`, { secret_id: 'id' })
   }
   await until(() => ask(active, 'POST', 'secret/data/app', { data: { color: 'blue' } }))
 }

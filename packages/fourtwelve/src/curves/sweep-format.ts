@@ -34,6 +34,7 @@ const row = z.object({
   standby_busy: z.number().min(0).exactOptional(),
   max_jobs_per_second: z.number().min(0).nullable().exactOptional(),
   parts: z.array(z.enum(PARTS)).exactOptional(),
+  model: z.int().min(1).exactOptional(),
 })
 
 const runs = z.object({
@@ -51,7 +52,7 @@ const runs = z.object({
 const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
-  version: z.literal([1, 2, 3, 4, 5]),
+  version: z.literal([1, 2, 3, 4, 5, 6]),
   release: z.string().exactOptional(),
   earlier_digests: z.array(z.string()).exactOptional(),
   workload: z.string(),
@@ -76,7 +77,9 @@ const sweep: z.ZodType<SweepPart> = z.object({
 export const SWEEP_FORMAT: PartFormat<SweepPart> = { kind: 'sweep', schema: sweep }
 
 export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
-  const { points: _, break_points: __, runs: ___, ...head } = parts[0]
+  // Only the newest format among the parts can hold the rows of all of them.
+  const newest = parts.reduce((best, part) => (part.version > best.version ? part : best))
+  const { points: _, break_points: __, runs: ___, ...head } = newest
   return sweepJson(
     { ...head, shard: null },
     parts.flatMap(({ points }) => points),

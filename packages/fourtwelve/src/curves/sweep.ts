@@ -17,7 +17,7 @@ import {
   type Range,
 } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { addOutdatedShares, figureRow, type FigureRow, type SweepPoint } from '@fourtwelve/report'
+import { addOutdatedShares, figureRow, SWEEP_MODEL, type FigureRow, type SweepPoint } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 
 /** One mitigation, at fixed values of all axes but one. */
@@ -65,7 +65,10 @@ export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
     const earlier = known.get(keyOf(place, mitigation.name))
     const changed = applyMitigation(mitigation, scenario)
     if (changed === null) throw new Error(`${mitigation.name} does not apply`)
-    const row = earlier ?? figureRow({ mitigation, totals: await runEnough(changed, options.run) }, scenario)
+    const row = earlier ?? {
+      ...figureRow({ mitigation, totals: await runEnough(changed, options.run) }, scenario),
+      model: SWEEP_MODEL,
+    }
     points += 1
     if (earlier === undefined) options.onPoint({ ...place, rows: [row] }, { points, finishedCurves })
     return row

@@ -33,7 +33,7 @@ import {
   describeSetup,
   comparisonJson,
   curvesOf,
-  describeOlderLoad,
+  describeOlderModel,
   listFullSpans,
   nameCurves,
   jobText,
@@ -210,7 +210,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     advice: null,
     clients: null,
     main: [],
-    exclusions: describeOlderLoad(sweep),
+    exclusions: describeOlderModel(sweep),
     hasHandOver:
       scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
       sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),

@@ -1,7 +1,7 @@
 import { estimateBusy, failedShare, findWorstLag, measuredLag, oldValueShare, rateOf } from '@fourtwelve/comparison'
 import { seconds } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
-import { SERVICE_TIMES } from '../src/measuring/service-times.ts'
+import { CLUSTER_COSTS, SERVICE_TIMES } from '../src/measuring/service-times.ts'
 import { acrossClusters, compare, DATABASE_JOBS, jobs, load, READ, run, WRITE } from './run-comparison.ts'
 
 describe('the sample', () => {
@@ -95,8 +95,9 @@ describe('old values', () => {
 describe('the situation', () => {
   it('adds the measured work of the jobs to the other traffic, also for a file', async () => {
     const { rows, workload } = await compare(jobs([READ]), { only: 'active-only', rate: '36/h', active_busy: '60%' })
+    const tokenEnd = CLUSTER_COSTS.vault.endToken * SERVICE_TIMES.write
     expect(estimateBusy(rows['active-only'], workload)).toBeCloseTo(
-      0.6 + (0.01 * (SERVICE_TIMES.login.userpass + SERVICE_TIMES.read)) / 2e6,
+      0.6 + (0.01 * (SERVICE_TIMES.login.userpass + SERVICE_TIMES.read + tokenEnd)) / 2e6,
       8,
     )
   })

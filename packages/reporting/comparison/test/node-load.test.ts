@@ -3,6 +3,8 @@ import { expect, it } from 'vitest'
 import { acrossClusters, jobs, load, LOGIN, READ, run, WRITE } from './run-comparison.ts'
 
 const FEW = { duration: '1s' }
+/** The end of a service token costs the active node and each standby so many microseconds. */
+const [END, APPLY_END] = [3996, 2016]
 const asRoot = ({ token: _token, ...request }) => request
 
 /** Returns the CPU time in microseconds that one job costs the active node and the busiest standby. */
@@ -16,9 +18,42 @@ it.each([
   ['a read on a standby', asRoot(READ), 'n1', {}, [0, 1400]],
   ['a forwarded read', asRoot(READ), 'n1', { disable_performance_standby: true }, [1400 + 518, 868]],
   ['a write, which each standby applies', asRoot(WRITE), 'n0', {}, [3600, 972]],
-  ['a login whose password a standby checks', LOGIN, 'n1', {}, [3600 + 518, 85_000 + 868 + 1980]],
+  ['a login whose password a standby checks', LOGIN, 'n1', {}, [3600 + 518 + END, 85_000 + 868 + 1980 + APPLY_END]],
 ])('charges each node for %s', async (_, request, routing, server, micros) => {
   expect(await measure(load(jobs([], { client: { flow: [request], routing }, server }), FEW))).toEqual(micros)
+})
+
+const CREATE = {
+  post: 'auth/token/create',
+  body: { policies: ['default'], ttl: '1h' },
+  save: { child: 'auth.client_token', accessor: 'auth.accessor' },
+}
+const REVOKE_SELF = { post: 'auth/token/revoke-self', token: 'child' }
+const createWith = (body) => ({ ...CREATE, body: { ...CREATE.body, ...body } })
+
+it.each([
+  ['outlives the run', [CREATE], 0],
+  ['expires during the run', [createWith({ ttl: '1s' }), { ...asRoot(READ), pause: '2s' }], 1],
+  ['revokes itself', [CREATE, REVOKE_SELF], 1],
+  [
+    'is revoked by its accessor',
+    [CREATE, { post: 'auth/token/revoke-accessor', body: { accessor: '${accessor}' } }],
+    1,
+  ],
+  ['is revoked twice', [CREATE, REVOKE_SELF, { post: 'auth/token/revoke', body: { token: '${child}' } }], 2],
+])('charges the end of a token once if the token %s', async (_, flow, laterRequests) => {
+  const micros = await measure(load(jobs([], { client: { flow, routing: 'n0' } }), FEW))
+  expect(micros).toEqual([3600 + END + laterRequests * 1400, 1980 + APPLY_END])
+})
+
+it('charges nothing for the end of a batch token', async () => {
+  const client = { flow: [createWith({ type: 'batch' })], routing: 'n0' }
+  expect(await measure(load(jobs([], { client }), FEW))).toEqual([3600, 0])
+})
+
+it("scales the end of a token with the user's time of a write", async () => {
+  const file = jobs([], { client: { flow: [CREATE], routing: 'n0' }, server: { service_time: { write: '3600us' } } })
+  expect(await measure(load(file, FEW))).toEqual([2 * (3600 + END), 2 * (1980 + APPLY_END)])
 })
 
 it('charges a batch login of a built-in workload its own time', async () => {
@@ -39,7 +74,7 @@ it('scales the highest rate with the cores and the room that other traffic leave
     return estimateCapacity({ totals: await run(workload) }, workload)?.jobsPerSecond
   }
   const flags = [{}, { cores: '7' }, { active_busy: '60%' }, { rate: '20/s' }]
-  expect(await Promise.all(flags.map(findRate))).toEqual([200, 700, 80, 200])
+  expect(await Promise.all(flags.map(findRate))).toEqual([143, 500, 57.2, 143])
   expect(load('job', { cores: '7' }).serviceTime.read).toBe(200)
 })
 

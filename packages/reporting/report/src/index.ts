@@ -11,13 +11,14 @@ export {
   AXIS_KEYS,
   curvesOf,
   listFullSpans,
+  SWEEP_MODEL,
   sweepJson,
   type Shard,
   type SweepHead,
   type SweepJson,
   type SweepPoint,
 } from './sweep/sweep-json.ts'
-export { breakPointTexts, describeOlderLoad, nameCurves, sweepText } from './sweep/sweep-text.ts'
+export { breakPointTexts, describeOlderModel, nameCurves, sweepText } from './sweep/sweep-text.ts'
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
 export { compareCommand, fuzzCommand, reproCommand } from './repro-command.ts'

@@ -15,7 +15,13 @@ export interface Login {
   readonly metadata: string
 }
 
-export type JobStep = Login | { readonly kind: 'renewal' | 'child' | 'lease' | 'write' | 'read' }
+export type JobStep =
+  | Login
+  | { readonly kind: 'child'; readonly isBatch: boolean }
+  | { readonly kind: 'write'; readonly revokesToken?: boolean }
+  | { readonly kind: 'renewal' | 'lease' | 'read' }
+
+const REVOCATION_PATH = /(?:^|\/)auth\/token\/revoke(?:-self|-accessor|-orphan)?\/?$/
 
 /** A step that never succeeded counts as a read, because rejecting it costs a node about as much as a read. */
 export function classifyStep(example: Exchange | null, given: Given): JobStep {
@@ -25,18 +31,21 @@ export function classifyStep(example: Exchange | null, given: Given): JobStep {
   const token = readAuth('client_token')
   if (typeof token !== 'string') {
     if ((reply.body?.['lease_id'] ?? '') !== '') return { kind: 'lease' }
-    return { kind: served.lastWritten > 0 ? 'write' : 'read' }
+    return served.lastWritten > 0
+      ? { kind: 'write', revokesToken: REVOCATION_PATH.test(request.path) }
+      : { kind: 'read' }
   }
+  const isBatch = readAuth('token_type') === 'batch'
   const mount = listAuthMounts(given).find((one) => request.path.startsWith(formatMountPath(one)))
   if (mount === undefined && request.token !== null) {
     const named = request.body.kind === 'json' ? request.body.value['token'] : undefined
-    return { kind: token === request.token || token === named || token === '' ? 'renewal' : 'child' }
+    return token === request.token || token === named || token === '' ? { kind: 'renewal' } : { kind: 'child', isBatch }
   }
   const role = mount === undefined ? undefined : readAuth('metadata', ROLE_KEYS[mount.type])
   return {
     kind: 'login',
     role: mount !== undefined && typeof role === 'string' ? { ...mount, role } : null,
-    isBatch: readAuth('token_type') === 'batch',
+    isBatch,
     ttl: seconds(Number(readAuth('lease_duration') ?? 0)),
     entityId: JSON.stringify(readAuth('entity_id') ?? ''),
     // Kubernetes auth puts the role into the token's metadata only, and not into the alias.

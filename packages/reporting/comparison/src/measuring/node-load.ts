@@ -30,11 +30,19 @@ export interface Load {
 /** The time in microseconds for which each kind of work on one step of a job keeps a node busy. */
 type Costs = Readonly<Record<keyof NodeWork | 'applied', number>>
 
+const isRevocation = (step: JobStep): boolean => step.kind === 'write' && step.revokesToken === true
+
+/**
+ * Every service token ends once, usually after the run, so the step that stores a token is also charged for its end. A
+ * request that revokes the token adds only the work of a read.
+ */
 function findCosts(step: JobStep, scenario: Scenario): Costs {
+  if (isRevocation(step)) return { ...findCosts({ kind: 'read' }, scenario), applied: 0 }
   const timeOf = (one: JobStep): number => findServiceTime(one, scenario)
   const [whole, read, write] = [timeOf(step), timeOf({ kind: 'read' }), timeOf({ kind: 'write' })]
   const cluster = CLUSTER_COSTS[dialectOf(scenario.server).name]
-  const isToken = step.kind === 'child' || (step.kind === 'login' && !step.isBatch)
+  const isToken = (step.kind === 'child' || step.kind === 'login') && !step.isBatch
+  const tokenEnd = isToken ? cluster.endToken * write : 0
   // The measured batch login stored nothing, but one that has a new entity or a changed alias does.
   const writesExtra = step.kind === 'login' && step.isBatch && !hasOwnServiceTimes(scenario)
   return {
@@ -45,8 +53,8 @@ function findCosts(step: JobStep, scenario: Scenario): Costs {
     // Up to its first write, a login does the work of a batch login, and any other request that of a read.
     begun: step.kind === 'login' ? timeOf({ ...step, isBatch: true }) : read,
     stored: writesExtra ? 0 : Math.min(whole, write),
-    committed: writesExtra ? write : 0,
-    applied: (isToken ? cluster.applyToken : cluster.applyWrite) * write,
+    committed: writesExtra ? write : tokenEnd,
+    applied: (isToken ? cluster.applyToken + cluster.applyTokenEnd : cluster.applyWrite) * write,
   }
 }
 
@@ -93,7 +101,8 @@ export function estimateLoad(measurements: Measurements, workload: Workload): Lo
       const costs = findCosts(step, workload)
       const own = onActive.get(cluster.name)
       // A secondary copies the writes of the primary, but not its tokens and leases.
-      const copied = cluster !== primary && step.kind === 'write' ? (onActive.get(primary.name)?.committed ?? 0) : 0
+      const isCopied = cluster !== primary && step.kind === 'write' && !isRevocation(step)
+      const copied = isCopied ? (onActive.get(primary.name)?.committed ?? 0) : 0
       loads.active += (charge(own, costs) + copied * costs.handled) * loadPerMicro
       const applying = ((own?.committed ?? 0) + copied) * costs.applied
       for (const [node, load] of loads.standbys)

@@ -25,8 +25,8 @@ export const SERVICE_TIMES: MeasuredTimes = {
 }
 
 /**
- * What a cluster adds to the work of a single server. Each cost is a ratio of CPU times from the same measurement, so
- * that the speed of the machine cancels out.
+ * The work of a cluster besides the requests of a single server. Each cost is a ratio of CPU times from the same
+ * measurement, so that the speed of the machine cancels out.
  */
 export interface ClusterCosts {
   /** The reads that a standby could answer in the time in which it forwards one request. */
@@ -38,12 +38,32 @@ export interface ClusterCosts {
   /** A standby's work to store and apply a write or a new token, in writes. */
   readonly applyWrite: number
   readonly applyToken: number
+  /** The active node's work to delete a service token that has expired or was revoked, in writes. */
+  readonly endToken: number
+  /** A standby's work to store and apply the end of a service token, in writes. */
+  readonly applyTokenEnd: number
 }
 
-/** `npm run bench:cluster-times` prints these figures. A test compares them with its stored measurements. */
+/** A test derives these figures from what `npm run bench:cluster-times` and `bench:token-end` have stored. */
 export const CLUSTER_COSTS: Readonly<Record<DialectName, ClusterCosts>> = {
-  vault: { forward: 0.62, receive: 0.37, refuse: 0.13, applyWrite: 0.27, applyToken: 0.55 },
-  openbao: { forward: 0.49, receive: 0.33, refuse: 0.13, applyWrite: 0.22, applyToken: 0.47 },
+  vault: {
+    forward: 0.62,
+    receive: 0.37,
+    refuse: 0.13,
+    applyWrite: 0.27,
+    applyToken: 0.55,
+    endToken: 1.11,
+    applyTokenEnd: 0.56,
+  },
+  openbao: {
+    forward: 0.49,
+    receive: 0.33,
+    refuse: 0.13,
+    applyWrite: 0.22,
+    applyToken: 0.47,
+    endToken: 0.97,
+    applyTokenEnd: 0.64,
+  },
 }
 
 export const DEFAULT_CORES = 2

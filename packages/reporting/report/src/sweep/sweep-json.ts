@@ -15,8 +15,9 @@ export interface SweepJson {
    * Format 2 adds `assumptions`, `left_out`, and the `active_busy` and `parts` of rows. Format 3 adds hand-overs.
    * Format 4 adds `earlier_digests`. Format 5 adds `release`, and leaves the release and all prose out of `digest`.
    * Its rows have `standby_busy` and `max_jobs_per_second`, unless an earlier release has simulated them.
+   * Format 6 adds the `model` of rows.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
   readonly release?: string
   /** The command that repeats the sweep. It is the same for all shards. */
@@ -58,13 +59,23 @@ export interface SweepPoint {
   readonly rows: readonly SweepRow[]
 }
 
-export type SweepRow = FigureRow & Partial<SituationFigures>
+export type SweepRow = FigureRow &
+  Partial<SituationFigures> & {
+    /** The SWEEP_MODEL of the release that has simulated the row. It is absent if that was 1.4.0 or older. */
+    readonly model?: number
+  }
 
-/** Returns whether release 1.3.0 or older has simulated the row. Its load then lacks forwarding and standbys. */
-export const hasOlderLoad = (row: SweepRow): boolean => row.standby_busy === undefined
+/** Raise this number when a release corrects how points are sampled or computed, so that saved points get a mark. */
+export const SWEEP_MODEL = 3
 
+/** The load of a row from 1.3.0 or older lacks forwarding and standbys, and can be too high or too low. */
+const hasLoadOfEachNode = (row: SweepRow): boolean => row.standby_busy !== undefined
+
+export const hasOlderModel = (row: SweepRow): boolean => (row.model ?? 0) < SWEEP_MODEL || !hasLoadOfEachNode(row)
+
+/** A node that was full in 1.4.0 still counts as full, because that release left out the work of ending tokens. */
 export const hasFullNode = (row: SweepRow): boolean =>
-  !hasOlderLoad(row) && Math.max(row.active_busy ?? 0, row.standby_busy ?? 0) > 1
+  hasLoadOfEachNode(row) && Math.max(row.active_busy ?? 0, row.standby_busy ?? 0) > 1
 
 interface SweepBreakPoint extends Omit<SweepPoint, 'rows'> {
   readonly mitigation: string

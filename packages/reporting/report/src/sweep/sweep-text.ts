@@ -11,7 +11,7 @@ import {
   AXIS_KEYS,
   curvesOf,
   hasFullNode,
-  hasOlderLoad,
+  hasOlderModel,
   listFullSpans,
   nameOutdated,
   type SweepCurve,
@@ -28,7 +28,7 @@ const BARS = '▁▂▃▄▅▆▇█'
 const RIGHT = '·'
 const OLD_VALUE = '░'
 const FULL = '!'
-const OLDER_LOAD = '?'
+const OLDER_MODEL = '?'
 /** The table has columns for at most this many values of the axis. */
 const VALUES_MAX = 9
 
@@ -61,14 +61,15 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
   const legend = [
     `${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`,
     ...(isAnyFull ? [`${FULL} no job fails, but a node is full (--cores sets the size of the servers)`] : []),
-    ...(allRows.some((row) => cellOf(row) === OLDER_LOAD)
-      ? [`${OLDER_LOAD} all jobs work, but it is unknown whether a node is full`]
+    ...(allRows.some((row) => cellOf(row) === OLDER_MODEL)
+      ? [`${OLDER_MODEL} all jobs worked in an older model, and it is unknown whether a node is full`]
       : []),
   ]
+  const isRightOlder = allRows.some((row) => hasOlderModel(row) && right.includes(row.mitigation))
   const verdict =
     right.length === 0
       ? `With each of these mitigations, ${isAnyFull ? 'a node is full, or ' : ''}jobs fail or read a stale value in this range.`
-      : `No job failed or read a stale value${isAnyFull ? ', and no node was full,' : ''} in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
+      : `No job failed or read a stale value${isAnyFull && !isRightOlder ? ', and no node was full,' : ''} in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
   return formatScreen(
     {
       subject: wrap(jobText(sweep.workload)),
@@ -100,13 +101,13 @@ function describeNone({ points }: SweepJson, mitigations: readonly string[]): st
   return `(at least ${samples.reduce((a, b) => Math.min(a, b))} jobs at each point)`
 }
 
-/** Returns a sentence about the points whose load comes from the model of an earlier release, if there are any. */
-export function describeOlderLoad({ points }: SweepJson): readonly string[] {
-  const older = points.flatMap(({ rows }) => rows.filter(hasOlderLoad)).length
+/** Returns a sentence about the points that come from the model of an earlier release, if there are any. */
+export function describeOlderModel({ points }: SweepJson): readonly string[] {
+  const older = points.flatMap(({ rows }) => rows.filter(hasOlderModel)).length
   return older === 0
     ? []
     : [
-        `The load of ${count(older, 'point')} comes from an older model. To see where a node is full, run the sweep with a new file.`,
+        `The load of ${count(older, 'point')} comes from an older model, and so do the failures and limits found there. Before you choose a mitigation, run the sweep with a new file.`,
       ]
 }
 
@@ -120,7 +121,7 @@ function listNotes(sweep: SweepJson): readonly string[] {
     ...(busy.size === 0
       ? []
       : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]),
-    ...describeOlderLoad(sweep),
+    ...describeOlderModel(sweep),
     ...groupByReason('Left out', reasons),
   ]
 }
@@ -202,7 +203,7 @@ function cellOf(row: SweepRow, isFull: boolean = hasFullNode(row)): string {
   if (failed > 0) return BARS[Math.min(BARS.length - 1, Math.floor(failed * BARS.length))] ?? ''
   if (isFull) return FULL
   if (addOutdatedShares(row) > 0) return OLD_VALUE
-  return hasOlderLoad(row) ? OLDER_LOAD : RIGHT
+  return hasOlderModel(row) ? OLDER_MODEL : RIGHT
 }
 
 /** Tabulates failed jobs at the axis values that all curves share. A narrow terminal gets fewer of these values. */
