@@ -91,6 +91,19 @@ it('finds a limit that a higher lag hides, because the standby then lacks the to
   expect(limit).toBe(milliseconds(3000))
 })
 
+it("calls the limit unknown if a reader waits for the index of another job's write, but not if it forwards", async () => {
+  const read = (mitigation) =>
+    findLimit({ ...together(client('app', [{ get: PUT.put }], { ...LOOP, mitigation }), ROTATOR), dialect: 'openbao' })
+  expect(await read('bao-await')).toMatchObject({ isLimitUnknown: true })
+  expect(await read('bao-forward')).toEqual({ limit: 'any' })
+})
+
+it('calls the limit unknown if lag can make a job hold its lock until the next job starts', async () => {
+  const file = together(client('app', [TAKE, PUT, RELEASE]))
+  expect(await findLimit(file)).toMatchObject({ isLimitUnknown: true })
+  expect(await findLimit({ ...file, server: { disable_performance_standby: true } })).toEqual({ limit: 'any' })
+})
+
 it('keeps a limit for retries that outlast a cut', async () => {
   const { limit } = await findLimit(withCut({ at: '1s', for: '500ms' }))
   expect(limit).toBeGreaterThanOrEqual(milliseconds(1500))

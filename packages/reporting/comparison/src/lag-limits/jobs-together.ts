@@ -60,7 +60,7 @@ function nameOrigin({ clients }: Scenario, client: ClientLoad): string {
 }
 
 /** Returns whether a job can send the X-Vault-Index of an earlier job. */
-function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
+export function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
   const { index } = CLIENT_PRESETS[mitigation]
   return index.kind === 'remember' && (index.sharedBy === 'all' || sessions !== null)
 }

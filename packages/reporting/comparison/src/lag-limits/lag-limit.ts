@@ -11,6 +11,7 @@ import { listTestsTogether } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { countHarm, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
+import { listLearnedIndexes } from './learned-index.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { listSlowerVariants, type Variant } from './pauses.ts'
 import { listUndoneWrites } from './undone-writes.ts'
@@ -108,6 +109,7 @@ async function searchVariants(
 function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonly Variant[]): readonly LimitTest[] {
   return [
     ...quickest.clients.flatMap((client) => listInterruptions(quickest.scenario, client)),
+    ...quickest.clients.flatMap((client) => listLearnedIndexes(quickest.scenario, client)),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
