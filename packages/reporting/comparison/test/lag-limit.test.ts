@@ -104,6 +104,12 @@ it('calls the limit unknown if lag can make a job hold its lock until the next j
   expect(await findLimit({ ...file, server: { disable_performance_standby: true } })).toEqual({ limit: 'any' })
 })
 
+it('calls the limit unknown if the shared index of a Proxy can delay a renewal', async () => {
+  const file = renewAndRead('1s')
+  const clients = [{ ...file.clients[0], mitigation: 'proxy-retry' }]
+  expect(await findLimit({ ...file, clients })).toMatchObject({ isLimitUnknown: true })
+})
+
 it('keeps a limit for retries that outlast a cut', async () => {
   const { limit } = await findLimit(withCut({ at: '1s', for: '500ms' }))
   expect(limit).toBeGreaterThanOrEqual(milliseconds(1500))

@@ -1,4 +1,4 @@
-import { rateOf, thinSample } from '@fourtwelve/comparison'
+import { isOverloaded, rateOf, thinSample } from '@fourtwelve/comparison'
 import { expect, it } from 'vitest'
 import { jobs, load, READ, run } from './run-comparison.ts'
 
@@ -19,6 +19,12 @@ it.each([
   const totals = await run(thinSample(load(flow, { lag, rate: `${rate}/s` })))
   expect(totals.jobs).toBe(200)
   expect(totals.jobRate).toBeCloseTo(rateOf(load(flow, { rate: `${rate}/s` })))
+})
+
+it('does not trust a thinned sample that a nearly full node has room', () => {
+  const whole = load('job', { rate: '300/s' })
+  const result = { totals: { activeLoad: 0.98, standbyLoad: 0, jobRate: 300 } }
+  expect([isOverloaded(result, whole), isOverloaded(result, thinSample(whole))]).toEqual([false, true])
 })
 
 it.each(['raft', '0..5ms'])(

@@ -74,6 +74,17 @@ function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros | undefi
   return steps.some(({ kind }) => kind === 'renewal') ? steps.find((step) => step.kind === 'login')?.ttl : undefined
 }
 
+/**
+ * Returns whether the writes of later jobs can keep a renewal waiting until its token has expired, because all jobs
+ * share one index. A few jobs in a row do not cover that.
+ */
+export const mayRenewTooLate = (scenario: Scenario): boolean =>
+  scenario.clients.some((client) => {
+    const { index } = CLIENT_PRESETS[client.mitigation]
+    const sharesIndex = index.kind === 'remember' && index.sharedBy === 'all'
+    return sharesIndex && (findRenewedTtl(scenario, client) ?? Infinity) < dryRun(scenario).time + GAP_MAX
+  })
+
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */
 function findLoginWeakness(scenario: Scenario, client: ClientLoad): Weakness | null {
   const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []

@@ -7,7 +7,7 @@
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { listInterruptions } from './interrupted-jobs.ts'
-import { listTestsTogether } from './jobs-together.ts'
+import { listTestsTogether, mayRenewTooLate } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { countHarm, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
@@ -62,12 +62,13 @@ export async function findLagLimit(scenario: Scenario, search: LimitSearch): Pro
   }
   const hasFewRetries = found.limit !== 'any' && found.limit > 0 && found.limit < SEARCHED_LAG_MAX
   if (isHidden || (hasFewRetries && mayRetryOnStoppedNode(scenario))) found = { ...found, isLimitUnknown: true }
+  if (found.limit !== 'any' && mayRenewTooLate(scenario)) found = { ...found, isLimitUnknown: true }
   const isStranded = found.limit !== 'any' && found.weakness !== 'outage' && strandsClients(scenario)
   return isStranded ? { ...found, weakness: 'step-down' } : found
 }
 
 /**
- * Returns the highest lag at which each worst-case job works by itself with its shortest pauses, which is an upper bound
+ * Returns the highest lag at which each worst-case job works alone with its shortest pauses, which is an upper bound
  * of `findLagLimit`. A caller that only needs to know whether the limit is high enough can pass `isEnough`, and gets a
  * rougher bound sooner.
  */

@@ -1,5 +1,5 @@
 /**
- * Checks whether the worst-case jobs work at a lag. These jobs are copies that wait in the middle of their flow, so they
+ * Checks whether the worst-case jobs work at a lag. They are copies that wait in the middle of their flow, so they
  * can fail where no real job does: two copies may take the same lock. A run without lag reveals such failures.
  */
 

@@ -125,8 +125,13 @@ interface Loaded {
 export const estimateBusy = ({ totals }: Loaded, workload: Workload): number =>
   getSituation(workload).activeBusy + totals.activeLoad
 
-export const isOverloaded = (result: Loaded, workload: Workload): boolean =>
-  Math.max(estimateBusy(result, workload), result.totals.standbyLoad) > 1
+/** The load in a thinned sample can be too low by about this share, which must not make a full node look safe. */
+const THIN_SAMPLE_ERROR = 0.03
+
+export function isOverloaded(result: Loaded, workload: Workload): boolean {
+  const loadMax = workload.isThinned === true ? 1 - THIN_SAMPLE_ERROR : 1
+  return Math.max(estimateBusy(result, workload), result.totals.standbyLoad) > loadMax
+}
 
 export interface Capacity {
   /** The rate of jobs at which the first node is busy all the time. */

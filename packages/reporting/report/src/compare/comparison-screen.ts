@@ -252,7 +252,7 @@ const countLines = (screen: Screen, style: TextStyle): number =>
 const fitsScreen = (screen: Screen, style: TextStyle): boolean =>
   countLines({ ...screen, subject: [] }, style) <= SCREEN_LINES
 
-/** Puts the instructions below the table if the last screen has room for both, and otherwise above it, with the hints. */
+/** Puts the instructions below the table if both fit the last screen, and otherwise above it, with the hints. */
 function placeHowTo(screen: Screen, howTo: Section, style: TextStyle): Screen {
   const { results, hints = [] } = screen
   const below = { ...screen, results: [...results, howTo] }
