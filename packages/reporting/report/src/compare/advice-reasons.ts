@@ -19,7 +19,7 @@ import {
 } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
-import { describeCure, describeLoggedHarm } from './advice-gaps.ts'
+import { describeCure, describeLoggedHarm, listHarmlessRisks } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
@@ -50,8 +50,11 @@ function describeReach({ limit }: ComparedMitigation): string {
   return `up to a lag of ${formatDuration(limit)}${limit === SEARCHED_LAG_MAX ? ' or more' : ''}`
 }
 
-function explainWin({ results, scenario }: ComparisonReport, best: ComparedMitigation): string {
-  const safe = `This is safe ${describeReach(best)}`
+function explainWin(report: ComparisonReport, best: ComparedMitigation): string {
+  const { results, scenario } = report
+  // The headline for a log without harm does not name the mitigation.
+  const subject = listHarmlessRisks(report).length > 0 ? best.mitigation.name : 'This'
+  const safe = `${subject} is safe ${describeReach(best)}`
   if (results.length === 1) return `${safe}, but was compared with nothing.`
   const others = results.filter(
     (one) => one !== best && judge(one, scenario) === 'safe' && findObstacle(one.mitigation, scenario) === null,
