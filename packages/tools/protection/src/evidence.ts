@@ -5,6 +5,7 @@
 
 import { isInTokenLog } from '@fourtwelve/test-cluster'
 import { join } from 'node:path'
+import { CallResults } from './call-results.ts'
 import { resolveLinks, type SavedEntry } from './file-snapshot.ts'
 import { appendPaths, readPaths, readRunFile, RUN_FILES } from './saved-copies.ts'
 import { removeBackupSuffix } from './state-files.ts'
@@ -18,6 +19,7 @@ export type HasWritten = (path: string, entry: SavedEntry | undefined) => boolea
 type IsIntercepted = (call: TerraformCall) => boolean
 
 export class Evidence {
+  readonly results: CallResults = new CallResults()
   readonly #directory: string
   readonly #tokenFiles: readonly string[]
   #expectedCalls: readonly TerraformCall[] = []
@@ -40,7 +42,7 @@ export class Evidence {
     this.#publish(this.#listExpectedPaths())
   }
 
-  /** Adds the paths of a call that a wrapper is about to start. */
+  /** Adds the paths of a call that a wrapper has reported. */
   report(paths: readonly string[]): void {
     for (const path of paths) this.#reportedPaths.add(path)
     this.#publish(paths)
@@ -51,11 +53,12 @@ export class Evidence {
    * `takeNew`.
    */
   takeNew(): HasWritten {
-    const reported = this.#reportedPaths
+    const isReported = this.#combine([...this.#reportedPaths])
     const handedOver = readPaths(this.#directory, RUN_FILES.handedOver).slice(this.#takenHandOvers)
     this.#reportedPaths = new Set()
     this.#takenHandOvers += handedOver.length
-    return this.#combine([...this.#listExpectedPaths(), ...reported, ...handedOver])
+    const isAssumed = this.#combine([...this.#listExpectedPaths(), ...handedOver])
+    return (path, entry) => isAssumed(path, entry) || (isReported(path, entry) && !this.results.isReplaced(path, entry))
   }
 
   /** Returns the evidence from all tokens and calls since the start of the run. The run may be another process's. */

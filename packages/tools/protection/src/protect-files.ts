@@ -3,6 +3,7 @@
  * Invariants:
  * - A file is restored or deleted only with evidence that our commands wrote it, and only while it is not locked.
  * - A file is copied to the disk before any command starts, or else before the first wrapped call that can write it.
+ * - A copy that was made at a call replaces only content that our calls of Terraform have left.
  * - No content is replaced without a copy and a message.
  */
 
@@ -15,6 +16,7 @@ import {
   hasSameContent,
   isSame,
   listChanges,
+  readEntry,
   resolveLinks,
   type FileSnapshot,
   type SavedEntry,
@@ -34,13 +36,14 @@ import { showPath, type ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
 import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
 import { readPlannedBackend } from './saved-plan.ts'
+import { listWithBackups } from './state-files.ts'
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
-import { TerraformWrappers } from './terraform-wrapper.ts'
+import { TerraformWrappers, type Preparation } from './terraform-wrapper.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
 import type { Environment } from './user-commands.ts'
 import { listTokenFiles } from './vault-files.ts'
-import { listWritablePaths, listWrittenPaths, predictWorkspaces } from './written-paths.ts'
+import { listWritablePaths, listWrittenPaths, locateBackendRecord, predictWorkspaces } from './written-paths.ts'
 
 interface ProtectionOptions {
   /**
@@ -172,25 +175,51 @@ class Protection {
     this.#evidence.expect(calls, (call) => this.#wrappers.intercepts(call, searchPath))
   }
 
-  /** Copies what a call that waits in its wrapper can write. Returns null, or the reason why that has failed. */
-  #prepareCall(reported: TerraformCall): string | null {
+  /** Copies what a call that waits in its wrapper can write. */
+  #prepareCall(reported: TerraformCall): Preparation {
     const [call = reported] = predictWorkspaces([reported])
     const written = listWrittenPaths(call)
     try {
-      for (const path of this.#copier.addPaths(listWritablePaths(call), this.#files))
-        setEntry(this.#afterSetup, path, this.#files.current.get(path))
+      this.#makeFirstCopies(listWritablePaths(call))
       if (call.changesState) this.#copier.copyChanges(written)
+      const onEnd = this.#watchCall(call, written)
+      if (call.changesState) this.#warnOfChange(call)
+      this.#evidence.report(written)
+      return { onEnd }
     } catch (error) {
       const reason = describeError(error)
       // The wrapper prints the reason too, but a test or `grade` may hide its output.
       this.#sayOnce(`error: Terraform is not allowed to change a state that has no copy: ${reason}`)
       // A call that changes no state still runs.
       if (!call.changesState) this.#evidence.report(written)
-      return reason
+      return { failure: reason }
     }
-    if (call.changesState) this.#warnOfChange(call)
-    this.#evidence.report(written)
-    return null
+  }
+
+  #makeFirstCopies(paths: readonly string[]): void {
+    const { results } = this.#evidence
+    const { original, users, ours, current } = this.#files
+    // A state that a test had moved aside during the earlier calls has no first copy yet.
+    const returned = paths
+      .filter((path) => ![original, users, ours].some((files) => files.has(path)))
+      .filter((path) => results.isReplaced(path, readEntry(path)))
+    for (const path of this.#copier.addPaths(paths, returned, this.#files)) {
+      results.addLateCopy(path)
+      setEntry(this.#afterSetup, path, current.get(path))
+    }
+  }
+
+  /** Returns the function to run when the call has ended, or null if the call's result does not matter. */
+  #watchCall(call: TerraformCall, written: readonly string[]): (() => void) | null {
+    const { results } = this.#evidence
+    const hasLateCopy = written.flatMap(listWithBackups).some((path) => results.hasLateCopy(path))
+    if (call.words[0] !== 'init') return hasLateCopy ? results.watch(written) : null
+    const finish = results.watch(listWritablePaths(call))
+    return () => {
+      const changed = finish()
+      // An `init` that has changed the backend may have migrated states after a question.
+      if (changed.includes(locateBackendRecord(call))) this.#evidence.report(changed)
+    }
   }
 
   #warnOfChange(call: TerraformCall): void {
@@ -210,7 +239,7 @@ class Protection {
    * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
    */
   #restore(): readonly LeftFile[] {
-    const { users, current, ours, mixed } = this.#files
+    const { users, current, ours } = this.#files
     const { directory } = this.#copies
     appendPaths(directory, RUN_FILES.ending, [])
     this.#copier.releaseTemporary(this.#files)
@@ -226,11 +255,7 @@ class Protection {
 
     const left = [
       ...listChanges(this.#files.original, users).flatMap((path) =>
-        this.#leave(
-          path,
-          this.#files.original,
-          mixed.has(path) ? 'another process changed the file afterwards, so compare it with the copy' : null,
-        ),
+        this.#leave(path, this.#files.original, this.#explainKeptChange(path)),
       ),
       ...kept.flatMap((path) => this.#leave(path, users, 'exec keeps the new state if there is no --setup')),
       ...disputed.flatMap((path) => this.#leave(path, users, 'another run of fourtwelve still uses it')),
@@ -249,6 +274,16 @@ class Protection {
     }
     reportOutcome(outcome, directory, this.#options.say)
     return left
+  }
+
+  /** Returns why a file keeps content that counts as the user's, or null if our commands have not written the file. */
+  #explainKeptChange(path: string): string | null {
+    if (this.#files.mixed.has(path)) return 'another process changed the file afterwards, so compare it with the copy'
+    const entry = this.#files.users.get(path)
+    const isReplaced = this.#evidence.results.isReplaced(path, entry) && this.#evidence.readAll()(path, entry)
+    return isReplaced
+      ? 'the file was replaced after Terraform had run, so it may already be your own state again'
+      : null
   }
 
   /**

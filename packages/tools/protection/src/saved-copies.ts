@@ -133,7 +133,7 @@ export class SavedCopies {
   }
 }
 
-const computeDigest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
+export const computeDigest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 
 export const findHome = (env: Environment): string => env['HOME'] || homedir()
 

@@ -7,10 +7,13 @@ import { listNames } from './file-snapshot.ts'
 import { readRunFile } from './saved-copies.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import { findKind, INHERITED_PATH, type Environment } from './user-commands.ts'
-import { COPIED, formatWrapper, parseReportedCalls } from './wrapper-script.ts'
+import { COPIED, ENDED, formatWrapper, parseReportedCalls, REPORT_END } from './wrapper-script.ts'
 
-/** Copies the files that a call can write. Returns null, or the reason why that has failed. */
-type PrepareCall = (call: TerraformCall) => string | null
+/** Why the files of a call were not copied, or else the function to run after the call, if there is one. */
+export type Preparation = { readonly failure: string } | { readonly onEnd: (() => void) | null }
+
+/** Copies the files that a call can write. */
+type PrepareCall = (call: TerraformCall) => Preparation
 
 const PROGRAMS = ['terraform', 'tofu']
 const INSTALLATION_FOLDERS = ['etc', 'lib', 'libexec', 'plugins', 'share']
@@ -22,6 +25,8 @@ export class TerraformWrappers {
   readonly #requests: string
   readonly #answers: string
   readonly #prepareCall: PrepareCall
+  /** Maps the process ID of a wrapper to the function to run when its call has ended. */
+  readonly #endListeners = new Map<number, () => void>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(folder: string, prepareCall: PrepareCall) {
@@ -89,13 +94,27 @@ export class TerraformWrappers {
     return directory
   }
 
+  #answer(id: string, call: TerraformCall): string {
+    const pid = Number.parseInt(id, 10)
+    if (id.includes(ENDED)) {
+      this.#endListeners.get(pid)?.()
+      this.#endListeners.delete(pid)
+      return COPIED
+    }
+    const preparation = this.#prepareCall(call)
+    if ('failure' in preparation) return preparation.failure
+    if (preparation.onEnd === null) return COPIED
+    this.#endListeners.set(pid, preparation.onEnd)
+    return REPORT_END
+  }
+
   #answerRequests(): void {
     for (const id of listNames(this.#requests)) {
       const [call] = parseReportedCalls(readRunFile(this.#requests, id))
       if (call === undefined) continue
       try {
         fs.rmSync(join(this.#requests, id))
-        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#prepareCall(call) ?? COPIED)}\n`)
+        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#answer(id, call))}\n`)
       } catch {
         // A wrapper that gets no answer, as on a full disk, refuses the call at its time limit.
       }

@@ -2,7 +2,8 @@
  * Defines the shell script that wraps `terraform` or `tofu`, and the format in which the script reports a call.
  *
  * Before a call that can write files, the script creates an empty file in `answers`, and writes the call to a file of
- * the same name in `requests`. It then waits for a line in the first file: `COPIED`, or the reason of a failure.
+ * the same name in `requests`. It then waits for a line in the first file: `COPIED`, `REPORT_END`, or the reason of a
+ * failure. After `REPORT_END`, it sends a second request when the program has ended, with `ENDED` in the name.
  */
 
 import { shellQuote } from '@fourtwelve/text'
@@ -22,6 +23,8 @@ interface WrapperSettings {
 }
 
 export const COPIED: string = 'copied'
+export const REPORT_END: string = 'copied-report-end'
+export const ENDED: string = '-ended'
 const WAIT_SECONDS_MAX = 30
 const POLLS_PER_SECOND = 20
 /** How long the script waits although it cannot find our process, which a sandbox may hide. */
@@ -34,6 +37,10 @@ const VARIABLES = [
 ]
 /** `prepare_call` returns this status for an `init` that may run, but must not migrate a state. */
 const MUST_NOT_MIGRATE = 3
+/** `prepare_call` returns this status after the answer `REPORT_END`. */
+const MUST_REPORT_END = 4
+/** How long a signal to a group or a tree of processes may take to end the guard, which also polls at this interval. */
+const GUARD_SECONDS = 0.2
 /** Every field of a reported call ends with a zero byte, and every call ends with this field. */
 const END_OF_CALL = 'fourtwelve:end'
 
@@ -41,11 +48,14 @@ const END_OF_CALL = 'fourtwelve:end'
 export const formatWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
 ${formatRequestCopies(settings)}
 ${formatPrepareCall(settings)}
+${formatRunAndReport(settings)}
+fourtwelve_run=exec
 (prepare_call "$@") </dev/null
 case $? in
   0) ;;
   # A plain "init" migrates a state only after a question, and fails if it cannot ask.
   ${MUST_NOT_MIGRATE}) export TF_INPUT=0 ;;
+  ${MUST_REPORT_END}) fourtwelve_run=run_and_report ;;
   *) exit 1 ;;
 esac
 ${formatRunProgram(settings)}
@@ -53,7 +63,7 @@ ${formatRunProgram(settings)}
 
 /** Formats a shell function that reports the call, and sets `answer`. */
 const formatRequestCopies = ({ requests, answers, sleep }: WrapperSettings): string => `request_copies() {
-  requests=${shellQuote(requests)} answers=${shellQuote(answers)} id=$$ polls=0
+  requests=${shellQuote(requests)} answers=${shellQuote(answers)} id=$$$suffix polls=0
   answer="$requests cannot be written"
   # A process ID can be reused, so the name grows until it is new.
   until (set -C; true >"$answers/$id"); do
@@ -78,13 +88,15 @@ const formatRequestCopies = ({ requests, answers, sleep }: WrapperSettings): str
   done
 }`
 
+const RETURN_IF_COPIED = `case $answer in ${COPIED}) return 0 ;; ${REPORT_END}) return ${MUST_REPORT_END} ;; esac`
+
 /**
  * Formats a shell function that fails if the call must not run as it is. The script classifies the call itself,
  * because that must also work after our process has died.
  */
 const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call() {
   set -f
-  chdir= extra=
+  chdir= extra= suffix=
   for word; do case $word in -h | -help | --help) return 0 ;; esac; done
   while :; do
     case $1 in -chdir=*) chdir=$1 ;; -*) ;; *) break ;; esac
@@ -103,17 +115,53 @@ const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call()
   case "$* $TF_CLI_ARGS $extra" in
     ${STATE_CHANGES.map((pattern) => pattern.replaceAll(' ', '\\ ')).join(' | ')})
       request_copies "$@" 2>/dev/null
-      [ "$answer" = ${COPIED} ] && return 0
+      ${RETURN_IF_COPIED}
       printf 'fourtwelve: "%s" was not run, because its state was not copied:\\n  %s\\n' "${name} $1" "$answer" >&2
       return 1 ;;
     'init '*)
       request_copies "$@" 2>/dev/null
-      [ "$answer" = ${COPIED} ] && return 0
+      ${RETURN_IF_COPIED}
       printf 'fourtwelve: "${name} init" runs without input, because its state was not copied:\\n  %s\\n' "$answer" >&2
       return ${MUST_NOT_MIGRATE} ;;
-    'workspace select '*) request_copies "$@" 2>/dev/null ;;
+    'workspace select '*)
+      request_copies "$@" 2>/dev/null
+      ${RETURN_IF_COPIED} ;;
   esac
   return 0
+}`
+
+/**
+ * Formats a shell function that runs the program as a child, and reports its end before the caller can change a file.
+ *
+ * A guard process kills the program if the wrapper is killed. A signal that has also ended the guard, as Ctrl-C does,
+ * has reached the program too. That signal is not forwarded, because Terraform exits without saving at a second one.
+ */
+const formatRunAndReport = ({ sleep }: WrapperSettings): string => `pause() {
+  ${shellQuote(sleep)} ${GUARD_SECONDS} || ${shellQuote(sleep)} 1
+}
+start_guard() {
+  (trap exit INT QUIT TERM HUP; while kill -0 $$; do pause & wait; done; kill -KILL $child) >/dev/null 2>&1 &
+  guard=$!
+}
+forward_signal() {
+  pause
+  if kill -0 $guard; then kill -$1 $child; else start_guard; fi
+  interrupted=1
+}
+run_and_report() {
+  # A background command would otherwise lose its input, and ignore Ctrl-C.
+  { true 9<&0; } 2>/dev/null || exec </dev/null
+  { (trap - INT QUIT; exec "$@" <&9 9<&-) & } 9<&0
+  child=$! interrupted=1
+  exec 2>/dev/null
+  start_guard
+  for signal in INT QUIT TERM HUP; do trap "forward_signal $signal" $signal; done
+  while [ -n "$interrupted" ]; do interrupted=; wait $child; status=$?; done
+  trap - INT QUIT TERM HUP
+  kill -KILL $guard
+  chdir= suffix=${ENDED}
+  request_copies version
+  exit $status
 }`
 
 /**
@@ -127,7 +175,7 @@ case $PATH in *"$fourtwelve_entry"*)
   PATH=\${PATH%%"$fourtwelve_entry"*}\${PATH#*"$fourtwelve_entry"} ;;
 esac
 [ -n "$fourtwelve_program" ] || fourtwelve_program=${shellQuote(program)}
-exec "$fourtwelve_program" "$@"`
+$fourtwelve_run "$fourtwelve_program" "$@"`
 
 /** Parses the calls that wrappers have reported. A call that is still being written is left out. */
 export function parseReportedCalls(text: string): readonly TerraformCall[] {

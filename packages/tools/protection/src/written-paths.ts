@@ -45,7 +45,7 @@ export function predictWorkspaces(calls: readonly TerraformCall[]): readonly Ter
  */
 export function listWrittenPaths(call: TerraformCall): readonly string[] {
   return [
-    ...(call.words[0] === 'init' ? [join(locateDataDirectory(call), STATE)] : []),
+    ...(call.words[0] === 'init' ? [locateBackendRecord(call)] : []),
     ...(selectsWorkspace(call) ? [locateSelection(call)] : []),
     ...(call.changesState ? listStatePaths(call) : []),
   ].map(resolveParent)
@@ -112,5 +112,9 @@ const findWorkspaceArgument = (call: TerraformCall): string => listOperands(call
 
 const locateDataDirectory = ({ directory, env }: TerraformCall): string =>
   resolvePath(directory, env['TF_DATA_DIR'] || '.terraform')
+
+/** Returns the file in which `init` records the backend. */
+export const locateBackendRecord = (call: TerraformCall): string =>
+  resolveParent(join(locateDataDirectory(call), STATE))
 
 const locateSelection = (call: TerraformCall): string => join(locateDataDirectory(call), 'environment')

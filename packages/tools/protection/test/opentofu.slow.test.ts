@@ -19,9 +19,10 @@ const LIST = 'cd ../real; find . -type f -exec cksum {} + -o -type l -print | so
 
 test.skipIf(lacks('tofu', 'version'))('a plain init migrates a state only if it has a copy', async () => {
   const variables = { PATH: process.env['PATH'], CHECKPOINT_DISABLE: '1' }
-  const { env, shell, protect, read, listCopies } = createProject(FILES, variables)
+  const { env, shell, protect, read } = createProject(FILES, variables)
   await shell({ env }, `cd ../real/infra; ${APPLY} -state=../dev.json; ${APPLY}; ${BACKEND}`)
   const mine = read('../real/dev.json')
+  const before = await shell({ env }, LIST)
   const protection = protect('make')
   const migrate = () => shell(protection, 'cd ../real/infra; echo yes | tofu init -input=true -backend-config=dev.hcl')
   const obstacle = join(protection.tokenLog, '..', 'original')
@@ -31,7 +32,7 @@ test.skipIf(lacks('tofu', 'version'))('a plain init migrates a state only if it 
   rmSync(obstacle)
   expect(await migrate()).toMatchObject({ code: 0 })
   protection.end()
-  expect(listCopies()).toContain(`original ${mine}`)
+  expect(await shell({ env }, LIST)).toEqual(before)
 })
 
 describe.skipIf(lacks('tofu', 'version'))('all files are restored after', () => {

@@ -1,5 +1,7 @@
 /** What the wrapper does around a call. The files that the real OpenTofu writes are in opentofu.slow.test.ts. */
 
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -24,6 +26,43 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     expect(listCopies()).toContain('original mine')
     protection.end()
     expect([read(OUTSIDE), listCopies()]).toEqual(['mine', ['before-call-1 real', 'discarded-1 second']])
+  })
+
+  test.each([
+    'mv $S keep; tofu apply a; mv keep $S',
+    'mv $S keep; echo fixture > $S; tofu apply a; mv keep $S',
+    'text=$(cat $S); echo fixture > $S; tofu apply a; printf $text > $S; tofu refresh',
+    'mv $S keep; tofu apply a; cp keep $S; tofu apply b',
+    'tofu apply a; cp $S keep; tofu apply b; cp keep $S',
+  ])("leaves the user's state after each run of %s", async (command) => {
+    const { protect, shell, read } = createWithTofu()
+    const protection = protect('make')
+    for (const finish of [protection.endSetup(), protection.end]) {
+      expect(await shell(protection, `cd ../infra; S=terraform.tfstate; ${command}`)).toMatchObject({
+        code: 0,
+        err: '',
+      })
+      finish()
+      expect(read(OUTSIDE)).toBe('mine')
+    }
+  })
+
+  test.each([
+    ['SIGINT', 7],
+    ['SIGTERM', 7],
+    ['SIGKILL', null],
+  ])('passes on the input, %s and the exit code, and the state is restored', async (signal, code) => {
+    const { protect, installTofu, read, at } = createWithTofu()
+    installTofu('trap "exit 7" INT TERM; cat > terraform.tfstate; while sleep 0.3; do echo waiting; done')
+    const protection = protect('make')
+    const call = spawn('tofu', ['apply'], { cwd: at('../infra'), env: protection.env })
+    call.stdin.end('input')
+    await once(call.stdout, 'data')
+    call.kill(signal)
+    const [exitCode] = await once(call, 'close')
+    const written = read(OUTSIDE)
+    protection.end()
+    expect([exitCode, written, read(OUTSIDE)]).toEqual([code, 'input', 'mine'])
   })
 
   test('resets a state that concurrent calls have found after the setup', async () => {
