@@ -7,7 +7,15 @@ import { ExchangeLog } from '../dist/gateway/exchanges.js'
 import { findPrintedSubstitutes } from '../dist/harm/printed-substitutes.js'
 import { VaultValues } from '../dist/harm/vault-values.js'
 
-const SECRET = { user: 'shop', password: 's3:cr@t', port: 5432, key: 'BEGIN\nabcd\nEND\n' }
+const SECRET = {
+  user: 'shop',
+  password: 's3:cr@t',
+  port: 5432,
+  mode: 'enabled',
+  pin: '12:34',
+  pass: 'tiger',
+  key: 'BEGIN\nabcd\nEND\n',
+}
 const EARLIER = { user: 'old:user', password: 'older', key: 'BEGIN\nefgh\nEND\n' }
 
 async function compare(usual: string, printed: string, ignored: readonly string[] = []) {
@@ -43,6 +51,17 @@ test.each([
   [`pw: ${btoa('s3:cr@t\n')}`, `pw: ${btoa('\n')}`, 'password is ""'],
   [`auth=${btoa('ci:s3:cr@t')}`, `auth=${btoa('ci:')}`, 'password is ""'],
   ['KEY="BEGIN\nabcd\nEND"', 'KEY=""', 'key is ""'],
+  ['[41] pw=s3:cr@t', '[1042] pw=changeme', 'password is "changeme"'],
+  ['{"time":1798591738000,"pw":"s3:cr@t"}', '{"time":1798591739123,"pw":""}', 'password is ""'],
+  ['pw=s3:cr@t (took 12ms)', 'pw= (took 1.5s)', 'password is ""'],
+  ['id=0a1b2c3d-aaaa pw=s3:cr@t', 'id=ffe0b2c3-1234 pw=', 'password is ""'],
+  ['[41] pin=12:34', '[42] pin=00:00', 'pin is "00:00"'],
+  ['Deploying shop', 'Deploying ', 'user is ""'],
+  ['Deploying shop', 'Deploying null', 'user is "null"'],
+  ['as user shop', 'as user root', 'user is "root"'],
+  ['psql -U shop', 'psql -U root', 'user is "root"'],
+  ['NAME=shop', 'NAME=root', 'user is "root"'],
+  ['using tiger', 'using changeme', 'pass is "changeme"'],
 ])('%j must not become %j', async (usual, printed, text) => {
   expect(await compare(usual, printed)).toMatchObject([{ kind: 'output', text: expect.stringContaining(text) }])
 })
@@ -65,6 +84,14 @@ test.each([
   ['INFO s3:cr@t\nINFO done', 'INFO no response'],
   ['+ pw=s3:cr@t', '+ pw=\n+ exit 0'],
   ['copied 5432', 'copied 0'],
+  ['[41] pw=s3:cr@t', '[42] pw=s3:cr@t'],
+  ['[41] pg://12:34:shop', '[42] pg://12:34:shop'],
+  ['[41] PW=s3:cr@t\n[41] PW=', '[42] PW=\n[42] done'],
+  ['[41] s3:cr@t', '[42] Vault is down'],
+  ['sync enabled', 'sync skipped'],
+  ['sync: enabled', 'sync: skipped'],
+  ['Deploying shop', 'Deploying nothing'],
+  ['shop was deployed', 'nothing was deployed'],
 ])('%j may become %j', async (usual, printed) => {
   expect(await compare(usual, printed)).toEqual([])
 })

@@ -1,5 +1,7 @@
 /** Turns a printed line into a template with a slot for each value from Vault, and matches other lines against it. */
 
+import { listNumbers, MASK, maskNumbers, type Line } from './printed-lines.ts'
+
 export interface Slot {
   readonly path: string
   readonly field: string
@@ -9,17 +11,22 @@ export interface Slot {
   readonly isSecret: boolean
   /** The spellings of all values that Vault has had in such a field. */
   readonly known: ReadonlySet<string>
+  readonly maskedKnown: ReadonlySet<string>
 }
 
 export interface Template {
   readonly slots: readonly Slot[]
   /** The text before each slot, and then the text after the last slot. */
   readonly literals: readonly string[]
+  readonly maskedLiterals: readonly string[]
 }
 
 export interface FilledSlot {
   readonly slot: Slot
   readonly value: string
+  /** The template's text between the previous slot and this one, and between this slot and the next. */
+  readonly before: string
+  readonly after: string
 }
 
 /** The number of possible ends of a value that are tried, because a value can contain the text that follows it. */
@@ -49,11 +56,23 @@ export function createTemplate(line: string, candidates: readonly Slot[]): Templ
     literals.push(line.slice(end, at))
     end = at + slot.text.length
   }
-  return { slots, literals: [...literals, line.slice(end)] }
+  literals.push(line.slice(end))
+  return { slots, literals, maskedLiterals: literals.map(maskNumbers) }
 }
 
-/** Returns what a trimmed line has in each slot, or null if the line also differs outside the slots. */
-export function matchTemplate(template: Template, line: string): readonly FilledSlot[] | null {
+/** Returns what a line has in each slot, or null if the rest of the line differs in more than its numbers. */
+export function matchTemplate(template: Template, line: Line): readonly FilledSlot[] | null {
+  const exact = matchTrimmed(template, line.text)
+  if (exact !== null || line.masked === line.text) return exact
+  const masked = matchTrimmed({ ...template, literals: template.maskedLiterals }, line.masked)
+  if (masked === null) return null
+  // The values get their numbers back, because a secret can differ from its substitute in only a number.
+  const numbers = listNumbers(line.text)
+  const unmask = (text: string): string => text.replaceAll(MASK, () => numbers.shift() ?? '')
+  return masked.map((each) => ({ ...each, before: unmask(each.before), value: unmask(each.value) }))
+}
+
+function matchTrimmed(template: Template, line: string): readonly FilledSlot[] | null {
   const { literals } = template
   // Trimming has also removed the spaces next to an empty value at either end of the line.
   const before = literals[0] === '' ? (/^\s*/.exec(literals[1] ?? '')?.[0] ?? '') : ''
@@ -71,17 +90,18 @@ function fillSlots({ slots, literals }: Template, line: string): readonly Filled
     const separator = literals[at + 1] ?? ''
     const end = at === slots.length - 1 ? rest.length : findEnd(rest, separator, slot)
     if (end === -1) return null
-    filled.push({ slot, value: rest.slice(0, end).trim() })
+    filled.push({ slot, value: rest.slice(0, end).trim(), before: literals[at] ?? '', after: separator })
     rest = rest.slice(end + separator.length)
   }
   return filled
 }
 
-function findEnd(text: string, separator: string, { known }: Slot): number {
+function findEnd(text: string, separator: string, { known, maskedKnown }: Slot): number {
   const first = text.indexOf(separator)
   let end = first
   for (let tried = 0; end !== -1 && tried < ENDS_MAX; tried++) {
-    if (known.has(text.slice(0, end))) return end
+    const value = text.slice(0, end)
+    if (value.includes(MASK) ? maskedKnown.has(value) : known.has(value)) return end
     end = text.indexOf(separator, end + 1)
   }
   return first

@@ -41,8 +41,19 @@ export function listLines(output: string, values: readonly string[], decode: Dec
   return lines.filter((line) => !SHELL_TRACE.test(line)).map((line) => line.trim())
 }
 
+/** Matches what can differ between two runs: a hexadecimal ID, or a number such as a process ID or a duration. */
+const VARYING = /\b(?:[\da-f]{8,}(?:-[\da-f]{4,})*\b|\d+(?:\.\d+)?(?: ?[nµum]?s\b)?)/g
+/** This private-use character stands for a match of `VARYING`. */
+export const MASK: string = '\uE000'
+
+export const maskNumbers = (text: string): string => text.replaceAll(VARYING, MASK)
+
+export const listNumbers = (text: string): string[] => text.match(VARYING) ?? []
+
 export interface Line {
   readonly text: string
+  /** The result of `maskNumbers` for the text. */
+  readonly masked: string
   readonly number: number
 }
 
@@ -53,6 +64,6 @@ export function subtractLines(lines: readonly string[], others: readonly string[
   return lines.flatMap((text, number) => {
     const left = counts.get(text) ?? 0
     counts.set(text, left - 1)
-    return left > 0 ? [] : [{ text, number }]
+    return left > 0 ? [] : [{ text, masked: maskNumbers(text), number }]
   })
 }

@@ -8,7 +8,15 @@ import { showName, showValue, writeIgnoreFlag, type Comparison, type Difference 
 import { listSecretLeaves, SEARCHED_SECRETS_MAX, SECRET_LENGTH_MIN } from '../effects/printed-secrets.ts'
 import { isExecuted, listLeaves, type Recording } from '../effects/recording.ts'
 import { createTemplate, findWord, matchTemplate, type FilledSlot, type Slot, type Template } from './line-template.ts'
-import { decodeBase64, listLines, listSpellings, subtractLines, type Decode, type Line } from './printed-lines.ts'
+import {
+  decodeBase64,
+  listLines,
+  listSpellings,
+  maskNumbers,
+  subtractLines,
+  type Decode,
+  type Line,
+} from './printed-lines.ts'
 import type { VaultValues } from './vault-values.ts'
 
 /** The maximum number of pairs of a template and a changed line that are compared for one stream. */
@@ -16,6 +24,9 @@ const PAIRS_MAX = 4_000_000
 const TOO_LARGE: Difference = { kind: 'unknown', place: '', text: 'Its output was too large to compare.', ignore: null }
 const SKIPPING = /\b(?:skip|retry)/i
 const FAILURE = /\b(?:error|failed|unavailable|unreachable|down)\b/i
+const PLAIN_WORD = /^\p{L}\p{Ll}*$/u
+const NO_VALUE = /^\W*(?:null|nil|None|undefined|no value)?\W*$/
+const CREDENTIAL = /pass|pw|secret|token|key|credential/i
 
 interface Source {
   readonly path: string
@@ -39,6 +50,7 @@ function compareOutput(comparison: Comparison, values: VaultValues, decode: Deco
   const sources = findSources(baselines)
   const names = [...new Set([...sources.values()].map(({ keys }) => keys.at(-1) ?? ''))]
   const knownByName = new Map(names.map((name) => [name, spell(values.list(name))]))
+  const maskedByName = new Map([...knownByName].map(([name, texts]) => [name, new Set([...texts].map(maskNumbers))]))
   const slots = [...sources].flatMap(([value, { path, keys, isText }]) =>
     listSpellings(value, decode).map((text): Slot => ({
       path: generalize(path),
@@ -46,10 +58,13 @@ function compareOutput(comparison: Comparison, values: VaultValues, decode: Deco
       text,
       isSecret: isText && Math.min(text.length, value.length) >= SECRET_LENGTH_MIN,
       known: knownByName.get(keys.at(-1) ?? '') ?? new Set(),
+      maskedKnown: maskedByName.get(keys.at(-1) ?? '') ?? new Set(),
     })),
   )
   const own = spell(listOwnValues(trial))
-  const isSubstitute: IsSubstitute = ({ slot, value }) => {
+  const isSubstitute: IsSubstitute = (filled) => {
+    const { slot, value } = filled
+    if (isWording(filled)) return false
     if (!slot.isSecret || [slot.path, slot.field, ...slot.field.split('.')].some(isIgnored)) return false
     // The right value may come with a remark, such as `(cached)`.
     return !own.has(value) && !slot.known.has(value) && [...slot.known].every((text) => findWord(value, text) === -1)
@@ -84,13 +99,20 @@ function compareLines(
   slots: readonly Slot[],
   isSubstitute: IsSubstitute,
 ): readonly Difference[] {
-  const added = new Set(subtractLines(printed, usual))
-  if (added.size === 0) return []
+  const unusual = subtractLines(printed, usual)
+  if (unusual.length === 0) return []
   const whole = usual.join('\n')
   const candidates = slots.filter(({ text }) => whole.includes(text))
   const missing = subtractLines(usual, printed).map((line) => ({ ...line, ...createTemplate(line.text, candidates) }))
   const templates = missing.filter(hasSecret)
   const others = missing.filter((line) => !hasSecret(line))
+  // A line without a secret is unchanged if only its numbers differ.
+  const changed = subtractLines(
+    unusual.map(({ masked }) => masked),
+    others.map(({ masked }) => masked),
+  )
+  const positions = new Set(changed.map(({ number }) => number))
+  const added = new Set(unusual.filter((_, at) => positions.has(at)))
   if (templates.length * (added.size + others.length) > PAIRS_MAX) return [TOO_LARGE]
   /** Removes the first added line that fits the template and is accepted, and returns its slots. */
   const take = (
@@ -98,7 +120,7 @@ function compareLines(
     accepts: (filled: readonly FilledSlot[], line: Line) => boolean,
   ): readonly FilledSlot[] => {
     for (const line of added) {
-      const filled = matchTemplate(template, line.text)
+      const filled = matchTemplate(template, line)
       if (filled === null || !accepts(filled, line)) continue
       added.delete(line)
       return filled
@@ -108,9 +130,9 @@ function compareLines(
   // The right lines are paired first, because a secret such as a token is new in each run.
   const unpaired = templates.filter((template) => take(template, (filled) => !filled.some(isSubstitute)).length === 0)
   return unpaired.flatMap((template) => {
-    const hasLabel = /[\p{L}\d]/u.test(template.literals.join(''))
+    const hasLabel = /\p{L}/u.test(template.maskedLiterals.join(''))
     // A template that also fits lines without a secret identifies a line only together with its position.
-    const isVague = !hasLabel || others.some(({ text }) => matchTemplate(template, text) !== null)
+    const isVague = !hasLabel || others.some((line) => matchTemplate(template, line) !== null)
     const filled = take(template, (each, { number }) => {
       if (isVague && (number !== template.number || printed.length !== usual.length)) return false
       return !each.filter(isSubstitute).some(({ value }) => isMessage(value, isVague))
@@ -120,6 +142,20 @@ function compareLines(
 }
 
 const hasSecret = ({ slots }: Template): boolean => slots.some(({ isSecret }) => isSecret)
+
+/**
+ * Returns whether the program has only changed its wording, as from "sync enabled" to "sync skipped". A plain word can
+ * equal a value in Vault by chance, so a word in a sentence counts only if it is named as its field or as a credential.
+ */
+function isWording({ slot: { text, field }, value, before, after }: FilledSlot): boolean {
+  if (!PLAIN_WORD.test(text) || NO_VALUE.test(value)) return false
+  const label = before.trim().split(/\s/).at(-1)?.toLowerCase() ?? ''
+  const name = field.toLowerCase().split('.').at(-1) ?? ''
+  if (CREDENTIAL.test(`${name} ${label}`) || label.includes(name)) return false
+  const isAssigned = /^-|[=:]$/.test(label)
+  const isInSentence = /\p{L} $/u.test(before) || /^ \p{L}/u.test(after)
+  return (isInSentence && !isAssigned) || SKIPPING.test(value)
+}
 
 /** Returns whether the text in a secret's place is the program's own message that it has left out its work. */
 function isMessage(value: string, isVague: boolean): boolean {
