@@ -20,6 +20,8 @@ const LOGIN =
 const jobs = (flow: string): string => `clients: [{ name: app, arrival: { rate: 5/s }, flow: [${flow}] }]\n`
 const useToken = (name: string): string => `${LOGIN}, { get: secret/data/${name}, node: n2, token: t }`
 const WRITER = jobs('{ post: secret/data/app, body: { data: { a: c } } }')
+const READER = jobs('{ get: secret/data/app, node: n1 }')
+const kill = (node: string, at: number): string => `{ at: ${at}s, for: 500ms, do: kill, target: ${node} }`
 const STEP_DOWN = 'faults: [{ at: 2s, do: step-down }]\n'
 
 function run(text: string, mitigation: string | null = null) {
@@ -47,7 +49,19 @@ it.each([
     `${jobs('{ get: secret/data/absent }')}faults: [{ at: 0s, do: hold, target: n0->n1, for: 4s }]`,
     /^GET secret\/data\/absent got 404\. 20 of/,
   ],
-  ['two causes', jobs(useToken('app')) + STEP_DOWN, /^Standbys were 300 ms behind\. n0 stepped down\. \d/],
+  ['no lag if jobs also fail without it', jobs(useToken('app')) + STEP_DOWN, /^n0 stepped down\. GET \S+ got 412/],
+  ['the one of two kills that matters', `${READER}faults: [${kill('n2', 0)}, ${kill('n1', 2)}]`, /^n1 was down for/],
+  [
+    'two of three kills',
+    `${READER}faults: [${kill('n1', 0)}, ${kill('n2', 2)}, ${kill('n1', 3)}]`,
+    /^n1 was down\. \d/,
+  ],
+  [
+    'a kill that another entry ends',
+    `${READER}faults: [{ at: 0s, do: kill, target: n2 }, { at: 1s, do: restart, target: n2 },
+      { at: 2s, do: kill, target: n1 }, { at: 3s, do: restart, target: n1 }]`,
+    /^n1 was down for/,
+  ],
 ])('names %s', (_, text, heading) => {
   expect(readHeading(run(text))).toMatch(heading)
 })
@@ -69,7 +83,7 @@ it('names only the error of a history, or of a live run that a simulation does n
 it('tests the cause again under another mitigation', () => {
   const state = createRunState(run(jobs(useToken('app')) + STEP_DOWN), { run: (task, done) => done(simulate(task)) })
   state.answer.value = 'token'
-  expect(state.cause.value).toMatchObject({ isLag: false, faults: ['step-down'] })
+  expect(state.cause.value).toMatchObject({ isLag: false, faults: ['step-down 1'] })
 })
 
 it.each(['vault', 'openbao'] as const)('on %s, exactly the rescues that name 5xx survive a step-down', (dialect) => {

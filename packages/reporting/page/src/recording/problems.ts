@@ -1,20 +1,35 @@
 /** Measures what went wrong in a run, so that a report can compare the run with variants of it. */
 
 import { truncate } from '@fourtwelve/text'
-import { isRefused, type RecordedRequest, type Recording } from './recording.ts'
+import { isRefused, type RecordedFault, type RecordedRequest, type Recording } from './recording.ts'
 import { isWrong } from './worst-job.ts'
 
 /** The reasons why jobs failed or read stale data. */
 export interface Cause {
   /** Whether the problems go away in a simulation without lag. */
   readonly isLag: boolean
-  /** The kinds of faults without which problems go away in a simulation. */
+  /** The faults without which problems go away in a simulation, as `identifyFaults` names them. */
   readonly faults: readonly string[]
   /** A sentence about an error that neither the lag nor a fault is known to explain. */
   readonly error: string | null
   /** A sentence for each simulation that has tested the cause. */
   readonly tests: readonly string[]
 }
+
+/** Names each fault by its kind and number, such as `kill 2`, which stay the same if a run has other times. */
+export function identifyFaults({ faults }: Recording): ReadonlyMap<RecordedFault, string> {
+  const counts = new Map<string, number>()
+  return new Map(
+    faults.map((each) => {
+      const nth = (counts.get(each.fault) ?? 0) + 1
+      counts.set(each.fault, nth)
+      return [each, `${each.fault} ${nth}`]
+    }),
+  )
+}
+
+export const listCausingFaults = (recording: Recording, cause: Cause | null): readonly RecordedFault[] =>
+  [...identifyFaults(recording)].flatMap(([fault, id]) => (cause?.faults.includes(id) === true ? [fault] : []))
 
 const TEXT_LENGTH_MAX = 60
 /** Matches the beginning of an error that Vault has wrapped in a list. */

@@ -2,7 +2,7 @@
 
 import { joinWords } from '@fourtwelve/text'
 import { createLagControl, type LagControl } from '../lag/lag-control.ts'
-import type { Cause } from '../recording/problems.ts'
+import { listCausingFaults, type Cause } from '../recording/problems.ts'
 import { firstProblem, isRefused, type RecordedFault, type Recording } from '../recording/recording.ts'
 import { ENDED_BY, lastingFaults, nodeOf, type LastingFault } from './lasting-faults.ts'
 import { clientJobs, type RecordingWithSteps } from './run-data.ts'
@@ -18,7 +18,10 @@ export const createHandle = (initial: number): Handle => ({ ...createLagControl(
 /** Of the lasting faults that belong to the cause, returns the one during which the most problems began. */
 export function findFault(recording: RecordingWithSteps, cause: Cause | null): LastingFault | null {
   const problems = problemTimes(recording)
-  const faults = lastingFaults(recording).filter(({ fault }) => cause?.faults.includes(fault) ?? true)
+  const causing = cause === null ? recording.faults : listCausingFaults(recording, cause)
+  const faults = lastingFaults(recording).filter(({ fault, node, began }) =>
+    causing.some((each) => each.fault === fault && each.at === began && nodeOf(each) === node),
+  )
   const counts = faults.map(({ began, ended }) => problems.filter((time) => time >= began && time <= ended).length)
   return faults[counts.indexOf(Math.max(...counts))] ?? null
 }

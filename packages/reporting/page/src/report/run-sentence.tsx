@@ -3,11 +3,13 @@
 import type { JSX } from 'preact'
 import { formatLag } from '../frame/format.ts'
 import { describeLag, getHandleLag, type HandleLag } from '../lag/handle-lag.ts'
+import { listCausingFaults } from '../recording/problems.ts'
 import { isOutdated } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import { describeFaults, type Handle } from './cause.ts'
 import { describeStaleReads, refusedText, resultText } from '../frame/result-text.ts'
+import { nodeOf } from './lasting-faults.ts'
 import { clientJobs } from './run-data.ts'
 import { showAsItRan, type RunState } from './run-store.ts'
 
@@ -30,8 +32,9 @@ export function RunSentence({ state }: { readonly state: RunState }): JSX.Elemen
 /** Names the tested causes. If nothing went wrong, it names the fault or the lag that the jobs have survived. */
 function Causes({ state }: { readonly state: RunState }): JSX.Element {
   const cause = state.cause.value
-  const faults = state.recording.value.faults.filter(({ fault }) => cause?.faults.includes(fault))
-  const isStall = cause === null ? state.fault !== null : faults.length === 1 && faults[0]?.fault === state.fault?.fault
+  const faults = listCausingFaults(state.recording.value, cause)
+  const hasHandle = faults.every((each) => each.fault === state.fault?.fault && nodeOf(each) === state.fault.node)
+  const isStall = cause === null ? state.fault !== null : faults.length === 1 && hasHandle
   return (
     <>
       {(cause?.isLag ?? !isStall) ? <Lag state={state} /> : null}

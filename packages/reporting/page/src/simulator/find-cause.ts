@@ -2,12 +2,12 @@
 
 import { removeLag } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
-import { faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
 import type { Scenario, Step } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   createUntestedCause,
   describeCommonError,
+  identifyFaults,
   listErrors,
   measureProblems,
   type Cause,
@@ -16,16 +16,14 @@ import { createRecorder } from '../recording/recorder.ts'
 import { isOutdated, isRefused, type Recording } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
 import { refusedText, resultText } from '../frame/result-text.ts'
+import { listInjected, listSuspects, removeFaults, type FaultEntry } from './suspects.ts'
 
-/** The number of kinds of faults that are tested one by one. Each takes another simulation. */
-const SUSPECTS_MAX = 4
-/** The lag or a fault is one of several causes only if at most this share of the problems remains without it. */
+/** The number of faults that are tested one by one. Each takes up to two simulations. More are tested in groups. */
+const SUSPECTS_MAX = 6
+/** A change explains most problems if at most this share of them remains after it. */
 const REMAINING_SHARE_MAX = 0.5
 /** Without this wait, a step could arrive at a node in the same instant as the write of the step before it. */
 const SETTLING: Step = { kind: 'wait', for: milliseconds(1), note: null }
-
-/** The kinds of faults that are removed together. An entry with random faults can have several kinds. */
-type Suspect = readonly FaultName[]
 
 /** Returns null if nothing went wrong. The recording must be that of a simulation of the scenario. */
 export const findCause = (scenario: Scenario, recording: Recording): Cause | null =>
@@ -43,13 +41,13 @@ function tryTests(recording: Recording, test: () => Cause | null): Cause | null 
 
 function testCause(scenario: Scenario, recording: Recording): Cause {
   const problems = measureProblems(recording)
-  const kinds = listSuspects(scenario).flat()
-  const withoutFaults = kinds.length === 0 ? recording : record(removeFaults(scenario, kinds))
+  const suspects = listSuspects(scenario)
+  const withoutFaults = suspects.length === 0 ? recording : record(removeFaults(scenario, suspects))
   // Faults are tested first, because another lag also shifts the jobs, which can then miss a short fault by chance.
   if (measureProblems(withoutFaults) === 0)
     return {
       isLag: false,
-      faults: narrowFaults(scenario, 0),
+      faults: narrowFaults(scenario, recording, withoutFaults),
       error: null,
       tests: [describeTest('faults', withoutFaults)],
     }
@@ -57,14 +55,15 @@ function testCause(scenario: Scenario, recording: Recording): Cause {
   const remaining = measureProblems(withoutLag)
   const tests = [describeTest('lag', withoutLag)]
   if (remaining === 0) return { isLag: true, faults: [], error: null, tests }
-  const withoutBoth = kinds.length === 0 ? withoutLag : record(removeFaults(instant, kinds))
+  const withoutBoth = suspects.length === 0 ? withoutLag : record(removeFaults(instant, suspects))
   const inherent = measureProblems(withoutBoth)
+  // The error that remains without lag would misrepresent a run in which most jobs had another problem.
+  const typical = remaining <= problems * REMAINING_SHARE_MAX ? withoutFaults : withoutBoth
   return {
-    isLag:
-      showsLag(recording) && remaining <= problems * REMAINING_SHARE_MAX && measureProblems(withoutFaults) > inherent,
-    faults: inherent <= remaining * REMAINING_SHARE_MAX ? narrowFaults(instant, inherent) : [],
-    error: describeCommonError(withoutBoth),
-    tests: kinds.length === 0 ? tests : [...tests, describeTest('faults', withoutFaults)],
+    isLag: false,
+    faults: inherent <= remaining * REMAINING_SHARE_MAX ? narrowFaults(instant, withoutLag, withoutBoth) : [],
+    error: describeCommonError(typical),
+    tests: suspects.length === 0 ? tests : [...tests, describeTest('faults', withoutFaults)],
   }
 }
 
@@ -109,34 +108,29 @@ function recordWithoutLag(scenario: Scenario): readonly [Scenario, Recording] {
 const describeTest = (removed: 'lag' | 'faults', recording: Recording): string =>
   `Simulated without ${removed}: ${recording.jobs.length === 0 ? refusedText(recording) : resultText(recording.jobs, 'job')}`
 
-/** Returns the suspect without which only the `inherent` share of problems remains, or else all kinds of faults. */
-function narrowFaults(scenario: Scenario, inherent: number): Suspect {
+/**
+ * Identifies each fault whose removal alone helps as much as the removal of all. If there is none, identifies the
+ * faults that must be removed together.
+ */
+function narrowFaults(scenario: Scenario, recording: Recording, withoutFaults: Recording): Cause['faults'] {
   const suspects = listSuspects(scenario)
-  const tested = suspects.length === 1 ? [] : suspects.slice(0, SUSPECTS_MAX)
-  return tested.find((kinds) => measureProblems(record(removeFaults(scenario, kinds))) <= inherent) ?? suspects.flat()
-}
-
-const listKinds = (row: Scenario['faults'][number]): Suspect =>
-  row.kind === 'once' ? [row.fault.kind] : row.faults.map(({ kind }) => kind)
-
-/** Leaves out the faults that only end another, and `backup`, which only prepares `restore`. */
-function listSuspects({ faults, steps }: Scenario): readonly Suspect[] {
-  const all = [...faults.map(listKinds), ...steps.flatMap((step) => (step.kind === 'fault' ? [[step.fault.kind]] : []))]
-  const endings = new Set(
-    all.flat().flatMap((kind) => (faultSpec(kind).endedBy === kind ? [] : [faultSpec(kind).endedBy])),
-  )
-  const suspects = all.filter((kinds) => kinds.some((kind) => kind !== 'backup' && !endings.has(kind)))
-  return [...new Map(suspects.map((kinds) => [kinds.join(), kinds])).values()]
-}
-
-function removeFaults(scenario: Scenario, kinds: Suspect): Scenario {
-  const removed = new Set(kinds.flatMap((kind) => [kind, faultSpec(kind).endedBy]))
-  return {
-    ...scenario,
-    faults: scenario.faults.filter((row) => !listKinds(row).every((kind) => removed.has(kind))),
-    steps: scenario.steps
-      .filter((step) => step.kind !== 'fault' || !removed.has(step.fault.kind))
-      // Without a failover, the node that a step waits for would never become active.
-      .map((step) => (step.kind === 'wait-until-active' ? { ...step, node: null } : step)),
+  const size = Math.ceil(suspects.length / SUSPECTS_MAX)
+  const groups = suspects.flatMap((_, at) => (at % size === 0 ? [suspects.slice(at, at + size)] : []))
+  /** Returns the faults that the entries have injected, or null if problems remain without them. */
+  const tryRemoving = (entries: readonly FaultEntry[]): Recording['faults'] | null => {
+    const variant = entries.length === suspects.length ? withoutFaults : record(removeFaults(scenario, entries))
+    return measureProblems(variant) <= measureProblems(withoutFaults) ? listInjected(entries, recording, variant) : null
   }
+  let culprits: Recording['faults'] = groups.flatMap((group) => tryRemoving(group) ?? [])
+  if (culprits.length === 0) {
+    let removed = suspects
+    culprits = listInjected(suspects, recording, withoutFaults)
+    for (const group of groups) {
+      const fewer = removed.filter((entry) => !group.includes(entry))
+      const injected = tryRemoving(fewer)
+      if (injected !== null) [removed, culprits] = [fewer, injected]
+    }
+  }
+  const ids = identifyFaults(recording)
+  return culprits.flatMap((fault) => ids.get(fault) ?? [])
 }
