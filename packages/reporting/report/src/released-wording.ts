@@ -4,7 +4,7 @@
  * wording.
  */
 
-const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: string])[] = [
+export const RELEASED_WORDING: readonly (readonly [current: string | RegExp, released: string])[] = [
   ['can fail or read a stale value', 'can go wrong'],
   [/(reads?) a stale value(?! above)/g, '$1 an old value'],
   ['the standby reads of all other clients', 'the reads that standbys now serve to other clients'],

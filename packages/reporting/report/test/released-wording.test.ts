@@ -3,6 +3,7 @@
 import { comparisonJson } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
 import { compare } from '../../comparison/test/run-comparison.ts'
+import { RELEASED_WORDING } from '../src/released-wording.ts'
 
 test('the recommendation keeps its released sentences', async () => {
   const { workload: scenario, ...comparison } = await compare('job', { only: 'active-only', duration: '1s' })
@@ -13,4 +14,10 @@ test('the recommendation keeps its released sentences', async () => {
   expect(text).toMatch(
     / s\. No safe choice here keeps reads on the standbys\. If this lag is a guess, .*CPU and network\.$/,
   )
+})
+
+// Each replacement stops working silently when somebody rewords its sentence.
+test('the list of replacements does not grow', () => {
+  const advice = 'keep the released sentence, or put the new wording into a new field of the JSON'
+  expect(RELEASED_WORDING.length, advice).toBeLessThanOrEqual(12)
 })
