@@ -1,9 +1,9 @@
 /** The benchmark runs, in small. It checks its own work, such as the number of tokens after a restart. */
 
-import { BAO } from '@fourtwelve/benchmark/servers/real-cluster'
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { BAO } from './kit/real-servers.ts'
 import { lacks } from './skip.ts'
 
 const OPTIONS = { timeout: 600_000 }

@@ -1,8 +1,7 @@
 /** The benchmark's options. The parts that install the package run in bench.long.test.ts. */
 
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
@@ -11,6 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Forwarding } from '@fourtwelve/benchmark'
 import { CLUSTER_COSTS } from '@fourtwelve/comparison'
 import { deriveCosts } from '../bench/dist/cluster-costs.js'
+import { createFolder } from './kit/folders.ts'
 
 const MAIN = fileURLToPath(new URL('../bench/dist/main.js', import.meta.url))
 
@@ -18,8 +18,7 @@ const bench = async (flags: string): Promise<string> =>
   (await promisify(execFile)(process.execPath, [MAIN, ...flags.split(' ')])).stdout
 
 async function benchForwarding(flags: string): Promise<{ text: string; result: Forwarding; out: string }> {
-  const out = mkdtempSync(join(tmpdir(), 'fourtwelve-test-'))
-  onTestFinished(() => rmSync(out, { recursive: true }))
+  const out = createFolder('fourtwelve-test-')
   const text = await bench(`--part forwarding --out ${out} ${flags}`)
   return { text, result: JSON.parse(readFileSync(join(out, 'forwarding.json'), 'utf8')) as Forwarding, out }
 }

@@ -1,18 +1,17 @@
 /** CI fails whenever something did not pass, and its last lines say what. */
 
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from './kit/folders.ts'
 
 const SUMMARY = fileURLToPath(new URL('../.ci/summary.js', import.meta.url))
 
 /** `long` stands for a test that is left to `test:long`. */
 function summarize(step: string, statuses: readonly string[] | null, longFiles?: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-ci-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-ci-')
   writeFileSync(join(folder, 'steps'), `${step}\n`)
   const [, name] = step.split(' ')
   writeFileSync(join(folder, `${name}.log`), 'skipped: no Go\nthe last line\n')

@@ -1,15 +1,14 @@
 /** The slow tests of the npm package use `findDeadLinks` on real installations. These tests show what it reports. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from './kit/folders.ts'
 import { findDeadLinks } from './markdown-links.ts'
 
 /** Creates a package whose page `guide/page.md` has the given text, and returns its directory. */
 function createPackage(page: string): string {
-  const project = mkdtempSync(join(tmpdir(), 'fourtwelve-links-'))
-  onTestFinished(() => rmSync(project, { recursive: true }))
+  const project = createFolder('fourtwelve-links-')
   const files = {
     'outside.txt': '',
     'package/index.md': '',

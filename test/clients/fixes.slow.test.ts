@@ -2,18 +2,17 @@
 
 import { gradeText } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
+import { createSharedFolder } from '../kit/folders.ts'
 import { leaveRowsToLong, sampleRows } from '../long-tests.ts'
 import { shouldSkip } from '../skip.ts'
 import { build, BUILD_MS_MAX, cleanEnvironment, whyNot } from './clients.ts'
 import { PLAIN_PROGRAMS, type PlainProgram } from './plain-programs.ts'
 
-const ROOT = mkdtempSync(join(tmpdir(), 'fourtwelve-fixes-'))
-afterAll(() => rmSync(ROOT, { recursive: true }))
+const ROOT = createSharedFolder('fourtwelve-fixes-')
 
 const programs = await Promise.all(PLAIN_PROGRAMS.map(async (each) => ({ ...each, skipped: await whyNot(each.needs) })))
 const select = (...names: readonly string[]) => programs.filter(({ name }) => names.includes(name))

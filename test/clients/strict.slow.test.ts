@@ -1,12 +1,11 @@
 /** `grade --strict` with real clients, and the code and configuration that only `grade` prints. */
 
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { CERTIFICATE_PROXY, GO_REDIRECTS, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
+import { createFolder } from '../kit/folders.ts'
 import { leaveToLong } from '../long-tests.ts'
 import { shouldSkip } from '../skip.ts'
 import {
@@ -86,8 +85,7 @@ describe.concurrent('grade --strict', { timeout: BUILD_MS_MAX }, () => {
     })
 
     test.skipIf(shouldSkip(lacksProxy))('the printed Proxy keeps a login by certificate working', async (context) => {
-      const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-certificate-'))
-      context.onTestFinished(() => rmSync(folder, { recursive: true }))
+      const folder = createFolder('fourtwelve-certificate-', context.onTestFinished)
       const create = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=ci -keyout client-key.pem -out client.pem'
       execFileSync('openssl', create.split(' '), { cwd: folder, stdio: 'ignore' })
       const setup = 'vault auth enable cert && vault write auth/cert/certs/ci certificate=@"$FOLDER/client.pem"'

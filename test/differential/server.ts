@@ -1,14 +1,14 @@
 /** The two servers: one real node with Raft storage, and one node of fourtwelve. Both are sent real HTTP requests. */
 
-import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { Agent, request as httpRequest } from 'node:http'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { launch } from '../kit/programs.ts'
+import { freePort } from '../kit/real-servers.ts'
+import { eventually } from '../kit/waiting.ts'
 import type { Referee } from './referees.ts'
 import { textAt, type StepRequest } from './sequence.ts'
 
@@ -33,7 +33,6 @@ export interface Server extends Connection {
 const LAUNCH = fileURLToPath(new URL('../../packages/fourtwelve/launch.js', import.meta.url))
 const START_MS_MAX = 120_000
 const ANSWER_MS_MAX = 60_000
-const POLL_MS = 50
 
 /** A file system in memory spares the real server a flush for every write. */
 const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'differential-'))
@@ -66,11 +65,9 @@ export async function startFourtwelve({ edition }: Referee, version: string): Pr
 
 function start(program: string, words: readonly string[], folder: string, address: string): Promise<Server> {
   const env = { PATH: process.env['PATH'], HOME: folder, TMPDIR: folder }
-  const child = spawn(program, words, { cwd: folder, env, stdio: 'ignore' })
-  const exited = new Promise<void>((done) => child.once('close', () => done()))
+  const { end } = launch([program, ...words], { cwd: folder, env, stdio: 'ignore' })
   const stop = async (): Promise<void> => {
-    child.kill('SIGKILL')
-    await exited
+    await end('SIGKILL')
     rmSync(folder, { recursive: true, force: true })
   }
   return setUp(connect(address, stop), address)
@@ -78,16 +75,17 @@ function start(program: string, words: readonly string[], folder: string, addres
 
 /** Initializes and unseals a server, and mounts `secret/`. Stops it if that fails. */
 async function setUp(connection: Connection, address: string): Promise<Server> {
-  const end = Date.now() + START_MS_MAX
   const repeat = async (method: string, path: string, token: string | null, body?: JsonObject): Promise<JsonValue> => {
-    for (;;) {
+    const attempt = async (): Promise<JsonValue> => {
       const answer = await connection.send({ method, path, token, ...(body && { body }) }).catch(String)
       if (typeof answer !== 'string' && answer.status < 300) return answer.body
-      if (Date.now() > end) {
-        await connection.stop()
-        throw new Error(`${method} ${path} at ${address} fails after ${START_MS_MAX} ms: ${JSON.stringify(answer)}`)
-      }
-      await sleep(POLL_MS)
+      throw new Error(`${method} ${path} at ${address} fails after ${START_MS_MAX} ms: ${JSON.stringify(answer)}`)
+    }
+    try {
+      return await eventually(attempt, { timeout: START_MS_MAX })
+    } catch (error) {
+      await connection.stop()
+      throw error
     }
   }
   const keys = await repeat('POST', 'sys/init', null, { secret_shares: 1, secret_threshold: 1 })
@@ -142,13 +140,3 @@ function parseBody(text: string): JsonValue {
     return text
   }
 }
-
-const freePort = (): Promise<number> =>
-  new Promise((done, fail) => {
-    const server = createServer()
-    server.once('error', fail)
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      server.close(() => done(typeof address === 'object' && address !== null ? address.port : 0))
-    })
-  })

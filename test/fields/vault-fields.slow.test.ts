@@ -3,7 +3,8 @@
 import { listApiPaths } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test } from 'vitest'
-import { send, startVault } from '../snippets/tools.ts'
+import { startVault } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { lacks } from '../skip.ts'
 
 const shapeOf = (path: string) => path.replaceAll(/^\/|\/$/g, '').replaceAll(/\{\w+\}|:\w+[*?]?/g, '*')

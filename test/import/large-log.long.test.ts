@@ -5,12 +5,11 @@ import { once } from 'node:events'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
-import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { logIn, makeToken, send } from '../../packages/tools/importer/test/made-up-log.ts'
 
 const BYTES = 1e9
-const BIN = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
 /** Without a limit, V8 lets garbage grow to several times the live heap, so the peak depends on when it collects. */
 const LIMIT_HEAP = '--max-old-space-size=128'
 const REPORT_USAGE =

@@ -12,9 +12,9 @@ import {
   send,
   writeSecret,
 } from '../../packages/tools/importer/test/made-up-log.ts'
-import { startServer } from '../snippets/tools.ts'
+import { startVault } from '../kit/real-servers.ts'
 import { lacks } from '../skip.ts'
-import { DEPLOY_PAUSE_MS, recordTraffic, recordTransit, ROOT, startVault } from './traffic.ts'
+import { DEPLOY_PAUSE_MS, recordTraffic, recordTransit, ROOT } from './traffic.ts'
 
 interface Client {
   name: string
@@ -57,7 +57,7 @@ function normalize(text: string) {
 
 describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { timeout: 180_000 }, () => {
   test('gives its jobs without a secret, and ours has the same entries', async () => {
-    const real = await recordTraffic((await startVault()).url)
+    const real = await recordTraffic(await startVault())
     const { out, clients, scenario } = await importLog(real.text)
     expect(clients.slice(0, 2)).toMatchObject([
       { name: 'ci', jobs: 6, token_type: 'batch', program: 'hvac' },
@@ -85,7 +85,7 @@ describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { ti
   })
 
   test('gives the requests to transit, which lag can hurt', async () => {
-    const { out, scenario } = await importLog(await recordTransit((await startVault()).url))
+    const { out, scenario } = await importLog(await recordTransit(await startVault()))
     expect(out).not.toMatch(/Edit the scenario|KV stands for (?:crypto|transit)/)
     for (const path of ['rewrap/orders', 'keys/orders/rotate', 'sign/releases', 'verify/releases', 'hmac/orders'])
       expect(scenario).toContain(`post: crypto/${path},`)
@@ -119,8 +119,7 @@ describe.for(['vault', 'bao'])('a real %s', { timeout: 180_000 }, (name) => {
     })
     const { scenario } = await importLog(lines.join('\n'))
     expect(scenario.match(/ after: /g)).toHaveLength(3)
-    const flags = ['-dev', `-dev-root-token-id=${ROOT}`, '-dev-no-store-token']
-    const { url } = await startServer((address) => [program, 'server', ...flags, `-dev-listen-address=${address}`])
+    const url = await startVault({ program })
     const result = await against(scenario, [url, '--yes', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
     // A response of transit does not show which version of its key the node had.
     expect(result.text).toMatch(

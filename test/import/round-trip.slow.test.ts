@@ -6,7 +6,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
-import { saveFile } from '../snippets/tools.ts'
+import { saveFile } from '../kit/folders.ts'
 import { runs } from '../random-runs.ts'
 
 interface Request {

@@ -1,16 +1,15 @@
 /** `serve` starts with the settings of a real server's configuration. */
 
-import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { eventually, saveFile, start } from '../snippets/tools.ts'
-
-const BIN = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
+import { createFolder, saveFile } from '../kit/folders.ts'
+import { startTool } from '../kit/programs.ts'
+import { eventually } from '../kit/waiting.ts'
 
 test('serve names the node that answered, and uses neither the listener nor the storage path', async () => {
-  const folder = dirname(saveFile('empty', ''))
+  const folder = createFolder('fourtwelve-config-')
   const [data, ready] = [join(folder, 'data'), join(folder, 'ready.json')]
   const config = saveFile(
     'vault.hcl',
@@ -21,7 +20,7 @@ test('serve names the node that answered, and uses neither the listener nor the 
     replication { allow_forwarding_via_header = true }`,
   )
   const flags = ['--config', config, '--port', '0', '--root-token', 'root', '--ready-file', ready]
-  const { child, printed } = start([process.execPath, BIN, 'serve', ...flags])
+  const { end, printed } = startTool([process.execPath, BIN, 'serve', ...flags])
   const { addresses } = await eventually(() => JSON.parse(readFileSync(ready, 'utf8')) as { addresses: { n1: string } })
   const ask = async (headers: object) => {
     const response = await fetch(`${addresses.n1}/v1/sys/mounts`, { headers: { 'X-Vault-Token': 'root', ...headers } })
@@ -31,6 +30,5 @@ test('serve names the node that answered, and uses neither the listener nor the 
   expect(await ask({ 'X-Vault-Forward': 'active-node' })).toEqual([200, 'n0', 'n0'])
   expect(printed.errors).toContain('Ignored: storage.path, listener.')
   expect(existsSync(data)).toBe(false)
-  child.kill()
-  await once(child, 'close')
+  await end('SIGTERM')
 })

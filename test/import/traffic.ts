@@ -2,13 +2,10 @@
 
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { saveFile, startServer } from '../snippets/tools.ts'
+import { saveFile } from '../kit/folders.ts'
 
 export const ROOT = 'root'
 export const DEPLOY_PAUSE_MS = 150
-
-export const startVault = () =>
-  startServer((address) => ['vault', 'server', '-dev', `-dev-root-token-id=${ROOT}`, `-dev-listen-address=${address}`])
 
 interface Answer {
   auth: { client_token: string }

@@ -1,6 +1,7 @@
 /** Waits until the nodes of a cluster agree, according to the control API. */
 
 import { expect } from 'vitest'
+import { until } from '../kit/waiting.ts'
 
 interface NodeRow {
   readonly node: string
@@ -13,14 +14,13 @@ interface NodeRow {
 }
 
 const CAUGHT_UP_MS_MAX = 15_000
-const LOOK_EVERY_MS = 10
 
 /**
  * Waits until every node follows the same active one and has applied the same index, without clients that write. Then
  * they must have applied the same entries.
  */
 export async function agree(control: string): Promise<void> {
-  const nodes = await until(control, (rows) => {
+  const nodes = await waitForNodes(control, (rows) => {
     const isTogether = new Set(rows.flatMap(({ applied, persisted }) => [applied, persisted])).size === 1
     return isTogether && rows.every(({ running, role }) => running && role !== 'standby')
   })
@@ -30,17 +30,22 @@ export async function agree(control: string): Promise<void> {
 
 /** Waits until a node is active, and returns its name. */
 export async function activeNode(control: string): Promise<string> {
-  const nodes = await until(control, (rows) => rows.some(({ role }) => role === 'active'))
+  const nodes = await waitForNodes(control, (rows) => rows.some(({ role }) => role === 'active'))
   return nodes.find(({ role }) => role === 'active')?.node ?? ''
 }
 
-async function until(control: string, isSo: (nodes: readonly NodeRow[]) => boolean): Promise<readonly NodeRow[]> {
-  const end = performance.now() + CAUGHT_UP_MS_MAX
-  for (;;) {
+async function waitForNodes(
+  control: string,
+  isSo: (nodes: readonly NodeRow[]) => boolean,
+): Promise<readonly NodeRow[]> {
+  let nodes: readonly NodeRow[] = []
+  const check = async (): Promise<boolean> => {
     const reply = await fetch(`${control}/status`)
-    const { nodes } = (await reply.json()) as { readonly nodes: readonly NodeRow[] }
-    if (isSo(nodes)) return nodes
-    if (performance.now() > end) throw new Error(`the nodes do not agree: ${JSON.stringify(nodes)}`)
-    await new Promise((goOn) => setTimeout(goOn, LOOK_EVERY_MS))
+    nodes = ((await reply.json()) as { readonly nodes: readonly NodeRow[] }).nodes
+    return isSo(nodes)
   }
+  await until(check, { timeout: CAUGHT_UP_MS_MAX }).catch((cause: unknown) => {
+    throw new Error(`the nodes do not agree: ${JSON.stringify(nodes)}`, { cause })
+  })
+  return nodes
 }

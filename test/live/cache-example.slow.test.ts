@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test } from 'vitest'
-import { serve, type ServedCluster } from './serve-events.ts'
+import { serveForEvents, type ServedCluster } from './events-cluster.ts'
 
 const [, EXAMPLE] =
   /^```js\n([^]*?)^```/m.exec(readFileSync(new URL('../../docs/guides/events.md', import.meta.url), 'utf8')) ?? []
@@ -26,11 +26,11 @@ async function changeSecret(cluster: ServedCluster, node: string): Promise<strin
 }
 
 test('the cache waits for a lagging standby if the event has an index', async () => {
-  const cluster = await serve('--standbys=1', '--set=version=1.20.0+ent')
+  const cluster = await serveForEvents('--standbys=1', '--set=version=1.20.0+ent')
   await cluster.control('hold', { link: 'n1', rejections: 2 })
   expect(await changeSecret(cluster, 'n1')).toBe("{ password: 'new' }")
 })
 
 test('the cache reads without X-Vault-Index if the event has no index', async () => {
-  expect(await changeSecret(await serve('--standbys=0'), 'n0')).toBe("{ password: 'new' }")
+  expect(await changeSecret(await serveForEvents('--standbys=0'), 'n0')).toBe("{ password: 'new' }")
 })

@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { constantLag, oneCluster } from '@fourtwelve/runtime-contract'
 import { DEFAULT_SERVER_CONFIG, micros } from '@fourtwelve/protocol'
 import { afterAll, afterEach, expect, test } from 'vitest'
+import { until } from '../kit/waiting.ts'
 import { sampleRows } from '../long-tests.ts'
 import { serveCluster, type RunningCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { testControl, type ControlMethods } from '../../packages/tools/test-cluster/dist/fixture/test-control.js'
@@ -78,13 +79,11 @@ async function start(replication: Partial<typeof DEFAULT_SERVER_CONFIG.replicati
   }
 }
 
-const sleep = (ms: number): Promise<void> => new Promise((goOn) => setTimeout(goOn, ms))
-
 async function untilWritten({ serving }: Cluster, entries: number): Promise<void> {
   const head = async (): Promise<number> =>
     (await serving.cluster.status(serving.cluster.nodes[0] ?? never()))?.persisted ?? 0
   const end = (await head()) + entries
-  while ((await head()) < end) await sleep(20)
+  await until(async () => (await head()) >= end)
 }
 
 function never(): never {

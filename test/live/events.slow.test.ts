@@ -2,24 +2,23 @@
 
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import { execFile, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { request } from 'node:http'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
 import { lacks } from '../skip.ts'
-import { serve, TOKEN_HEADER as headers } from './serve-events.ts'
+import { serveForEvents, TOKEN_HEADER as headers } from './events-cluster.ts'
 
 const VAULT2 = process.env['VAULT2'] ?? 'vault2'
 const PATIENT = { timeout: 30_000, interval: 50 }
 const SECRET = '/v1/secret/data/app'
 
 async function start(...flags: readonly string[]) {
-  const cluster = await serve('--standbys=1', '--set=version=1.20.0+ent', ...flags)
-  const home = mkdtempSync(join(tmpdir(), 'fourtwelve-events-'))
-  onTestFinished(() => rmSync(home, { recursive: true, force: true }))
+  const cluster = await serveForEvents('--standbys=1', '--set=version=1.20.0+ent', ...flags)
+  const home = createFolder('fourtwelve-events-')
   const write = (color: string) => cluster.send('POST', 'secret/data/app', { data: { color } })
   const run = (program: string, words: readonly string[], env: Record<string, string> = {}): (() => string) => {
     const child = spawn(program, words, { env: { PATH: process.env['PATH'], HOME: home, ...env } })

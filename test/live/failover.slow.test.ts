@@ -6,11 +6,11 @@
  */
 
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { createSharedFolder } from '../kit/folders.ts'
 import { runs } from '../random-runs.ts'
 
 const COMMAND = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
@@ -49,8 +49,7 @@ interface Printed {
   }[]
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-failover-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-failover-')
 const file = join(folder, 'failover.yaml')
 writeFileSync(file, SCENARIO)
 

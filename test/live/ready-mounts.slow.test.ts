@@ -1,11 +1,9 @@
 /** Only a KV version 2 mount that is enabled while a standby runs is not ready there at once. */
 
 import { startCluster, type TestCluster } from 'fourtwelve'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { send } from '../snippets/tools.ts'
+import { expect, test } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
+import { send } from '../kit/requests.ts'
 
 const OPTIONS = { standbys: 1, lag: '0ms', given: { requests: [{ put: 'sys/mounts/given', body: { type: 'kv-v2' } }] } }
 
@@ -30,8 +28,7 @@ test('secret/ and given mounts are ready at the start and after a reset', async 
 })
 
 test('a stored mount is ready when its data directory is opened', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'fourtwelve-mounts-'))
-  onTestFinished(() => rmSync(dataDir, { recursive: true }))
+  const dataDir = createFolder('fourtwelve-mounts-')
   const options = { standbys: 2, lag: '0ms', rootToken: 'root', dataDir }
   const first = await startCluster(options)
   await first.hold('n1')

@@ -4,16 +4,18 @@
  * FOURTWELVE_SEED repeats the moments as far as real time allows.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createRandomStreams } from '@fourtwelve/simulation'
-import { afterAll, afterEach, expect, test } from 'vitest'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { createSharedFolder } from '../kit/folders.ts'
+import { launchForTest, type Program } from '../kit/programs.ts'
+import { SERVE, waitUntilReady, type Ready } from '../kit/serve.ts'
+import { until } from '../kit/waiting.ts'
 import { activeNode, agree } from './agree.ts'
 import { leaveToLong, sampleRows } from '../long-tests.ts'
 import { runs } from '../random-runs.ts'
 import { readDisks } from './read-disks.ts'
-import { killServedProcesses, startServing, type Entry, type Ready, type ServedProcess } from './served-process.ts'
 import { missingOn, nothingAcknowledged, writeLoad, type Acknowledged } from './write-load.ts'
 
 const KILLS = runs(2, 16)
@@ -27,9 +29,22 @@ const FIRST_STARTS = runs(2, 3)
 /** Tokens of earlier rounds that are tried again after a kill; all of them are after the last. */
 const OLD_TOKENS = 50
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-restart-'))
-afterEach(killServedProcesses)
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-restart-')
+
+/** A cluster is started either as a user does it, or with a checkpoint every hundred entries. */
+type Entry = 'fourtwelve serve' | 'frequent checkpoints'
+
+const SERVE_OFTEN = fileURLToPath(new URL('./serve-often.js', import.meta.url))
+/** The canary would write while the nodes stop, so that their disks could differ by one entry. */
+const NO_CANARY = 'replication.replication_canary_write_interval_seconds=0'
+const FLAGS = ['--no-history', '--standbys=2', '--lag=20ms', '--root-token=root', '--set', NO_CANARY]
+
+const startServing = (entry: Entry, data: string, storage: string): Program =>
+  launchForTest(
+    entry === 'frequent checkpoints'
+      ? [process.execPath, SERVE_OFTEN, data, storage]
+      : [...SERVE, ...FLAGS, '--data-dir', data, '--storage', storage],
+  )
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 const clientsOf = ({ addresses: { n0 = '', n1 = '', n2 = '' } }: Ready): readonly string[] => [n0, n0, n0, n1, n1, n2]
@@ -54,11 +69,8 @@ async function disksAreAlike(data: string): Promise<void> {
     expect({ head, values }).toEqual({ head: active?.head, values: active?.values })
 }
 
-/** Looks for a token, each 10 ms for 20 s. */
-const FIRST_TOKEN_LOOKS = 2000
-
 async function firstToken({ tokens }: Acknowledged): Promise<void> {
-  for (let look = 0; tokens.length === 0 && look < FIRST_TOKEN_LOOKS; look++) await sleep(10)
+  await until(() => tokens.length > 0, { timeout: 20_000 })
 }
 
 const rows = (['durable', 'nosync'] as const).flatMap((storage) =>
@@ -73,7 +85,7 @@ test.each(sampleRows(3, rows))(
     const chance = createRandomStreams(SEED).stream(`${storage} ${entry}`)
     const data = join(folder, `${storage} ${entry}`)
     const known = nothingAcknowledged()
-    const started = async (): Promise<ServedProcess> => {
+    const started = async (): Promise<Program> => {
       // Now and then a kill in the middle of a start: of the first one too, when there is no cluster yet.
       if (chance.below(3) === 0) {
         const unready = startServing(entry, data, storage)
@@ -85,7 +97,7 @@ test.each(sampleRows(3, rows))(
     let tried = 0
     let serving = await started()
     for (let round = 0; round < ROUNDS; round++) {
-      const load = writeLoad(clientsOf(await serving.ready), known)
+      const load = writeLoad(clientsOf(await waitUntilReady(serving)), known)
       await sleep(chance.below(LOAD_MS_MAX))
       // If all kills came before the first response, the test would prove nothing: the last one waits for it.
       if (round === ROUNDS - 1) await firstToken(known)
@@ -94,11 +106,11 @@ test.each(sampleRows(3, rows))(
 
       serving = await started()
       const old = Array.from({ length: Math.min(tried, OLD_TOKENS) }, () => known.tokens[chance.below(tried)] ?? '')
-      await nothingIsLost(await serving.ready, known, [...old, ...known.tokens.slice(tried)])
+      await nothingIsLost(await waitUntilReady(serving), known, [...old, ...known.tokens.slice(tried)])
       tried = known.tokens.length
     }
     expect(known.tokens.length).toBeGreaterThan(0)
-    const ready = await serving.ready
+    const ready = await waitUntilReady(serving)
     await nothingIsLost(ready, known, known.tokens)
     // A stop in the middle of load is quiet, and no node has anything that another lacks.
     const load = writeLoad(clientsOf(ready), known)
@@ -106,10 +118,10 @@ test.each(sampleRows(3, rows))(
     const stopped = serving.end('SIGTERM')
     await stopped
     await load.stop()
-    expect(await stopped).toEqual({ code: 0, errors: '' })
+    expect([await stopped, serving.printed.errors]).toEqual([0, ''])
     const again = startServing(entry, data, storage)
-    await nothingIsLost(await again.ready, known, known.tokens)
-    expect((await again.end('SIGTERM')).code).toBe(0)
+    await nothingIsLost(await waitUntilReady(again), known, known.tokens)
+    expect(await again.end('SIGTERM')).toBe(0)
     await disksAreAlike(data)
   },
   (ROUNDS + 3) * KILL_MS_MAX,
@@ -125,7 +137,7 @@ leaveToLong(() =>
       await unready.end('SIGKILL')
       const next = startServing('fourtwelve serve', data, 'durable')
       const known = nothingAcknowledged()
-      const ready = await next.ready
+      const ready = await waitUntilReady(next)
       const load = writeLoad(clientsOf(ready), known)
       await sleep(100)
       await load.stop()
@@ -140,7 +152,7 @@ test.each(sampleRows(2, ['durable', 'nosync'] as const))(
   async (storage) => {
     const chance = createRandomStreams(SEED).stream(`threads ${storage}`)
     const process_ = startServing('frequent checkpoints', join(folder, `threads ${storage}`), storage)
-    const ready = await process_.ready
+    const ready = await waitUntilReady(process_)
     const order = async (verb: string, node: string): Promise<void> => {
       const reply = await fetch(`${ready.control}/${verb}`, { method: 'POST', body: JSON.stringify({ node }) })
       expect(reply.status, await reply.text()).toBe(200)
@@ -160,7 +172,7 @@ test.each(sampleRows(2, ['durable', 'nosync'] as const))(
       tried = known.tokens.length
     }
     await nothingIsLost(ready, known, known.tokens)
-    expect(await process_.end('SIGTERM')).toEqual({ code: 0, errors: '' })
+    expect([await process_.end('SIGTERM'), process_.printed.errors]).toEqual([0, ''])
     await disksAreAlike(join(folder, `threads ${storage}`))
   },
   Math.max(3, ROUNDS) * KILL_MS_MAX,

@@ -14,6 +14,7 @@ import { startScenarioCluster } from '../../packages/tools/test-cluster/dist/clu
 import type { RunningCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { configOf, GIVEN, lagOf, type Plan } from '../../packages/runtimes/simulation/test/plan.ts'
 import { runActions, type ActionResults } from '../../packages/runtimes/simulation/test/run-actions.ts'
+import { eventually } from '../kit/waiting.ts'
 import { readDisks } from './read-disks.ts'
 
 export interface LivePlanResult {
@@ -111,11 +112,11 @@ async function runOnCluster(
 }
 
 async function stopWhenAnswered({ results, sent, last }: ActionResults, now: () => Micros): Promise<void> {
-  const end = performance.now() + REPLIES_TIMEOUT_MS
-  while (now() <= last || results.size < sent()) {
-    if (performance.now() > end) throw new Error(`${sent() - results.size} of ${sent()} requests have no reply`)
-    await sleep(POLL_MS)
+  const checkReplies = (): void => {
+    if (now() <= last || results.size < sent())
+      throw new Error(`${sent() - results.size} of ${sent()} requests have no reply`)
   }
+  await eventually(checkReplies, { timeout: REPLIES_TIMEOUT_MS, interval: POLL_MS })
 }
 
 /** Waits until all nodes have applied the same log, and records their final state. */

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { serve, TOKEN_HEADER } from './serve-events.ts'
+import { serveForEvents, TOKEN_HEADER } from './events-cluster.ts'
 
 const PATIENT = { timeout: 30_000, interval: 20 }
 const ALL = 'kv*?json=true'
@@ -44,7 +44,7 @@ const readRefusal = (address: string, target: string, headers: Record<string, st
   )
 
 test('every write of KV 1 and 2 has its event, and a pattern selects among them', async () => {
-  const cluster = await serve('--standbys=1')
+  const cluster = await serveForEvents('--standbys=1')
   const all = await subscribe(cluster.address('n1'))
   const deletions = await subscribe(cluster.address('n0'), '*/delete?json=true')
   await cluster.send('POST', 'sys/mounts/one', { type: 'kv' })
@@ -72,7 +72,7 @@ test('every write of KV 1 and 2 has its event, and a pattern selects among them'
 })
 
 test('a subscription covers its own namespace and those that it names', async () => {
-  const cluster = await serve('--standbys=0')
+  const cluster = await serveForEvents('--standbys=0')
   for (const name of ['red', 'blue']) {
     await cluster.send('POST', `sys/namespaces/${name}`, {})
     await cluster.send('POST', `${name}/sys/mounts/one`, { type: 'kv' })
@@ -91,7 +91,7 @@ test('a subscription covers its own namespace and those that it names', async ()
 })
 
 test('a filter, protobuf and other types are not simulated, also through the load balancer', async () => {
-  const { url } = await serve('--standbys=1', '--balancer=worst-case')
+  const { url } = await serveForEvents('--standbys=1', '--balancer=worst-case')
   expect(await readRefusal(url, `${ALL}&filter=a==b`)).toMatch(/^400 .*not simulated: sys\/events with a filter/)
   expect(await readRefusal(url, 'kv*')).toMatch(/^400 .*not simulated: sys\/events in the protobuf format/)
   expect(await readRefusal(url, 'database/*?json=true')).toMatch(/^400 .*not simulated: sys\/events of other types/)
@@ -99,7 +99,7 @@ test('a filter, protobuf and other types are not simulated, also through the loa
 })
 
 test('OpenBao has no such path', async () => {
-  const { url } = await serve('--standbys=0', '--dialect=openbao')
+  const { url } = await serveForEvents('--standbys=0', '--dialect=openbao')
   expect(await readRefusal(url, ALL)).toMatch(/^404 .*unsupported path/)
   expect(await readRefusal(url, ALL, {})).toMatch(/^403 .*permission denied/)
 })
@@ -114,7 +114,7 @@ test('`simulate` says that it carries no WebSocket', async () => {
 })
 
 test('a subscription ends with its token, its node or the cluster', async () => {
-  const cluster = await serve('--balancer=plain')
+  const cluster = await serveForEvents('--balancer=plain')
   const created = await cluster.send('POST', 'auth/token/create', { ttl: '1h' })
   const token = (JSON.parse(created) as { auth: { client_token: string } }).auth.client_token
   const ofToken = await subscribe(cluster.address('n0'), ALL, { 'X-Vault-Token': token })
@@ -132,7 +132,7 @@ test('a subscription ends with its token, its node or the cluster', async () => 
 }, 25_000)
 
 test('a subscriber that does not read is disconnected, and writes and other subscribers continue', async () => {
-  const cluster = await serve('--standbys=0', '--no-history')
+  const cluster = await serveForEvents('--standbys=0', '--no-history')
   await cluster.send('POST', 'sys/mounts/one', { type: 'kv' })
   const slow = await subscribe(cluster.url)
   const quick = await subscribe(cluster.url)
@@ -153,7 +153,7 @@ test.each([
   ['ws', ['--one-port']],
   ['wss', ['--tls']],
 ])('a standby of 1.17 redirects to %s:// with %j', async (scheme, flags) => {
-  const cluster = await serve('--standbys=1', '--set=version=1.17.6+ent', ...flags)
+  const cluster = await serveForEvents('--standbys=1', '--set=version=1.17.6+ent', ...flags)
   const path = `/v1/sys/events/subscribe/${ALL}`
   const ca = scheme === 'wss' ? readFileSync(cluster.caFile) : undefined
   const socket = new WebSocket(cluster.address('n1') + path, { headers: TOKEN_HEADER, followRedirects: true, ca })

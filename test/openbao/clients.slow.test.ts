@@ -4,10 +4,10 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { BAO } from '@fourtwelve/benchmark/servers/real-cluster'
-import { serve } from '../../packages/fourtwelve/test/serve-process.ts'
 import { BUILD_MS_MAX, cleanEnvironment } from '../clients/clients.ts'
 import { CONFIG } from '../clients/cluster-for-clients.ts'
+import { BAO } from '../kit/real-servers.ts'
+import { serve } from '../kit/serve.ts'
 import { lacks } from '../skip.ts'
 
 const execute = promisify(execFile)

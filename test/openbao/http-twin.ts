@@ -5,8 +5,9 @@ import { request as sendHttp } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
-import type { RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
-import { eventually, RELEASE_MS, type Reply, type Request, type Twin } from './twin.ts'
+import type { RealCluster } from '../kit/real-servers.ts'
+import { eventually } from '../kit/waiting.ts'
+import { RELEASE_MS, type Reply, type Request, type Twin } from './twin.ts'
 
 /** `fetch` would join the lines of a header. The nodes need `enable_response_header_raft_node_id`. */
 function send(address: string, rootToken: string, request: Request): Promise<Reply> {

@@ -2,7 +2,7 @@
 
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BAO, startRealCluster, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, startRealCluster, type RealCluster } from '../kit/real-servers.ts'
 import { lacks } from '../skip.ts'
 import { createLiveTwin, createRealTwin } from './http-twin.ts'
 import { RULES } from './rules.ts'

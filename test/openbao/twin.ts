@@ -1,6 +1,7 @@
 /** What the rules of OpenBao are played on: an active node and a standby that can be held, real or simulated. */
 
-import { expect, vi } from 'vitest'
+import { expect } from 'vitest'
+import { eventually } from '../kit/waiting.ts'
 
 export interface Request {
   readonly method: string
@@ -150,9 +151,6 @@ function toRequest(line: string, more: More): Request {
   const [method, path] = line.split(' ')
   return { method, path, ...more }
 }
-
-export const eventually = (attempt: () => Promise<unknown>): Promise<unknown> =>
-  vi.waitFor(attempt, { timeout: 60_000, interval: 5 })
 
 export const APP_POLICY = `
 path "kv/*" { capabilities = ["create", "read", "update", "patch", "delete", "list"] }

@@ -2,11 +2,11 @@
  * `--save` continues the parts that releases have saved for their bundled scenarios, whose wording has changed since.
  */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
 import { runOnFiles } from './releases.ts'
 
 test.each([
@@ -15,8 +15,7 @@ test.each([
   ['f4222ad', []],
   ['e196a85', []],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
   const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
   const parts = Object.entries<{ digest: string }>(JSON.parse(recorded.toString()))

@@ -1,17 +1,16 @@
 /** `--save` continues the parts of each release, and `merge` joins them with the parts that were not continued. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
 import { readReleased, RELEASES, runOnFiles } from './releases.ts'
 
 const listSince = (first: string) => RELEASES.slice(RELEASES.indexOf(first))
 
 /** Runs the command with a copy of the part as its `--save`, and returns what that file then contains. */
 async function continuePart(release: string, line: string, part: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
   writeFileSync(file, part)
   const { code, err } = await runOnFiles(release, [...line.split(' '), '--jobs', '1', '--save', file])
@@ -53,8 +52,7 @@ test.each(
 })
 
 test('a sweep continues in another release, and says so', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
   const line = [...'sweep scenario.yaml --over lag=10ms --only none --jobs 1 --json --save'.split(' '), file]
   const part = { ...JSON.parse((await runOnFiles('f4222ad', line)).out), release: '1.3.99' }

@@ -1,12 +1,12 @@
 /** The data directories that `record-data.js` has kept, and what their releases answered. */
 
 import { createHash } from 'node:crypto'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { nodeId } from '@fourtwelve/protocol'
-import { expect, onTestFinished } from 'vitest'
+import { expect } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
 
 export const NODES = [0, 1, 2].map((number) => nodeId(number))
 
@@ -15,8 +15,7 @@ export const readRecorded = (release: string, file: string): Buffer =>
 
 /** The directory is removed after the test. */
 export function unpackDataDir(release: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-release-')
   writeFileSync(join(folder, 'cluster.json'), readRecorded(release, 'cluster.json'))
   for (const node of NODES) {
     mkdirSync(join(folder, node))

@@ -1,9 +1,9 @@
 /** The part of `surface.heavy.test.ts` whose commands start threads. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
 import { findMissingJson, readReleased, RELEASES, runOnFiles, startsThreads } from './releases.ts'
 
 /** A line that several releases have recorded runs once, on the files of the last. */
@@ -22,8 +22,7 @@ test.each([...slow])(
 )
 
 test('fuzz --save continues a part of d0990ee', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-release-')
   const [file, part] = [join(folder, 'part.json'), JSON.parse(readReleased('d0990ee', 'fuzz-1.part'))]
   writeFileSync(file, JSON.stringify({ ...part, finished: false }))
   const line = ['fuzz', '--seeds', '1..2', '--shard', '1/2', '--jobs', '1', '--save', file]
@@ -32,8 +31,7 @@ test('fuzz --save continues a part of d0990ee', async () => {
 })
 
 test.each(RELEASES.slice(1))('sweep --save continues a part of %s, unless the file has changed', async (release) => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-release-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-release-')
   const [file, part] = [join(folder, 'part.json'), JSON.parse(readReleased(release, 'sweep-file.part'))]
   writeFileSync(file, JSON.stringify({ ...part, finished: false, points: part.points.slice(0, 1) }))
   const line = [...'sweep scenario.yaml --over lag=10ms,20ms --only none --jobs 1 --save'.split(' '), file]

@@ -5,9 +5,11 @@ import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
+import { saveFile } from '../kit/folders.ts'
+import { startServer } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { leaveToLong } from '../long-tests.ts'
 import { lacks } from '../skip.ts'
-import { saveFile, send, startServer } from './tools.ts'
 
 interface Balancer {
   readonly url: string

@@ -1,9 +1,11 @@
 import { SNIPPETS, writeBatchRoleSnippet, writeChildBatchSnippet } from '@fourtwelve/comparison'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
+import { runShell } from '../kit/programs.ts'
+import { startVault } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { lacks } from '../skip.ts'
 import { holdStandby, logIn, SECRET, startSnippetCluster } from './cluster.ts'
-import { runShell, send, startVault } from './tools.ts'
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const now = Math.floor(Date.now() / 1000)

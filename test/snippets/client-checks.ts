@@ -14,6 +14,8 @@ import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { saveFile } from '../kit/folders.ts'
+import { runShell, startTool, type Environment } from '../kit/programs.ts'
 import {
   holdStandby,
   listStatuses,
@@ -24,7 +26,6 @@ import {
   SHORT_WAIT,
   startSnippetCluster,
 } from './cluster.ts'
-import { runShell, saveFile, start, type Environment } from './tools.ts'
 
 const READ = [SECRET, '']
 const WRITE = [SECRET, JSON.stringify(RED)]
@@ -62,7 +63,7 @@ export function checkClient(
   const release = () => releaseStandby(getCluster())
 
   async function run(requests: readonly string[], environment: Environment, onWait = async () => {}) {
-    const { child, ended } = start([...writeCommand(), ...requests], {
+    const { child, ended } = startTool([...writeCommand(), ...requests], {
       ...pointAtStandby(getCluster()),
       ...environment,
     })

@@ -1,7 +1,7 @@
 /** The cluster that the lines are tried on. Tests hold and release its standby, so that nothing depends on a race. */
 
 import { startCluster, type TestCluster } from 'fourtwelve'
-import { send } from './tools.ts'
+import { send } from '../kit/requests.ts'
 
 export const SECRET = 'secret/data/app'
 export const LOGIN = 'auth/userpass/login/ci'

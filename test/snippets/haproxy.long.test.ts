@@ -4,10 +4,11 @@ import { SNIPPETS } from '@fourtwelve/comparison'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { BAO, freePort, startRealCluster, VAULT } from '@fourtwelve/benchmark/servers/real-cluster'
+import { saveFile } from '../kit/folders.ts'
+import { BAO, freePort, startRealCluster, VAULT } from '../kit/real-servers.ts'
+import { eventually } from '../kit/waiting.ts'
 import { lacks } from '../skip.ts'
 import { followComment, startHaproxy, type Setup } from './haproxy.ts'
-import { eventually, saveFile } from './tools.ts'
 
 const SETUPS: readonly Setup[] = [
   { mode: 'http', tls: 'none' },

@@ -3,10 +3,10 @@ import type { TestCluster } from 'fourtwelve'
 import { Agent } from 'node:http'
 import { Agent as TlsAgent, type RequestOptions } from 'node:https'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { eventually } from '../kit/waiting.ts'
 import { lacks } from '../skip.ts'
 import { holdStandby, logIn, SECRET, startSnippetCluster } from './cluster.ts'
 import { followComment, startHaproxy, type Setup } from './haproxy.ts'
-import { eventually } from './tools.ts'
 
 const NODES = ['n0', 'n1', 'n2']
 const SETUPS: readonly Setup[] = [

@@ -3,8 +3,8 @@
 import type { Snippet } from '@fourtwelve/comparison'
 import { get, type IncomingMessage } from 'node:http'
 import { get as getWithTls, type RequestOptions } from 'node:https'
-import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
-import { saveFile, startServer } from './tools.ts'
+import { saveFile } from '../kit/folders.ts'
+import { freePort, startServer } from '../kit/real-servers.ts'
 
 export interface Setup {
   readonly mode: 'http' | 'tcp'

@@ -1,9 +1,9 @@
 import { SNIPPETS } from '@fourtwelve/comparison'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
+import { startTool } from '../kit/programs.ts'
 import { shouldSkip } from '../skip.ts'
 import { checkClient, pointAtStandby, useTlsCluster } from './client-checks.ts'
-import { start } from './tools.ts'
 
 // The lines run in a scope that has only `client`, so that a missing import fails.
 const writeProgram = (lines: string) => `
@@ -48,7 +48,7 @@ late = threading.Thread(target=write)
 late.start(); arrived.wait(); write(); overtaken.set(); late.join()
 print(indexes.index(first.session.headers["X-Vault-Index"]), second.session.headers["X-Vault-Index"])
 `
-    const { out, errors } = await start([HVAC.run[0], '-c', program], pointAtStandby(getCluster())).ended
+    const { out, errors } = await startTool([HVAC.run[0], '-c', program], pointAtStandby(getCluster())).ended
     expect(out, errors).toBe('1 None\n')
   })
 })

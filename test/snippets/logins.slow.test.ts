@@ -5,9 +5,11 @@ import { createServer } from 'node:http'
 import { once } from 'node:events'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createKey, signToken } from '../../packages/vault/sdk/test/formats/jose/sign-token.ts'
+import { runShell } from '../kit/programs.ts'
+import { startVault } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { lacks } from '../skip.ts'
 import { startSnippetCluster } from './cluster.ts'
-import { runShell, send, startVault } from './tools.ts'
 
 const KEY = createKey('ES256')
 const sign = (claims) => signToken('ES256', KEY.privateKey, { sub: 'ci', aud: ['vault'], iat: 1, exp: 4e9, ...claims })

@@ -2,10 +2,10 @@ import { SNIPPETS } from '@fourtwelve/comparison'
 import { existsSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { describe, expect, test } from 'vitest'
-import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
+import { saveFile } from '../kit/folders.ts'
+import { freePort, startServer } from '../kit/real-servers.ts'
 import { lacks } from '../skip.ts'
 import { SECRET, startSnippetCluster } from './cluster.ts'
-import { saveFile, startServer } from './tools.ts'
 
 /** Debian builds it apart. */
 const STREAM_MODULE = '/usr/lib/nginx/modules/ngx_stream_module.so'

@@ -6,10 +6,13 @@ import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { buildGoProgram, writeNewClient } from '../../bench/dist/openbao-go.js'
-import { ask, BAO, planListener, startRealCluster, until } from '@fourtwelve/benchmark/servers/real-cluster'
 import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
+import { saveFile } from '../kit/folders.ts'
+import { startTool } from '../kit/programs.ts'
+import { ask, BAO, planListener, startRealCluster, startServer } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
+import { eventually } from '../kit/waiting.ts'
 import { lacks, shouldSkip } from '../skip.ts'
-import { eventually, saveFile, send, start, startServer } from './tools.ts'
 
 const LACKS_HVAC = shouldSkip(await whyNot(HVAC))
 
@@ -98,13 +101,13 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
   async function runOnce(jobs, node = cluster.standby) {
     const paths = jobs.map(() => `kv/key-${++keys}`)
     for (const path of paths) await ask(cluster.active, 'POST', path, { color: 'blue' })
-    await until(() => ask(node, 'GET', paths.at(-1)))
+    await eventually(() => ask(node, 'GET', paths.at(-1)))
     node.hold()
     try {
       return await Promise.all(
         jobs.map(async ([command, address = node.address, headers], at) => {
           const { url, statuses } = await watch(address, headers)
-          const { out } = await start([...command, paths[at]], { VAULT_ADDR: url, VAULT_TOKEN: node.token }).ended
+          const { out } = await startTool([...command, paths[at]], { VAULT_ADDR: url, VAULT_TOKEN: node.token }).ended
           return [...statuses, ...(/red|blue/.exec(out) ?? [])].join(' ')
         }),
       )
@@ -214,7 +217,7 @@ ${servers.map((server, at) => `  server n${at} ${new URL(server).host} inter 200
       raft: () => ({ performance_multiplier: '1' }),
     })
     await ask(alone.active, 'POST', 'sys/seal')
-    const { errors } = await start([BAO, 'operator', 'unseal', 'abcd'], { BAO_ADDR: address }).ended
+    const { errors } = await startTool([BAO, 'operator', 'unseal', 'abcd'], { BAO_ADDR: address }).ended
     expect(errors).toContain('Code: 503')
     expect((await send(address, 'sys/seal-status', '')).status).toBe(503)
     expect((await send(alone.active.address, 'sys/seal-status', '')).status).toBe(200)

@@ -1,14 +1,14 @@
 /** Bytes that no client library sends, but curl and old clients do: a real Vault and fourtwelve answer them alike. */
 
-import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { connect, createServer, type AddressInfo } from 'node:net'
-import { dirname, join } from 'node:path'
+import { connect } from 'node:net'
+import { join } from 'node:path'
 import { connect as connectTls } from 'node:tls'
 import { startCluster } from 'fourtwelve'
 import { expect, onTestFinished, test } from 'vitest'
+import { createFolder } from '../kit/folders.ts'
+import { startVault } from '../kit/real-servers.ts'
 import { lacks } from '../skip.ts'
-import { eventually, saveFile, start } from './tools.ts'
 
 const TOKEN = 'root'
 const request = (line: string, body = '') =>
@@ -60,20 +60,17 @@ async function run(port: number, ca: string) {
   return answers
 }
 
-async function startVault() {
-  const probe = createServer().listen(0, '127.0.0.1')
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  await once(probe.close(), 'close')
-  const folder = dirname(saveFile('empty', ''))
-  const flags = [`-dev-tls-cert-dir=${folder}`, `-dev-listen-address=127.0.0.1:${port}`, `-dev-root-token-id=${TOKEN}`]
-  const { printed } = start(['vault', 'server', '-dev-tls', ...flags])
-  await eventually(() => expect(printed.out).toContain('Root Token'))
+async function startTlsVault() {
+  const folder = createFolder('fourtwelve-tls-')
+  const port = Number(new URL(await startVault({ tlsFolder: folder })).port)
   return { port, ca: readFileSync(join(folder, 'vault-ca.pem'), 'utf8') }
 }
 
 test.skipIf(lacks('vault', 'version'))('raw UTF-8, line ends after a body, and plain HTTP to a TLS port', async () => {
-  const [vault, cluster] = await Promise.all([startVault(), startCluster({ standbys: 0, tls: true, rootToken: TOKEN })])
+  const [vault, cluster] = await Promise.all([
+    startTlsVault(),
+    startCluster({ standbys: 0, tls: true, rootToken: TOKEN }),
+  ])
   onTestFinished(() => cluster.stop())
   const real = await run(vault.port, vault.ca)
   expect(real['UTF-8 in a query']).toEqual(['HTTP/1.1 200', 'HTTP/1.1 200'])

@@ -6,8 +6,8 @@ import { setTimeout } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { parseHcl } from '../../packages/vault/sdk/dist/formats/hcl/parse-hcl.js'
 import type { HclItem } from '../../packages/vault/sdk/dist/formats/hcl/syntax.js'
+import { send } from '../kit/requests.ts'
 import { holdStandby, logIn, RED, releaseStandby, SECRET, startSnippetCluster } from './cluster.ts'
-import { send } from './tools.ts'
 
 const LONGER_THAN_DEFAULT_WAIT_MS = 3000
 

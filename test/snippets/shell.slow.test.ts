@@ -1,13 +1,13 @@
 import { SNIPPETS } from '@fourtwelve/comparison'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
+import { createFolder } from '../kit/folders.ts'
+import { runShell } from '../kit/programs.ts'
 import { lacks } from '../skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
 import { holdStandby, listStatuses, logIn, LOGIN, SECRET, SHORT_WAIT, startSnippetCluster } from './cluster.ts'
-import { runShell } from './tools.ts'
 
 const PROGRAM = `set -eu
 sleep() { echo "wait $1" >&2; read -r line; }
@@ -57,8 +57,7 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
       VAULT_TOKEN: cluster.token,
     }
     expect((await runShell(readWrite, environment)).out).toContain('"color":"red"')
-    const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-explain-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const folder = createFolder('fourtwelve-explain-')
     writeFileSync(join(folder, 'job.log'), `412 for ${await logIn(cluster.url)}`)
     const installed = `cd '${folder}'; npx() { shift; '${process.execPath}' '${BIN}' "$@"; }`
     expect((await runShell(`${installed}\n${explain}`, environment)).out).toMatch(/^The standby was \d+ entries behind/)

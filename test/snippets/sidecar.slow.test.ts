@@ -1,5 +1,8 @@
 import { writeSidecarSnippet } from '@fourtwelve/comparison'
 import { describe, expect, test } from 'vitest'
+import { saveFile } from '../kit/folders.ts'
+import { startServer } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { lacks } from '../skip.ts'
 import {
   holdStandby,
@@ -11,7 +14,6 @@ import {
   SHORT_WAIT,
   startSnippetCluster,
 } from './cluster.ts'
-import { saveFile, send, startServer } from './tools.ts'
 
 describe.skipIf(lacks('vault', 'version')).each(['agent', 'proxy'] as const)('vault %s', (kind) => {
   test.each([

@@ -2,11 +2,11 @@
 
 import { SNIPPETS } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { ask, BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { ask, BAO, startRealCluster } from '../kit/real-servers.ts'
+import { eventually } from '../kit/waiting.ts'
 import { lacks } from '../skip.ts'
 import { SECRET } from './cluster.ts'
 import { FRESH_EVERYWHERE, readAfterStepDown, STALE_BEHIND_SERVICE } from './step-down.ts'
-import { eventually } from './tools.ts'
 
 /** Waits until a node answers reads itself. After a step-down, OpenBao forwards them for up to about a second. */
 const waitForOwnReads = ({ address, token }) =>

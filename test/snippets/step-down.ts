@@ -5,9 +5,10 @@ import { once } from 'node:events'
 import { Agent, get, type IncomingMessage } from 'node:http'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, onTestFinished } from 'vitest'
+import { send } from '../kit/requests.ts'
+import { eventually } from '../kit/waiting.ts'
 import { SECRET } from './cluster.ts'
 import { startHaproxy } from './haproxy.ts'
-import { eventually, send } from './tools.ts'
 
 export interface Nodes {
   /** The first node is active at the start. */

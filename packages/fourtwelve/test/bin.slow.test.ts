@@ -1,16 +1,15 @@
 /** The command as a process, with real files, streams and exit codes. */
 
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { createSharedFolder } from '../../../test/kit/folders.ts'
 import { BAD_FILE, FAILS, PASSES } from './scenarios.ts'
 import { BIN, startIn } from './start-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-')
 for (const [name, text] of Object.entries({ 'a.yaml': PASSES, 'fails.yaml': FAILS, 'bad.yaml': BAD_FILE })) {
   writeFileSync(join(folder, name), text)
 }

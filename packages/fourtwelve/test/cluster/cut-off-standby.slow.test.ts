@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { serve } from '../../../../test/kit/serve.ts'
 import { lacksOnWindows } from '../../../../test/skip.ts'
-import { serve } from '../serve-process.ts'
 
 const PATIENTLY = { timeout: 50_000 }
 /** With this election timeout, a cut-off node stays a performance standby, so only its 474 can fail a health check. */
@@ -18,7 +18,7 @@ test.skipIf(lacksOnWindows('signals'))(
   'a stall causes no 474, but a cut does, and the load balancer then leaves the standby out',
   { timeout: 120_000 },
   async () => {
-    const { ready, process: server } = await serve({}, ...FLAGS)
+    const { ready, child: server } = await serve({}, ...FLAGS)
     const { n1, n2 } = ready.addresses
     server.kill('SIGSTOP')
     await sleep(11_000)

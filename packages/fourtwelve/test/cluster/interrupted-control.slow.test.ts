@@ -1,16 +1,14 @@
 /** Commands of the control API that are interrupted by a node that exits, or by a port in use. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster, type TestCluster } from 'fourtwelve'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../test/long-tests.ts'
 import { createToken, tokenStatus } from '../vault-calls.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-interrupted-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-interrupted-')
 
 const post = (control: string, verb: string, body: object = {}): Promise<Response> =>
   fetch(`${control}/${verb}`, { method: 'POST', body: JSON.stringify(body) })

@@ -2,14 +2,14 @@
 
 import { startCluster } from 'fourtwelve'
 import { generateKeyPairSync, sign } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
+import { serve } from '../../../../test/kit/serve.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { lacksOnWindows } from '../../../../test/skip.ts'
-import { serve } from '../serve-process.ts'
 import { startIn } from '../start-process.ts'
 
 const QUICK = ['--root-token', 'root', '--set', 'election_timeout=500ms', '--set', 'switches.failover=quick']
@@ -28,7 +28,7 @@ const readServerTime = async (url: string) => (await send(`${url}/v1/sys/health`
 test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
   'suspensions fail no request and cause no failover, but %s then does',
   async (fault) => {
-    const { ready, process: server } = await serve({}, ...QUICK, '--balancer', 'plain')
+    const { ready, child: server } = await serve({}, ...QUICK, '--balancer', 'plain')
     const write = async () => (await send(`${ready.vault_addr}/v1/secret/data/app`, { data: { v: 1 } })).status
     for (let round = 0; round < runs(2, 10); round++) {
       const writing = write()
@@ -46,7 +46,7 @@ test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
 )
 
 test.skipIf(lacksOnWindows('signals'))('a secondary does not lose its primary in a suspension', async () => {
-  const { ready, process: server } = await serve({}, ...QUICK, '--clusters', '2', '--standbys', '0')
+  const { ready, child: server } = await serve({}, ...QUICK, '--clusters', '2', '--standbys', '0')
   const [east, west] = Object.values(ready.addresses)
   await send(`${east}/v1/sys/policy/writer`, { policy: 'path "secret/*" { capabilities = ["create", "update"] }' })
   const { auth } = await send(`${east}/v1/auth/token/create-orphan`, { type: 'batch', policies: ['writer'] })
@@ -80,8 +80,7 @@ test('a health check waits for a thread that did not run, but not for a paused n
 })
 
 test('after a sleep, a fresh JWT is accepted and an expired token is refused, without a failover', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-sleep-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-sleep-')
   const [preload, awake] = [join(folder, 'clock.cjs'), join(folder, 'awake')]
   writeFileSync(
     preload,

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 import { command } from '../memory-io.ts'
 import { call, createToken, tokenStatus, type VaultResponse } from '../vault-calls.ts'
 
@@ -29,11 +30,6 @@ const write = (node: string, color: string): Promise<VaultResponse> =>
   call(at(node), 'POST', 'secret/data/app', { token: 'root', body: { data: { color } } })
 const read = async (node: string): Promise<unknown> =>
   (await call(at(node), 'GET', 'secret/data/app', { token: 'root' })).body.data?.['data']
-
-/** Until a condition holds. The runner ends a test that takes too long. */
-async function until(condition: () => Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((later) => setTimeout(later, 20))
-}
 
 describe('two clusters', () => {
   test('west rejects a service token of east: 412, and 403 once its own log is as long', async () => {

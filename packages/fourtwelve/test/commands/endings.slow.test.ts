@@ -15,12 +15,14 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs'
-import { constants, tmpdir } from 'node:os'
+import { constants } from 'node:os'
 import { extname, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test, type TestContext } from 'vitest'
+import { beforeAll, describe, expect, test, type TestContext } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { launch } from '../../../../test/kit/programs.ts'
+import { waitUntilReady } from '../../../../test/kit/serve.ts'
 import { sampleRows } from '../../../../test/long-tests.ts'
 import { shouldSkip } from '../../../../test/skip.ts'
 import { takeStock } from '../../../tools/real-run/test/against.ts'
@@ -32,9 +34,8 @@ import { call } from '../vault-calls.ts'
 type Ending = 'a closed pipe' | 'a full disk' | 'SIGINT' | 'SIGTERM'
 
 const HANGING_NODE = new URL('./hanging-node.mjs', import.meta.url).href
-const root = mkdtempSync(join(tmpdir(), 'fourtwelve-endings-'))
+const root = createSharedFolder('fourtwelve-endings-')
 const inputs = join(root, 'inputs')
-afterAll(() => rmSync(root, { recursive: true }))
 
 beforeAll(() => {
   mkdirSync(inputs)
@@ -139,12 +140,11 @@ describe.skipIf(shouldSkip(process.platform === 'linux' ? null : 'it needs /dev/
     test.concurrent(`of serve after a signal ${moment}`, (context) => checkEnding(row, 'SIGTERM', context))
 
   test.concurrent('of npx stops the cluster, and closes its output', async () => {
-    const npx = spawn('npx', ['fourtwelve', 'serve', '--port', '0', '--json'], { stdio: ['ignore', 'pipe', 'inherit'] })
-    const closed = once(npx.stdout, 'close')
-    const [line] = (await once(npx.stdout, 'data')) as [Buffer]
-    const ready = JSON.parse(line.toString()) as { readonly vault_addr: string }
-    npx.kill('SIGTERM')
-    await closed
+    const npx = launch(['npx', 'fourtwelve', 'serve', '--port', '0', '--json'], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
+    const ready = await waitUntilReady(npx)
+    await npx.end('SIGTERM')
     await expect(call(ready.vault_addr, 'GET', 'sys/health')).rejects.toThrow()
   })
 

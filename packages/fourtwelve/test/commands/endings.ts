@@ -5,6 +5,7 @@ import { constants, existsSync, openSync, closeSync, readdirSync, readFileSync, 
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 import { writeJobs } from '../../../tools/real-run/test/against.ts'
 import { FAILS, ONLY_CLIENTS, PASSES } from '../scenarios.ts'
 
@@ -47,27 +48,30 @@ export const INPUTS: Readonly<Record<string, string>> = {
 }
 
 /** Polls until the test times out, or the command has ended. */
-async function until({ child, output }: Started, isTrue: () => boolean): Promise<void> {
-  while (!isTrue()) {
+async function waitWhileRunning({ child, output }: Started, isTrue: () => boolean): Promise<void> {
+  await until(() => {
+    if (isTrue()) return true
     if (child.exitCode !== null) throw new Error(`it exited with ${child.exitCode}: ${output.err}`)
-    await sleep(20)
-  }
+    return false
+  })
 }
 
 /** Node itself catches SIGINT and SIGTERM, so the lowest bit, SIGHUP, tells when the command listens. */
 const listens = (started: Started) =>
-  until(started, () => /^SigCgt:.*[13579bdf]$/m.test(readFileSync(`/proc/${started.child.pid}/status`, 'utf8')))
-const prints = (started: Started) => until(started, () => started.output.out !== '')
-const runsClient = (started: Started) => until(started, () => existsSync(join(started.folder, 'pid')))
+  waitWhileRunning(started, () =>
+    /^SigCgt:.*[13579bdf]$/m.test(readFileSync(`/proc/${started.child.pid}/status`, 'utf8')),
+  )
+const prints = (started: Started) => waitWhileRunning(started, () => started.output.out !== '')
+const runsClient = (started: Started) => waitWhileRunning(started, () => existsSync(join(started.folder, 'pid')))
 const hasCluster = (started: Started) =>
-  until(started, () => {
+  waitWhileRunning(started, () => {
     const temporary = join(started.folder, 'tmp')
     return readdirSync(temporary).some((name) => existsSync(join(temporary, name, 'cluster.json')))
   })
 
 /** The pipe stays open and empty, so the command waits in the middle of its input. */
 const readsPipe = (started: Started) =>
-  until(started, () => {
+  waitWhileRunning(started, () => {
     try {
       const pipe = openSync(join(started.folder, 'pipe'), constants.O_WRONLY | constants.O_NONBLOCK)
       started.onFinished(() => closeSync(pipe))
@@ -97,7 +101,7 @@ async function hangs(started: Started): Promise<void> {
   await prints(started)
   const file = join(started.folder, 'hang')
   writeFileSync(file, '')
-  await until(started, () => existsSync(`${file}.hangs`))
+  await waitWhileRunning(started, () => existsSync(`${file}.hangs`))
   const impatient = setInterval(() => started.child.kill('SIGINT'), 500)
   started.onFinished(() => clearInterval(impatient))
 }
@@ -210,7 +214,7 @@ export const ROWS: readonly Row[] = [
     command: 'bench --only first --lags 50ms --rate 50 --standbys 1 --jobs $LENGTH --out results',
     length: ['2', '600'],
     code: 0,
-    untilBusy: (started) => until(started, () => started.output.err.includes('stage 2')),
+    untilBusy: (started) => waitWhileRunning(started, () => started.output.err.includes('stage 2')),
   },
 ]
 

@@ -2,11 +2,10 @@
 
 import { Command } from 'commander'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { addCommands } from '../../src/command-list.ts'
 import { command, memoryIo } from '../memory-io.ts'
 import { startIn } from '../start-process.ts'
@@ -19,10 +18,9 @@ const PLACEHOLDER = /^\$|^[A-Z]+\d?$|\.\.\./
 /** Fewer runs do not change which arguments are accepted. */
 const SHORTENERS: Record<string, readonly string[]> = { compare: ['--runs', '1'], fuzz: ['--for', '1s'] }
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-suggestions-'))
+const folder = createSharedFolder('fourtwelve-suggestions-')
 const start = startIn(folder)
 beforeAll(() => void start('init', 'deploy.yaml'))
-afterAll(() => rmSync(folder, { recursive: true }))
 
 /** Splits a command as a shell does, but leaves variables and patterns as they are. */
 function splitWords(text: string) {

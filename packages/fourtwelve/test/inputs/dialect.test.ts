@@ -3,10 +3,10 @@
 import { DIALECTS } from '@fourtwelve/protocol'
 import { PLAIN } from '@fourtwelve/text'
 import { startCluster } from 'fourtwelve'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { statusText } from '../../dist/commands/ctl/text.js'
 import { summarizeRequests } from '../../dist/commands/exec/summary.js'
 import { generateDraft } from '../../dist/fuzzing/shrink-finding.js'
@@ -142,8 +142,7 @@ test("exec's summary names the status and the variable of the dialect", () => {
 })
 
 test('a data directory and a history remember their dialect', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'fourtwelve-dialect-'))
-  onTestFinished(() => rmSync(dataDir, { recursive: true }))
+  const dataDir = createFolder('fourtwelve-dialect-')
   const options = { dataDir, standbys: 0, storage: 'nosync', rootToken: 'root' } as const
   await (await startCluster({ ...options, dialect: 'openbao' })).stop()
   const stored = readFileSync(join(dataDir, 'cluster.json'), 'utf8')

@@ -1,16 +1,15 @@
 /** Input below a limit must not exhaust the memory. */
 
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../test/long-tests.ts'
 import { BIN } from '../start-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-large-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-large-')
 
 /** A full-sized run takes too long for CI, which has a quarter of the text for a quarter of the memory. */
 const SHARE = process.env['FOURTWELVE_LONG'] === undefined ? 4 : 1

@@ -1,14 +1,13 @@
 /** A trace may come from a pipe, but only if the user names it. */
 
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { BIN } from '../start-process.ts'
 
-const cwd = mkdtempSync(join(tmpdir(), 'fourtwelve-pipe-'))
-afterAll(() => rmSync(cwd, { recursive: true }))
+const cwd = createSharedFolder('fourtwelve-pipe-')
 
 const trace = (column: string) => `{ dist: trace, file: /dev/stdin, column: ${column}, changes_every: 1s }`
 writeFileSync(

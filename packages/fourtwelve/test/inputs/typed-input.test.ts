@@ -1,17 +1,16 @@
 import { main } from 'fourtwelve/commands'
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { loadScenario } from '../../dist/inputs/load-scenario.js'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { readTextFile } from '@fourtwelve/files'
 import { command, memoryIo } from '../memory-io.ts'
 import { lacksOnWindows } from '../../../../test/skip.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'typed-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('typed-')
 
 const CLEAN = 'question: Café?\ntopology:\n  standbys: 2\nsteps:\n  - wait: 1s\n'
 const load = (text: string) => loadScenario('a.yaml', { set: [], seed: null, readText: () => ({ text }) })

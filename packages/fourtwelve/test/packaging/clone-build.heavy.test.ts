@@ -1,19 +1,10 @@
 /** A clone uses its bundle only while the sources are unchanged, and `dist` never has stale code. */
 
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { spawnSync } from 'node:child_process'
-import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { compile, isCompiled } from '../../clone/compile.js'
 import { BUNDLED_SOURCES, formatBundled, isBundled, readSources } from '../../clone/sources.js'
 
@@ -22,8 +13,7 @@ const COMPILED = 'packages/a/dist/value.js'
 const OPTIONS = { composite: true, rootDir: 'src', outDir: 'dist', tsBuildInfoFile: 'dist/.tsbuildinfo', lib: ['es5'] }
 
 function createClone() {
-  const root = mkdtempSync(join(tmpdir(), 'fourtwelve-clone-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+  const root = createFolder('fourtwelve-clone-')
   const locate = (file: string): string => join(root, file)
   function write(file: string, text: string): void {
     mkdirSync(dirname(locate(file)), { recursive: true })

@@ -1,10 +1,10 @@
 /** The code cache of the installed command changes how long a start takes, and nothing else. */
 
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 
 const LOAD = `
 import { keepCode, loadFile } from '${new URL('../../build/dist/start/code-cache.js', import.meta.url).href}'
@@ -13,8 +13,7 @@ keepCode()
 process.stdout.write(answer())`
 
 function createBundle(statement = '') {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-cache-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-cache-')
   const file = join(folder, 'bundle.cjs')
   writeFileSync(file, `const { read } = require('./part.cjs'); exports.answer = () => { ${statement}; return read() }`)
   const write = (answer: string) => writeFileSync(join(folder, 'part.cjs'), `exports.read = () => '${answer}'`)

@@ -1,19 +1,17 @@
 /** Installs the packed npm package into an empty folder, as its users do. */
 
 import { execFile } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
-import { afterAll } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { findDeadLinks } from '../../../../test/markdown-links.ts'
 
 export const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const EXAMPLES = fileURLToPath(new URL('../../examples/', import.meta.url))
 
-export const folder: string = mkdtempSync(join(tmpdir(), 'fourtwelve-npm-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+export const folder: string = createSharedFolder('fourtwelve-npm-')
 
 /** Downloads and tests of a slow machine. */
 export const COMMAND_MS_MAX = 600_000

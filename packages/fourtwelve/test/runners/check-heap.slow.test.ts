@@ -1,11 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
-
-const BIN = fileURLToPath(new URL('../../bin/fourtwelve.js', import.meta.url))
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
+import { BIN } from '../start-process.ts'
 
 test.each([
   [200_000, 512, 4, 'starts 4000000 flows within a minute'],
@@ -14,8 +12,7 @@ test.each([
 ])(
   '%i new tokens a second in a heap of %i MiB exit with %i',
   (rate, heap, status, error) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'heap-'))
-    onTestFinished(() => rmSync(cwd, { recursive: true }))
+    const cwd = createFolder('heap-')
     const client = `{ name: a, arrival: { rate: ${rate}/s }, flow: [{ post: auth/token/create }] }`
     writeFileSync(join(cwd, 'a.yaml'), `question: Does it fit?\nduration: 20s\nclients: [${client}]\n`)
     const env = { ...process.env, NODE_OPTIONS: `--max-old-space-size=${heap}` }

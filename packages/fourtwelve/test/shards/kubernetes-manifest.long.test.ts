@@ -1,12 +1,11 @@
 /** A real kube-apiserver accepts the manifest of the indexed job. It has no nodes, so nothing runs. */
 
-import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '@fourtwelve/test-cluster/preflight'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { launchForTest } from '../../../../test/kit/programs.ts'
 import { lacks } from '../../../../test/skip.ts'
 import { COMMAND_MS_MAX, copyExample, folder, must, run } from '../packaging/packed-package.ts'
 
@@ -14,9 +13,7 @@ const HOST = '127.0.0.1'
 
 function startServer(program: string, flags: Readonly<Record<string, string | number | undefined>>): void {
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`)
-  const server = spawn(program, words, { cwd: folder, stdio: 'ignore' })
-  const ended = once(server, 'exit')
-  onTestFinished(async () => void (server.kill('SIGKILL') && (await ended)))
+  launchForTest([program, ...words], { cwd: folder, stdio: 'ignore' })
 }
 
 /** Returns the start of a command line of kubectl. */

@@ -2,15 +2,15 @@
 
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, expect } from 'vitest'
+import { expect } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { until } from '../../../../test/kit/waiting.ts'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-machines-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-machines-')
 // As in a clone of the repository, but without writing into it.
 symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
 
@@ -143,7 +143,7 @@ async function killInTheMiddle(step: Step, directory: string): Promise<void> {
   for (;;) {
     const child = start(step)
     const closed = new Promise((resolve) => child.once('close', resolve))
-    while (saved() === undefined && child.exitCode === null) await new Promise((later) => setTimeout(later, 5))
+    await until(() => saved() !== undefined || child.exitCode !== null, { interval: 5 })
     if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGKILL')
     await closed
     const file = join(directory, saved() ?? 'no result was saved')

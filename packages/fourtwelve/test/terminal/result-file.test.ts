@@ -1,19 +1,13 @@
 import { spawnSync } from 'node:child_process'
-import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { createFile } from '../../dist/terminal/result-file.js'
 import { lacksOnWindows } from '../../../../test/skip.ts'
 
-function createFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-result-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  return folder
-}
-
 test('a result that is too large for the memory appears whole, and only when it is closed', () => {
-  const folder = createFolder()
+  const folder = createFolder('fourtwelve-result-')
   const file = createFile(join(folder, 'a'), 'refuse')
   const parts = Array.from({ length: 100 }, (_, at) => `${at}é`.repeat(25_000))
   for (const [at, part] of parts.entries()) file.write(at % 3 === 0 ? Buffer.from(part) : part)
@@ -26,7 +20,7 @@ test('a result that is too large for the memory appears whole, and only when it 
 test.skipIf(lacksOnWindows('file modes'))(
   'an earlier file stays until the new one is complete, and keeps its link and its mode',
   () => {
-    const folder = createFolder()
+    const folder = createFolder('fourtwelve-result-')
     const [real, link] = [join(folder, 'real'), join(folder, 'link')]
     writeFileSync(real, 'earlier', { mode: 0o600 })
     symlinkSync(real, link)
@@ -44,7 +38,7 @@ test.skipIf(lacksOnWindows('file modes'))(
 )
 
 test('a path that cannot be written is refused at once', () => {
-  const folder = createFolder()
+  const folder = createFolder('fourtwelve-result-')
   writeFileSync(join(folder, 'a'), '')
   expect(() => createFile(join(folder, 'a'), 'refuse')).toThrow('a cannot be written: file exists')
   // Windows reports these mistakes with other error codes.
@@ -69,7 +63,7 @@ function runInShell(folder: string, path: string, script: string) {
 }
 
 test.skipIf(lacksOnWindows('ulimit'))('an earlier file stays if the new one does not fit', () => {
-  const folder = createFolder()
+  const folder = createFolder('fourtwelve-result-')
   writeFileSync(join(folder, 'a'), 'earlier')
   expect(runInShell(folder, 'a', 'ulimit -f 2; write').stderr).toContain('a cannot be written')
   expect([readdirSync(folder), readFileSync(join(folder, 'a'), 'utf8')]).toEqual([['a'], 'earlier'])
@@ -78,7 +72,7 @@ test.skipIf(lacksOnWindows('ulimit'))('an earlier file stays if the new one does
 test.skipIf(lacksOnWindows('/dev/stdout'))(
   'a result in the file of standard output follows what was printed there',
   () => {
-    const folder = createFolder()
+    const folder = createFolder('fourtwelve-result-')
     runInShell(folder, '/dev/stdout', 'echo earlier > log; write >> log')
     expect(readFileSync(join(folder, 'log'), 'utf8')).toMatch(/^earlier\nprinted\nx{100000}$/)
   },

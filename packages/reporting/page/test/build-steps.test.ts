@@ -1,11 +1,11 @@
 /** The pages are built again only after a change to a file that is in them. */
 
 import { readTemplate } from '@fourtwelve/page/templates'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { findStep, runStep } from '../build/dist/build-steps.js'
 
 test.each<[string, number, (root: string) => void]>([
@@ -15,8 +15,7 @@ test.each<[string, number, (root: string) => void]>([
   ['an input is deleted', 2, (root) => rmSync(join(root, 'input.js'))],
   ['a file is added to an input folder', 2, (root) => writeFileSync(join(root, 'style/new.css'), '')],
 ])('after %s, a step has run %i times', async (_, expected, change) => {
-  const root = mkdtempSync(join(tmpdir(), 'fourtwelve-steps-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+  const root = createFolder('fourtwelve-steps-')
   mkdirSync(join(root, 'style'))
   writeFileSync(join(root, 'input.js'), 'one')
   let count = 0
@@ -27,8 +26,7 @@ test.each<[string, number, (root: string) => void]>([
 })
 
 test('a step runs again if an input was edited while it ran', async () => {
-  const root = mkdtempSync(join(tmpdir(), 'fourtwelve-steps-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+  const root = createFolder('fourtwelve-steps-')
   const input = join(root, 'input.js')
   writeFileSync(input, 'one')
   async function readAndEdit() {

@@ -3,6 +3,7 @@ import { nodeId } from '@fourtwelve/protocol'
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 
 /** A node with the health that a test sets. It records its requests. */
 interface Backend {
@@ -56,11 +57,6 @@ const names = async (url: string, count: number): Promise<string[]> => {
   const requests: string[] = []
   for (let at = 0; at < count; at++) requests.push(((await (await fetch(url)).json()) as { name: string }).name)
   return requests
-}
-
-/** Waits for the condition, at most until the test times out. */
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((goOn) => setTimeout(goOn, 20))
 }
 
 describe('a load balancer', () => {

@@ -13,10 +13,10 @@ import {
 } from '@fourtwelve/protocol'
 import { bootstrapNode, recoverNode, step, type NodeState } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { until } from '../../../../test/kit/waiting.ts'
 import { createCheckpoints } from '../dist/storage/checkpoints.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
 import type { NodeStorage } from '../dist/storage/node-storage.js'
@@ -25,8 +25,7 @@ import { stateOnDisk } from './disk-state.ts'
 import { entry, SOME_TIME, place } from './entries.ts'
 import { createJournaledDisk } from './journaled-disk.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-checkpoints-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-checkpoints-')
 const crypto = createRealCrypto(generateKeys())
 const [N0, N1] = [nodeId(0), nodeId(1)]
 const optionsOf = (id: NodeId): Parameters<typeof bootstrapNode>[0] => ({
@@ -51,10 +50,6 @@ async function node(id: NodeId, count: number): Promise<{ readonly state: NodeSt
   await storage.install(place(0, 0), [])
   storage.append(packRow(keys(1, count)))
   return { state, storage }
-}
-
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((goOn) => setTimeout(goOn, 2))
 }
 
 test.each([1, 511, 512, 513, 1024, 1025, 3000])('a checkpoint of %i keys holds every one of them', async (count) => {

@@ -16,6 +16,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { afterEach, expect, test } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 import { FIRST_TERM, createClusters } from '../src/create-cluster.ts'
 import { createLiveNode } from '../src/node/live-node.ts'
 import type { LiveNode } from '../src/node/node-operations.ts'
@@ -142,12 +143,11 @@ test('a paused node rejects requests beyond its queue, is unreachable, and catch
     a,
     vaultRequest('POST', 'secret/data/x', { token: 'root', body: { kind: 'json', value: { data: { a: 1 } } } }),
   )
-  while (a.node.state.raft.peers.get(n1)?.isConnected === true) await new Promise((later) => setTimeout(later, 1))
+  await until(() => a.node.state.raft.peers.get(n1)?.isConnected !== true, { interval: 1 })
   b.node.resume()
   expect(answered).toBe(EVENTS)
   expect(await write).toMatchObject({ kind: 'reply', value: { reply: { status: 200 } } })
-  while (b.node.state.raft.log.applied < a.node.state.raft.log.applied)
-    await new Promise((later) => setTimeout(later, 1))
+  await until(() => b.node.state.raft.log.applied >= a.node.state.raft.log.applied)
   expect(b.node.state.raft.log.chain).toBe(a.node.state.raft.log.chain)
 })
 

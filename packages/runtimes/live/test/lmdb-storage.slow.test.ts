@@ -1,13 +1,13 @@
 /** Rows, checkpoints, snapshots, and what a crash leaves of them. */
 
 import { spawn, spawnSync } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync, statSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import fc from 'fast-check'
 import { nodeId, term, walIndex } from '@fourtwelve/protocol'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { checkDisks } from '../dist/setup/disk-check.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
@@ -16,8 +16,7 @@ import { packRow, type StoredPair } from '../dist/storage/rows.js'
 import { replay, stateOnDisk, type DiskState } from './disk-state.ts'
 import { entry, place } from './entries.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-disk-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-disk-')
 let disks = 0
 const newFolder = (): string => join(folder, String(++disks))
 

@@ -4,6 +4,7 @@ import { MessageChannel } from 'node:worker_threads'
 import { nodeId, vaultRequest } from '@fourtwelve/protocol'
 import type { PeerMessage } from '@fourtwelve/vault-node'
 import { afterEach, describe, expect, test } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 import { createNodeLinks, type NodeLinks } from '../src/node/node-links.ts'
 import { createRowCache } from '../src/storage/row-cache.ts'
 
@@ -56,8 +57,8 @@ const say = ({ links }: End, to: typeof n0, call: number): void => {
 }
 
 /** Waits until the other end has received this many. */
-async function until({ heard }: End, length: number): Promise<void> {
-  while (heard.length < length) await new Promise((later) => setTimeout(later, 2))
+async function waitForMessages({ heard }: End, length: number): Promise<void> {
+  await until(() => heard.length >= length, { interval: 2 })
 }
 
 describe('a link with delayed requests', () => {
@@ -69,7 +70,7 @@ describe('a link with delayed requests', () => {
     say(a, n1, 2)
     a.links.setForwarding(0, false)
     say(a, n1, 3)
-    await until(b, 3)
+    await waitForMessages(b, 3)
     expect(b.heard).toEqual([1, 2, 3])
   })
 
@@ -80,7 +81,7 @@ describe('a link with delayed requests', () => {
     say(a, n1, 1)
     join(pair)
     say(a, n1, 2)
-    await until(b, 1)
+    await waitForMessages(b, 1)
     await new Promise((later) => setTimeout(later, 40))
     expect(b.heard).toEqual([2])
   })
@@ -92,7 +93,7 @@ describe('a link with delayed requests', () => {
     a.links.cut(n1)
     a.links.heal(n1)
     say(a, n1, 2)
-    await until(b, 1)
+    await waitForMessages(b, 1)
     await new Promise((later) => setTimeout(later, 40))
     expect(b.heard).toEqual([2])
   })
@@ -103,14 +104,14 @@ describe('a node that drops incoming messages', () => {
     const [a, b] = joined()
     b.links.dropIncoming(n0)
     say(a, n1, 1)
-    await until(a, 1)
+    await waitForMessages(a, 1)
     expect(a.heard).toEqual(['disconnected n1'])
     say(a, n1, 2)
     await new Promise((later) => setTimeout(later, 10))
     expect(b.links.restoreIncoming()).toEqual([n0])
-    await until(a, 3)
+    await waitForMessages(a, 3)
     say(a, n1, 3)
-    await until(b, 1)
+    await waitForMessages(b, 1)
     expect(a.heard).toEqual(['disconnected n1', 'disconnected n1', 'connected n1'])
     expect(b.heard).toEqual([3])
   })

@@ -29,6 +29,7 @@ import {
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { createRecorder } from '../dist/node/recorder.js'
 import { loadNode } from '../dist/setup/node-disk.js'
 import { LEGACY_FORMATS } from '../dist/storage/legacy-formats.js'
@@ -195,8 +196,7 @@ test.each([
 })
 
 test('the check of a disk finds a gap between rows with tokens', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-tokens-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-tokens-')
   const verifyRows = async (...rows: (readonly WalEntry[])[]) => {
     const storage = openLmdbStorage(folder, 'nosync', () => undefined)
     await storage.install({ index: walIndex(0), term: term(0), chain: 0 }, [])

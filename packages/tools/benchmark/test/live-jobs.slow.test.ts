@@ -1,9 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
+import { BIN } from '../../../fourtwelve/test/start-process.ts'
 import { runLiveJobs, startJobCluster, stopJobCluster } from '../dist/forwarding/live-jobs.js'
-
-const BIN = fileURLToPath(new URL('../../../../node_modules/.bin/fourtwelve', import.meta.url))
 
 test('jobs that start faster than the cluster serves them create their tokens over at most 64 connections', async () => {
   const cluster = await startJobCluster(BIN, 1, false, 0)

@@ -2,14 +2,13 @@
 
 import { UserError } from '@fourtwelve/text'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { BIN } from '../../../fourtwelve/test/start-process.ts'
 import { measureForwarding } from '../dist/index.js'
 
 // These names hide any installed Vault or OpenBao, so that the benchmark starts only clusters of fourtwelve.
 vi.hoisted(() => Object.assign(process.env, { VAULT: 'no-vault', BAO: 'no-bao' }))
 
-const BIN = fileURLToPath(new URL('../../../../node_modules/.bin/fourtwelve', import.meta.url))
 const OPTIONS = { lags: [0], standbys: 1, rate: 50, jobs: 5, tokenStandbys: [1], rounds: 1, reads: 1, cores: 1 }
 /** The stall is longer than the 2.5 s after which an active node with the default election timeout steps down. */
 const STALL_MS = 4000

@@ -1,10 +1,9 @@
 /** Tests how `grade` judges what a program does when its retries do not help. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { grade } from './run-grade.ts'
 
@@ -154,8 +153,7 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
     })
 
     test('passes a program that prints a token which it cached in an earlier run', async ({ onTestFinished }) => {
-      const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-      onTestFinished(() => rmSync(folder, { recursive: true }))
+      const folder = createFolder('fourtwelve-grade-', onTestFinished)
       const words = program(`const fs = await import('node:fs'), cache = ${JSON.stringify(join(folder, 'cache'))}
         await get('db')
         await logIn().then(() => fs.writeFileSync(cache, token), () => {})
@@ -186,8 +184,7 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
   })
 
   test('--strict exits with 2 if only the first run sends a request', async ({ onTestFinished }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const folder = createFolder('fourtwelve-grade-', onTestFinished)
     const words = program(`const fs = await import('node:fs'), cache = ${JSON.stringify(join(folder, 'cache'))}
       await logIn()
       if (!fs.existsSync(cache)) fs.writeFileSync(cache, (await get('app')).color)`)

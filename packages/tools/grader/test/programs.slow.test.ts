@@ -1,19 +1,18 @@
 /** Programs as people have them: scripts of several tools, setups, daemons, and results that outlast a run. */
 
 import { freePorts } from '@fourtwelve/test-cluster/preflight'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { cleanEnvironment } from '../../../../test/clients/clients.ts'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../test/long-tests.ts'
 import { IS_LONG } from '../../../../test/random-runs.ts'
 import { lacks } from '../../../../test/skip.ts'
 import { client, grade } from './run-grade.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-grade-')
 
 const TIMEOUT = { timeout: 600_000 }
 const CURL = 'curl --fail --silent --show-error -H "X-Vault-Token: $VAULT_TOKEN"'

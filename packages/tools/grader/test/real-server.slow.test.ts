@@ -1,13 +1,13 @@
 /** `grade --real-server`, with real Vault and OpenBao. CI grades four programs on Vault; the long tests do the rest. */
 
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { cleanEnvironment } from '../../../../test/clients/clients.ts'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveRowsToLong, leaveToLong } from '../../../../test/long-tests.ts'
 import { IS_LONG } from '../../../../test/random-runs.ts'
 import { lacks } from '../../../../test/skip.ts'
@@ -15,8 +15,7 @@ import { client, grade, startGrade } from './run-grade.ts'
 
 const BAO = process.env['BAO'] ?? 'bao'
 const TIMEOUT = { timeout: 600_000 }
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-grade-')
 
 /** Returns a shell command that enters a new copy of the folder `real-server`. */
 function enterCopy(): string {

@@ -1,10 +1,10 @@
 /** Tests what `grade` prints and writes. The trials are tested in trials.slow.test.ts. */
 
 import { shellQuote } from '@fourtwelve/text'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { client, CONFIG, grade, startGrade } from './run-grade.ts'
 
 test('stops with 2 if the client sends no request', async () => {
@@ -20,8 +20,7 @@ test('a trial that is not run has the exit code and the requests of the baseline
 })
 
 test('shows the requests, the fix and the command of a failure in every form, and keeps text as text', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-grade-')
   const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
   const flags = ['--config', CONFIG, '--standbys', '1', '--only', 'new-token,crash', '--client', 'hvac', '--verbose']
   const words = [...client(), '</script><b>&']
@@ -40,8 +39,7 @@ test('shows the requests, the fix and the command of a failure in every form, an
 })
 
 test('keeps secrets out of Markdown, JUnit and the page, and a path in raw UTF-8 readable', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-grade-')
   const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
   const script = `console.log(process.argv[1], 'cache:' + process.env.NODE_COMPILE_CACHE); process.exitCode = 1
     console.log(process.env.TLS_KEY)

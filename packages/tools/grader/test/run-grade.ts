@@ -5,8 +5,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
+import { BIN } from '../../../fourtwelve/test/start-process.ts'
 
-const BIN = fileURLToPath(new URL('../../../fourtwelve/bin/fourtwelve.js', import.meta.url))
 export const CONFIG = fileURLToPath(new URL('vault.yaml', import.meta.url))
 
 /** The command of `client.mjs`. */

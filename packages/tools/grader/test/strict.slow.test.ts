@@ -1,9 +1,8 @@
 /** `grade --strict`, its two trials, and the coverage of a pass. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { client, grade } from './run-grade.ts'
 
 /** Returns the command of a program that can call `send`, which neither retries nor follows a redirect. */
@@ -59,8 +58,7 @@ describe.concurrent('grade', { timeout: 120_000 }, () => {
   })
 
   test('fails a client if --always succeeds only without faults', async ({ onTestFinished }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const folder = createFolder('fourtwelve-grade-', onTestFinished)
     const file = join(folder, 'out')
     const words = program(`const { writeFileSync } = await import('node:fs')
       writeFileSync(${JSON.stringify(file)}, '')

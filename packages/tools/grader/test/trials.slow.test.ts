@@ -1,10 +1,10 @@
 /** Each trial, with clients that deserve each result. They mostly wait, so several run at a time. */
 
 import { listTrials } from '@fourtwelve/report'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { startClient } from '../dist/client-process.js'
@@ -18,8 +18,7 @@ const resultsOf = (others: string, named: object = {}) => ({
   ...named,
 })
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-grade-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-grade-')
 
 describe.concurrent('a client', TIMEOUT, () => {
   test('that retries with growing waits and sends the index passes every trial, over TLS', async () => {

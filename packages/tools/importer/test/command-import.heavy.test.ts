@@ -1,10 +1,10 @@
 import { oneLine } from '@fourtwelve/text'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { drawTimes, makeRandom, makeToken, readSecret, repeat, writeJob, writeSecret } from './made-up-log.ts'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
 
@@ -85,8 +85,7 @@ test('without --output, the scenario is all that goes to standard output', async
 })
 
 test('a file is overwritten only with --force, and an input never', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-import-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-import-')
   const path = join(folder, 'vault.hcl')
   writeFileSync(path, files['vault.hcl'])
   const run = (...words: string[]) => command(['import', '-o', path, ...words], { files })

@@ -3,17 +3,18 @@
 import { readProbeResult } from '@fourtwelve/probe'
 import { startCluster } from 'fourtwelve'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test, type TestContext } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
+import { BAO, startRealCluster } from '../../../../test/kit/real-servers.ts'
+import { eventually } from '../../../../test/kit/waiting.ts'
 import { leaveToLong } from '../../../../test/long-tests.ts'
-import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
 import { prepareNodes } from '../../../../bench/dist/write-and-poll.js'
 import { lacks } from '../../../../test/skip.ts'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
-import { call, eventually, probe, startProbe, watchNode, type Seen } from './probing.ts'
+import { call, probe, startProbe, watchNode, type Seen } from './probing.ts'
 
 const WRITE = ['--write', 'secret/data/canary']
 const SHORT = ['--duration', '3s']
@@ -34,12 +35,6 @@ async function start(context: TestContext, options: Parameters<typeof startClust
     return { VAULT_TOKEN: auth.client_token }
   }
   return { cluster, nodes, env: { VAULT_TOKEN: cluster.token }, listKeys, createToken }
-}
-
-function createFolder({ onTestFinished }: TestContext) {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-probe-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  return folder
 }
 
 const listWrites = (requests: readonly Seen[]) => requests.filter(({ method }) => method === 'POST')
@@ -152,7 +147,9 @@ describe.concurrent('probe', TIMEOUT, () => {
     const env = await createToken(err.slice(err.indexOf('path "')), { no_default_policy: true })
     await call(nodes[0], cluster.token, 'secret/config', { cas_required: true })
     const { address, requests } = await watchNode(context, nodes[0])
-    const [saved, page] = ['lag.json', 'lag.html'].map((name) => join(createFolder(context), name))
+    const [saved, page] = ['lag.json', 'lag.html'].map((name) =>
+      join(createFolder('fourtwelve-probe-', context.onTestFinished), name),
+    )
     const words = [address, ...nodes.slice(1), ...WRITE, ...LONG, '--save', saved, '--report', page]
     const { child, ended } = startProbe(context, words, env)
     await eventually(() => expect(listWrites(requests).length).toBeGreaterThan(5))
@@ -263,7 +260,7 @@ describe.concurrent('probe', TIMEOUT, () => {
 
   test.skipIf(lacks('openssl', 'version'))('uses a private authority and a client certificate', async (context) => {
     const { nodes } = await start(context)
-    const folder = createFolder(context)
+    const folder = createFolder('fourtwelve-probe-', context.onTestFinished)
     const [cert, key] = ['cert.pem', 'key.pem'].map((name) => join(folder, name))
     const words = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=vault.test'.split(' ')
     execFileSync('openssl', [...words, '-keyout', key, '-out', cert], { stdio: 'ignore' })

@@ -7,11 +7,9 @@ import { once } from 'node:events'
 import { createServer, request, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
-import { vi, type TestContext } from 'vitest'
+import type { TestContext } from 'vitest'
 import { memoryIo } from '../../../fourtwelve/test/memory-io.ts'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
-
-export const eventually = <T>(attempt: () => T | Promise<T>) => vi.waitFor(attempt, { timeout: 45_000, interval: 30 })
 
 /** The default rate makes a probe take longer. A later `--rate` wins. */
 const QUICK = ['--rate', '50']

@@ -1,11 +1,11 @@
 import { createEndpoint, describeReply, readConnectionSettings, readCredentials } from '@fourtwelve/real-cluster'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 
 const A = 'https://a.test:8200'
 
@@ -35,8 +35,7 @@ test.each([
 })
 
 test('each product gets its own token, or else the stored one', () => {
-  const HOME = mkdtempSync(join(tmpdir(), 'fourtwelve-probe-'))
-  onTestFinished(() => rmSync(HOME, { recursive: true }))
+  const HOME = createFolder('fourtwelve-probe-')
   expect(readCredentials({ HOME }, 'vault')).toBeNull()
   writeFileSync(join(HOME, '.vault-token'), '\uFEFFstored\r\n')
   expect(readCredentials({ HOME }, 'vault')).toEqual({ token: 'stored', namespace: null })

@@ -3,12 +3,12 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { lockDataDir } from '../dist/cluster/data-dir.js'
 import { lacks } from '../../../../test/skip.ts'
 
 test('a stale lock is taken over once, also after a takeover that was killed', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-lock-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-lock-')
   // Only Linux tells that a running process is unrelated.
   const stale = process.platform === 'linux' ? process.ppid : process.pid
   for (const name of ['serve.lock', 'serve.lock.takeover']) writeFileSync(join(folder, name), String(stale))

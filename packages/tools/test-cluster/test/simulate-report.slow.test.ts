@@ -1,13 +1,12 @@
 import { simulate, startCluster } from '@fourtwelve/test-cluster/fixture'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { given, readAsNewUser } from './simulated-client.ts'
 
 test('a failed run writes its report, and startCluster refers a counterexample to simulate', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-report-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-report-')
   const [report, options] = [join(folder, 'failure.html'), { lag: '1s', route: [], faults: [], given }]
   await expect(simulate({ ...options, report }, ({ url }) => readAsNewUser(url))).rejects.toThrow(`Report: ${report}`)
   expect(readFileSync(report, 'utf8')).toContain('the program failed: Vault returned 412')

@@ -1,9 +1,9 @@
 /** `compare` and `sweep` with more jobs than a node can handle. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
+import { createFolder } from '../../../../../test/kit/folders.ts'
 import { command } from '../../memory-io.ts'
 
 const JOBS = '--lag 20ms --only active-only --set duration=300ms --jobs 1'
@@ -23,8 +23,7 @@ it('compare gives an overloaded row no tick, until the servers have enough cores
 })
 
 it('sweep marks where a node is full, and the saved points of the older model', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-overload-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-overload-')
   const file = join(folder, 'sweep.json')
   const sweep = (): Promise<string> => print('sweep --over rate=100/s,400/s', '--save', file)
   const text = await sweep()

@@ -1,16 +1,15 @@
 /** `fuzz`, `mutants` and `run --mutant`. Tests with many runs are in `fuzz.slow.test.ts`. */
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../../test/long-tests.ts'
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { command } from '../../memory-io.ts'
 import { startIn } from '../../start-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-fuzz-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-fuzz-')
 writeFileSync(join(folder, 'a-file'), '')
 const start = startIn(folder)
 

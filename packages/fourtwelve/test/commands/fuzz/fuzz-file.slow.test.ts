@@ -1,18 +1,17 @@
 /** `fuzz FILE`. `run` is the referee of each finding. Most tests do without threads, which are slow to start. */
 
 import { main } from 'fourtwelve/commands'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
+import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { loadFile } from '../../../dist/commands/fuzz/load-file.js'
 import { readBounds } from '../../../dist/commands/fuzz/bound-options.js'
 import { fuzzFileSeeds } from '../../../dist/fuzzing/file-thread.js'
 import { command, memoryIo } from '../../memory-io.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-fuzz-file-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-fuzz-file-')
 
 const fuzz = (text: string, ...flags: string[]) =>
   command(['fuzz', 'a.yaml', '--jobs', '1', ...flags], { files: { 'a.yaml': text } })

@@ -1,16 +1,15 @@
 /** Findings of `fuzz` and `mutants`, with real threads and many runs. */
 
 import { spawn } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../../test/long-tests.ts'
 import { runs } from '../../../../../test/random-runs.ts'
 import { BIN, startIn, type EndedProcess } from '../../start-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-fuzz-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-fuzz-')
 const start = startIn(folder)
 
 describe('fuzz', () => {

@@ -1,11 +1,9 @@
 /** `serve` takes the root token of a new cluster from the variables of a dev server. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../../test/kit/folders.ts'
+import { serve } from '../../../../../test/kit/serve.ts'
 import { command } from '../../memory-io.ts'
-import { serve } from '../../serve-process.ts'
 import { tokenStatus } from '../../vault-calls.ts'
 
 const BOTH = { VAULT_DEV_ROOT_TOKEN_ID: 'of-vault', BAO_DEV_ROOT_TOKEN_ID: 'of-bao' }
@@ -28,8 +26,7 @@ test('an invalid token is ignored with a warning', async () => {
 })
 
 test('a cluster from a data directory keeps its token', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'fourtwelve-dev-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = createFolder('fourtwelve-dev-')
   await command([...SERVE, '--data-dir', directory], { env: BOTH })
   const { ready, end } = await serve(
     { env: { VAULT_DEV_ROOT_TOKEN_ID: 'other' } },

@@ -1,7 +1,7 @@
 /** `fourtwelve serve --kv-v1` has the mount of `vault server -dev-kv-v1`. */
 
 import { expect, test } from 'vitest'
-import { serve } from '../../serve-process.ts'
+import { serve } from '../../../../../test/kit/serve.ts'
 import { call } from '../../vault-calls.ts'
 
 test('every node starts with version 1 and its given secrets, also after a reset', async () => {

@@ -3,7 +3,7 @@
 import { requestLocally } from '@fourtwelve/http/local-request'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
-import { serve } from '../../serve-process.ts'
+import { serve } from '../../../../../test/kit/serve.ts'
 
 const MAPPED = 'vault.test:18200'
 

@@ -1,7 +1,7 @@
 /** `fourtwelve serve --uninitialized`: what `vault operator init` and `unseal` do to a new cluster. */
 
 import { expect, test } from 'vitest'
-import { serve } from '../../serve-process.ts'
+import { serve } from '../../../../../test/kit/serve.ts'
 import { call } from '../../vault-calls.ts'
 
 test('waits for sys/init; its nodes join, and are unsealed one by one', async () => {

@@ -2,17 +2,16 @@
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../../test/kit/folders.ts'
+import { serve } from '../../../../../test/kit/serve.ts'
 import { command } from '../../memory-io.ts'
-import { serve } from '../../serve-process.ts'
 import { call, createToken, tokenStatus } from '../../vault-calls.ts'
 import { BIN } from '../../start-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-serve-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-serve-')
 
 describe('fourtwelve serve', () => {
   test('returns 412 from a lagging standby, and keeps the ready file until it stops', async () => {
@@ -62,7 +61,7 @@ describe('fourtwelve serve', () => {
   })
 
   test('marks errors that come from what is not simulated, and logs each kind once', async () => {
-    const { ready, process: child, end } = await serve({}, '--standbys', '0', '--root-token', 'root')
+    const { ready, child, end } = await serve({}, '--standbys', '0', '--root-token', 'root')
     let log = ''
     child.stderr?.on('data', (text: Buffer) => (log += text.toString()))
     const login = (user: string): Promise<Response> =>
@@ -139,7 +138,7 @@ describe('fourtwelve serve', () => {
     const inUse = await command(['serve', '--port', '0', ...flags])
     expect([inUse.code, inUse.err]).toEqual([
       4,
-      `fourtwelve: --data-dir ${data} is in use by process ${first.process.pid}: stop it, or choose another directory\n`,
+      `fourtwelve: --data-dir ${data} is in use by process ${first.child.pid}: stop it, or choose another directory\n`,
     ])
     await first.end('SIGKILL')
 

@@ -1,10 +1,10 @@
 /** Vault's CLI initializes and unseals a cluster through its one port. */
 
 import { describe, expect, test } from 'vitest'
+import { serve } from '../../../../../test/kit/serve.ts'
 import { leaveRowsToLong } from '../../../../../test/long-tests.ts'
 import { lacks } from '../../../../../test/skip.ts'
 import { folder, run } from '../../packaging/packed-package.ts'
-import { serve } from '../../serve-process.ts'
 import { call } from '../../vault-calls.ts'
 
 const POLL = { timeout: 60_000, interval: 200 }

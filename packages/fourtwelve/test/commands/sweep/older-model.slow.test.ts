@@ -1,9 +1,9 @@
 /** The points that release 1.4.0 has saved keep their figures, and are marked as those of an older model. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
+import { createFolder } from '../../../../../test/kit/folders.ts'
 import { command } from '../../memory-io.ts'
 
 const SWEEP =
@@ -13,8 +13,7 @@ const SWEEP =
 const OLDER = readFileSync(new URL('format-5.part', import.meta.url), 'utf8')
 
 it('a continued part gets format 6, and only its saved point is marked', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-older-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = createFolder('fourtwelve-older-')
   const file = join(folder, 'part.json')
   const older = JSON.parse(OLDER)
   writeFileSync(file, JSON.stringify({ ...older, finished: false, points: [older.points[0]] }))

@@ -1,16 +1,15 @@
 /** `sweep` and `merge`, with short curves. */
 
 import type { SweepJson } from '@fourtwelve/report'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../../test/long-tests.ts'
 import { command, type Ended } from '../../memory-io.ts'
 import { startIn } from '../../start-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-sweep-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve-sweep-')
 const start = startIn(folder)
 
 const json = ({ code, out, err }: Pick<Ended, 'code' | 'out' | 'err'>): SweepJson => {

@@ -1,20 +1,9 @@
 /** Runs `fourtwelve serve` for one test of event notifications, and ends it with that test. */
 
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished } from 'vitest'
+import { serve } from '../kit/serve.ts'
 
-const COMMAND = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
 export const TOKEN_HEADER = { 'X-Vault-Token': 'root' }
-
-interface ReadyFile {
-  readonly addresses: Readonly<Record<string, string>>
-  readonly vault_addr: string
-  readonly control: string
-  readonly ca_file?: string | null
-}
 
 export interface ServedCluster {
   readonly url: string
@@ -28,17 +17,10 @@ export interface ServedCluster {
   stop(): Promise<number | null>
 }
 
-export async function serve(...flags: readonly string[]): Promise<ServedCluster> {
-  const words = ['serve', '--port=0', '--json', '--root-token=root', '--lag=0ms', '--storage=memory', ...flags]
-  const child = spawn(process.execPath, [COMMAND, ...words], { stdio: ['ignore', 'pipe', 'inherit'] })
-  const exited = new Promise<number | null>((resolve) => child.once('exit', resolve))
-  const stop = (): Promise<number | null> => {
-    child.kill('SIGTERM')
-    return exited
-  }
+export async function serveForEvents(...flags: readonly string[]): Promise<ServedCluster> {
+  const { ready, end } = await serve({}, '--root-token=root', '--lag=0ms', '--storage=memory', ...flags)
+  const stop = (): Promise<number | null> => end('SIGTERM')
   onTestFinished(async () => void (await stop()))
-  const [line] = (await once(createInterface(child.stdout), 'line')) as [string]
-  const ready = JSON.parse(line) as ReadyFile
   const address = (node: string): string => ready.addresses[node] ?? ''
   return {
     url: ready.vault_addr,

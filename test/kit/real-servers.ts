@@ -1,0 +1,45 @@
+/** Starts a real Vault, OpenBao or proxy on loopback. */
+
+import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
+import { expect } from 'vitest'
+import { startTool } from './programs.ts'
+import { eventually } from './waiting.ts'
+
+// The command `bench` also starts real Raft clusters, so their launcher is a part of the product.
+export {
+  ask,
+  BAO,
+  freePort,
+  planListener,
+  startRealCluster,
+  VAULT,
+  type RealCluster,
+} from '@fourtwelve/benchmark/servers/real-cluster'
+
+/** Starts a proxy for the current test on a free port, and returns its URL once it answers for an unsealed Vault. */
+export async function startServer(writeCommand: (address: string) => readonly string[]) {
+  const address = `127.0.0.1:${await freePort()}`
+  const { printed } = startTool(writeCommand(address))
+  await eventually(async () => {
+    const response = await fetch(`http://${address}/v1/sys/health?perfstandbyok=true`).catch(() => null)
+    if (response?.ok !== true) throw new Error(`the server does not answer: ${printed.errors}`)
+  })
+  return { url: `http://${address}`, printed }
+}
+
+interface DevOptions {
+  readonly program?: string
+  /** Turns on TLS. The server writes its certificates into this folder. */
+  readonly tlsFolder?: string
+}
+
+/** Starts a server in dev mode for the current test, with the root token `root`, and returns its URL. */
+export async function startVault({ program = 'vault', tlsFolder }: DevOptions = {}): Promise<string> {
+  const address = `127.0.0.1:${await freePort()}`
+  const mode = tlsFolder === undefined ? ['-dev'] : ['-dev-tls', `-dev-tls-cert-dir=${tlsFolder}`]
+  const flags = ['-dev-root-token-id=root', '-dev-no-store-token', `-dev-listen-address=${address}`]
+  const { printed } = startTool([program, 'server', ...mode, ...flags])
+  // The server prints its root token after it has unsealed itself and mounted `secret/`.
+  await eventually(() => expect(printed.out, printed.errors).toContain('Root Token'))
+  return `${tlsFolder === undefined ? 'http' : 'https'}://${address}`
+}
