@@ -1,12 +1,11 @@
 /** The one property with which every client of the corpus is tested, as a user would write it. */
 
 import * as fc from 'fast-check'
-import { anyConditions, simulate } from 'fourtwelve'
+import { anyConditions, simulate, type SimulatedCluster } from 'fourtwelve'
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { JOB } from './clients/client.js'
-import { ForwardingClient } from './clients/styles.js'
 import type { CorpusClient } from './results.ts'
 
 type Options = Parameters<typeof simulate>[0]
@@ -23,38 +22,17 @@ const DEFAULT_REQUESTS = 10
 const CONFIG = parse(readFileSync(new URL('vault.yaml', import.meta.url), 'utf8')) as Options
 const FAULTS = ['step-down', 'crash', 'pause', 'partition', 'overload', 'rate-limit', 'redirect', 'lost-response']
 
-/** The corpus can be copied into an earlier release to compare the results, so it draws only faults that exist. */
-function isKnown(fault: string): boolean {
-  try {
-    anyConditions({ faults: [fault] } as Bounds)
-    return true
-  } catch {
-    return false
-  }
-}
-
-const KNOWN_FAULTS: readonly string[] = FAULTS.filter(isKnown)
-
-async function checkData(url: string, token: string): Promise<void> {
-  const root = new ForwardingClient({ url, deliver: () => {}, polls: 0 })
-  root.token = token
-  const find = async (path: string) => {
-    const reply = await root.retry({ method: 'GET', path: `secret/${path}` })
-    return reply.status === 404 ? null : (root.unwrap({ method: 'GET', path }, reply) as { data: Found }).data
-  }
-  assert.deepEqual((await find('data/counter'))?.data, { release: 8, job: JOB })
-  const app = (await find('data/app'))?.data
+function checkData({ readCommitted, listCommitted }: SimulatedCluster): void {
+  const readSecret = (name: string) =>
+    readCommitted(`secret/data/${name}`)?.['data'] as Record<string, unknown> | undefined
+  assert.deepEqual(readSecret('counter'), { release: 8, job: JOB })
+  const app = readSecret('app')
   assert.deepEqual([app?.['password'], app?.['release']], [PASSWORD, 8])
-  assert.equal(await find('data/request'), null)
-  const names = (await find('metadata/?list=true'))?.keys ?? []
+  assert.equal(readCommitted('secret/data/request'), null)
+  const names = listCommitted('secret/metadata')
   assert.ok(!names.includes('lock'))
-  if (names.includes('accounts/')) assert.equal((await find('metadata/accounts/?list=true'))?.keys?.length, 1)
-  if (names.includes('token')) assert.match(String((await find('data/token'))?.data?.['token']), /^hvs\./)
-}
-
-interface Found {
-  readonly data?: Readonly<Record<string, unknown>>
-  readonly keys?: readonly string[]
+  if (names.includes('accounts/')) assert.equal(listCommitted('secret/metadata/accounts').length, 1)
+  if (names.includes('token')) assert.match(String(readSecret('token')?.['token']), /^hvs\./)
 }
 
 /** Runs the client's job, and returns the passwords that it has handed on. */
@@ -70,15 +48,15 @@ async function findBounds(client: CorpusClient): Promise<Bounds> {
     await runJob(client, url)
     return requests().length
   })
-  return { faults: KNOWN_FAULTS, ...(count > DEFAULT_REQUESTS ? { requests: count } : {}) } as Bounds
+  return { faults: FAULTS, ...(count > DEFAULT_REQUESTS ? { requests: count } : {}) } as Bounds
 }
 
 /** Returns why the property fails with this seed of fast-check, or null if it holds. */
 async function findFailure(client: CorpusClient, seed: number): Promise<string | null> {
   const property = fc.asyncProperty(anyConditions(await findBounds(client)), (conditions) =>
-    simulate({ ...CONFIG, ...conditions }, async ({ url, token }) => {
-      assert.deepEqual(await runJob(client, url), [PASSWORD])
-      await checkData(url, token)
+    simulate({ ...CONFIG, ...conditions }, async (cluster) => {
+      assert.deepEqual(await runJob(client, cluster.url), [PASSWORD])
+      checkData(cluster)
     }),
   )
   const run = await fc.check(property, { seed, numRuns: RUNS, endOnFailure: true })

@@ -137,6 +137,18 @@ test('the property "no harm" of docs/guides/property-tests.md fails only for a j
   expect(out).toContain("'default'")
 })
 
+test('the check of stored data in docs/guides/property-tests.md fails only for a write that is repeated', async () => {
+  const page = readFileSync(join(ROOT, 'docs/guides/property-tests.md'), 'utf8')
+  const blocks = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code = '']) => code)
+  const example = blocks.find((code) => code.includes('readCommitted')) ?? ''
+  const correct = example.replace('numRuns: 300', `seed: 1, endOnFailure: true, numRuns: ${runs(30, 300)}`)
+  const twice = correct.replace(/.*await saveColor.*\n/, '$&$&')
+  writeFileSync(join(folder, 'stored.test.js'), `${blocks[0]}{\n${correct}}\n{\n${twice}}`)
+  const { out } = await run('npx vitest run stored.test.js -t "one new version"')
+  expect(out).toMatch(/Tests +1 failed \| 1 passed/)
+  expect(out).toContain('3 !== 2')
+})
+
 leaveToLong(() =>
   test('the model-based example is in the package, and passes', async () => {
     const example = 'node_modules/fourtwelve/packages/fourtwelve/examples/consistency.test.ts'

@@ -18,15 +18,22 @@ export interface SimulationRecorder {
   led(node: NodeId, term: Term, index: WalIndex): void
   resigned(node: NodeId, term: Term, index: WalIndex, chain: number): void
   recovered(state: NodeState): void
+  /** The last index that each node has committed as a leader. */
+  readonly commits: Map<NodeId, WalIndex>
 }
 
 export function createRecorder(now: () => Micros, observe: (record: HistoryRecord) => void): SimulationRecorder {
+  const commits = new Map<NodeId, WalIndex>()
   return {
+    commits,
     written(node, entries) {
       const t = now()
       for (const entry of entries) observe(entryRecord(t, node, entry))
     },
-    committed: (node, index) => observe({ kind: 'commit', t: now(), node, index }),
+    committed(node, index) {
+      commits.set(node, index)
+      observe({ kind: 'commit', t: now(), node, index })
+    },
     applied: (node, from, index, chain) => observe({ kind: 'apply', t: now(), node, from, index, chain }),
     led: (node, term, index) => observe({ kind: 'lead', t: now(), node, term, index }),
     resigned: (node, term, index, chain) => observe({ kind: 'resign', t: now(), node, term, index, chain }),

@@ -25,18 +25,29 @@ import {
   linkId,
   micros,
   NO_INDEX,
+  nodeId,
   runSettings,
   term,
+  walIndex,
+  type ClusterName,
   type LinkId,
   type Micros,
   type NodeId,
   type ReplicatedCluster,
   type ServedReply,
   type Term,
+  type VaultRequest,
   type WalEntry,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { persistedState, type PersistedState, bootstrapNode, recoverNode, type NodeState } from '@fourtwelve/vault-node'
+import {
+  persistedState,
+  type PersistedState,
+  bootstrapNode,
+  readCommitted,
+  recoverNode,
+  type NodeState,
+} from '@fourtwelve/vault-node'
 import { createRandomStreams } from './random-streams.ts'
 import { EVENT_KINDS, NO_NODE } from './event-heap.ts'
 import { createClientRequests } from './client-requests.ts'
@@ -60,6 +71,8 @@ export interface Simulation extends Cluster {
   readonly faults: ActiveFaults
   /** Runs all events up to and including the time `until`. Stops early if `stop` returns true after an event. */
   run(until: Micros, stop: () => boolean): void
+  /** Answers a read from what the cluster has committed, whatever its lag and faults. This does not change the run. */
+  readCommitted(cluster: ClusterName, request: VaultRequest): ServedReply
   events(): number
   fingerprint(): string
 }
@@ -128,6 +141,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
   /** Starts every node of a cluster with the same log. The first is active. */
   function begin(cluster: InitialCluster, entries: readonly WalEntry[], firstTerm: Term, now: Micros): void {
     const { first, nodes: members } = cluster
+    for (const id of members) recorder.commits.delete(id)
     recorder.written(first, entries)
     recorder.committed(first, entries.at(-1)?.index ?? NO_INDEX)
     for (const id of members) {
@@ -232,6 +246,18 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     links.refresh(id)
   }
 
+  function readCommittedIn(name: ClusterName, request: VaultRequest): ServedReply {
+    const { options: shared, nodes: members, initial } = clusterWith(nodeId(0, name))
+    const cluster = {
+      options: shared,
+      nodes: members.map((id) => nodeOf(id).state),
+      committed: walIndex(Math.max(...members.map((id) => recorder.commits.get(id) ?? NO_INDEX))),
+      rootToken: initial.rootToken,
+    }
+    // The read has its own random stream, so that the run's later tokens stay the same.
+    return readCommitted(cluster, request, micros(RUN_START + kernel.now()), options.crypto(random.stream('committed')))
+  }
+
   function nodeOf(id: NodeId): SimulatedNode {
     const node = nodes.get(id)
     if (node === undefined) throw new Error(`unknown node ${id}: this cluster has ${ids.join(', ')}`)
@@ -263,6 +289,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     events: kernel.events,
     fingerprint: kernel.fingerprint,
     run: kernel.run,
+    readCommitted: readCommittedIn,
     record: observe,
     inject: createFaultInjector({
       observe,

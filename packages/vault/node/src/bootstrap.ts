@@ -19,6 +19,7 @@ import { bootstrap, startTimeouts } from '@fourtwelve/raft'
 import { NO_REQUEST } from './messages/resolved-request.ts'
 import { defaultMounts } from './mounts/default-mounts.ts'
 import { openHaConnection } from './peers/ha-connection.ts'
+import { performAlone } from './perform-alone.ts'
 import { BUILT_IN_POLICIES } from './policy/built-in-policies.ts'
 import type { GenerationCounter } from './records/consistent-token.ts'
 import type { PrimaryPosition, ReplicationRole } from './records/replication-role.ts'
@@ -112,13 +113,7 @@ export function bootstrapCluster(
   }
 
   function perform(effects: readonly Effect[]): void {
-    for (const effect of effects) {
-      if (effect.kind === 'append') {
-        entries.push(...effect.entries)
-        perform(step(node, { kind: 'persisted', through: node.raft.log.lastIndex }, now, crypto))
-      } else if (effect.kind === 'reply') replies.push(effect.response)
-      else if (effect.kind === 'continue') perform(step(node, { kind: 'continue' }, now, crypto))
-    }
+    performAlone(node, effects, now, crypto, { entries, replies })
   }
 }
 

@@ -29,6 +29,7 @@ export { NO_REQUEST, type RequestId } from './messages/resolved-request.ts'
 export { decodePolicyText, parsePolicy } from './policy/parse-policy.ts'
 export { byPriority, matchesPath, pathPattern } from './policy/path-pattern.ts'
 export type { PathRule } from './policy/policy.ts'
+export { readCommitted } from './read-committed.ts'
 export { epochIn, epochOf } from './records/consistent-token.ts'
 export {
   followedPrimary,

@@ -9,6 +9,7 @@
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import { findAddress } from '../fixture/read-cluster-options.ts'
 import { testControl } from '../fixture/test-control.ts'
+import { createCommittedReaders } from './cluster/committed-data.ts'
 import { findAbandoned, publishRequests } from './cluster/request-log.ts'
 import { createServers, type Servers } from './cluster/servers.ts'
 import { createCluster, type ClusterOfRun } from './cluster/simulated-cluster.ts'
@@ -143,6 +144,7 @@ function exposeCluster(
   })
   return {
     ...methods,
+    ...createCommittedReaders(simulation),
     url,
     token: simulation.rootToken,
     addresses: Object.values(addresses),

@@ -60,6 +60,11 @@ export interface SimulatedRequest {
   readonly stale: boolean
 }
 
+export interface CommittedOptions {
+  /** The name of the cluster to read, if the run has several. Default: the first. */
+  readonly cluster?: string
+}
+
 export interface SimulatedCluster extends Omit<ControlMethods, 'reset'> {
   /** The URL of the load balancer, to be used as VAULT_ADDR. It is the same in every run. */
   readonly url: string
@@ -72,6 +77,13 @@ export interface SimulatedCluster extends Omit<ControlMethods, 'reset'> {
   /** Returns the requests that the program has sent so far, in order. */
   requests(this: void): readonly SimulatedRequest[]
   staleReads(this: void): readonly SimulatedRequest[]
+  /**
+   * Reads a path such as `secret/data/app` from the committed data, and returns the `data` of Vault's response, or null
+   * if nothing is stored there. No lag or fault affects the read. It is not a request, and does not change the run.
+   */
+  readCommitted(this: void, path: string, options?: CommittedOptions): Readonly<Record<string, unknown>> | null
+  /** Returns the committed keys below a path such as `secret/metadata`, in the same way as `readCommitted`. */
+  listCommitted(this: void, path: string, options?: CommittedOptions): readonly string[]
 }
 
 export type Program<Result> = (cluster: SimulatedCluster) => Result | PromiseLike<Result>

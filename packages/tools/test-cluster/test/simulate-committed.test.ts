@@ -1,0 +1,104 @@
+import { anyConditions, simulate, type SimulatedCluster, type SimulateOptions } from '@fourtwelve/test-cluster/fixture'
+import fc from 'fast-check'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { createClient, given } from './simulated-client.ts'
+
+const APP = 'secret/data/app'
+const readCount = ({ readCommitted }: SimulatedCluster, cluster?: string): number =>
+  readCommitted(APP, { cluster }).data.count
+const write = ({ url, token }: SimulatedCluster, count: number) => createClient(url, 10).write(token, count)
+
+async function send({ addresses, token }: SimulatedCluster, method: string, path: string, body = {}): Promise<void> {
+  const response = await fetch(`${addresses[0]}/v1/${path}`, {
+    method,
+    headers: { 'X-Vault-Token': token },
+    body: JSON.stringify(body),
+  })
+  expect(response.ok, await response.text()).toBe(true)
+}
+
+test('the read sees every acknowledged write under any faults, and does not change the run', async () => {
+  const run = (options: SimulateOptions, reads: boolean) =>
+    simulate({ ...options, given }, async (cluster) => {
+      for (const count of [1, 2, 3]) {
+        await write(cluster, count)
+        if (reads) expect(readCount(cluster)).toBe(count)
+      }
+      const token = await createClient(cluster.url, 10).logIn()
+      return [token, Math.random(), Date.now(), cluster.requests(), await cluster.history()]
+    })
+  const conditions = anyConditions({
+    faults: ['step-down', 'crash', 'pause', 'partition', 'rate-limit', 'lost-response'],
+    requests: 4,
+  })
+  const property = fc.asyncProperty(conditions, async (options) => {
+    expect(await run(options, true)).toEqual(await run(options, false))
+  })
+  await fc.assert(property, { seed: 1, numRuns: 10 })
+})
+
+test.each<[string, (cluster: SimulatedCluster) => Promise<unknown>]>([
+  ['all nodes are killed', (cluster) => Promise.all(['n0', 'n1', 'n2'].map((node) => cluster.kill(node)))],
+  ['the active node loses the write in a restart', (cluster) => cluster.restart('n0')],
+  ['the active node is sealed', (cluster) => cluster.condition('n0', 'sealed')],
+  ['the root token is revoked', (cluster) => send(cluster, 'POST', 'auth/token/revoke-self')],
+  ['a quota allows hardly any request', (cluster) => send(cluster, 'POST', 'sys/quotas/rate-limit/all', { rate: 0.1 })],
+])('the read sees a write after %s', (_, disturb) =>
+  simulate({ lag: '1m', given }, async (cluster) => {
+    await cluster.slowDisk('n0', '100ms')
+    await write(cluster, 1)
+    await disturb(cluster)
+    expect(readCount(cluster)).toBe(1)
+  }),
+)
+
+test('the read does not see a write that no majority has stored, also after a restore', () =>
+  simulate({ given }, async (cluster) => {
+    await cluster.backup()
+    await write(cluster, 1)
+    await cluster.restore()
+    for (const node of ['n1', 'n2']) await cluster.slowDisk(node, '100ms')
+    const writing = write(cluster, 2)
+    await sleep(50)
+    expect(readCount(cluster)).toBe(0)
+    await writing
+    expect(readCount(cluster)).toBe(2)
+  }))
+
+test.each(['vault', 'openbao'] as const)(
+  'on %s, it reads versions, lists and deletions, and returns copies',
+  (dialect) =>
+    simulate({ dialect, given }, async (cluster) => {
+      const { readCommitted, listCommitted } = cluster
+      await write(cluster, 1)
+      readCommitted(APP).data.count = 7
+      expect(readCommitted(APP)).toMatchObject({ data: { count: 1 }, metadata: { version: 2 } })
+      expect(readCommitted(`${APP}?version=1`).data).toEqual({ count: 0 })
+      expect(readCommitted('auth/userpass/users/ci').token_policies).toEqual(['app'])
+      expect(listCommitted('auth/token/accessors')).toHaveLength(1)
+      expect(['secret/metadata', 'secret/metadata/none/'].map((path) => listCommitted(path))).toEqual([['app'], []])
+      await send(cluster, 'DELETE', APP)
+      expect([readCommitted(APP), readCommitted('secret/data/none')]).toEqual([null, null])
+    }),
+)
+
+test('each of several clusters has its own committed data', () =>
+  simulate({ clusters: 2, given }, async (cluster) => {
+    await cluster.lag('east->west', '1s')
+    await send(cluster, 'POST', APP, { data: { count: 1 } })
+    expect([readCount(cluster), readCount(cluster, 'west')]).toEqual([1, 0])
+    await sleep(2_000)
+    expect(readCount(cluster, 'west')).toBe(1)
+    expect(() => readCount(cluster, 'north')).toThrow('use one of east, west')
+  }))
+
+test.each([
+  ['secret/app', 'Invalid path for a versioned K/V'],
+  ['secrets/data/app', 'no handler for route'],
+  ['/v1/secret/data/app', 'without /v1/'],
+  ['secret/metadata?list=true', 'use listCommitted'],
+  [undefined, 'give a path'],
+])('the path %s is an error, not a missing secret', async (path, message) => {
+  await expect(simulate({ given }, ({ readCommitted }) => readCommitted(path))).rejects.toThrow(message)
+})
