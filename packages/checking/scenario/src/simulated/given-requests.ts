@@ -40,11 +40,12 @@ export class GivenError extends Error {}
 
 /**
  * Returns Vault's warnings, such as one about an unknown field. Throws GivenError for the first reply with an error.
- * `replies` are in the order of `requests`.
+ * `replies` are in the order of `requests`. `explain` returns further sentences about an error.
  */
 export function checkGivenReplies(
   requests: readonly GivenRequest[],
   replies: readonly Pick<ServedReply, 'reply'>[],
+  explain: (errors: readonly string[]) => readonly string[] = () => [],
 ): readonly string[] {
   return requests.flatMap(({ place, method, path }, at) => {
     const reply = replies[at]?.reply
@@ -56,7 +57,7 @@ export function checkGivenReplies(
     }
     const errors = textsOf(reply.body?.['errors'])
     const isMounted = !errors.some((error) => error.startsWith('no handler for route'))
-    const fix = isMounted ? 'correct its data' : enableFirst(path)
+    const fix = isMounted ? ['correct its data', ...explain(errors)].join('. ') : enableFirst(path)
     throw new GivenError(
       `${place}: given: ${method} ${path} returned ${reply.status} (${joinErrors(errors)}): ${fix}`,
       { cause: joinErrors(errors) },

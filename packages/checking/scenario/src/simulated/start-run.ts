@@ -14,6 +14,7 @@ import type { FinishedJob } from '../evaluate/jobs.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { prepareRun, type OnExchange, type ScenarioRun } from '../run/scenario.ts'
 import { checkGivenReplies, givenRequests } from './given-requests.ts'
+import { explainJwtDate } from './jwt-date.ts'
 
 export interface Listeners {
   /** Receives each record of the history. */
@@ -55,7 +56,8 @@ export function startRun(
     observe?.(record)
   })
   const simulation = createSimulation(options, bootstrapCache)
-  for (const warning of checkGivenReplies(givenRequests(scenario.given), simulation.given)) warn?.(warning)
+  for (const warning of checkGivenReplies(givenRequests(scenario.given), simulation.given, explainJwtDate))
+    warn?.(warning)
   let ended: ScenarioRun | null = null
   prepared.start({ ...simulation, isLean }, (run) => {
     ended = run

@@ -6,6 +6,7 @@
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { formatDuration, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import { describeLag, type LagModel } from '@fourtwelve/runtime-contract'
+import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { showControlCharacters } from '@fourtwelve/text'
 import type { LoggedRequest } from './cluster/request-log.ts'
 import { isNodeFault, WORST_CASE } from './conditions/conditions.ts'
@@ -56,7 +57,15 @@ export const describeRequest = ({ number, method, path, node }: LoggedRequest): 
   `request ${number} (${nameRequest(method, path)}${node === null ? '' : ` on ${node}`})`
 
 export function createRunError({ problem, ...cause }: Failure, run: FailedRun): Error {
-  const lines = [`simulate: ${problem}`, '', 'Conditions:', ...listConditions(run).map(indent), ...listEvents(run)]
+  const advice = explainJwtDate(run.log.map(({ note }) => note))
+  const lines = [
+    `simulate: ${problem}`,
+    ...advice,
+    '',
+    'Conditions:',
+    ...listConditions(run).map(indent),
+    ...listEvents(run),
+  ]
   return new Error(`${lines.join('\n')}\n`, cause)
 }
 

@@ -12,7 +12,7 @@ import {
   type Distribution,
   type ReplicatedClusterState,
 } from '@fourtwelve/runtime-contract'
-import { checkGivenReplies, givenRequests } from '@fourtwelve/scenario/simulated'
+import { checkGivenReplies, explainJwtDate, givenRequests } from '@fourtwelve/scenario/simulated'
 import {
   createFakeCrypto,
   createRandomStreams,
@@ -82,7 +82,7 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
     },
   }
   const simulation = createSimulation(options, BOOTSTRAPS)
-  const warnings = checkGivenReplies(given, simulation.given)
+  const warnings = checkGivenReplies(given, simulation.given, explainJwtDate)
   if (warned !== settings.given) warnings.forEach(warn)
   warned = settings.given
 
