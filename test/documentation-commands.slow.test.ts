@@ -140,7 +140,7 @@ test.each(FILES)(
 )
 
 test(
-  'npm start prints at most 60 lines, and ends with what to try next',
+  'npm start shows live requests in at most 60 lines, and ends with what to try next',
   () => {
     const out = execFileSync('npm', ['start'], {
       cwd: ROOT,
@@ -148,6 +148,11 @@ test(
       encoding: 'utf8',
     })
     expect(out.split('\n').length).toBeLessThanOrEqual(60)
+    const lookups = Array.from(out.matchAll(/n1 +GET auth\/token\/lookup-self +(\d+) +(n\d)/g), ([, ...cells]) =>
+      cells.join(' '),
+    )
+    expect(lookups).toEqual(['412 n1', '200 n1', '200 n0', '200 n1'])
+    expect(out).toMatch(/--live[^]*\nPASS {2}3 files/)
     expect(out.endsWith(readFileSync(join(ROOT, 'scenarios/next-steps.txt'), 'utf8'))).toBe(true)
   },
   TIMEOUT_MS,

@@ -14,6 +14,7 @@ export interface RunOptions {
   readonly strict?: true
   readonly json?: true
   readonly verbose?: true
+  readonly steps?: true
   readonly junit?: string
   readonly report?: string
   readonly history?: string
@@ -60,7 +61,7 @@ function checkAgainst(options: RunOptions): void {
     throw new UserError(
       `--against cannot be used with --${recording}, because a real server does not report what its nodes do: use --json or --junit`,
     )
-  const other = find('live', 'twice', 'mutant', 'updateExpected')
+  const other = find('live', 'steps', 'twice', 'mutant', 'updateExpected')
   if (other !== undefined) throw new UserError(`--against cannot be used with --${other}`)
 }
 

@@ -63,6 +63,8 @@ export async function runLive(
       throw error
     })
     await new Promise((resolve) => setTimeout(resolve, LAST_RECORDS_MS))
+    // On a busy machine, a thread may not have sent its records in that time.
+    await serving.cluster.collectRecords()
     await cluster.close()
     const first: HistoryRecord = {
       kind: 'run',

@@ -79,10 +79,10 @@ test.each(['compare', 'sweep --over lag=1s,2s', 'playground', 'fuzz', 'export', 
   },
 )
 
-test('the patterns of npm start find nine bundled scenarios', async () => {
+test('the pattern of npm start finds three bundled scenarios', async () => {
   const manifest = readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8')
   const patterns = manifest.match(/(?<=\\")scenarios\/[^\\]+/g) ?? []
-  expect(await expand('scenarios', ...patterns)).toHaveLength(9)
+  expect(await expand('scenarios', ...patterns)).toHaveLength(3)
   expect(await expand('scenarios', 'scenarios\\2[23]*')).toHaveLength(2)
 })
 

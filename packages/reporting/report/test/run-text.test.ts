@@ -32,14 +32,14 @@ answer: No, since Vault 1.10.5. Older versions did.
 steps: [{ get: sys/health, node: n0, expect: 200 }]
 `)
 
-  it('prints the question and the whole answer', () => {
+  it('prints the question and what was checked, but not the answer', () => {
     const line = runLine(handMadeRun({ scenario }), { ...plain, label: '14' })
-    expect(line).toBe('✓ 14  Is it rejected?\n      The file says: No, since Vault 1.10.5. Older versions did.\n')
+    expect(line).toBe('✓ 14  Is it rejected?\n      Checked 2 responses and 2 invariants.\n')
   })
 
-  it('prints no answer if the run did not pass', () => {
+  it('lists no checks if the run did not pass', () => {
     const line = runLine(handMadeRun({ scenario, steps: [FAILED_STEP] }), { ...plain, label: '14' })
-    expect(line).not.toContain('The file says')
+    expect(line).not.toContain('Checked')
     expect(line).toContain(repro)
   })
 })
@@ -47,7 +47,7 @@ steps: [{ get: sys/health, node: n0, expect: 200 }]
 describe('runText', () => {
   it('prints the steps, the answer and last the verdict, and the other figures with --verbose', () => {
     const text = runText(handMadeRun(), { style: PLAIN, repro })
-    expect(text).toMatch(/412 required #20, applied #16[^]*\nThe file says: 412 until/)
+    expect(text).toMatch(/412 required #20, applied #16[^]*\nThe file's answer: 412 until/)
     expect(lastLine(text)).toMatch(/^PASS {2}(\d) of \1 expectations passed, no invariant violated\.$/)
     expect(text).not.toContain('fingerprint')
     expect(runText(handMadeRun(), plain)).toContain('seed 42, 11s simulated, 421 events, fingerprint a0d3495acb908e42')

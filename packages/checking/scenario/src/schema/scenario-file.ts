@@ -45,7 +45,11 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       .optional()
       .describe('The name of the scenario in its results. Default: the name of the file.'),
     question: z.string().min(1).optional().describe('The question that the scenario answers.'),
-    answer: z.string().min(1).optional().describe('The answer to `question`. `run` prints it if the scenario passes.'),
+    answer: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('The answer to `question`. `run` prints it if the scenario passes, and is the only file.'),
     dialect: dialectKey,
     seed: z
       .int()

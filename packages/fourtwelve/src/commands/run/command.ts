@@ -51,7 +51,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
   program
     .command('run')
     .description(
-      'Runs scenarios on a simulated cluster and checks the results. With several files, it prints a summary of each, and the details of those that did not pass.',
+      'Runs scenarios on a simulated cluster and checks the results. With several files, it prints what was checked in each, and the details of those that did not pass.',
     )
     .argument('<file...>', 'scenario files, or patterns such as *.yaml')
     .option('--lag <lag>', 'replication lag instead of the one in the file: 1.5s, or a range such as 300ms..3s')
@@ -75,6 +75,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       `with --against: the most requests a second to each address (default: ${DEFAULT_RATE}, or less under a quota)`,
       readRate,
     )
+    .option('--steps', 'print only the steps of each file, with all responses, and what was checked')
     .option('--verbose', 'print all steps, figures, lags and invariants of each scenario')
     .option('--json', 'print one line of JSON for each file')
     .option('--report <file>', 'write a page that shows the run, and works offline')
@@ -114,10 +115,10 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     throw new UserError('--report is for one scenario: run the others separately')
   const page = openReport(options.report, io)
   const results: FileResult[] = []
-  const isList = files.length > 1 && options.verbose !== true
+  const isList = (files.length > 1 || options.steps === true) && options.verbose !== true
   const label = labelsOf(files)
   for (const [at, file] of files.entries()) {
-    if (at > 0 && !isList && options.json !== true) io.stdout.write('\n')
+    if (at > 0 && (!isList || options.steps === true) && options.json !== true) io.stdout.write('\n')
     results.push(
       await runFile(file, {
         io,
@@ -133,7 +134,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   junit?.write(junitXml(results.map(({ suite }) => suite)))
   junit?.close()
   const codes = results.map(({ code }) => code)
-  if (files.length > 1 && options.json !== true) {
+  if ((files.length > 1 || isList) && options.json !== true) {
     const time = ` in ${((io.now() - began) / 1000).toFixed(1)}s`
     io.stdout.write(`\n${formatFilesVerdict(results, time, textStyle(io.stdout, io.env))}`)
   }

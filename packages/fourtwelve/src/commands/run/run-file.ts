@@ -222,5 +222,7 @@ function print(
     isVerbose: options.verbose === true,
     isStrict: options.strict === true,
   }
-  stdout.write(label === null ? runText(report, text) : runLine(report, { ...text, label }))
+  stdout.write(
+    label === null ? runText(report, text) : runLine(report, { ...text, label, showsSteps: options.steps === true }),
+  )
 }

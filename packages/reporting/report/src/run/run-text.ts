@@ -24,7 +24,7 @@ import { lagTable } from './lag-table.ts'
 import { listRejectionHints, rejectionLines } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
-import { countExpectations, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
+import { countExpectations, describeChecks, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
 import { fitSteps, stepsTable } from './steps-table.ts'
 import { CHECK_ALL_JOBS, suggestCheck } from './unchecked-jobs.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
@@ -133,7 +133,7 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
     ],
     formatJob(verdict, options, Infinity, style),
     answer.length === 0 && hasOtherAnswer
-      ? wrapText(`The file says, but this run does not confirm: ${scenario.answer}`, textWidth(style))
+      ? wrapText(`The file's answer, which this run does not confirm: ${scenario.answer}`, textWidth(style))
       : answer,
   ]
 }
@@ -145,7 +145,7 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
 function formatAnswer(report: RunReport, { status }: RunVerdict, options: RunTextOptions, style: TextStyle): Section {
   const { answer } = report.scenario
   if (answer === null || status !== 'pass' || options.isChanged === true || countExpectations(report) === 0) return []
-  return wrapText(`The file says: ${answer}`, textWidth(style))
+  return wrapText(`The file's answer: ${answer}`, textWidth(style))
 }
 
 function formatJob({ jobs }: RunVerdict, { wrongJobs = [] }: RunTextOptions, room: number, style: TextStyle): Section {
@@ -189,11 +189,13 @@ const explainTerms = (text: string, style: TextStyle): readonly string[] =>
 export interface RunLineOptions extends RunTextOptions {
   /** The label that identifies the scenario at the start of its entry. */
   readonly label: string
+  /** Whether the entry shows all steps, instead of only those that failed. */
+  readonly showsSteps?: boolean
 }
 
 /**
- * Formats the short entry for one file when several files are run. It shows the scenario's question, followed by its
- * answer or by what went wrong.
+ * Formats the short entry for one file when several files are run. It shows the scenario's question, followed by what
+ * was checked or by what went wrong. The file's `answer` is left out, because it is not a result of the run.
  */
 export function runLine(report: RunReport, options: RunLineOptions): string {
   const { style, repro, label } = options
@@ -205,7 +207,7 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
   const inner: TextStyle = { ...style, columns: style.columns - 2 }
   const failed = run.steps.filter((step) => step.verdict === 'fail' || step.verdict === 'inconclusive')
   const evidence = [
-    ...fitSteps(failed, JOB_LINES_MAX, inner),
+    ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
     ...formatJob(verdict, options, JOB_LINES_MAX, inner),
     ...listRunWarnings(report).flatMap((warning) => formatWarning(warning, inner)),
@@ -213,11 +215,12 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
       ? []
       : [formatHint(`repeat it: ${repro}`, inner), ...formatVerdict(verdict.status, verdict.text, inner)]),
   ]
-  const answer = formatAnswer(report, verdict, options, { ...style, columns: textWidth(style, indent.length) })
+  const checks = verdict.status === 'pass' ? wrapText(describeChecks(report), textWidth(style, indent.length)) : []
   return [
     `${formatMark(verdict.status, style)} ${style.dim(label)}  ${style.bold(first)}`.trimEnd(),
-    ...[...rest.map(style.bold), ...answer].map((line) => indent + line),
+    ...rest.map((line) => indent + style.bold(line)),
     ...evidence.map((line) => `  ${line}`),
+    ...checks.map((line) => indent + line),
     '',
   ].join('\n')
 }

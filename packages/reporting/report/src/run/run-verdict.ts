@@ -3,6 +3,7 @@
 import { strandsClients } from '@fourtwelve/comparison'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
+import { explainRejectedJwts } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import {
   createCountReader,
@@ -81,19 +82,39 @@ export const countExpectations = ({ run, evaluation }: RunReport): number =>
   evaluation.mustHappen.length
 
 function describePass(report: RunReport, wrong: readonly JobGroup[]): string {
-  const { jobs } = report.run.measurements.counts()
   const expectations = countExpectations(report)
   const met =
     expectations === 0
       ? 'No invariant was violated.'
       : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
-  if (wrong.length > 0)
-    return `${describeJobGroups(wrong, report.scenario, createCountReader(report))}, which the file allows. ${met}`
-  return jobs === 0 ? met : `${countOutOf(jobs, jobs, 'job')} succeeded. ${met}`
+  return [...describePassingJobs(report, wrong), met].join(' ')
 }
 
-export function listRunWarnings({ scenario, run, evaluation }: RunReport): readonly string[] {
-  const notes = evaluation.invariants.flatMap((invariant) => invariant.notes ?? [])
+/** Returns a sentence about the jobs of a passing run, or nothing if the run has no jobs. */
+function describePassingJobs(report: RunReport, wrong: readonly JobGroup[]): readonly string[] {
+  const { jobs } = report.run.measurements.counts()
+  if (wrong.length > 0)
+    return [`${describeJobGroups(wrong, report.scenario, createCountReader(report))}, which the file allows.`]
+  return jobs === 0 ? [] : [`${countOutOf(jobs, jobs, 'job')} succeeded.`]
+}
+
+/** Says what a passing run has checked, as in `Checked 3 responses, http_412 == 1 and 12 invariants.` */
+export function describeChecks(report: RunReport): string {
+  const { scenario, run, evaluation } = report
+  const responses = run.steps.filter(({ verdict }) => verdict === 'pass').length
+  const invariants = evaluation.invariants.filter(({ verdict }) => verdict === 'held').length
+  const checks = [
+    ...(responses === 0 ? [] : [count(responses, 'response')]),
+    ...[...evaluation.thresholds, ...evaluation.mustHappen].map(({ text }) => text),
+    count(invariants, 'invariant'),
+  ]
+  const jobs = describePassingJobs(report, listWrongJobs(scenario, createCountReader(report)))
+  return [...jobs, `Checked ${joinWords(checks)}.`].join(' ')
+}
+
+export function listRunWarnings(report: RunReport): readonly string[] {
+  const { scenario, run, evaluation } = report
+  const notes = [...evaluation.invariants.flatMap((invariant) => invariant.notes ?? []), ...explainRejectedJwts(report)]
   if (evaluation.verdict !== 'pass') return notes
   const finalChecks = evaluation.invariants.filter(({ name }) => name === 'majority-progress' || name === 'convergence')
   const isLivenessUnknown = killsForever(scenario) && finalChecks.every(({ verdict }) => verdict !== 'held')
