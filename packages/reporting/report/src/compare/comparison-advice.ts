@@ -30,6 +30,7 @@ import {
 } from '@fourtwelve/comparison'
 import { dialectOf, formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
+import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, joinWords } from '@fourtwelve/text'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
@@ -219,7 +220,7 @@ function explainRefusal({ failsWithoutLag: totals }: ComparisonReport): string {
   const cause =
     totals.unsupported.length > 0
       ? `They need ${totals.unsupported.join(', ')}, which is not simulated.`
-      : `Most get ${findMainError(totals)}.`
+      : [`Most get ${findMainError(totals)}.`, ...explainJwtDate(Object.keys(totals.rejections))].join(' ')
   return `${totals.failed} of ${count(totals.jobs, 'job')} fail even without lag. ${cause} Correct the workload first: \`run --verbose\` shows each request.`
 }
 
