@@ -224,6 +224,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
     'checking/scenario/src/schema/strict-object.ts',
     'reporting/page/src/frame/come-alive.ts',
     'tools/grader/src/watchdog.ts',
+    'tools/test-cluster/src/simulate/cluster/committed-data.ts',
     'fourtwelve/src/page/write-page.ts',
     'fourtwelve/src/commands/sweep/legacy-parts.ts',
     'fourtwelve/src/terminal/version.ts',

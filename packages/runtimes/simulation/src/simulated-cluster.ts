@@ -25,32 +25,22 @@ import {
   linkId,
   micros,
   NO_INDEX,
-  nodeId,
   runSettings,
   term,
-  walIndex,
-  type ClusterName,
   type LinkId,
   type Micros,
   type NodeId,
   type ReplicatedCluster,
   type ServedReply,
   type Term,
-  type VaultRequest,
   type WalEntry,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import {
-  persistedState,
-  type PersistedState,
-  bootstrapNode,
-  readCommitted,
-  recoverNode,
-  type NodeState,
-} from '@fourtwelve/vault-node'
+import { persistedState, type PersistedState, bootstrapNode, recoverNode, type NodeState } from '@fourtwelve/vault-node'
 import { createRandomStreams } from './random-streams.ts'
 import { EVENT_KINDS, NO_NODE } from './event-heap.ts'
 import { createClientRequests } from './client-requests.ts'
+import { createCommittedReader, type CommittedReader } from './committed-reader.ts'
 import { createClusters, type BootstrapCache, type InitialCluster } from './create-clusters.ts'
 import type { GateTimer } from './gate-timer.ts'
 import { createKernel } from './kernel.ts'
@@ -72,7 +62,7 @@ export interface Simulation extends Cluster {
   /** Runs all events up to and including the time `until`. Stops early if `stop` returns true after an event. */
   run(until: Micros, stop: () => boolean): void
   /** Answers a read from what the cluster has committed, whatever its lag and faults. This does not change the run. */
-  readCommitted(cluster: ClusterName, request: VaultRequest): ServedReply
+  readonly readCommitted: CommittedReader
   events(): number
   fingerprint(): string
 }
@@ -246,18 +236,6 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     links.refresh(id)
   }
 
-  function readCommittedIn(name: ClusterName, request: VaultRequest): ServedReply {
-    const { options: shared, nodes: members, initial } = clusterWith(nodeId(0, name))
-    const cluster = {
-      options: shared,
-      nodes: members.map((id) => nodeOf(id).state),
-      committed: walIndex(Math.max(...members.map((id) => recorder.commits.get(id) ?? NO_INDEX))),
-      rootToken: initial.rootToken,
-    }
-    // The read has its own random stream, so that the run's later tokens stay the same.
-    return readCommitted(cluster, request, micros(RUN_START + kernel.now()), options.crypto(random.stream('committed')))
-  }
-
   function nodeOf(id: NodeId): SimulatedNode {
     const node = nodes.get(id)
     if (node === undefined) throw new Error(`unknown node ${id}: this cluster has ${ids.join(', ')}`)
@@ -289,7 +267,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     events: kernel.events,
     fingerprint: kernel.fingerprint,
     run: kernel.run,
-    readCommitted: readCommittedIn,
+    readCommitted: createCommittedReader(options, { clusters, nodeOf, recorder, now: kernel.now }),
     record: observe,
     inject: createFaultInjector({
       observe,

@@ -34,6 +34,7 @@ import type { ServiceTimes, SimulationOptions } from './simulation-options.ts'
 
 /** Simulated time 0 on the clocks of the nodes: 2026-01-01T00:00:00Z. */
 export const RUN_START: Micros = micros(1_767_225_600_000_000)
+export const RUN_START_DATE = '2026-01-01'
 
 interface Copying {
   readonly from: ClusterName

@@ -1,9 +1,6 @@
 /** Explains why a simulation rejects a JWT that is valid today. Vault's own error text does not name the date. */
 
-import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { RUN_START } from '@fourtwelve/simulation'
-
-const START_DATE = new Date(RUN_START / MICROS_PER_MS).toISOString().slice(0, 10)
+import { RUN_START_DATE } from '@fourtwelve/simulation'
 
 /** Returns advice if one of these errors of a simulated cluster is about the times in a JWT, and otherwise nothing. */
 export function explainJwtDate(errors: readonly string[]): readonly string[] {
@@ -11,6 +8,6 @@ export function explainJwtDate(errors: readonly string[]): readonly string[] {
   if (claims.length === 0) return []
   const fix = claims[0] === 'exp' ? 'exp is after the end of the run' : 'nbf and iat are before that date'
   return [
-    `The simulated clock starts on ${START_DATE}. Use a JWT whose ${fix}, as in the bundled scenarios 57 (JWT) and 58 (Kubernetes).`,
+    `The simulated clock starts on ${RUN_START_DATE}. Use a JWT whose ${fix}, as in the bundled scenarios 57 (JWT) and 58 (Kubernetes).`,
   ]
 }

@@ -129,11 +129,19 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     expect((await run('a.yaml', 'silent.yaml', 'slow.yaml')).code).toBe(2)
   })
 
-  it('prints one line per file, and the failed steps', async () => {
+  it('with --steps, prints every response and no answer', async () => {
+    const { code, out } = await command(['run', '--steps', 'scenarios/54-new-token-on-held-standby.yaml'])
+    expect(code).toBe(0)
+    expect(out).toMatch(/lookup-self +412[^]*lookup-self +200.*\n +Checked 3 responses.*\n\nPASS/)
+    expect(out).not.toContain('The standby returns 412')
+  })
+
+  it('prints what was checked in each file, and the failed steps', async () => {
     const { out } = await run('a.yaml', 'silent.yaml', 'fails.yaml')
     const lines = out.split('\n')
     expect(lines[0]).toBe('✓ a       What does a standby return for a token that it has not applied?')
-    expect(lines[1]).toBe('? silent  What does a standby return for a token that it has not applied?')
+    expect(lines[1]).toMatch(/^ +Checked 3 responses, http_412 >= 1 and \d+ invariants\.$/)
+    expect(lines[2]).toBe('? silent  What does a standby return for a token that it has not applied?')
     expect(out).not.toContain('wait until n1 has caught up')
     expect(out).toContain('✗ expected status 200, got 412 (required #15, applied #11)')
     expect(out).toContain('npx fourtwelve run fails.yaml --seed 42\n  FAIL  1 of 4 steps failed.\n')

@@ -71,6 +71,7 @@ test('compare gives the advice', async () => {
 
 test('simulate gives the advice', async () => {
   const run = simulate({ given }, async ({ url }) => {
+    expect(ADVICE).toContain(new Date().toISOString().slice(0, 10))
     const response = await fetch(`${url}/v1/${login.put}`, { method: 'POST', body: JSON.stringify(login.body) })
     expect(response.status).toBe(200)
   })
