@@ -1,6 +1,7 @@
 /** Prints the result of `fuzz FILE`, and writes the counterexample, if there is one, to a scenario file. */
 
 import { applyCurrentWording } from '@fourtwelve/report'
+import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import {
   JOB_TERMS,
   count,
@@ -104,6 +105,7 @@ function describeRuns(result: FileResult): readonly string[] {
 }
 
 const listWarnings = ({ finding, verdict, on_standbys }: FileResult): readonly string[] => [
+  ...explainJwtDate(finding === null ? [] : [finding.sentence]),
   ...(finding !== null && finding.lag_ms > 0
     ? ['A shorter lag is not proven safe: another job or route may fail much sooner.']
     : []),

@@ -69,6 +69,10 @@ test('compare gives the advice', async () => {
   expect(await print('compare', copyScenario(KUBERNETES, FRESH), '--only', 'none', '--jobs', '1')).toContain(ADVICE)
 })
 
+test('fuzz gives the advice', async () => {
+  expect(await print('fuzz', copyScenario(JWT, FRESH), '--seeds', '1..1', '--jobs', '1')).toContain(ADVICE)
+})
+
 test('simulate gives the advice', async () => {
   const run = simulate({ given }, async ({ url }) => {
     expect(ADVICE).toContain(new Date().toISOString().slice(0, 10))
