@@ -1,5 +1,6 @@
 /** Random choices. Every call takes at least one number from the stream. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import type { Random } from '@fourtwelve/runtime-contract'
 
 export interface Dice {
@@ -20,7 +21,7 @@ export const diceOf = (random: Random): Dice => ({
   between: (least, most) => least + random.below(most - least + 1),
   pick: (from) => from[random.below(from.length)] as (typeof from)[number],
   weighted(from) {
-    const total = from.reduce((sum, [, weight]) => sum + weight, 0)
+    const total = sumBy(from, ([, weight]) => weight)
     let at = random.unit() * total
     for (const [what, weight] of from) {
       if (weight > 0 && at < weight) return what

@@ -26,6 +26,7 @@ import { dirname } from 'node:path'
 import { withDialect, type DialectFlag } from '../inputs/dialect-option.ts'
 import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
+import { readInteger } from '../terminal/read-integer.ts'
 
 export interface ServeFlags extends TlsChoice, DialectFlag {
   readonly clusters?: number
@@ -152,23 +153,14 @@ export const storageOf = ({ storage, dataDir }: ServeFlags): StorageMode =>
 export const derivedPort = (given: number | undefined, port: number, offset: number): number =>
   given ?? (port === 0 ? 0 : port + offset)
 
-export function readPort(text: string): number {
-  const port = Number(text)
-  if (/^\d{1,5}$/.test(text) && port <= PORT_MAX) return port
-  throw new InvalidArgumentError(`Use an integer from 0 (any free port) to ${PORT_MAX}.`)
-}
+export const readPort = (text: string): number =>
+  readInteger(text, { min: 0, max: PORT_MAX, form: /^\d{1,5}$/, range: `0 (any free port) to ${PORT_MAX}` })
 
-export function readClusters(text: string): number {
-  const clusters = Number(text)
-  if (/^\d$/.test(text) && clusters >= 1 && clusters <= SERVE_CLUSTERS_MAX) return clusters
-  throw new InvalidArgumentError(`Use an integer from 1 to ${SERVE_CLUSTERS_MAX}.`)
-}
+export const readClusters = (text: string): number =>
+  readInteger(text, { min: 1, max: SERVE_CLUSTERS_MAX, form: /^\d$/ })
 
-export function readStandbys(text: string): number {
-  const standbys = Number(text)
-  if (/^\d{1,2}$/.test(text) && standbys <= STANDBYS_MAX) return standbys
-  throw new InvalidArgumentError(`Use an integer from 0 to ${STANDBYS_MAX}.`)
-}
+export const readStandbys = (text: string): number =>
+  readInteger(text, { min: 0, max: STANDBYS_MAX, form: /^\d{1,2}$/ })
 
 export function oneOf<W extends string>(words: readonly W[]): (text: string) => W {
   return (text) => {

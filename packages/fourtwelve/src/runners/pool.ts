@@ -1,6 +1,7 @@
 /** A pool of threads, each of which runs one workload at a time. */
 
 import { countRunsInRound, type JobTotals } from '@fourtwelve/comparison'
+import { sumBy } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { setFlagsFromString } from 'node:v8'
@@ -43,8 +44,7 @@ function unwrap(result: WorkloadResult): JobTotals {
 const JOBS_IN_THIS_THREAD_MAX = 500
 
 export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean =>
-  Math.max(runs, countRunsInRound(scenario)) *
-    scenario.clients.reduce((jobs, { flowsMax }) => jobs + (flowsMax ?? Infinity), 0) <=
+  Math.max(runs, countRunsInRound(scenario)) * sumBy(scenario.clients, ({ flowsMax }) => flowsMax ?? Infinity) <=
   JOBS_IN_THIS_THREAD_MAX
 
 /**

@@ -1,7 +1,8 @@
 /** `--jobs N` */
 
-import { InvalidArgumentError, Option } from 'commander'
+import { Option } from 'commander'
 import { availableParallelism } from 'node:os'
+import { ANY_NOTATION, readInteger } from './read-integer.ts'
 
 const JOBS_MAX = 256
 
@@ -10,8 +11,4 @@ export function jobsOption(): Option {
   return new Option('--jobs <n>', 'number of threads').argParser(readJobs).default(cores, `one for each core: ${cores}`)
 }
 
-function readJobs(text: string): number {
-  const jobs = Number(text)
-  if (Number.isInteger(jobs) && jobs >= 1 && jobs <= JOBS_MAX) return jobs
-  throw new InvalidArgumentError(`Use an integer from 1 to ${JOBS_MAX}.`)
-}
+const readJobs = (text: string): number => readInteger(text, { min: 1, max: JOBS_MAX, form: ANY_NOTATION })

@@ -17,4 +17,4 @@ export { errorResponse, jsonResponse, type HttpResponse } from './server/http-re
 export { readVaultHeaders } from './server/request-headers.ts'
 export type { HttpRequest } from './server/request-reader.ts'
 export { CERTIFICATE_HEADER, debugHeaders, parseDebugHeaders } from './wire/debug-headers.ts'
-export { chooseWorstNode, isRead } from './worst-case.ts'
+export { chooseWorstNode } from './worst-case.ts'

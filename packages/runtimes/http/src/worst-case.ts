@@ -4,12 +4,8 @@
  */
 
 import { activeNode, type ClusterState, type NodeControlState } from '@fourtwelve/runtime-contract'
-import { clusterOf, linkEnds } from '@fourtwelve/protocol'
+import { clusterOf, isReadMethod, linkEnds } from '@fourtwelve/protocol'
 import type { HttpRequest } from './server/request-reader.ts'
-
-const READ_METHODS: ReadonlySet<string> = new Set(['GET', 'LIST', 'HEAD'])
-
-export const isRead = (method: string): boolean => READ_METHODS.has(method)
 
 /** Scripts wait until this path returns 200, which by default it does only on the active node. */
 const HEALTH_CHECK = /^\/v1\/sys\/health(?:\?|$)/
@@ -38,6 +34,6 @@ export function chooseWorstNode(
   const [standby] = running
     .filter((each) => each.role === 'performance-standby' && !each.paused && each.condition === 'normal')
     .toSorted((a, b) => (a.applied ?? 0) - (b.applied ?? 0) || isHeld(b) - isHeld(a))
-  const prefersStandby = isRead(method) && !HEALTH_CHECK.test(target)
+  const prefersStandby = isReadMethod(method) && !HEALTH_CHECK.test(target)
   return (prefersStandby ? (standby ?? active) : (active ?? standby)) ?? running[0] ?? null
 }

@@ -102,6 +102,7 @@ export {
   SNAPSHOT_BYTES_MAX,
   SNAPSHOT_MIB_MAX,
   SNAPSHOT_TYPE,
+  isSuccessStatus,
   type ForwardCause,
   type ServeInfo,
   type ServedReply,
@@ -113,6 +114,7 @@ export {
   inconsistentValues,
   NO_BODY,
   vaultRequest,
+  isReadMethod,
   type InlineAuth,
   type Method,
   type RequestBody,
@@ -154,6 +156,7 @@ export {
   type ServerConfig,
   type UnauthenticatedAccess,
 } from './server-config.ts'
+export { sum, sumBy } from './sum.ts'
 export { SWITCHES, type Switches, type SwitchName } from './switches.ts'
 export {
   addLegacyRecordFields,

@@ -6,7 +6,7 @@
 
 import { DIGEST_START, mixText } from './digest.ts'
 import type { CallRecord, ReplyRecord } from './history.ts'
-import type { ServeInfo } from './vault-reply.ts'
+import { isSuccessStatus, type ServeInfo } from './vault-reply.ts'
 import { clusterOf, epoch, NO_INDEX } from './wal.ts'
 
 /**
@@ -57,7 +57,7 @@ const lacksIndex = (read: StorageAccess, write: StorageAccess): boolean =>
  */
 export function readAccess({ node, path }: Pick<CallRecord, 'node' | 'path'>, reply: ReplyRecord): StorageAccess {
   const { servedBy = node, applied, lastWritten = NO_INDEX, status } = reply
-  const isAnswered = applied !== undefined && (status === 404 || (status >= 200 && status < 300))
+  const isAnswered = applied !== undefined && (status === 404 || isSuccessStatus(status))
   return {
     ...reply,
     servedBy,
@@ -96,7 +96,7 @@ export class StaleReads {
   add(access: StorageAccess, status: number, began: number, ended: number): boolean {
     const { keys = [], lastWritten } = access
     if (lastWritten === NO_INDEX) return status < 500 && this.listMissed(access, began).length > 0
-    if (status >= 200 && status < 300) this.#acknowledge({ access, at: ended }, keys)
+    if (isSuccessStatus(status)) this.#acknowledge({ access, at: ended }, keys)
     return false
   }
 

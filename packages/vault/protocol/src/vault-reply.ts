@@ -90,3 +90,5 @@ export interface ServedReply {
   readonly reply: VaultReply
   readonly served: ServeInfo
 }
+
+export const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300

@@ -4,6 +4,8 @@ import type { JsonObject } from './json.ts'
 
 export type Method = 'GET' | 'LIST' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'HEAD' | 'OPTIONS'
 
+export const isReadMethod = (method: string): boolean => method === 'GET' || method === 'LIST' || method === 'HEAD'
+
 export interface VaultRequest {
   readonly method: Method
   /** The path has neither the prefix `/v1/` nor the query. */

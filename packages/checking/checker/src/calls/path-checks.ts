@@ -7,7 +7,7 @@
  * on the answer.
  */
 
-import type { CallRecord, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
+import { isSuccessStatus, type CallRecord, type ReplyRecord, type TokenRecord } from '@fourtwelve/protocol'
 import { isSecretPath } from './secrets.ts'
 
 export interface PathChecks {
@@ -109,4 +109,4 @@ const FINDS_BODY_TOKEN: ReadonlySet<string> = new Set([LOOKUP, 'auth/token/renew
 
 /** The token in the request's body, if the reply says that it was found. */
 export const foundInBody = ({ bodyToken, path }: CallRecord, { status }: ReplyRecord): TokenRecord | null =>
-  bodyToken !== undefined && status >= 200 && status < 300 && FINDS_BODY_TOKEN.has(path) ? bodyToken : null
+  bodyToken !== undefined && isSuccessStatus(status) && FINDS_BODY_TOKEN.has(path) ? bodyToken : null

@@ -40,7 +40,8 @@ export class RemovedSecrets {
       const [, mount, secret] = METADATA.exec(path) ?? []
       if (mount !== undefined && secret !== undefined) return this.#remove(`${mount}/data/${secret}`)
     }
-    if (method === 'GET' || method === 'LIST' || !path.startsWith('sys/')) return null
+    // `isReadMethod` would also skip HEAD, which could change the verdicts on a saved history.
+  if (method === 'GET' || method === 'LIST' || !path.startsWith('sys/')) return null
     if (LOSES_SECRETS.test(path)) this.#mayBeLost = true
     if (REPLACES_SECRETS.test(path) && !CREATES_MOUNT.test(`${method} ${path}`)) this.#mayHaveMoved = true
     return null

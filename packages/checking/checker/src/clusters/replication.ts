@@ -5,7 +5,7 @@
  * may be carried out even if the reply is lost.
  */
 
-import type { CallRecord, HistoryRecord } from '@fourtwelve/protocol'
+import { isSuccessStatus, type CallRecord, type HistoryRecord } from '@fourtwelve/protocol'
 import type { IssuedIndex, IssuedIndexes } from '../calls/index-headers.ts'
 import { LruMap } from '../memory/lru-map.ts'
 import type { TokenOrigin, TokenOrigins } from '../tokens/origins.ts'
@@ -71,7 +71,7 @@ export class Replication<Facts extends OtherCluster> {
     if (record.kind === 'renumber') this.#roleEntry = null
     if (record.kind === 'entry' && this.#roleCalls.get(Number(record.request)) !== undefined)
       this.#roleEntry = { index: record.index, isPromotion: false }
-    if (record.kind !== 'reply' || record.status < 200 || record.status >= 300 || this.#roleEntry === null) return
+    if (record.kind !== 'reply' || !isSuccessStatus(record.status) || this.#roleEntry === null) return
     const { index } = this.#roleEntry
     if (record.lastWritten === index && this.#roleCalls.get(record.id) === PROMOTE)
       this.#roleEntry = { index, isPromotion: true }

@@ -9,15 +9,15 @@
  * | none, other 3xx, 5xx, to a write | `committed` if the committed log has its change, else `unknown` |
  */
 
-import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
+import { isReadMethod, isSuccessStatus, type CallRecord, type ReplyRecord } from '@fourtwelve/protocol'
 import type { RunFacts } from './run-facts.ts'
 
 export type Outcome = 'ok' | 'failed' | 'unknown' | 'committed'
 
 export type OutcomeCounts = Readonly<Record<Outcome, number>>
 
-export const isRead = ({ method }: Pick<CallRecord, 'method'>): boolean =>
-  method === 'GET' || method === 'LIST' || method === 'HEAD' || method === 'OPTIONS'
+/** The checker also counts OPTIONS as a read, because the invariants ask whether a request can have written. */
+export const isRead = ({ method }: Pick<CallRecord, 'method'>): boolean => isReadMethod(method) || method === 'OPTIONS'
 
 export function outcomeOf(call: CallRecord, reply: ReplyRecord, facts: RunFacts): Outcome {
   const { status, forwarded } = reply
@@ -32,7 +32,7 @@ export function outcomeOf(call: CallRecord, reply: ReplyRecord, facts: RunFacts)
   return isCommitted ? 'committed' : 'unknown'
 }
 
-export const isSuccess = ({ status }: ReplyRecord): boolean => status >= 200 && status < 300
+export const isSuccess = ({ status }: ReplyRecord): boolean => isSuccessStatus(status)
 
 /** The maximum number of requests with an unknown outcome that are kept, to check later whether they were committed. */
 const UNKNOWN_MAX = 16_384

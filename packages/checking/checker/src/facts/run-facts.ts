@@ -8,6 +8,7 @@ import {
   DEFAULT_SERVER_CONFIG,
   dialectOf,
   DIALECTS,
+  isSuccessStatus,
   ONLY_CLUSTER,
   type CallRecord,
   type ClusterName,
@@ -119,7 +120,7 @@ export class RunFacts {
   }
 
   #acknowledge(call: CallRecord, reply: ReplyRecord): void {
-    if (reply.status < 200 || reply.status >= 300 || reply.version === undefined) return
+    if (!isSuccessStatus(reply.status) || reply.version === undefined) return
     const write = this.writeOf(call, reply)
     if (write?.secret == null || write.secret.local === true) return
     const { key, version } = write.secret

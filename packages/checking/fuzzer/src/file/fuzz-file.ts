@@ -1,6 +1,6 @@
 /** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
-import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, type JsonObject } from '@fourtwelve/protocol'
+import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
 import { findJobRate, type Scenario } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
@@ -99,7 +99,7 @@ export function simulateSeed(subject: Subject, seed: number, streams: Streams): 
     totals = addFileTotals(totals, countRun(subject, simulated))
     return simulated
   }
-  const rate = scenario.clients.reduce((sum, client) => sum + findJobRate(client, scenario.clients), 0)
+  const rate = sumBy(scenario.clients, (client) => findJobRate(client, scenario.clients))
   const short = Math.ceil((WORST_CASE_JOBS / rate) * MICROS_PER_SECOND)
   const shorter: JsonObject = short < (scenario.duration ?? 0) ? { duration: formatDuration(micros(short)) } : {}
   for (const conditions of drawWorstCases(

@@ -2,7 +2,15 @@
  * Shrinks the clients of a user's scenario to the few jobs that the failure needs. No request is removed from a job.
  */
 
-import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type NodeId } from '@fourtwelve/protocol'
+import {
+  formatDuration,
+  micros,
+  seconds,
+  sumBy,
+  type JsonObject,
+  type JsonValue,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import { listChain, type ClientLoad } from '@fourtwelve/scenario'
 import { dropUnawaited } from '../reductions.ts'
 import { listRows, setLags, type Conditions } from './conditions.ts'
@@ -158,7 +166,7 @@ function listQuickJobs({ best }: Search, change: Partial<Trial>): readonly Parti
 function sortDraws({ flow }: ClientLoad): readonly number[] {
   const length = Math.max(...flow.map(({ longerPauses = [] }) => longerPauses.length))
   const sum = (draw: number): number =>
-    flow.reduce((all, { longerPauses = [] }) => all + (longerPauses[Math.floor(draw * longerPauses.length)] ?? 0), 0)
+    sumBy(flow, ({ longerPauses = [] }) => longerPauses[Math.floor(draw * longerPauses.length)] ?? 0)
   return Array.from({ length }, (_, at) => (at + 0.5) / length).toSorted((a, b) => sum(a) - sum(b))
 }
 

@@ -6,6 +6,7 @@ import type { Fault } from '@fourtwelve/runtime-contract'
 import {
   clusterOf,
   isBehind,
+  isSuccessStatus,
   micros,
   missesWrite,
   ONLY_CLUSTER,
@@ -122,7 +123,7 @@ export class Measurements {
         continue
       }
       const { reply, served } = result.value
-      if (reply.status >= 200 && reply.status < 300) counts.ok += 1
+      if (isSuccessStatus(reply.status)) counts.ok += 1
       const metric = isBehind(reply) ? 'http_412' : STATUS_METRICS[reply.status]
       if (metric !== undefined) counts[metric] += 1
       if (reply.status >= 500 && reply.status <= 599) counts.http_5xx += 1
@@ -145,7 +146,7 @@ export class Measurements {
       if (isOnActive) counts.on_active_node += 1
       if (!isExpected) counts.unexpected += 1
       if (served !== null && isBehind(served.reply)) counts.failed_412 += 1
-      else if (end.met412 && status >= 200 && status < 300) counts.recovered_412 += 1
+      else if (end.met412 && isSuccessStatus(status)) counts.recovered_412 += 1
       latencies.add(micros(end.ended - end.began))
     }
   }

@@ -6,6 +6,8 @@
  */
 
 import {
+  isReadMethod,
+  isSuccessStatus,
   micros,
   type CallRecord,
   type CommitRecord,
@@ -17,7 +19,6 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 
-const READING_METHODS: ReadonlySet<string> = new Set(['GET', 'LIST', 'HEAD'])
 /** Faults after which the active node does not write. */
 const STOPS_WRITES: ReadonlySet<string> = new Set(['kill', 'pause', 'restart'])
 /** A leader writes this key until it has become active, and never afterward. */
@@ -87,7 +88,7 @@ export class WriteOutages {
   }
 
   #call({ id, t, node, method }: CallRecord): void {
-    if (READING_METHODS.has(method)) return
+    if (isReadMethod(method)) return
     this.#last = t
     if (this.#active === null || this.#active === node) this.#blocked.set(id, { node, since: t })
     else this.#onStandby.set(id, node)
@@ -125,7 +126,7 @@ export class WriteOutages {
     const write = this.#blocked.get(id)
     if (write === undefined && !this.#onStandby.delete(id)) return
     this.#last = t
-    if (status >= 200 && status < 300) this.#succeed(t)
+    if (isSuccessStatus(status)) this.#succeed(t)
     else if (write === undefined && isFailure(status)) this.#failedOnStandby ??= t
     else if (write !== undefined && isFailure(status) && (this.#failed === null || write.since < this.#failed))
       this.#failed = write.since

@@ -3,7 +3,7 @@
  * writer is called a hand-over. In a valid scenario, hand-overs form no cycle.
  */
 
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import type { FlowRequest, Save } from './request-template.ts'
 import type { ClientLoad } from './scenario.ts'
 
@@ -75,5 +75,5 @@ export function findJobRate(client: ClientLoad, clients: readonly ClientLoad[]):
   const { arrival } = client
   if ('per' in arrival) return (arrival.count / arrival.per) * MICROS_PER_SECOND
   if (arrival.kind !== 'per-hand-over') return 0
-  return listWriters(client, clients).reduce((sum, writer) => sum + arrival.count * findJobRate(writer, clients), 0)
+  return sumBy(listWriters(client, clients), (writer) => arrival.count * findJobRate(writer, clients))
 }

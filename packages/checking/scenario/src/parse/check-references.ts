@@ -4,7 +4,7 @@
  */
 
 import { explainMissingFault } from '@fourtwelve/runtime-contract'
-import { dialectOf, formatDuration, micros, MICROS_PER_SECOND, type Method } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, micros, MICROS_PER_SECOND, sumBy, type Method } from '@fourtwelve/protocol'
 import type { MetricReference } from '../model/metric-expression.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
@@ -114,7 +114,7 @@ const PLANNED_DAYS_MAX = 3_650
 export const sumPlannedTime = ({ duration, steps }: Scenario): number =>
   Math.max(
     duration ?? 0,
-    steps.reduce((sum, step) => sum + (step.kind === 'wait' ? step.for : 0), 0),
+    sumBy(steps, (step) => (step.kind === 'wait' ? step.for : 0)),
   )
 
 function runLength(scenario: Scenario): Finding[] {

@@ -1,7 +1,7 @@
 /** Runs one job by sending the requests of a client's flow one after another. */
 
 import type { Cluster } from '@fourtwelve/runtime-contract'
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { isSuccessStatus, micros, type Micros } from '@fourtwelve/protocol'
 import { checkReply, expectationFor } from '../evaluate/check-reply.ts'
 import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
@@ -106,5 +106,5 @@ export function runJob(
 function isExpected(expect: ReplyExpectation | null, end: OperationEnd): boolean {
   if (expect !== null) return checkReply(expect, end).length === 0
   const status = end.last?.kind === 'reply' ? end.last.value.reply.status : 0
-  return status >= 200 && status < 300
+  return isSuccessStatus(status)
 }

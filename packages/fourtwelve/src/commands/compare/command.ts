@@ -20,11 +20,12 @@ import {
   type ComparisonReport,
 } from '@fourtwelve/report'
 import { count, UserError } from '@fourtwelve/text'
-import { InvalidArgumentError, Option, type Command } from 'commander'
+import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
+import { readInteger } from '../../terminal/read-integer.ts'
 import { unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
@@ -90,11 +91,7 @@ export function addCompareCommand(program: Command, { io, finish }: CommandConte
     .action(async (file: string | undefined, options: CompareOptions) => finish(await compare(file, options, io)))
 }
 
-function readRuns(text: string): number {
-  const runs = Number(text)
-  if (/^\d+$/.test(text) && runs >= 1 && runs <= RUNS_MAX) return runs
-  throw new InvalidArgumentError(`Use an integer from 1 to ${RUNS_MAX}.`)
-}
+const readRuns = (text: string): number => readInteger(text, { min: 1, max: RUNS_MAX })
 
 async function compare(file: string | undefined, options: CompareOptions, io: Io): Promise<ExitCode> {
   const { live: isLive, only, jobs } = options

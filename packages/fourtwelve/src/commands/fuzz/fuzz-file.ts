@@ -2,7 +2,7 @@
 
 import { strandsClients } from '@fourtwelve/comparison'
 import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
-import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
+import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { describeFault, findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
@@ -140,7 +140,7 @@ function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {
   const seconds = (duration ?? 0) / MICROS_PER_SECOND
   const countJobs = (client: Scenario['clients'][number]): number =>
     Math.min(client.flowsMax ?? Infinity, Math.round(seconds * findJobRate(client, clients)))
-  const jobs = clients.reduce((sum, client) => sum + countJobs(client), 0)
+  const jobs = sumBy(clients, countJobs)
   if (jobs > QUICK_JOBS_MAX) stderr.write(`each seed simulates about ${count(jobs, 'job')}, which can take minutes\n`)
 }
 

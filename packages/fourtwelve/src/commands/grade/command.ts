@@ -15,6 +15,7 @@ import { oneOf, readPort } from '../../cluster/options.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import type { Io } from '../../terminal/io.ts'
+import { readInteger } from '../../terminal/read-integer.ts'
 import type { WithServer } from './grade-server.ts'
 import { planGrade, POSITIONS_DEFAULT, TIMEOUT_DEFAULT, type GradeFlags } from './plan.ts'
 
@@ -154,10 +155,7 @@ function readTimeout(text: string): number {
   throw new InvalidArgumentError(`Use a time such as 30s or 5m, up to ${TIMEOUT_HOURS_MAX}h.`)
 }
 
-function readPositions(text: string): number {
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= POSITIONS_MAX) return Number(text)
-  throw new InvalidArgumentError(`Use an integer from 1 to ${POSITIONS_MAX}.`)
-}
+const readPositions = (text: string): number => readInteger(text, { min: 1, max: POSITIONS_MAX, form: /^[1-9]\d*$/ })
 
 function readIgnoredField(text: string, before: readonly string[] = []): readonly string[] {
   if (text.trim() !== '') return [...before, text]

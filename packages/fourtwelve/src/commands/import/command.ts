@@ -9,8 +9,9 @@ import {
   type Imported,
   type Input,
 } from '@fourtwelve/importer'
+import { sum } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
-import { InvalidArgumentError, type Command } from 'commander'
+import type { Command } from 'commander'
 import { statSync, type Stats } from 'node:fs'
 import { dirname } from 'node:path'
 import { dialectOption, type DialectFlag } from '../../inputs/dialect-option.ts'
@@ -18,6 +19,7 @@ import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
+import { readInteger } from '../../terminal/read-integer.ts'
 
 interface ImportOptions extends DialectFlag {
   readonly output?: string
@@ -74,10 +76,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
     })
 }
 
-function readClients(text: string): number {
-  if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= CLIENTS_MAX) return Number(text)
-  throw new InvalidArgumentError(`Use an integer from 1 to ${CLIENTS_MAX}.`)
-}
+const readClients = (text: string): number => readInteger(text, { min: 1, max: CLIENTS_MAX })
 
 function findStats(path: string): Stats | null {
   try {
@@ -112,7 +111,7 @@ async function importWithProgress(
 ): Promise<Imported> {
   const progress = startProgressLine(io)
   const sizes = paths.map((path) => findStats(path)?.size ?? 0)
-  const total = sizes.includes(0) ? null : sizes.reduce((sum, size) => sum + size, 0)
+  const total = sizes.includes(0) ? null : sum(sizes)
   let read = 0
   async function* readChunks(path: string): AsyncIterable<Uint8Array> {
     for await (const chunk of path === STANDARD_INPUT ? io.readInputChunks() : io.readChunks(path)) {

@@ -22,6 +22,7 @@ import { readMutant } from '../../inputs/mutant-option.ts'
 import { runFuzzThread } from '../../fuzzing/threads.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
+import { ANY_NOTATION, readInteger } from '../../terminal/read-integer.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
 import { readSeed } from '../../inputs/run-options.ts'
 import { requireWritableDir, writeFile } from '../../fuzzing/result-files.ts'
@@ -128,8 +129,4 @@ function readNames(text: string, before: readonly string[] = []): readonly strin
   throw new InvalidArgumentError('Use names separated by single commas, such as off-by-one,dirty-read.')
 }
 
-function readSeeds(text: string): number {
-  const seeds = Number(text)
-  if (Number.isInteger(seeds) && seeds >= 1 && seeds <= SEEDS_MAX) return seeds
-  throw new InvalidArgumentError(`Use an integer from 1 to ${SEEDS_MAX}.`)
-}
+const readSeeds = (text: string): number => readInteger(text, { min: 1, max: SEEDS_MAX, form: ANY_NOTATION })

@@ -25,6 +25,7 @@ import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
+import { readInteger } from '../../terminal/read-integer.ts'
 import { createProbeData } from './probe-data.ts'
 
 const DEFAULT_DURATION_MS = 30_000
@@ -87,11 +88,7 @@ function readDuration(text: string): number {
   throw new InvalidArgumentError(`Use a time from 1s to ${DURATION_DAYS_MAX * 24}h, with its unit: 30s, 10m or 8h.`)
 }
 
-function readRate(text: string): number {
-  const rate = Number(/^(\d+)(?:\/s)?$/.exec(text)?.[1])
-  if (rate >= RATE_MIN && rate <= RATE_MAX) return rate
-  throw new InvalidArgumentError(`Use an integer from ${RATE_MIN} to ${RATE_MAX}.`)
-}
+const readRate = (text: string): number => readInteger(text.replace(/\/s$/, ''), { min: RATE_MIN, max: RATE_MAX })
 
 async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): Promise<ExitCode> {
   for (const address of addresses) refuseVaultFile(address, io.readText)

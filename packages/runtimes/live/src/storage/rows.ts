@@ -7,6 +7,7 @@
  */
 
 import {
+  sumBy,
   WAL_FORMAT,
   walIndex,
   type ClusterId,
@@ -139,7 +140,7 @@ export type RowSpan = Pick<Row, 'first' | 'last'>
 
 export function readSpan(bytes: Uint8Array): RowSpan {
   const row = requireFormat(unpack(bytes), ROW_FORMAT)
-  const entries = row.length === 5 ? row[4] : row[3].reduce((sum, part) => sum + countEntries(part), 0)
+  const entries = row.length === 5 ? row[4] : sumBy(row[3], countEntries)
   return { first: row[2], last: walIndex(row[2] + entries - 1) }
 }
 

@@ -1,5 +1,6 @@
 /** Formats the statistics of an access log as paragraphs of text. The first line of each paragraph is its title. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { count, joinWords } from '@fourtwelve/text'
 import type { AccessFormat } from '../readers/access-line.ts'
 import {
@@ -88,7 +89,7 @@ function describeStatus(found: StatusCount, log: AccessLog): Paragraph {
   const worst = top_minutes.find(({ name }) => name !== OTHERS)
   const shown = nodes.filter(({ name, count: times }) => times > 0 || name !== NO_NODE).slice(0, NODES_SHOWN_MAX)
   const paths = top_paths.slice(0, PATHS_SHOWN_MAX)
-  const elsewhere = found.count - paths.reduce((sum, path) => sum + path.count, 0)
+  const elsewhere = found.count - sumBy(paths, (path) => path.count)
   return [
     `Where and when the log has ${status}`,
     ...listParts([

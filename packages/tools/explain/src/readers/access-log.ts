@@ -1,5 +1,6 @@
 /** Counts the HTTP statuses in an access log of any size, in total and by node, path and minute. */
 
+import { sum, sumBy } from '@fourtwelve/protocol'
 import { readAccessLine, type AccessFormat, type AccessLine } from './access-line.ts'
 import { isAboutVault } from './find-source.ts'
 import { hideSecrets } from './hide-secrets.ts'
@@ -100,7 +101,7 @@ class Tally {
     return Array.from(this.#counts, ([name, counts]) => ({
       name,
       count: counts.get(status) ?? 0,
-      requests: [...counts.values()].reduce((sum, count) => sum + count, 0),
+      requests: sum([...counts.values()]),
     })).toSorted((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1))
   }
 }
@@ -146,7 +147,7 @@ export class AccessLogCounter {
   /** Returns the statistics of all added lines, or null if none of them was in an access log format. */
   summarize(): AccessLog | null {
     if (this.#formats.size === 0) return null
-    const requests = [...this.#statuses.values()].reduce((sum, { count }) => sum + count, 0)
+    const requests = sumBy([...this.#statuses.values()], ({ count }) => count)
     const statuses = Array.from(this.#statuses, ([status, seen]): StatusCount => {
       const listHit = (tally: Tally): readonly GroupCount[] => tally.list(status).filter(({ count }) => count > 0)
       const [nodes, minutes] = [this.#nodes.list(status), listHit(this.#minutes)]

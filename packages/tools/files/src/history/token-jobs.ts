@@ -4,6 +4,7 @@
  */
 
 import {
+  isSuccessStatus,
   micros,
   missesWrite,
   readAccess,
@@ -109,7 +110,7 @@ function addRequest(job: TokenJob, call: CallRecord, reply: ReplyRecord): void {
   job.ended = t
   job.operations.add(op)
   const request = `${method} ${path}`
-  if (status < 200 || status >= 300) return void job.failed.add(request)
+  if (!isSuccessStatus(status)) return void job.failed.add(request)
   job.failed.delete(request)
   const access = readAccess(call, reply)
   if (access.lastWritten > 0) job.written.set(path, access)

@@ -1,7 +1,7 @@
 /** Records what a program sends to Vault and gets back, so that the effects of two runs can be compared. */
 
 import { readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
-import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { isJsonObject, isSuccessStatus, type JsonValue } from '@fourtwelve/protocol'
 import { isAnswered, parseBody, type Exchange } from '../gateway/exchanges.ts'
 
 /** One recorded request, with the body that the program sent and the body that Vault returned. */
@@ -56,7 +56,7 @@ export class Recorder {
 const parseRequestBody = (body: Buffer): JsonValue =>
   parseBody(body) ?? Object.fromEntries(new URLSearchParams(body.toString()))
 
-export const isExecuted = ({ status }: Pick<Transfer, 'status'>): boolean => status >= 200 && status < 300
+export const isExecuted = ({ status }: Pick<Transfer, 'status'>): boolean => isSuccessStatus(status)
 
 /** Returns whether Vault executed the request and the program received a response that was not stale. */
 export const isReceived = (transfer: Transfer): boolean => isExecuted(transfer) && isAnswered(transfer.exchange)

@@ -4,11 +4,12 @@
  * its method and path that was answered, or abandoned by the client, before it came.
  */
 
-import { isRead, parseDebugHeaders, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
+import { parseDebugHeaders, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
 import {
   isBehind,
   isConsistentToken,
   isJsonObject,
+  isReadMethod,
   parseJson,
   type Dialect,
   type JsonValue,
@@ -160,7 +161,13 @@ export class ExchangeLog {
       method,
       path,
       key,
-      kind: STATUS_PATH.test(path) ? 'status' : isRead(method) ? 'read' : LOGIN_PATH.test(path) ? 'login' : 'write',
+      kind: STATUS_PATH.test(path)
+        ? 'status'
+        : isReadMethod(method)
+          ? 'read'
+          : LOGIN_PATH.test(path)
+            ? 'login'
+            : 'write',
       token,
       hasNewToken: token !== null && this.#newTokens.has(token),
       hasIndex: index.length > 0,

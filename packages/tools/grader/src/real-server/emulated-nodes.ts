@@ -5,11 +5,12 @@
  * Invariant: a request goes to a second server only after the main server has handled it without storing anything.
  */
 
-import { debugHeaders, isRead, jsonResponse, readVaultHeaders, type HttpResponse } from '@fourtwelve/http'
+import { debugHeaders, jsonResponse, readVaultHeaders, type HttpResponse } from '@fourtwelve/http'
 import {
   ACCESSED_KEYS_MAX,
   dialectOf,
   epoch,
+  isReadMethod,
   NO_INDEX,
   walIndex,
   type ClusterId,
@@ -107,7 +108,7 @@ export class EmulatedNodes {
 
     const passed =
       name === 'vault' ? { ...request, headers: omitHeaders(request.headers, VAULT_CLUSTER_HEADERS) } : request
-    this.hasOnlyRead &&= isRead(request.method)
+    this.hasOnlyRead &&= isReadMethod(request.method)
     const [response, hasWritten] = await sendWatched(this.#servers.current, passed)
     if (hasWritten) return this.#forwarded(response, node, decision ?? 'write', this.#noteWrite(path, response))
     if (decision !== null) return this.#forwarded(response, node, decision)
@@ -140,11 +141,12 @@ export class EmulatedNodes {
     const [old, hasWritten] = await sendWatched(second, request)
     // The request wrote to the old copy, as `transit/encrypt` does when it creates a missing key. A standby cannot
     // write, so undo the write and respond as if the request had been forwarded.
-    if (hasWritten && !isRead(request.method)) return state.revert().then(() => this.#forwarded(current, node, 'write'))
+    if (hasWritten && !isReadMethod(request.method))
+      return state.revert().then(() => this.#forwarded(current, node, 'write'))
     const lacked = this.#writes
       .map((written, at) => ({ written, index: FIRST_INDEX + at + 1 }))
       .slice(applied - FIRST_INDEX)
-    const ofPath = lacked.filter(({ written }) => written === path && isRead(request.method))
+    const ofPath = lacked.filter(({ written }) => written === path && isReadMethod(request.method))
     const isAffected = ofPath.length === 0 && isOutdated(old, current, await this.#servers.current.api.send(request))
     const keys = (isAffected ? lacked : ofPath).slice(-ACCESSED_KEYS_MAX).map(({ index }) => index)
     return this.#mark(old, node, { applied: walIndex(applied), ...(keys.length === 0 ? {} : { keys }) })

@@ -2,7 +2,8 @@
  * Decides which requests must not be passed to a real server, because they would give a misleading result or do harm.
  */
 
-import { isRead, readVaultHeaders } from '@fourtwelve/http'
+import { readVaultHeaders } from '@fourtwelve/http'
+import { isReadMethod } from '@fourtwelve/protocol'
 import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 import { changesOutsideSystems, listOutsideMounts } from './outside-systems.ts'
 import type { ServerRequest } from './server-api.ts'
@@ -32,7 +33,7 @@ export async function findRefusal(
     if (LOGIN_MOUNT.test(path) || mounts.some((mount) => path.startsWith(mount.path)))
       return 'only a server that is deleted after the trial would know the new root credentials: do not rotate them'
   }
-  const mounting = isRead(method) || method === 'DELETE' ? null : MOUNTING.exec(path)
+  const mounting = isReadMethod(method) || method === 'DELETE' ? null : MOUNTING.exec(path)
   if (mounting === null) return null
   const type = fieldOf(parseBody(body), 'type') ?? new URLSearchParams(body.toString()).get('type')
   if (typeof type !== 'string' || !changesOutsideSystems(type)) return null

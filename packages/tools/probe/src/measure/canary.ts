@@ -4,7 +4,7 @@
  * Invariant: nothing is written before the token has shown that it can remove the key.
  */
 
-import { asObject, isBehind } from '@fourtwelve/protocol'
+import { asObject, isBehind, isSuccessStatus } from '@fourtwelve/protocol'
 import {
   describeReply,
   encodePath,
@@ -53,7 +53,7 @@ interface CanaryOptions {
   readonly signal: AbortSignal
 }
 
-const isSuccess = (reply: Reply | Failure): boolean => 'status' in reply && reply.status >= 200 && reply.status < 300
+const isSuccess = (reply: Reply | Failure): boolean => 'status' in reply && isSuccessStatus(reply.status)
 /** Whether an error is final, so that neither another node nor a retry would help. */
 const isRefusal = (reply: Reply | Failure): boolean => 'status' in reply && [400, 403, 404, 405].includes(reply.status)
 const readData = (reply: Reply | Failure): Reply['body'] => ('body' in reply ? asObject(reply.body['data']) : {})

@@ -1,5 +1,6 @@
 /** Judges what a probe has seen. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import type { CanaryPaths } from '../measure/canary-path.ts'
 import type { Watch, Watched } from '../measure/watch.ts'
 import { estimateMargin, fitStalls } from '../samples/fit-lag.ts'
@@ -52,7 +53,7 @@ export function collectResult(watch: Watch, { startedAt, durationMs, rate, isInt
   const judged = nodes.filter(countsAsStandby).map((node) => judgeStandby(node, watch))
   const standbys = judged.map(({ standby }) => standby)
   const records = judged.flatMap(({ standby, record }) => (standby.state === 'measured' ? [record] : []))
-  const addStalls = ({ stalls }: FinishedRecord): number => stalls.reduce((sum, { lag }) => sum + lag, 0)
+  const addStalls = ({ stalls }: FinishedRecord): number => sumBy(stalls, ({ lag }) => lag)
   const [stalling] = records.toSorted((a, b) => addStalls(b) - addStalls(a))
   const stalls = stalling === undefined ? null : fitStalls(stalling, durationMs)
   const slowest = combineLags(listMeasuredLags({ standbys, stalls: stalls ?? undefined }))

@@ -1,6 +1,14 @@
 /** Decides, before any request, whether a scenario may run on a real cluster, and what it will create there. */
 
-import { formatDuration, micros, seconds, type Micros, type JsonValue, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  formatDuration,
+  micros,
+  seconds,
+  sum,
+  type Micros,
+  type JsonValue,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import { givenRequests } from '@fourtwelve/scenario/simulated'
 import {
   describeFault,
@@ -129,7 +137,7 @@ function sumLongestPauses(client: ClientLoad, clients: readonly ClientLoad[]): n
     ...listWriters(client, clients).map((writer) => sumLongestPauses(writer, clients)),
   ]
   const own = flow.map(({ pause, longerPauses = [] }) => pause + Math.max(0, ...longerPauses))
-  return [...before, ...own].reduce((sum, time) => sum + time, 0)
+  return sum([...before, ...own])
 }
 
 /** Refuses a run whose jobs would probably reach the limit of their own mounts and policies. */

@@ -5,6 +5,7 @@ import {
   digestKey,
   epoch,
   inconsistentValues,
+  isReadMethod,
   NO_INDEX,
   walIndex,
   type ServeInfo,
@@ -62,7 +63,7 @@ async function send(
     inventory.forgetWrappingToken(state.credentials.find('token', moved.unwraps))
   const shown = findShown(answer, now())
   if ('error' in answer) return { kind: 'lost', reason: answer.error }
-  const hasWritten = isSuccess(answer) && request.method !== 'GET' && request.method !== 'LIST'
+  const hasWritten = isSuccess(answer) && !isReadMethod(request.method)
   if (hasWritten) operator.lastIndex = answer.index ?? operator.lastIndex
   const { status, index, retryAfter, location } = answer
   const next = exchangeContext.connection.nodes.find(({ endpoint }) => location?.startsWith(`${endpoint.address}/`))

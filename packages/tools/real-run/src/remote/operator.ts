@@ -4,7 +4,7 @@
  * is retried only if it is idempotent.
  */
 
-import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { isJsonObject, isSuccessStatus, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import {
   describeReply,
   isQuotaRefusal,
@@ -28,8 +28,7 @@ const NOT_YET =
 
 export type Answer = Reply | Failure
 
-export const isSuccess = (answer: Answer): answer is Reply =>
-  'status' in answer && answer.status < 300 && answer.status >= 200
+export const isSuccess = (answer: Answer): answer is Reply => 'status' in answer && isSuccessStatus(answer.status)
 
 /** Whether the outcome of a failed request is unknown: it may have taken effect, or may still do so. */
 export const isDoubtful = (answer: Answer): boolean =>

@@ -102,6 +102,7 @@ export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTa
 const isForwardedForLag = ({ forwarded, status }: ReplyRecord): boolean =>
   forwarded === 'new-token' || forwarded === 'inconsistent-header' || (forwarded === 'unknown-token' && status !== 403)
 
+/** Unlike `isReadMethod`, this test leaves out HEAD, so that `tokenWrites` counts what earlier releases counted. */
 const isRead = (method: string): boolean => method === 'GET' || method === 'LIST'
 
 function remember<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void {

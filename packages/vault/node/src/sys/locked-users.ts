@@ -1,6 +1,6 @@
 /** Lists and unlocks users that failed logins have locked, and tunes that lockout (docs/vault/auth.md#user-lockout). */
 
-import { micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
+import { micros, seconds, sumBy, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { goQuote, parseMicros, type Result } from '@fourtwelve/vault-sdk/formats'
 import { errorOutcome, fieldsOf, readString, wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
 import { put, type RequestContext } from '../backend/context.ts'
@@ -71,8 +71,7 @@ function listLocked(context: RequestContext): Outcome {
   return { kind: 'data', data: { by_namespace: byNamespace.toSorted(byCounts), total: countLocked(mounts) } }
 }
 
-const countLocked = (mounts: readonly LockedOnMount[]): number =>
-  mounts.reduce((sum, { names }) => sum + names.length, 0)
+const countLocked = (mounts: readonly LockedOnMount[]): number => sumBy(mounts, ({ names }) => names.length)
 const byCounts = (a: { readonly counts: number }, b: { readonly counts: number }): number => b.counts - a.counts
 
 /** An unlock writes even if there is no lock, so that nodes call `forgetFailures` when they apply it. */

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
+import { isReadMethod, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { tryJson } from '@fourtwelve/text'
 import type { SimulatedRequest } from '../options/options.ts'
 
@@ -41,7 +41,7 @@ export interface LoggedRequest {
  */
 export const HEALTH_PATH = 'sys/health'
 
-export const isWrite = ({ method }: LoggedRequest): boolean => !['GET', 'LIST', 'HEAD', ''].includes(method)
+export const isWrite = ({ method }: LoggedRequest): boolean => method !== '' && !isReadMethod(method)
 
 /**
  * Returns the fields of a JSON body, or null if it is not an object. Nested `data` wrappers are removed, so
