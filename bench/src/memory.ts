@@ -6,6 +6,7 @@
 import { forMs } from '@fourtwelve/benchmark/measuring/load'
 import type { ClusterProcess } from '@fourtwelve/benchmark/servers/cluster-process'
 import { newFolder } from '@fourtwelve/benchmark/servers/processes'
+import { sumBy } from '@fourtwelve/protocol'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -36,7 +37,7 @@ export function createMemoryProbe(): MemoryProbe {
     process.kill(pid, 'SIGUSR2')
     for (const hasTime = forMs(COLLECTION_MS_MAX); hasTime(); await sleep(POLL_MS)) {
       const reports = listFiles().map((file) => readFileSync(file, 'utf8'))
-      if (!reports.includes('')) return reports.reduce((sum, bytes) => sum + Number(bytes), 0)
+      if (!reports.includes('')) return sumBy(reports, Number)
     }
     throw new Error(`a thread of process ${pid} did not report its memory within ${COLLECTION_MS_MAX / 1000} s`)
   }

@@ -6,6 +6,7 @@ import { figuresOf, type Row, type Section, type Target } from '@fourtwelve/benc
 import { hasVault, NO_VAULT, startDevVault } from '@fourtwelve/benchmark/servers/dev-vault'
 import { firstLine, startProcess, stopProcess } from '@fourtwelve/benchmark/servers/processes'
 import { VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
+import { sumBy } from '@fourtwelve/protocol'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { measurePropertyTest } from './property-test.ts'
@@ -67,7 +68,7 @@ async function measureWait(own: Version, { name, time, timeRival, target }: Wait
 
 function measureSize({ project, file }: Version): Section {
   const files = readdirSync(join(project, 'node_modules'), { withFileTypes: true, recursive: true })
-  const bytes = files.reduce((sum, one) => sum + (one.isFile() ? statSync(join(one.parentPath, one.name)).size : 0), 0)
+  const bytes = sumBy(files, (one) => (one.isFile() ? statSync(join(one.parentPath, one.name)).size : 0))
   const rows: readonly Row[] = [
     { name: 'packed', unit: 'MB', value: statSync(file).size / 1e6 },
     { name: 'installed, with dependencies', unit: 'MB', value: bytes / 1e6 },

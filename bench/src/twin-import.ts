@@ -6,6 +6,7 @@
 
 import { cleanEnv, newFolder } from '@fourtwelve/benchmark/servers/processes'
 import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { sum } from '@fourtwelve/protocol'
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -40,8 +41,6 @@ interface CompareJson {
     readonly by_client: readonly { readonly name: string; readonly jobs: number; readonly wrong_share: number }[]
   }[]
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
 async function runCommand(cwd: string, ...words: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, [BIN, ...words], { cwd, env: cleanEnv() })).stdout

@@ -2,7 +2,7 @@
 
 import type { SavedProbe } from '@fourtwelve/probe'
 import { describeRead, listReadsWithinLag, dryRun } from '@fourtwelve/comparison'
-import { DIALECTS, type DialectName, type JsonObject } from '@fourtwelve/protocol'
+import { DIALECTS, sumBy, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { formatProblem, parseScenario } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
@@ -102,7 +102,7 @@ function findHolding(dialect: DialectName, probe: SavedProbe | null): Holding {
 }
 
 function listWarnings({ dialect, log, clients, config, probe }: Sources): readonly string[] {
-  const folded = clients.reduce((sum, { others }) => sum + others.length, 0)
+  const folded = sumBy(clients, ({ others }) => others.length)
   const unsimulatedHandOvers = listHandOvers(clients).filter(({ isSimulated }) => !isSimulated).length
   const polling = clients
     .filter(

@@ -41,7 +41,7 @@ export class RemovedSecrets {
       if (mount !== undefined && secret !== undefined) return this.#remove(`${mount}/data/${secret}`)
     }
     // `isReadMethod` would also skip HEAD, which could change the verdicts on a saved history.
-  if (method === 'GET' || method === 'LIST' || !path.startsWith('sys/')) return null
+    if (method === 'GET' || method === 'LIST' || !path.startsWith('sys/')) return null
     if (LOSES_SECRETS.test(path)) this.#mayBeLost = true
     if (REPLACES_SECRETS.test(path) && !CREATES_MOUNT.test(`${method} ${path}`)) this.#mayHaveMoved = true
     return null

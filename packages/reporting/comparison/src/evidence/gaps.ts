@@ -1,6 +1,6 @@
 /** Lists what the simulation cannot show about the jobs of an audit log, and which mitigations leave that open. */
 
-import { micros } from '@fourtwelve/protocol'
+import { micros, sumBy } from '@fourtwelve/protocol'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import { hasStandbyReads } from '../mitigations/standby-reads.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
@@ -105,7 +105,7 @@ export function applyGaps<Given extends Row>(row: Given, workload: Workload, evi
   const risks = listRemainingRisks(mitigation, workload, evidence)
   const open = risks.filter(({ isOpen }) => isOpen)
   if (isLimitUnknown === true || open.length > 0) {
-    const openHarm = open.reduce((sum, { harm, sendsIndex }) => sum + harm * (sendsIndex ? POSSIBLY_CURED : 1), 0)
+    const openHarm = sumBy(open, ({ harm, sendsIndex }) => harm * (sendsIndex ? POSSIBLY_CURED : 1))
     return { ...row, isUnconfirmed: true, openHarm }
   }
   const lowest = Math.min(...risks.map(({ fromLag }) => fromLag))

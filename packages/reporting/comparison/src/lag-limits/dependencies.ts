@@ -1,6 +1,6 @@
 /** Finds out which reads of a job depend on which writes, by comparing the storage keys that the requests touch. */
 
-import { micros, nodeId, sharesKey } from '@fourtwelve/protocol'
+import { isReadMethod, micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   findAwaited,
@@ -132,7 +132,7 @@ export function findSharedReads(scenario: Scenario, reader: ClientLoad): readonl
 
 /** Returns whether a job needs more from a read than that the data exists. Decrypting is such a read. */
 const usesAnswer = ({ method, save, expect }: FlowRequest): boolean =>
-  (method !== 'GET' && method !== 'LIST') || save.length > 0 || (expect !== null && expect.body.length > 0)
+  !isReadMethod(method) || save.length > 0 || (expect !== null && expect.body.length > 0)
 
 /** Returns these clients together with all that hand-overs link them to. */
 export function listLinkedClients({ clients }: Scenario, some: readonly ClientLoad[]): readonly ClientLoad[] {
@@ -146,7 +146,7 @@ export function listLinkedClients({ clients }: Scenario, some: readonly ClientLo
  * with.
  */
 const isReadBack = (read: FlowRequest, { method, path }: FlowRequest): boolean =>
-  read.method === 'GET' && read.path === path && method !== 'GET' && method !== 'LIST'
+  read.method === 'GET' && read.path === path && !isReadMethod(method)
 
 /**
  * Returns whether the read consulted a storage key that the write changed. A write that creates a token does not count,

@@ -3,7 +3,7 @@
  * few jobs at those times, and hardly any that stay on the affected node for all their retries.
  */
 
-import { clusterOf, micros, milliseconds, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, micros, milliseconds, sumBy, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { findFirstWriter, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
@@ -25,7 +25,7 @@ export function listOutageTests(scenario: Scenario, client: ClientLoad): readonl
     return [...times].flatMap((time) =>
       routes.flatMap((route) => {
         // The request before the switch is sent at `time`, so that the affected node lacks what that request writes.
-        const pauses = client.flow.slice(0, Math.max(1, route.from)).reduce((sum, { pause }) => sum + pause, 0)
+        const pauses = sumBy(client.flow.slice(0, Math.max(1, route.from)), ({ pause }) => pause)
         const startsAt = Math.max(0, Math.round(time) + JUST_AFTER - pauses)
         const plan = (node: NodeId | null, lag: Micros): Scenario => {
           const clients = listLinkedClients(scenario, [client]).map((one) => {

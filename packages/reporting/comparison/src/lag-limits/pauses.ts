@@ -4,7 +4,7 @@
  * one that outlasts the token, so neither end of a list stands for the whole list.
  */
 
-import { micros } from '@fourtwelve/protocol'
+import { micros, sumBy } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { APART } from './worst-case-jobs.ts'
@@ -28,7 +28,7 @@ export function listSlowerVariants(scenario: Scenario): readonly Variant[] {
 /** Pauses are told apart in steps of APART, because the worst-case jobs are themselves delayed by multiples of it. */
 function listSlowerJobs(client: ClientLoad): readonly ClientLoad[] {
   const roundPauses = ({ flow }: ClientLoad): string => flow.map(({ pause }) => Math.floor(pause / APART)).join()
-  const sumPauses = ({ flow }: ClientLoad): number => flow.reduce((sum, { pause }) => sum + pause, 0)
+  const sumPauses = ({ flow }: ClientLoad): number => sumBy(flow, ({ pause }) => pause)
   const lengths = new Set(client.flow.map(({ longerPauses = [] }) => longerPauses.length))
   const jobs = [...lengths].flatMap((length) => Array.from({ length }, (_, at) => choosePauses(client, at, length)))
   // The map keeps the last job with each key, which is the quickest.

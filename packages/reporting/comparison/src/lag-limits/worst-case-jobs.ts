@@ -6,7 +6,7 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag } from '@fourtwelve/runtime-contract'
-import { clusterOf, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import { clusterOf, micros, milliseconds, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   findFirstWriter,
@@ -95,7 +95,7 @@ function planCases(
   const begins = micros(lead + spread)
   const worstCaseJobs = cases.flatMap(({ client, worstCase }, nth) => {
     const pinned = pinJob(scenario, loseIndex(client), worstCase.movesAt)
-    const before = client.flow.slice(0, worstCase.lagsFrom + 1).reduce((sum, { pause }) => sum + pause, 0)
+    const before = sumBy(client.flow.slice(0, worstCase.lagsFrom + 1), ({ pause }) => pause)
     const jobsOfCase =
       client.arrival.kind === 'per-hand-over'
         ? addWriters(scenario, client, pinned, worstCase, begins + nth * APART)

@@ -3,7 +3,7 @@
  * servers. `compare`, `sweep`, the playground and `bench` all take their figures from here.
  */
 
-import { dialectOf, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { dialectOf, MICROS_PER_SECOND, sum, sumBy } from '@fourtwelve/protocol'
 import { nodesOfCluster } from '@fourtwelve/runtime-contract'
 import {
   findFirstWriter,
@@ -59,7 +59,7 @@ function findCosts(step: JobStep, scenario: Scenario): Costs {
 }
 
 const charge = (work: NodeWork | undefined, costs: Costs): number =>
-  Object.entries(work ?? {}).reduce((sum, [kind, times]) => sum + times * costs[kind as keyof NodeWork], 0)
+  sumBy(Object.entries(work ?? {}), ([kind, times]) => times * costs[kind as keyof NodeWork])
 
 /**
  * Returns the factor by which real servers would slow down a client whose sessions run one job after another. Without
@@ -74,7 +74,7 @@ function findSlowdown(client: ClientLoad, { flowSteps }: Measurements, workload:
     return [...onActive.values(), ...onStandby.values()].map((work) => charge(work, costs))
   })
   // The costs are spread over all cores, but a session waits for a request that runs on one core.
-  const waitOfSession = (times.reduce((sum, time) => sum + time, 0) * getCores(workload)) / (client.sessions ?? 1)
+  const waitOfSession = (sum(times) * getCores(workload)) / (client.sessions ?? 1)
   return 1 + waitOfSession / (duration || Infinity)
 }
 
@@ -113,7 +113,7 @@ export function estimateLoad(measurements: Measurements, workload: Workload): Lo
   return {
     activeLoad: Math.max(...clusters.map(({ active }) => active)),
     standbyLoad: Math.max(...clusters.map(({ standby }) => standby)),
-    jobRate: clients.reduce((sum, client) => sum + findRate(client), 0),
+    jobRate: sumBy(clients, findRate),
   }
 }
 

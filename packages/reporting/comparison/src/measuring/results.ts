@@ -1,7 +1,7 @@
 /** What the jobs of one or more runs did, and the figures that compare mitigations. */
 
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { micros, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, CountName, ScenarioRun } from '@fourtwelve/scenario'
 import { addRejections, countRejections, NO_REJECTIONS, type Rejections } from './logged-requests.ts'
 import { estimateLoad, type Load } from './node-load.ts'
@@ -94,8 +94,8 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
       oldValue: count('old_value_jobs'),
       missedHandOver: count('missed_hand_over_jobs'),
       staleReads: count('stale_reads'),
-      staleSecretReads: reads.reduce((sum, { stale }) => sum + stale, 0),
-      missedSecretReads: reads.reduce((sum, { missed }) => sum + missed, 0),
+      staleSecretReads: sumBy(reads, ({ stale }) => stale),
+      missedSecretReads: sumBy(reads, ({ missed }) => missed),
     }
   }
   const ofClients = Object.fromEntries(clients.map((client) => [client.name, countJobs(client)]))

@@ -1,6 +1,6 @@
 /** Limits a sample to the jobs that its precision needs, however high the user's rate is. */
 
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import { CHANGING_LAG_TIME, findStalls, measureRound, spreadJobs } from './fit-jobs.ts'
 import { getStatedLag, rateOf, type Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
@@ -34,7 +34,7 @@ export function thinSample(workload: Workload, jobs: number = chooseJobs(workloa
   const counted = clients.filter(({ flowsMax }) => flowsMax !== null)
   // The readers of a hand-over have no number of jobs of their own.
   const share = (rateOf({ clients: counted }) ?? 1) / (rateOf({ clients }) ?? 1)
-  const planned = counted.reduce((sum, { flowsMax }) => sum + (flowsMax ?? 0), 0) / share
+  const planned = sumBy(counted, ({ flowsMax }) => flowsMax ?? 0) / share
   if (planned < FACTOR_MIN * jobs) return workload
   const forLag = measureRound(lag) === 0 ? 0 : Math.min(CHANGING_LAG_TIME, LAGS_IN_RUN * findWorstLag(workload))
   const time = Math.max(forLag, Math.ceil((jobs / rate) * MICROS_PER_SECOND))
@@ -44,7 +44,7 @@ export function thinSample(workload: Workload, jobs: number = chooseJobs(workloa
 function chooseJobs(workload: Workload): number {
   const { read, write, login } = workload.serviceTime
   const jobTimes = workload.clients.map(({ flow }) =>
-    flow.reduce((sum, { method }) => sum + (method === 'GET' ? read : Math.max(write, login)), 0),
+    sumBy(flow, ({ method }) => (method === 'GET' ? read : Math.max(write, login))),
   )
   const busy = ((rateOf(workload) ?? 0) * Math.max(...jobTimes)) / MICROS_PER_SECOND
   return busy > BUSY_MIN ? BUSY_SAMPLE_JOBS : SAMPLE_JOBS

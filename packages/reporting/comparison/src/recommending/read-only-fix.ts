@@ -3,6 +3,7 @@
  * one recommended for the full jobs.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { findFirstWriter, hasHandOver } from '@fourtwelve/scenario'
 import { JOBS_MIN } from '../measuring/fit-jobs.ts'
 import { findLagLimit, findLimitOfOneJob } from '../lag-limits/lag-limit.ts'
@@ -30,7 +31,7 @@ function keepLoginAndReads(workload: Workload): Workload | null {
       .map((request) => ({ ...request, after: undefined, handOver: undefined }))
     return flow.length < 2 ? [] : [{ ...client, flow, arrival: findFirstWriter(client, workload.clients).arrival }]
   })
-  const countRequests = (all: Workload['clients']): number => all.reduce((sum, { flow }) => sum + flow.length, 0)
+  const countRequests = (all: Workload['clients']): number => sumBy(all, ({ flow }) => flow.length)
   const isCut = hasHandOver(workload.clients) || countRequests(clients) < countRequests(workload.clients)
   return clients.length > 0 && isCut ? { ...workload, clients } : null
 }

@@ -2,7 +2,7 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag } from '@fourtwelve/runtime-contract'
-import { micros, nodeId, seconds, type Micros } from '@fourtwelve/protocol'
+import { micros, nodeId, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import type { ClientLoad, FinishedJob, FlowRequest, Scenario } from '@fourtwelve/scenario'
 import { CHANGES } from '../mitigations/changes.ts'
@@ -73,7 +73,7 @@ function measureReadOutage(mitigation: Mitigation, workload: Workload): ReadOuta
   if (client === undefined || topology[0].standbys === 0) return null
   const outages = Array.from({ length: CRASHES }, (_, nth) => simulateCrash(planCrash(changed, client, nth)))
   if (outages.every(({ lasts }) => lasts)) return 'lasting'
-  return micros(Math.round(outages.reduce((sum, { time }) => sum + time, 0) / CRASHES))
+  return micros(Math.round(sumBy(outages, ({ time }) => time) / CRASHES))
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Finds how long the `hold` faults of a scenario stop replication. A hold that begins during another prolongs it. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { NODE_ROLES, type TimedFault } from '@fourtwelve/scenario'
 import type { Workload } from './workload.ts'
 
@@ -15,7 +16,7 @@ interface HeldPeriod {
 /** Returns, for each hold, how long its link can be stopped by that hold and those that overlap it. */
 export function findHeldTimes(workload: Workload): ReadonlyMap<PlannedFault, number> {
   const { faults, steps, duration } = workload
-  const waited = steps.reduce((sum, step) => sum + (step.kind === 'wait' ? step.for : 0), 0)
+  const waited = sumBy(steps, (step) => (step.kind === 'wait' ? step.for : 0))
   // A hold without `for` can last until both the duration and the steps are over.
   const runTime = Math.max(duration ?? 0, waited)
   const timed = faults.flatMap((row) => (row.kind === 'once' ? placeHold(row.fault, row.at, row.for ?? runTime) : []))
@@ -40,7 +41,7 @@ export function findHeldTimes(workload: Workload): ReadonlyMap<PlannedFault, num
     const canReach = ({ holds }: HeldPeriod): boolean =>
       holds.some((hold) => [receiver, null].includes(findReceiver(hold)))
     const untimed = series.map((periods) => mergePeriods(periods.filter(canReach), 0))
-    const untimedLength = untimed.reduce((sum, periods) => sum + Math.max(0, ...periods.map(measurePeriod)), 0)
+    const untimedLength = sumBy(untimed, (periods) => Math.max(0, ...periods.map(measurePeriod)))
     for (const period of untimed.flat()) record(period, untimedLength)
     // A hold without a fixed start can fill the gap between two holds with `at`, or come right before or after them.
     for (const period of mergePeriods(timed.filter(canReach), untimedLength))

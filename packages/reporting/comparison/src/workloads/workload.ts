@@ -1,5 +1,6 @@
 /** A workload is a scenario that is prepared for a comparison. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import type { LagModel, LagPlan } from '@fourtwelve/runtime-contract'
 import { findJobRate, USUAL_SITUATION, type Scenario, type Situation } from '@fourtwelve/scenario'
 
@@ -28,7 +29,7 @@ const RATE_DIGITS = 12
 /** Returns the jobs per second of all clients together, or null if no client has a rate. */
 export function rateOf({ clients, stated }: Pick<Workload, 'clients' | 'stated'>): number | null {
   if (stated !== undefined) return stated.rate
-  const rate = clients.reduce((sum, client) => sum + findJobRate(client, clients), 0)
+  const rate = sumBy(clients, (client) => findJobRate(client, clients))
   return rate === 0 ? null : Number(rate.toPrecision(RATE_DIGITS))
 }
 

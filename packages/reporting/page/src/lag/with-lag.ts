@@ -1,7 +1,7 @@
 /** Changes a workload to the lag that the user has chosen on the page. */
 
 import { withMedianLag } from '@fourtwelve/runtime-contract'
-import { micros, MICROS_PER_MS, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_MS, MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import { fitJobs, rateOf, thinSample, type Workload } from '@fourtwelve/comparison'
 
 /** `lag` is the new median in milliseconds. If it is undefined, the workload keeps its own lag. */
@@ -16,7 +16,7 @@ export function withLag(workload: Workload, lag: number | undefined): Workload {
     ...client,
     arrival: 'per' in arrival ? { ...arrival, per: micros(Math.round(arrival.per * pace)) } : arrival,
   }))
-  const jobs = clients.reduce((sum, { flowsMax }) => sum + (flowsMax ?? 0), 0)
+  const jobs = sumBy(clients, ({ flowsMax }) => flowsMax ?? 0)
   const duration = micros(Math.floor((jobs / stated.rate) * MICROS_PER_SECOND))
   const fitted = fitJobs({ ...simulated, clients, duration, lag: withMedianLag(stated.lag, median) })
   return workload.isThinned === true ? thinSample(fitted) : fitted

@@ -1,5 +1,6 @@
 /** The requests of a job, and the one at the time cursor as text. */
 
+import { isSuccessStatus } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { formatTime } from '../frame/format.ts'
 import { explainStaleRead } from '../timeline/steps.ts'
@@ -34,7 +35,7 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
               <td>{(request.began / 1000).toFixed(3)} s</td>
               <td>{`${request.method} ${request.path}`}</td>
               <td>{request.node}</td>
-              <td class={request.status >= 200 && request.status < 300 ? (isOutdated(request) ? 'old' : '') : 'bad'}>
+              <td class={isSuccessStatus(request.status) ? (isOutdated(request) ? 'old' : '') : 'bad'}>
                 {request.status === 0 ? 'lost' : request.status}
               </td>
               <td>{explainStaleRead(request, state.recording.value) || explain(request)}</td>

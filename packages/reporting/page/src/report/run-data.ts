@@ -1,5 +1,6 @@
 /** The report of one run: what happened, and the scenario to run it again. */
 
+import { isSuccessStatus } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ZoneKinds } from '../timeline/marks.ts'
 import type { Cause } from '../recording/problems.ts'
@@ -39,7 +40,7 @@ export interface RunData {
 export function withOperations(recording: Recording): Recording {
   const operations = new Map<number, RecordedJob>()
   for (const { operation, began, ended, status } of recording.requests) {
-    const outcome = status >= 200 && status < 300 ? 'right' : 'failed'
+    const outcome = isSuccessStatus(status) ? 'right' : 'failed'
     const first = operations.get(operation)?.began ?? began
     operations.set(operation, {
       client: '',

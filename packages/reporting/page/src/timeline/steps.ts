@@ -1,5 +1,6 @@
 /** What a job does, step by step, in words. */
 
+import { isSuccessStatus } from '@fourtwelve/protocol'
 import { formatLag, formatTime } from '../frame/format.ts'
 import {
   appliedTime,
@@ -26,17 +27,17 @@ export function stepsOf(requests: readonly RecordedRequest[]): readonly Step[] {
   return requests.map((request) => {
     const kind = stepKind(request)
     const words = stepWords(request, kind, written)
-    if (isWrite(request) && isSuccess(request.status)) written.add(request.path)
+    if (isWrite(request) && isSuccessStatus(request.status)) written.add(request.path)
     return { kind, request, words }
   })
 }
 
-const isSuccess = (status: number): boolean => status >= 200 && status < 300
+/** Unlike `isReadMethod`, this test counts HEAD as a write, so that a saved history keeps its timeline. */
 const isWrite = ({ method }: RecordedRequest): boolean => method !== 'GET' && method !== 'LIST'
 export const isLogin = ({ path }: RecordedRequest): boolean => /^auth\/.+\/login(\/|$)/.test(path)
 
 function stepKind(request: RecordedRequest): StepKind {
-  if (!isSuccess(request.status)) return 'bad'
+  if (!isSuccessStatus(request.status)) return 'bad'
   if (isOutdated(request)) return 'old'
   return request.isForwarded && !isLogin(request) && !isWrite(request) ? 'fwd' : 'ok'
 }
@@ -105,7 +106,7 @@ function tokenWords({ operation }: RecordedRequest, recording: Recording): strin
 /** Returns the milliseconds from the start of a login until a later request of the job has succeeded, or null. */
 export function usableTokenTime(requests: readonly RecordedRequest[], login: number): number | null {
   const at = requests.findIndex(({ operation }) => operation === login)
-  const used = requests.slice(at + 1).filter(({ operation, status }) => operation !== login && isSuccess(status))
+  const used = requests.slice(at + 1).filter(({ operation, status }) => operation !== login && isSuccessStatus(status))
   const ends = used.flatMap(({ ended }) => ended ?? [])
   const began = requests[at]?.began
   return began === undefined || ends.length === 0 ? null : Math.min(...ends) - began

@@ -1,5 +1,7 @@
 /** Estimates an upper bound of a text's width in the font Inter, because labels are placed even without a browser. */
 
+import { sumBy } from '@fourtwelve/protocol'
+
 const WIDTHS: readonly (readonly [characters: string, width: number])[] = [
   ['ijlI ', 0.27],
   ["!,.:;'`|()[]/ft", 0.37],
@@ -12,10 +14,7 @@ const OTHERS = 0.64
 
 export const textWidth = (text: string, size: number): number =>
   size *
-  Array.from(text).reduce(
-    (sum, character) => sum + (WIDTHS.find(([characters]) => characters.includes(character))?.[1] ?? OTHERS),
-    0,
-  )
+  sumBy(Array.from(text), (character) => WIDTHS.find(([characters]) => characters.includes(character))?.[1] ?? OTHERS)
 
 /** Cuts a text to `room` pixels at the font size `size`, and marks the cut with an ellipsis. */
 export function shorten(text: string, size: number, room: number): string {

@@ -1,7 +1,7 @@
 /** Formats the output of `fourtwelve check` as text and as JSON. Fields that end in `_ms` are in milliseconds. */
 
 import { SKIP_REASONS, type InvariantResult, type OutcomeCounts, type SkippedCases } from '@fourtwelve/checker'
-import { addLegacyFields, MICROS_PER_MS, type Micros, type RunRecord } from '@fourtwelve/protocol'
+import { addLegacyFields, MICROS_PER_MS, sumBy, type Micros, type RunRecord } from '@fourtwelve/protocol'
 import {
   count,
   exactJson,
@@ -128,7 +128,7 @@ const describeOutcomes = ({ ok, failed, unknown, committed }: OutcomeCounts): st
     ...(unknown === 0 ? [] : [`${figure(unknown)} unknown`]),
   ].join(', ')
 
-const sumCases = (rows: readonly SkippedCases[]): number => rows.reduce((sum, { cases }) => sum + cases, 0)
+const sumCases = (rows: readonly SkippedCases[]): number => sumBy(rows, ({ cases }) => cases)
 
 /**
  * Returns the output lines about cases that the invariants could not judge: their total, and with `isVerbose` a

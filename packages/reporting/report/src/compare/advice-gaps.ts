@@ -8,7 +8,7 @@ import {
   type ComparedMitigation,
   type RemainingRisk,
 } from '@fourtwelve/comparison'
-import { formatDuration, micros } from '@fourtwelve/protocol'
+import { formatDuration, micros, sumBy } from '@fourtwelve/protocol'
 import { count, joinWords } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
 
@@ -77,10 +77,7 @@ export function listChecks(risks: readonly RemainingRisk[]): readonly string[] {
 /** Counts the errors and stale reads in the audit log. The text is empty if the log has none. */
 export function describeLoggedHarm({ lagErrorChecks, logChecks }: ComparisonReport): string {
   const countErrors = (wanted: boolean): number =>
-    lagErrorChecks.reduce(
-      (sum, { isSilent, isCertain, errors }) => sum + (!isSilent && isCertain === wanted ? errors : 0),
-      0,
-    )
+    sumBy(lagErrorChecks, ({ isSilent, isCertain, errors }) => (!isSilent && isCertain === wanted ? errors : 0))
   const counts = [
     [countErrors(true), 'lag error'],
     [countErrors(false), 'likely lag error'],

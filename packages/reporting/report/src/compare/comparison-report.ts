@@ -21,7 +21,15 @@ import {
   type Workload,
   type WorkloadName,
 } from '@fourtwelve/comparison'
-import { dialectOf, formatDuration, linkEnds, MICROS_PER_MS, type Dialect, type LinkId } from '@fourtwelve/protocol'
+import {
+  dialectOf,
+  formatDuration,
+  linkEnds,
+  MICROS_PER_MS,
+  sumBy,
+  type Dialect,
+  type LinkId,
+} from '@fourtwelve/protocol'
 import { PARTS, type ClientLoad } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { formatJobTime, percent } from './comparison-rows.ts'
@@ -105,7 +113,7 @@ export function workloadText({ workload, scenario, runtime }: ComparisonReport):
   )
   const sampled = simulated === rate ? '' : ` (${runtime === 'live' ? 'run' : 'simulated'} at ${simulated})`
   const arrivals = rate === null ? 'The' : `They arrive at ${rate}${sampled}, and the`
-  const standbys = scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
+  const standbys = sumBy(scenario.topology, (cluster) => cluster.standbys)
   return `${jobText(workload)} ${arrivals} ${runtime === 'live' ? 'live ' : ''}cluster has ${count(standbys, 'standby')}.`
 }
 
@@ -187,7 +195,7 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
   const facts = [
     `Lag ${describeWholeLag(scenario)}`,
     count(
-      scenario.topology.reduce((sum, cluster) => sum + cluster.standbys, 0),
+      sumBy(scenario.topology, (cluster) => cluster.standbys),
       'standby',
     ),
     ...(findVersion(scenario) === null && dialect.name === 'vault' ? [] : [nameServers(scenario)]),

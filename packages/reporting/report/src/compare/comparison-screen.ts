@@ -16,6 +16,7 @@ import {
   parseMitigation,
   type ComparedMitigation,
 } from '@fourtwelve/comparison'
+import { sumBy } from '@fourtwelve/protocol'
 import type { Part } from '@fourtwelve/scenario'
 import {
   formatHint,
@@ -229,7 +230,7 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
     return formatScreen({ ...screen, results: [...screen.results, howTo] }, style)
   }
   if (view.rows === 'named') return formatScreen(placeHowTo(layOut(chosen, true, hints), howTo, style), style)
-  const codeLines = advice.code.reduce((sum, { text }) => sum + text.split('\n').length, 0)
+  const codeLines = sumBy(advice.code, ({ text }) => text.split('\n').length)
   const needed = chosen.filter((result) => order(result) < 2 || isAlwaysShown(result.mitigation))
   const fits = (screen: Screen): boolean => countLines(placeHowTo(screen, howTo, style), style) - codeLines <= LINES_MAX
   const notes = [hints, hints.slice(0, 1)].find((some) => fits(layOut(needed, false, some))) ?? []

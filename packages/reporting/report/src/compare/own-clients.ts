@@ -16,7 +16,7 @@ import {
   type JobTotals,
   type LogCheck,
 } from '@fourtwelve/comparison'
-import type { DialectName } from '@fourtwelve/protocol'
+import { sumBy, type DialectName } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { Column } from '@fourtwelve/text/table'
 import { listHarmlessRisks, listOpenRisks, MISSING_LOG_REMEDY } from './advice-gaps.ts'
@@ -154,9 +154,9 @@ function describeGap(gap: Gap, report: ComparisonReport): string {
  * does not retry, but the real program may have a retry loop of its own.
  */
 function describeRetried({ lagErrorChecks }: ComparisonReport): string {
-  const retried = lagErrorChecks.reduce((sum, check) => sum + (check.retried ?? 0), 0)
+  const retried = sumBy(lagErrorChecks, (check) => check.retried ?? 0)
   if (retried === 0) return ''
-  const errors = lagErrorChecks.reduce((sum, check) => sum + (check.isSilent ? 0 : check.errors), 0)
+  const errors = sumBy(lagErrorChecks, (check) => (check.isSilent ? 0 : check.errors))
   return (
     `In the audit log, ${retried} of ${count(errors, 'lag error')} ${retried === 1 ? 'was' : 'were'} retried with success. ` +
     'So a job that fails in the simulation may only be slower in your cluster.'

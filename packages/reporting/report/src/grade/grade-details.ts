@@ -3,6 +3,7 @@
  * of a failed trial.
  */
 
+import { sum } from '@fourtwelve/protocol'
 import { showControlCharacters, textWidth, truncate, wrapText, type Paint, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { buildGradeGrid, GRID_MARKS } from './grade-grid.ts'
@@ -39,7 +40,7 @@ export function drawGrid(report: GradeReport, style: TextStyle): readonly string
   const paints = choosePaints(style)
   const titles = grid.trials.map((name) => name.replace('overload', 'over-load').split(/(?<=-)/))
   const widths = titles.map((parts) => Math.max(GRID_MARKS.fail.length, ...parts.map(({ length }) => length)) + 1)
-  const room = style.columns + 1 - widths.reduce((sum, each) => sum + each, 0)
+  const room = style.columns + 1 - sum(widths)
   const indent = Math.max(0, Math.min(room, Math.max(...grid.rows.map(({ request }) => request.length)) + 2))
   const drawTitles = (line: number): string =>
     style.dim(

@@ -3,6 +3,7 @@
  * tables share the remaining lines.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { formatScreen, PLAIN, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
 
 /**
@@ -27,12 +28,13 @@ export function fitScreen({ results, ...fixed }: FlexibleScreen, style: TextStyl
   const { hints = [], warnings = [], subject, verdict } = fixed
   // Count the screen lines that the warnings and hints take, including the extra lines where the terminal wraps a long
   // hint.
-  const notes = formatScreen(
+  const noteText = formatScreen(
     { subject: [], results: [], warnings, hints, verdict: [] },
     { ...PLAIN, columns: style.columns },
   )
-    .split('\n')
-    .reduce((sum, line) => sum + (line === '' ? 0 : Math.max(1, Math.ceil(line.length / style.columns))), 0)
+  const notes = sumBy(noteText.split('\n'), (line) =>
+    line === '' ? 0 : Math.max(1, Math.ceil(line.length / style.columns)),
+  )
   let left = LINES_MAX - verdict.length - countWithGap(subject.length) - countWithGap(notes)
   const fitted = new Map<FlexibleSection, Section>()
   for (const section of results.toSorted((a, b) => a.rank - b.rank)) {

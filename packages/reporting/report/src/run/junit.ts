@@ -3,7 +3,7 @@
  * must-happen condition is a case. A scenario that could not be run is an error.
  */
 
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { createCountReader, describeUnchecked, listUncheckedJobs } from './unchecked-jobs.ts'
 import type { RunReport } from './run-report.ts'
@@ -31,7 +31,7 @@ interface Suite {
 export function junitXml(suites: readonly JunitSuite[]): string {
   const results = suites.map(suiteOf)
   const all = results.flatMap(({ cases }) => cases)
-  const seconds = results.reduce((total, suite) => total + suite.seconds, 0)
+  const seconds = sumBy(results, (suite) => suite.seconds)
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="fourtwelve" ${tallies(all)} time="${secondsText(seconds)}">`,
@@ -42,8 +42,7 @@ export function junitXml(suites: readonly JunitSuite[]): string {
 }
 
 function suiteOf(suite: JunitSuite): Suite {
-  if (suite.kind === 'cases')
-    return { ...suite, seconds: suite.cases.reduce((sum, { seconds }) => sum + seconds, 0), hint: '' }
+  if (suite.kind === 'cases') return { ...suite, seconds: sumBy(suite.cases, ({ seconds }) => seconds), hint: '' }
   if (suite.kind === 'not-run') {
     const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message: suite.why }]
     return { name: suite.file, seconds: 0, cases, hint: '' }

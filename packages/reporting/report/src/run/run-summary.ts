@@ -3,7 +3,7 @@
  * full tables instead.
  */
 
-import { dialectOf, formatDuration } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLag } from '@fourtwelve/runtime-contract'
 import type { CountName } from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
@@ -17,7 +17,7 @@ import { createCountReader } from './unchecked-jobs.ts'
 /** Returns a text such as `lag 5s, 2 standbys, 10s simulated, seed 1`. */
 export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: string | undefined): string {
   const { lag, topology, server, duration, clients } = scenario
-  const standbys = topology.reduce((sum, cluster) => sum + cluster.standbys, 0)
+  const standbys = sumBy(topology, (cluster) => cluster.standbys)
   const links = lag.links.map((row) => `${describeLag(row.lag)} on ${row.link}`)
   const others = links.length > 1 ? ` (other on ${links.length} links)` : links.map((text) => ` (${text})`).join('')
   return [

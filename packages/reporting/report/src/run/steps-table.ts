@@ -1,6 +1,6 @@
 /** The steps of a run as a table. Notes, warnings and failures of a step are below its row. */
 
-import { formatDuration, isBehind, type Micros } from '@fourtwelve/protocol'
+import { formatDuration, isBehind, isSuccessStatus, type Micros } from '@fourtwelve/protocol'
 import type { StepResult } from '@fourtwelve/scenario'
 import { truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
@@ -143,7 +143,7 @@ function responseOf({ reply }: StepResult, error: string, style: TextStyle): Cel
 
 function paintOf(reply: StepResult['reply'], { green, yellow, red }: TextStyle): Paint {
   if (reply === null) return red
-  return reply.status >= 200 && reply.status < 300 ? green : isBehind(reply) ? yellow : red
+  return isSuccessStatus(reply.status) ? green : isBehind(reply) ? yellow : red
 }
 
 function servedBy({ reply }: StepResult, isNarrow: boolean): string {

@@ -3,6 +3,7 @@
  * condition of the scenario counts them.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import type { CountName, JobOutcome, MetricName, Scenario } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
@@ -93,14 +94,14 @@ export const isUnchecked = (report: RunReport): boolean =>
  */
 export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scenario, read: ReadCount): string {
   const names = [...new Set(groups.map(({ client }) => client))]
-  const total = names.reduce((sum, name) => sum + read('jobs', name), 0)
+  const total = sumBy(names, (name) => read('jobs', name))
   const whose =
     names.length === clients.length
       ? ''
       : ` of ${names.length > NAMES_MAX ? `${names.length} clients` : joinWords(names)}`
   const sums = WRONG_OUTCOMES.map(({ outcome, verb }) => ({
     verb,
-    jobs: groups.reduce((sum, group) => sum + (group.outcome === outcome ? group.jobs : 0), 0),
+    jobs: sumBy(groups, (group) => (group.outcome === outcome ? group.jobs : 0)),
   })).filter(({ jobs }) => jobs > 0)
   return joinWords(
     sums.map(({ jobs, verb }, at) =>

@@ -1,7 +1,7 @@
 /** The findings of a run as text: invariants, thresholds, must-happen conditions, and the verdict. */
 
 import { INVARIANTS, type InvariantResult } from '@fourtwelve/checker'
-import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { formatDuration, micros, MICROS_PER_MS, sumBy } from '@fourtwelve/protocol'
 import { notSimulated, type ConditionResult, type Scenario } from '@fourtwelve/scenario'
 import { count, textWidth, wrapText, type Paint, type TextStyle } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
@@ -18,7 +18,7 @@ export function invariantLines(invariants: readonly InvariantResult[], style: Te
   const violated = invariants.filter(({ verdict }) => verdict === 'violated')
   const held = invariants.filter(({ verdict }) => verdict === 'held').length
   const notExercised = invariants.length - violated.length - held
-  const checks = invariants.reduce((total, { checked }) => total + checked, 0)
+  const checks = sumBy(invariants, ({ checked }) => checked)
   const parts = [
     ...(violated.length === 0 ? [] : [style.red(`${violated.length} violated`)]),
     `${style.green(`${held} held`)} (${count(checks, 'check')})`,

@@ -3,6 +3,7 @@
  * light and dark pages.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { drawCapacity } from './capacity-chart.ts'
 import { drawFirstRead } from './first-read-chart.ts'
 import type { Forwarding } from './result.ts'
@@ -32,7 +33,7 @@ function writeColors(theme: Theme, parts: readonly ChartPart[]): string {
   return `.page{fill:${background}}text{fill:${text}}line{stroke:${rule}}.failed{fill:${failed}}${bars.join('')}`
 }
 
-const addHeights = (parts: readonly ChartPart[]): number => parts.reduce((sum, { height }) => sum + height, 0)
+const addHeights = (parts: readonly ChartPart[]): number => sumBy(parts, ({ height }) => height)
 
 /** Returns null if the result has no table that the chart shows. */
 export function drawChart({ capacity, firstRead }: Forwarding): string | null {

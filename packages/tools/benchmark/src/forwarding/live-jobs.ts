@@ -7,6 +7,7 @@ import {
   micros,
   MICROS_PER_MS,
   nodeId,
+  sum,
   vaultRequest,
   type NodeId,
   type ServedReply,
@@ -141,8 +142,6 @@ async function runLiveJob(cluster: JobCluster, mitigation: Mitigation, policy: C
     await sleep(decision.after / MICROS_PER_MS)
   }
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
 /** Accumulates the results of all jobs that use one mitigation. */
 class Tally {

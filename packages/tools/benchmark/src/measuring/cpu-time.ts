@@ -1,5 +1,6 @@
 /** Reads the CPU time of a server process, or of one node's thread in `serve`, from Linux's `/proc`. */
 
+import { sum } from '@fourtwelve/protocol'
 import { readdirSync, readFileSync } from 'node:fs'
 
 export interface Process {
@@ -46,7 +47,7 @@ export function watchCpu(process: Process): () => number | null {
   const readNanos = watchThreads(process, 'schedstat', /^(\d+)/)
   return () => {
     const threads = Array.from(readNanos().values())
-    return threads.length === 0 ? null : threads.reduce((sum, nanos) => sum + nanos, 0) / 1000
+    return threads.length === 0 ? null : sum(threads) / 1000
   }
 }
 

@@ -3,6 +3,7 @@
  * alone.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import type { ClusterStatus } from '@fourtwelve/runtime-contract'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -82,9 +83,9 @@ export async function startClusterProcess(options: ClusterProcessOptions): Promi
     },
     memoryBytes: () => 1024 * Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]),
     fileBytes: (node = '') =>
-      readdirSync(join(data, node), { recursive: true, encoding: 'utf8' }).reduce(
-        (sum, name) => sum + statSync(join(data, node, name)).size,
-        0,
+      sumBy(
+        readdirSync(join(data, node), { recursive: true, encoding: 'utf8' }),
+        (name) => statSync(join(data, node, name)).size,
       ),
     async countEntries() {
       const { nodes } = JSON.parse(await askControl(`${control}/status`)) as ClusterStatus

@@ -1,5 +1,6 @@
 /** Chooses which groups of similar jobs become the clients of a scenario, and at what rate each client starts jobs. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { isRead, isWrite } from '../log/operation.ts'
 import { addObserved, countStale, type Observed } from '../reads/observed.ts'
@@ -76,8 +77,7 @@ const isExposed = ({ steps, traits, wait, observed }: Kind): boolean =>
   wait !== null ||
   countStale(observed) > 0
 
-export const countJobs = ({ kind, others }: Group): number =>
-  [kind, ...others].reduce((sum, { starts }) => sum + starts.length, 0)
+export const countJobs = ({ kind, others }: Group): number => sumBy([kind, ...others], ({ starts }) => starts.length)
 
 export function createClient(
   name: string,
@@ -127,7 +127,7 @@ export function chooseClients(
     return { ...group, arrival, rate: arrival.rate * peakFactor }
   })
   const matters = ({ kind }: Group): boolean => isExposed(kind) || writing.has(kind)
-  const sumRates = (clients: typeof measured): number => clients.reduce((sum, { rate }) => sum + rate, 0)
+  const sumRates = (clients: typeof measured): number => sumBy(clients, ({ rate }) => rate)
   const exposedRate = sumRates(measured.filter(matters))
   // Lower the total rate of the jobs that only add load to at most that of the other jobs. A comparison simulates only
   // a few hundred jobs, so polling Agents would otherwise crowd out the jobs that can fail.

@@ -4,6 +4,7 @@
  * forwards the requests of a token that it does not have yet. All times are in milliseconds.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { listTraits, type Job, type LoggedStep } from './job.ts'
 
 /** The most sample jobs whose pauses a client gets. With 40, each represents 2.5% of the logged jobs. */
@@ -77,8 +78,7 @@ function findSpan(delay: Delay, flow: Flow, pauses: readonly number[]): readonly
   return spans.reduce((a, b) => (sumPauses(pauses, b) < sumPauses(pauses, a) ? b : a), spans[0] ?? [])
 }
 
-const sumPauses = (pauses: readonly number[], span: readonly number[]): number =>
-  span.reduce((sum, at) => sum + (pauses[at] ?? 0), 0)
+const sumPauses = (pauses: readonly number[], span: readonly number[]): number => sumBy(span, (at) => pauses[at] ?? 0)
 
 export type Delays = Readonly<Record<Delay, Times>>
 

@@ -1,7 +1,7 @@
 /** Turns the requests of audit logs into clients, and into the load that no client stands for. */
 
 import { scaleServiceTimes } from '@fourtwelve/comparison'
-import { MICROS_PER_SECOND, type DialectName } from '@fourtwelve/protocol'
+import { MICROS_PER_SECOND, sum, sumBy, type DialectName } from '@fourtwelve/protocol'
 import { findLagErrors, type LagErrors } from '../lag/lag-errors.ts'
 import { isRead, type Action, type Operation } from '../log/operation.ts'
 import type { RequestLog, Settled } from '../log/request-log.ts'
@@ -70,17 +70,18 @@ export function findWorkload(log: RequestLog, clientsMax: number, holding: Holdi
 
   const [from = 0, to = 0] = [times[0], times.at(-1)]
   const gaps = findGaps(times, Float64Array.from(starts).toSorted())
-  const gapTime = gaps.reduce((sum, { length }) => sum + length, 0)
+  const gapTime = sumBy(gaps, ({ length }) => length)
   const logTime = Math.max(LOG_TIME_MIN, to - from - gapTime)
   const peak = countPeak(closeGaps(times, gaps), PEAK.window)
   const factor = peak / PEAK.window / (rows.length / logTime)
   const peakFactor = factor >= PEAK.factorMin && peak >= PEAK.requestsMin ? factor : 1
   const { clients, addedWriters } = chooseClients(kinds.list(), { logTime, gaps, peakFactor, clientsMax, holding })
-  const simulatedLoad = [...clients, ...addedWriters]
-    .flatMap(({ kind, rate }) => kind.steps.map(({ operation }) => rate * estimateWork(operation.action)))
-    .reduce((sum, load) => sum + load, 0)
+  const stepLoads = [...clients, ...addedWriters].flatMap(({ kind, rate }) =>
+    kind.steps.map(({ operation }) => rate * estimateWork(operation.action)),
+  )
+  const simulatedLoad = sum(stepLoads)
   const otherLoad = Math.max(0, (1_000 * work * peakFactor) / logTime - simulatedLoad)
-  const failed = Object.values(settled.failures).reduce((sum, count) => sum + count, 0)
+  const failed = sum(Object.values(settled.failures))
   const counts = { requests: rows.length + failed, failed, jobs: starts.length, gaps: gaps.length }
   const hasStandby = settled.forwarded + settled.forwardedAway + countStale(observed) > 0
   return {

@@ -1,5 +1,6 @@
 /** Adds up the lag errors, and decides whether the files show enough to count them at all. */
 
+import { sumBy } from '@fourtwelve/protocol'
 import type { LagErrorKind, LagErrors } from './lag-errors.ts'
 
 export interface LagCount {
@@ -15,8 +16,7 @@ export function countLagErrors(
   files: readonly { readonly kind: string }[],
 ): LagCount {
   const { showsNodes, isReadOnly, kinds } = log.lagErrors
-  const add = (isCertain: boolean): number =>
-    kinds.reduce((sum, kind) => sum + (kind.isCertain === isCertain ? kind.errors : 0), 0)
+  const add = (isCertain: boolean): number => sumBy(kinds, (kind) => (kind.isCertain === isCertain ? kind.errors : 0))
   // If the logs of several nodes contain no write, they cannot show which node was active. But no standby can have been
   // behind either, so the count is known to be 0.
   const hadNoLag = isReadOnly && !log.hasStandby && files.filter(({ kind }) => kind === 'audit-log').length > 1

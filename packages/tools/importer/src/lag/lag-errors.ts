@@ -3,6 +3,7 @@
  * it serves as the control group: if standbys refuse requests that the active node accepts, lag is the cause.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { Action } from '../log/operation.ts'
 import { OUTCOME, type Method, type Refusal } from '../log/outcome.ts'
@@ -70,7 +71,7 @@ export const describeRequest = ({ method, path }: Pick<LagErrorKind, 'method' | 
 
 /** Returns a sentence about the lag errors that did not make any job fail, or null if there are none. */
 export function describeHarmless(kinds: readonly LagErrorKind[]): string | null {
-  const errors = kinds.reduce((sum, kind) => sum + (kind.isHarmless ? kind.errors : 0), 0)
+  const errors = sumBy(kinds, (kind) => (kind.isHarmless ? kind.errors : 0))
   if (errors === 0) return null
   return `An Agent went on after ${count(errors, 'refused KV version check')} and read its secret, so compare ignores those errors.`
 }

@@ -1,7 +1,7 @@
 /** Formats the part of the output of `fourtwelve import` that reports the errors that lag has caused. */
 
 import { describeShare } from '@fourtwelve/explain'
-import { DIALECTS } from '@fourtwelve/protocol'
+import { DIALECTS, sumBy } from '@fourtwelve/protocol'
 import { count, countOutOf, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import type { Imported } from '../import-files.ts'
@@ -56,8 +56,7 @@ export function describeLagErrors(imported: Imported, style: TextStyle): readonl
   ]
 }
 
-export const countSilent = ({ log }: Imported): number =>
-  (log?.lagErrors.silent ?? []).reduce((sum, { silent }) => sum + silent, 0)
+export const countSilent = ({ log }: Imported): number => sumBy(log?.lagErrors.silent ?? [], ({ silent }) => silent)
 
 export function describeSilentRequests(imported: Imported): string {
   const { log } = imported
@@ -103,7 +102,7 @@ export const toSilentJson = ({ log, unsimulated }: Imported): readonly object[] 
 
 function describeCount({ certain, likely, kinds }: LagCount): readonly [string, ...string[]] {
   const countRetried = (isCertain: boolean): string => {
-    const retried = kinds.reduce((sum, kind) => sum + (kind.isCertain === isCertain ? kind.retried : 0), 0)
+    const retried = sumBy(kinds, (kind) => (kind.isCertain === isCertain ? kind.retried : 0))
     return `${retried === 0 ? 'none' : retried} of them ${retried > 1 ? 'were' : 'was'} retried with success`
   }
   if (certain === null)

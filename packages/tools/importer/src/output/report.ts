@@ -1,6 +1,6 @@
 /** What `fourtwelve import` found, in the detail of `--verbose` and as JSON. */
 
-import type { JsonObject } from '@fourtwelve/protocol'
+import { sumBy, type JsonObject } from '@fourtwelve/protocol'
 import { JOB_TERM, count, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import type { Imported } from '../import-files.ts'
@@ -107,7 +107,7 @@ const listKeys = (object: JsonObject): readonly string[] =>
     key === 'replication' || key === 'listener' || key === 'switches' ? Object.keys(value ?? {}) : key,
   )
 
-const countOthers = ({ others }: Client): number => others.reduce((sum, { starts }) => sum + starts.length, 0)
+const countOthers = ({ others }: Client): number => sumBy(others, ({ starts }) => starts.length)
 
 const COLUMNS: readonly Column[] = [
   { title: 'client', align: 'left' },

@@ -1,7 +1,7 @@
 /** Lays out what `fourtwelve import` prints: an overview, the warnings, and last whether lag has done harm. */
 
 import { describeShare } from '@fourtwelve/explain'
-import { DIALECTS } from '@fourtwelve/protocol'
+import { DIALECTS, sumBy } from '@fourtwelve/protocol'
 import {
   count,
   countOutOf,
@@ -91,8 +91,8 @@ function listFindings({ log, lagCount, accessLog, dialect }: Imported): readonly
 }
 
 function describeLagCount({ certain, likely, kinds }: LagCount, requests: number): string {
-  const retried = kinds.reduce((sum, kind) => sum + kind.retried, 0)
-  const harmless = kinds.reduce((sum, kind) => sum + (kind.isHarmless ? kind.errors : 0), 0)
+  const retried = sumBy(kinds, (kind) => kind.retried)
+  const harmless = sumBy(kinds, (kind) => (kind.isHarmless ? kind.errors : 0))
   const parts = [
     certain === null ? 'unknown' : countOutOf(certain, requests, 'request'),
     likely > 0 && (certain === null ? `likely ${countOutOf(likely, requests, 'request')}` : `likely ${likely} more`),

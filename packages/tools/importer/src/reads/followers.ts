@@ -3,6 +3,7 @@
  * change to their token's policy.
  */
 
+import { sumBy } from '@fourtwelve/protocol'
 import { findChangedPolicy, isDeletion, isLoginAttempt, maskKey, needsWrite } from '../log/operation.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { RequestLog } from '../log/request-log.ts'
@@ -185,7 +186,7 @@ function takesTurns(samples: readonly Sample[], writes: WriteIndex): boolean {
   const turns = groupBy(samples, ({ write }) => write).map(({ length }) => length)
   const usual = turns.toSorted((a, b) => a - b)[turns.length >> 1] ?? 0
   const paths = [...new Set(samples.map(({ path }) => path))]
-  const written = paths.reduce((sum, path) => sum + writes.count(path), 0)
+  const written = sumBy(paths, (path) => writes.count(path))
   const regular = turns.filter((reads) => reads === usual).length
   return regular >= Math.max(TURNS.countMin, TURNS.share * written, TURNS.perPathMin * paths.length)
 }

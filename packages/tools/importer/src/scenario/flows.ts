@@ -1,6 +1,6 @@
 /** Generates the flows of all clients, and connects each client that waits for a write to the client that sends it. */
 
-import type { DialectName, JsonObject } from '@fourtwelve/protocol'
+import { sumBy, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { takeName, type Client } from '../jobs/clients.ts'
 import { findLogin } from '../jobs/job.ts'
 import type { LoggedWorkload } from '../jobs/workload.ts'
@@ -127,11 +127,7 @@ function tieToReaders(
     // for a write that it forwards, which would hide many stale reads.
     const gaps = kind.delays.map(({ handOver }) => handOver)
     const isDirect = gaps.every((times) => times.countHeld() === 0)
-    if (
-      dialect === 'vault' &&
-      isDirect &&
-      gaps.reduce((sum, { values }) => sum + values.length, 0) >= UNFORWARDED_WRITES_MIN
-    )
+    if (dialect === 'vault' && isDirect && sumBy(gaps, ({ values }) => values.length) >= UNFORWARDED_WRITES_MIN)
       ties.onActive.add(wanted.at)
     if (!ties.handOvers.has(wanted.at)) ties.handOvers.set(wanted.at, takeName(writer.name, '-write', names))
   }
@@ -157,7 +153,7 @@ function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
     ({ kind: { role, steps } }) =>
       role.toLowerCase() === kind.role.toLowerCase() && findLogin(steps)?.mount === login?.mount,
   )
-  const times = alike.map(({ pauses, leads }) => [...pauses, leads].reduce((sum, list) => sum + Math.max(...list), 0))
+  const times = alike.map(({ pauses, leads }) => sumBy([...pauses, leads], (list) => Math.max(...list)))
   const ttl = kind.ttl === 0 ? 0 : Math.max(kind.ttl, Math.ceil(Math.max(...times) / 1_000) + TTL_MARGIN)
   return { name: kind.role, isBatch: alike.every((client) => client.kind.isBatch), ttl }
 }

@@ -2,7 +2,7 @@
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { SavedProbe } from '@fourtwelve/probe'
-import { formatDuration, seconds, type DialectName, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { formatDuration, seconds, sumBy, type DialectName, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { count } from '@fourtwelve/text'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
@@ -68,7 +68,7 @@ const READERS_MAX = 100
 export function writeScenario(sources: Sources): WrittenScenario {
   const { dialect, clients, log } = sources
   const { setup, flows, otherWrites } = writeFlows(sources, hasProbedRaftLag(dialect, sources.probe))
-  const rate = clients.reduce((sum, client) => sum + client.rate, 0)
+  const rate = sumBy(clients, (client) => client.rate)
   const duration = Math.max(RUN.timeMin, Math.min(RUN.timeMax, Math.ceil(RUN.jobs / rate / 5) * 5))
   const coverage = measureCoverage(flows, log?.requests ?? 0)
   const unsimulated = findUnsimulated(log?.lagErrors.silent ?? [], flows)
@@ -217,9 +217,10 @@ function writeArrival({ client, writer }: Flow, duration: number): JsonObject {
       ...(burst > 1 ? { burst } : {}),
     }
   }
-  const untilWrite = writer.pauses
-    .slice(1, (client.writer?.at ?? 0) + 1)
-    .reduce((sum, pauses) => sum + (pauses.toSorted((a, b) => a - b)[pauses.length >> 1] ?? 0), 0)
+  const untilWrite = sumBy(
+    writer.pauses.slice(1, (client.writer?.at ?? 0) + 1),
+    (pauses) => pauses.toSorted((a, b) => a - b)[pauses.length >> 1] ?? 0,
+  )
   const ahead = kind.wait?.at === 0 ? undefined : writeDurations(leads.map((lead) => Math.max(0, lead - untilWrite)))
   const jobs = Math.min(mustBeOnlyReader(kind) ? 1 : READERS_MAX, Number((rate / writer.rate).toPrecision(2)))
   return { per_hand_over: jobs, ...(ahead === undefined ? {} : { ahead }) }
@@ -279,7 +280,7 @@ function describeClient(client: Client): string {
   const roles = [...new Set(others.map(({ role }) => role))]
   const more = roles.length > ROLES_NAMED_MAX ? ` and ${count(roles.length - ROLES_NAMED_MAX, 'more role')}` : ''
   const similar = count(
-    others.reduce((sum, { starts }) => sum + starts.length, 0),
+    sumBy(others, ({ starts }) => starts.length),
     'similar job',
   )
   const reason = adjusted === 'raised' ? 'so that a short run has some' : 'because lag cannot hurt these jobs'
