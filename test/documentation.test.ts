@@ -29,8 +29,10 @@ import {
   formatFirstRead,
   formatOneRequest,
   formatTokenTypes,
+  stateTradeOff,
   type Forwarding,
 } from '@fourtwelve/benchmark'
+import type { TimesRow } from '../bench/dist/cluster-costs.js'
 import { formatLoadCheck } from '../bench/dist/load-table.js'
 import { readResult } from '../bench/dist/result.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
@@ -165,15 +167,7 @@ function measuredOn(name: string): string {
 
 /** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
 function writeHeadlineFigures(): string {
-  const quote = (name: string): string => {
-    const row = FORWARDING.capacity.rows.find(({ mitigation, standbys }) => mitigation === name && standbys === 5)
-    if (row === undefined) throw new Error(`the table of capacity has no row "${name}"`)
-    return `${Math.round(row.p95Ms).toLocaleString('en-US')} ms and ${Math.round(row.jobsPerSecond)} jobs a second`
-  }
-  const text =
-    'For a login and ten reads, with five standbys that lag by 100 ms, the model gives a p95 of ' +
-    `${quote('go')} with the Go client's retries. Using only the active node gives ${quote('active-only')}, and ` +
-    `batch tokens give ${quote('batch')}. The chart is the output of \`bench\` ${describeOrigin('forwarding')}.`
+  const text = stateTradeOff(FORWARDING.capacity).conclusion.replace('allow_forwarding_via_token', code)
   return `${wrapLines(text, COLUMNS)}\n`
 }
 
@@ -281,6 +275,12 @@ const TABLES: Readonly<Record<string, Table>> = {
       ...[modeled, MEASURED_TIMES[request]].map((micros) => `${(micros / 1000).toPrecision(2)} ms`),
     ]),
   ],
+  'token end': [
+    ['Server', 'Work', 'CPU time'],
+    ...readResult<{ rows: TimesRow[] }>('token-end')
+      .rows.filter(({ standbys }) => standbys === 0)
+      .map(({ server, request, cpuMicros }) => [server, request, `${(cpuMicros[0] / 1000).toFixed(1)} ms`]),
+  ],
   'cluster costs': [
     ['Work', 'Vault', 'OpenBao'],
     ...(
@@ -290,6 +290,8 @@ const TABLES: Readonly<Record<string, Table>> = {
         ['A node refuses a request because it is behind.', 'refuse', 'reads'],
         ['A standby applies a write.', 'applyWrite', 'writes'],
         ['A standby applies a new service token.', 'applyToken', 'writes'],
+        ['The active node deletes a service token that has expired or was revoked.', 'endToken', 'writes'],
+        ['A standby applies the end of a service token.', 'applyTokenEnd', 'writes'],
       ] as const
     ).map(([work, key, unit]) => [work, ...Object.values(CLUSTER_COSTS).map((costs) => `${costs[key]} ${unit}`)]),
   ],

@@ -90,9 +90,32 @@ test('the summary has every lag, and its last screen has the whole trade-off, ev
 
 test('the verdict quotes no figure of an overloaded machine', () => {
   const result = changeStored(/^isOverloaded$/, false)
-  expect(show(result)).toMatch(/\n\nRetries cost time: a job takes [^]*\d\/s\swith\sforwarding\.\n$/)
+  expect(show(result)).toMatch(/\n\nCompared with the Go client's retries, allow_forwarding_via_token [^]*ms\.\n$/)
   expect(show({ firstRead: result.firstRead })).toMatch(/\n\nAt a lag of 1 s, a job takes [^]*\.\n$/)
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
+})
+
+test.each([
+  [100, 190, '90% less time', '5% fewer jobs'],
+  [1004, 199.5, 'as much time', 'as many jobs'],
+  [1500, 220, '50% more time', '10% more jobs'],
+  [3000, 840, '3.0 times as much time', '4.2 times as many jobs'],
+])('%d ms and %d jobs a second, against 1,000 and 200, are %s and %s', (p95Ms, jobsPerSecond, time, jobs) => {
+  const { capacity } = JSON.parse(STORED)
+  const figures = {
+    go: { p95Ms: 1000, jobsPerSecond: 200 },
+    'new-token-forwarding': { p95Ms, jobsPerSecond },
+    'disable-performance-standby': { jobsPerSecond: 260 },
+    batch: { jobsPerSecond: 120 },
+  }
+  for (const row of capacity.rows) if (row.standbys === 5) Object.assign(row, figures[row.mitigation])
+  const text = show({ capacity }).replaceAll('\n', ' ')
+  expect(text).toContain(`allow_forwarding_via_token takes ${time} (`)
+  expect(text).toContain(`against 1,000 ms, p95), and allows ${jobs} a second (`)
+  expect(text).toContain('every request allows 30% more jobs (260), and batch tokens allow 40% fewer jobs (120).')
+  const chart = drawChart({ capacity })
+  expect(chart).toContain(`<title>allow_forwarding_via_token against Go's retries: ${time}, ${jobs}/s<`)
+  expect(chart).toContain('every request allows 30% more jobs, and batch tokens 40% fewer jobs')
 })
 
 test.each(['oneRequest', 'tokenTypes'] as const)(

@@ -4,10 +4,10 @@ import { count } from '@fourtwelve/text'
 import { describeJob, formatRate, formatTime, groupRows, listStandbys, MODEL_NOTE } from './capacity-text.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 import { drawBar, drawGroup, drawLabeledBar, drawText, GROUP_GAP, MARGIN, STEP, type ChartPart } from './svg.ts'
+import { stateTradeOff } from './trade-off.ts'
 
-const TOP = 122
+const TOP = 140
 const LEGEND_STEP = 104
-const TITLE = 'Retries cost time, and forwarding costs scalability'
 
 const PANELS = [
   { title: 'Time of a job (p95): shorter is better', x: 208, width: 220, field: 'p95Ms', format: formatTime },
@@ -22,20 +22,22 @@ export function drawCapacity(table: CapacityTable): ChartPart {
       const length = Math.max(1, Math.round((width * row[field]) / Math.max(...table.rows.map((one) => one[field]))))
       return drawLabeledBar(x, top + GROUP_GAP / 2 + at * STEP + 1, length, `size${at}`, format(row))
     })
+  const { title, subtitle } = stateTradeOff(table)
   const shapes = [
-    drawText(MARGIN, 28, 'title', TITLE),
-    drawText(MARGIN, 47, 'label', describeJob(table)),
-    drawText(MARGIN, 65, 'label', MODEL_NOTE),
+    drawText(MARGIN, 28, 'title', title),
+    drawText(MARGIN, 47, 'label', subtitle),
+    drawText(MARGIN, 65, 'label', describeJob(table)),
+    drawText(MARGIN, 83, 'label', MODEL_NOTE),
     ...sizes.map((standbys, at) => {
       const x = MARGIN + at * LEGEND_STEP
-      return drawBar(x, 78, 14, `size${at}`) + drawText(x + 19, 88, 'label', count(standbys, 'standby'))
+      return drawBar(x, 96, 14, `size${at}`) + drawText(x + 19, 106, 'label', count(standbys, 'standby'))
     }),
-    ...PANELS.map(({ x, title }) => drawText(x, TOP - 8, 'heading', title)),
+    ...PANELS.map((panel) => drawText(panel.x, TOP - 8, 'heading', panel.title)),
     ...groups.flatMap(({ label, rows }, nth) => {
       const top = TOP + nth * groupHeight
       return [drawGroup(top, groupHeight, label), ...rows.flatMap((row, at) => drawBars(row, top, at))]
     }),
   ]
   const height = TOP + groups.length * groupHeight + MARGIN
-  return { title: TITLE, height, shades: { name: 'size', hue: 160, count: sizes.length }, shapes }
+  return { title, height, shades: { name: 'size', hue: 160, count: sizes.length }, shapes }
 }

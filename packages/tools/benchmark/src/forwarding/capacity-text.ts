@@ -1,4 +1,4 @@
-/** Formats the table `capacity`, and states its trade-off in words. */
+/** Formats the table `capacity`. */
 
 import { count, PLAIN, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
@@ -23,15 +23,14 @@ export const listStandbys = ({ rows }: CapacityTable): readonly number[] => [
 interface Group {
   readonly label: string
   readonly rows: readonly CapacityRow[]
-  readonly smallest: CapacityRow
   readonly largest: CapacityRow
 }
 
-function findGroup(table: CapacityTable, name: string): Group {
+export function findGroup(table: CapacityTable, name: string): Group {
   const rows = table.rows.filter(({ mitigation }) => mitigation === name)
-  const [smallest, largest] = [rows[0], rows.at(-1)]
-  if (smallest === undefined || largest === undefined) throw new Error(`the table capacity has no row for ${name}`)
-  return { label: CAPACITY_LABELS[name] ?? name, rows, smallest, largest }
+  const largest = rows.at(-1)
+  if (largest === undefined) throw new Error(`the table capacity has no row for ${name}`)
+  return { label: CAPACITY_LABELS[name] ?? name, rows, largest }
 }
 
 export const groupRows = (table: CapacityTable): readonly Group[] =>
@@ -56,15 +55,4 @@ export function formatCapacity(table: CapacityTable, width: number = WIDTH): str
     `Capacity: the most jobs a second, and which node is full first. ${describeJob(table)} ` +
     `p95 is the time of a job with ${listStandbys(table).at(-1)} standbys, at a low rate. ${MODEL_NOTE}`
   return [...wrapText(intro, width), '', ...tabulateCapacity(table, { ...PLAIN, columns: width }), ''].join('\n')
-}
-
-export function stateTradeOff(table: CapacityTable): string {
-  const [retries, forwarding] = [findGroup(table, 'go'), findGroup(table, 'disable-performance-standby')]
-  const quoteRates = ({ smallest, largest }: Group): string => `${formatRate(smallest)} to ${formatRate(largest)}`
-  return (
-    `Retries cost time: a job takes ${formatTime(retries.largest)} (p95) with the Go client's retries, and ` +
-    `${formatTime(forwarding.largest)} if every request is forwarded. Forwarding costs scalability: from ` +
-    `${retries.smallest.standbys} to ${retries.largest.standbys} standbys, the highest rate of jobs goes from ` +
-    `${quoteRates(retries)} with retries, but from ${quoteRates(forwarding)} with forwarding.`
-  )
 }

@@ -12,7 +12,7 @@ import {
 } from '@fourtwelve/text'
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
 import { rounded } from '../measuring/row.ts'
-import { stateTradeOff, tabulateCapacity } from './capacity-text.ts'
+import { tabulateCapacity } from './capacity-text.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
 import {
@@ -25,6 +25,7 @@ import {
   warnOfOverload,
   warnOfStall,
 } from './tables.ts'
+import { stateTradeOff } from './trade-off.ts'
 
 /**
  * The mitigations that `quoteLongestLag` quotes, each with its wording in that sentence. There is one for each
@@ -32,7 +33,7 @@ import {
  */
 const QUOTED: Readonly<Record<string, string>> = {
   "the Go client's retries": "the Go client's retries",
-  allow_forwarding_via_token: 'forwarding',
+  allow_forwarding_via_token: 'allow_forwarding_via_token',
   'active node only': 'the active node only',
 }
 
@@ -52,7 +53,7 @@ export function summarizeForwarding(result: Forwarding, isVerbose: boolean, styl
     firstRead === undefined || isVerbose
       ? ["Live clusters of fourtwelve on this machine; these are not Vault's figures."]
       : describeJobs(firstRead, lacksCpu)
-  const sentence = capacity === undefined ? firstRead && quoteLongestLag(firstRead) : stateTradeOff(capacity)
+  const sentence = capacity === undefined ? firstRead && quoteLongestLag(firstRead) : stateTradeOff(capacity).conclusion
   const answer = sentence === undefined ? formatLabeled(others, style) : wrap(sentence)
   const second =
     capacity === undefined
