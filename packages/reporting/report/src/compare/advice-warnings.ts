@@ -1,0 +1,53 @@
+/** Lists the warnings that accompany a recommendation. */
+
+import {
+  BUSY_MAX,
+  estimateBusy,
+  failedShare,
+  findObstacle,
+  isBaseline,
+  isOverloaded,
+  listParts,
+  type Recommendation,
+} from '@fourtwelve/comparison'
+import { count } from '@fourtwelve/text'
+import type { ComparisonReport } from './comparison-report.ts'
+import { percent } from './comparison-rows.ts'
+import { listOpenBaoWarnings } from './openbao-warnings.ts'
+import { listServerWarnings } from './server-warnings.ts'
+import { needsRepair } from './unhealthy-lag.ts'
+
+export function listWarnings(
+  { scenario, failsFromFaults }: ComparisonReport,
+  { best, verdict, outOfReach }: Recommendation,
+): readonly string[] {
+  const isFragile = isBaseline(best.mitigation) && verdict === 'safe' && best.limit !== 'any'
+  const losesSecretIds = Object.keys(best.totals.rejections).some((error) => /invalid role or secret id/i.test(error))
+  const busy = estimateBusy(best, scenario)
+  const obstacle = findObstacle(best.mitigation, scenario)
+  return [
+    ...listServerWarnings(scenario),
+    scenario.lagSamples === undefined
+      ? ''
+      : `These verdicts rest on only ${count(scenario.lagSamples, 'sample')} of the lag: probe for longer.`,
+    obstacle === null ? '' : `You may not be able to follow this: ${obstacle}.`,
+    failsFromFaults === undefined || best.totals.failed === 0
+      ? ''
+      : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
+    isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
+    losesSecretIds
+      ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'
+      : '',
+    isOverloaded(best, scenario)
+      ? `${busy > 1 ? 'The active node' : 'A standby'} is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.`
+      : '',
+    busy > BUSY_MAX && busy <= 1
+      ? `The active node is over ${percent(BUSY_MAX)} busy, so mitigations that send it every request are ranked last.`
+      : '',
+    outOfReach === null
+      ? ''
+      : `${outOfReach.mitigation.name} would be safe, but it needs a change to the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
+    ...listOpenBaoWarnings(scenario, best.mitigation),
+    needsRepair(scenario) ? "A lag of seconds is unhealthy: check the standbys' disks and network." : '',
+  ].filter((warning) => warning !== '')
+}
