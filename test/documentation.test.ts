@@ -26,7 +26,6 @@ import { parse } from 'yaml'
 import {
   drawChart,
   formatCapacity,
-  formatFirstRead,
   formatOneRequest,
   formatTokenTypes,
   stateTradeOff,
@@ -38,15 +37,16 @@ import { readResult } from '../bench/dist/result.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../bench/dist/twin-table.js'
 import { command } from '../packages/fourtwelve/test/memory-io.ts'
-import { listApiPaths } from '../packages/vault/node/dist/index.js'
-import { CATALOG } from '../packages/vault/plugins/dist/index.js'
 import { MARKED_ROWS } from './fields/marked-rows.ts'
+import { FORWARDING_EXCEPTION_ROWS, PATH_ROWS } from './path-rows.ts'
 import { formatProbeSummary } from './probe-summary.ts'
 import { CODE_BLOCKS } from './snippets/code-blocks.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const REWRITE = 'npx vitest run test/documentation.test.ts -u'
 const COLUMNS = 120
+/** A column with a longer cell is not aligned, because its rows would be mostly spaces. */
+const ALIGNED_WIDTH_MAX = 500
 
 type Table = readonly (readonly string[])[]
 
@@ -62,29 +62,6 @@ function parameterText([name, parameter]: readonly [string, DistributionParamete
     ? `${code(name)} (default ${formatDuration(parameter.default)})`
     : code(name)
 }
-
-const METHODS = { read: 'GET', list: 'LIST', write: 'POST', patch: 'PATCH', delete: 'DELETE' } as const
-
-/**
- * Each path with its methods on every node, and those that only the active node handles. Without the roots of mounts,
- * and without the path that returns an error for everything else below `secret/`.
- */
-const pathRows = listApiPaths(CATALOG)
-  .filter(({ path }) => !path.endsWith('/') && path !== 'secret/:path*')
-  .toSorted((a, b) => (a.path < b.path ? -1 : 1))
-  .map(({ path, spec }) => {
-    const methods = Object.entries(METHODS).flatMap(([operation, method]) => {
-      const on = spec.operations[operation as keyof typeof METHODS]?.on
-      return on === undefined ? [] : [{ method, on: spec.alwaysForward === true ? 'active' : on }]
-    })
-    const everywhere = methods.filter(({ on }) => on !== 'active')
-    const onActive = methods.filter(({ on }) => on === 'active')
-    return [
-      code(path.replace(/[*?]$/, '')),
-      everywhere.map(({ method, on }) => (on === 'shared' ? `${method}*` : method)).join(' '),
-      onActive.map(({ method }) => method).join(' '),
-    ]
-  })
 
 const faultRows = FAULT_NAMES.map((name) => {
   const { help, target, parameters, endedBy, examples } = faultSpec(name)
@@ -230,10 +207,15 @@ const resultText = (name: string): string =>
 /** Removes the second table of `formatOneRequest`, which only checks two figures of the first against their targets. */
 const removeTargetTable = (text: string): string => text.replace(/^\n +rival +ratio +target\n[^]*/m, '')
 
+const FIRST_READ_ORIGIN =
+  `\`npm run bench -- --part forwarding\` measured the chart and the next two sections ${describeOrigin('forwarding')}. ` +
+  `Each mitigation ran ${FORWARDING.firstRead.jobs} jobs at each lag, at ${FORWARDING.firstRead.rate} a second, ` +
+  `with ${FORWARDING.firstRead.standbys} standbys.`
+
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
   'headline figures': writeHeadlineFigures(),
-  'first read': `${measuredOn('forwarding')}\n\n${fence(formatFirstRead(FORWARDING.firstRead))}`,
+  'first read': `${wrapLines(FIRST_READ_ORIGIN, COLUMNS)}\n`,
   'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
   'token types': fence(formatTokenTypes(FORWARDING.tokenTypes)),
   capacity: fence(formatCapacity(FORWARDING.capacity)),
@@ -336,8 +318,9 @@ const TABLES: Readonly<Record<string, Table>> = {
   ],
   faults: [['Fault', 'What it does', 'Target', 'Parameters', 'Ended by', 'Method'], ...faultRows],
   distributions: [['`dist`', 'Parameters', 'Times'], ...distributionRows],
-  paths: [['Path', 'Every node', 'Active node'], ...pathRows],
-  'fields without effect': [['Path', 'Fields', 'Why', 'Warning'], ...MARKED_ROWS],
+  paths: [['Prefix', 'Paths'], ...PATH_ROWS],
+  'forwarding exceptions': [['A standby', 'Method', 'Paths'], ...FORWARDING_EXCEPTION_ROWS],
+  'fields without effect': [['Area', 'Fields', 'Why'], ...MARKED_ROWS],
   switches: [
     ['Switch', 'Values', 'What it decides'],
     ...Object.entries(SWITCHES).map(([name, { values, help }]) => [code(name), values.map(code).join(', '), help]),
@@ -407,7 +390,9 @@ function code(text: string): string {
 function markdownTable(name: string): string {
   const rows = TABLES[name]
   if (rows === undefined) throw new Error(`no table "${name}": add it to TABLES`)
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? '').length)))
+  const widths = (rows[0] ?? [])
+    .map((_, column) => Math.max(...rows.map((row) => (row[column] ?? '').length)))
+    .map((width) => (width > ALIGNED_WIDTH_MAX ? '---'.length : width))
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(' | ')} |\n`
   const [header = [], ...body] = rows

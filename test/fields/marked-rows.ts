@@ -1,4 +1,4 @@
-/** The manual's table of the fields without effect, from their declarations. */
+/** The manual's table has one row for each reason why a declared field has no effect. */
 
 import { HEADERS_WITHOUT_EFFECT, listApiPaths } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
@@ -12,24 +12,18 @@ const marks = listApiPaths(CATALOG)
   )
 const headers = Object.entries(HEADERS_WITHOUT_EFFECT).map(([field, mark]) => ({ ...mark, field, part: '', path: '*' }))
 
-const rows = new Map<string, { paths: Set<string>; names: Set<string>; why: string; warning: string }>()
-for (const { path, field, part, instead, isQuiet } of [
-  ...marks.toSorted((a, b) => (a.path < b.path ? -1 : 1)),
-  ...headers,
-]) {
-  const warning = isQuiet?.('x') === true ? 'no' : 'yes'
-  const key = `${path} ${instead} ${warning}`
-  const row = rows.get(key) ?? { paths: new Set([`\`${path}\``]), names: new Set(), why: instead, warning }
-  row.names.add(part === '' ? `\`${field}\`` : `\`${part}\` in \`${field}\``)
-  rows.set(key, row)
-}
+/** Shortens a path to its area, such as `database` or `sys/mounts`. */
+const findArea = (path: string): string => /^((auth|sys|identity)\/)?[^/]+/.exec(path)?.[0] ?? path
 
-/** Paths that have the same fields share a row. */
-const merged = new Map<string, string[]>()
-for (const { paths, names, why, warning } of rows.values()) {
-  const cells = [[...names].toSorted().join(', '), `${why[0]?.toUpperCase()}${why.slice(1)}.`, warning]
-  const before = merged.get(cells.join())?.[0]
-  merged.set(cells.join(), [[...(before === undefined ? [] : [before]), ...paths].join(', '), ...cells])
-}
+const formatNames = (names: readonly string[]): string => Array.from(new Set(names), (name) => `\`${name}\``).join(', ')
 
-export const MARKED_ROWS = [...merged.values()]
+const sorted = [...marks.toSorted((a, b) => (a.path < b.path ? -1 : 1)), ...headers]
+
+export const MARKED_ROWS = Array.from(new Set(sorted.map(({ instead }) => instead)), (reason) => {
+  const own = sorted.filter(({ instead }) => instead === reason)
+  return [
+    formatNames(own.map(({ path }) => findArea(path))),
+    formatNames(own.map(({ field, part }) => part || field).toSorted()),
+    `${reason[0]?.toUpperCase()}${reason.slice(1)}.`,
+  ]
+})

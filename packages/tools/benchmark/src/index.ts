@@ -9,6 +9,6 @@ export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions }
 export { addForwardingOptions, DEFAULT_ROUNDS } from './forwarding/options.ts'
 export type { Forwarding } from './forwarding/result.ts'
 export { summarizeForwarding } from './forwarding/summary.ts'
-export { formatFirstRead, formatOneRequest, formatTables, formatTokenTypes } from './forwarding/tables.ts'
+export { formatOneRequest, formatTables, formatTokenTypes } from './forwarding/tables.ts'
 export { stateTradeOff } from './forwarding/trade-off.ts'
 export { listMissingRivals } from './servers/dev-vault.ts'

@@ -69,7 +69,7 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
   return `${[paragraph(intro), [titles, ...groups].join('\n'), ...notes.map(paragraph)].join('\n\n')}\n`
 }
 
-export function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: number = WIDTH): string {
+function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: number = WIDTH): string {
   const causes = [...new Set(rows.flatMap((row) => explainGap(row)))]
   const markOf = (cause: string): string => 'abc'.charAt(causes.indexOf(cause))
   const listMarks = (row: FirstReadRow): string => explainGap(row).map(markOf).join('')

@@ -1,0 +1,49 @@
+/** Derives the manual's tables of API paths from their declarations. */
+
+import { listApiPaths } from '@fourtwelve/vault-node'
+import { CATALOG } from '@fourtwelve/vault-plugins'
+
+const METHODS = { read: 'GET', list: 'LIST', write: 'POST', patch: 'PATCH', delete: 'DELETE' }
+const HANDLING = {
+  any: 'handles the request itself',
+  shared: 'checks the request, and asks the active node to store the result',
+  active: 'forwards the request',
+}
+
+/** The tables leave out the roots of mounts, and the path that returns an error for everything else below `secret/`. */
+const PATHS = listApiPaths(CATALOG)
+  .filter(({ path }) => !path.endsWith('/') && path !== 'secret/:path*')
+  .map(({ path, spec }) => ({ path: path.replaceAll(/[*?]/g, ''), spec }))
+  .toSorted((a, b) => (a.path < b.path ? -1 : 1))
+
+const dropLastParameters = (path: string): string => path.replace(/(\/:\w+)+$/, '')
+
+/** Merges the rows that differ only in their last cell, which becomes a list of paths. */
+function mergeRows(rows: readonly string[][]): string[][] {
+  const merged = new Map<string, Set<string>>()
+  for (const row of rows) {
+    const key = row.slice(0, -1).join('|')
+    merged.set(key, (merged.get(key) ?? new Set()).add(`\`${row.at(-1)}\``))
+  }
+  return Array.from(merged, ([key, paths]) => [...key.split('|'), [...paths].join(', ')])
+}
+
+/** The paths are grouped by their mount, or by one of the prefixes that have many paths. */
+const PREFIX = /^(auth\/approle\/role\/:\w+|auth\/\w+|identity\/oidc|sys\/(leases|replication|storage\/raft)|\w+)\//
+
+export const PATH_ROWS = mergeRows(
+  PATHS.map(({ path }) => [`\`${PREFIX.exec(path)?.[0]}\``, dropLastParameters(path.replace(PREFIX, ''))]),
+)
+
+/** Lists the exceptions to the rule that a standby handles GET and LIST itself, and forwards the other methods. */
+export const FORWARDING_EXCEPTION_ROWS = mergeRows(
+  PATHS.flatMap(({ path, spec }) =>
+    Object.entries(METHODS).flatMap(([operation, method]) => {
+      const declared = spec.operations[operation]?.on
+      if (declared === undefined) return []
+      const actual = spec.alwaysForward === true ? 'active' : declared
+      const usual = method === 'GET' || method === 'LIST' ? 'any' : 'active'
+      return actual === usual ? [] : [[HANDLING[actual], method, dropLastParameters(path)]]
+    }),
+  ),
+).toSorted((a, b) => (a.join() < b.join() ? -1 : 1))
