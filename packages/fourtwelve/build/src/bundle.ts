@@ -145,10 +145,8 @@ export async function bundleAll(): Promise<string[]> {
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name]-[hash].cjs',
   } as const
-  const ofRequire = await bundle([compiled('index.js')], commonJs, [locateFiles])
-  const ofImport = await bundle([compiled('index.js')], { format: 'esm', chunkFileNames: '[name]-[hash].js' }, [
-    locateFiles,
-  ])
+  const ofLibrary = await bundle([compiled('index.js')], commonJs, [locateFiles])
+  writeFileSync(join(TO, 'dist/index.js'), "export * from './index.cjs'\n")
   // Code from a cache cannot use `import()`.
   const cached = { ...commonJs, dynamicImportInCjs: false }
   const oneFile = { ...cached, codeSplitting: false }
@@ -169,12 +167,5 @@ export async function bundleAll(): Promise<string[]> {
     oldSyntax,
   ])
   writeFileSync(join(TO, 'bin/package.json'), '{ "type": "commonjs" }\n')
-  return [
-    ...ofRequire,
-    ...ofImport,
-    ...ofCommands,
-    ...ofNode,
-    ...ofReader,
-    join(ROOT, 'node_modules/ordered-binary/index.js'),
-  ]
+  return [...ofLibrary, ...ofCommands, ...ofNode, ...ofReader, join(ROOT, 'node_modules/ordered-binary/index.js')]
 }

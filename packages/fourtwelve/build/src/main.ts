@@ -19,30 +19,18 @@ const IN_PAGES = (JSON.parse(readFileSync(join(PAGE, 'dist/bundled-files.json'),
   (file) => resolve(PAGE, file),
 )
 
+/** These keys of the root's manifest are for working on the repository. */
+const ONLY_AT_ROOT = ['private', 'workspaces', 'files', 'scripts', 'devDependencies', 'overrides']
+
+/** Returns the root's manifest as seen from the folder `release`, so that packing either gives the same package. */
 function createManifest(): object {
-  const { name, version, description, keywords, license, dependencies } = readManifest(ROOT)
-  const { engines } = readManifest(join(PACKAGES, 'fourtwelve'))
-  const types = './types/fourtwelve/index.d.ts'
-  return {
-    name,
-    version,
-    description,
-    keywords,
-    license,
-    type: 'module',
+  const root = readManifest(ROOT)
+  const manifest = {
+    ...Object.fromEntries(Object.entries(root).filter(([key]) => !ONLY_AT_ROOT.includes(key))),
     bin: { fourtwelve: 'bin/fourtwelve.js' },
-    exports: {
-      '.': {
-        import: { types, default: './dist/index.js' },
-        require: { types: './types/index.d.cts', default: './dist/index.cjs' },
-      },
-      './package.json': './package.json',
-    },
-    dependencies,
-    peerDependencies: { 'fast-check': '*' },
-    peerDependenciesMeta: { 'fast-check': { optional: true } },
-    engines,
+    exports: { '.': root.exports['.'], './package.json': './package.json' },
   }
+  return JSON.parse(JSON.stringify(manifest).replaceAll(/(?<="(?:\.\/)?)release\//g, '')) as object
 }
 
 /** Copies a document with the documents, pictures and code that it links to, so that the links work offline. */
@@ -66,7 +54,7 @@ writeFileSync(LICENSES, '')
 const modules = await bundleAll()
 copyTypes(compiled('index.d.ts'))
 writeFileSync(join(TO, 'types/index.d.cts'), await declareForRequire())
-// An ES module that imports the root package gets the CommonJS bundle, which also has a default export.
+// An ES module that imports the package gets the CommonJS bundle, which also has a default export.
 writeFileSync(
   join(TO, 'types/index.d.mts'),
   `export * from './fourtwelve/index.js'\nexport * as default from './fourtwelve/index.js'\n`,

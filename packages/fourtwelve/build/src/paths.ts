@@ -12,9 +12,8 @@ export const withSlashes = (path: string): string => path.replaceAll(sep, '/')
 export const compiled = (path: string): string => join(PACKAGES, 'fourtwelve/dist', path)
 export const inStart = (name: string): string => join(PACKAGES, 'fourtwelve/build/dist/start', name)
 
-interface Manifest extends Record<'name' | 'version' | 'description' | 'license', string> {
-  readonly keywords?: readonly string[]
-  readonly engines?: object
+interface Manifest {
+  readonly exports: Readonly<Record<string, unknown>>
   readonly dependencies?: object
 }
 

@@ -1,22 +1,20 @@
-/** The repository itself can be installed: from git, with npx, and as the file that `npm pack` writes at its root. */
+/** The repository itself can be installed: from git, with npx, and as a file that `npm pack` writes. */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { writeExamples } from './manual-examples.ts'
-import { COMMAND_MS_MAX, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
+import { COMMAND_MS_MAX, copyRepository, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
 
 const clone = join(folder, 'clone')
 const address = `git+${pathToFileURL(clone).href}`
 const COMPARE = 'compare --lag 300ms --only go --runs 1'
 const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
 
-// A repository of its own has the changes that are not committed yet, and nothing that is built.
 beforeAll(async () => {
-  const files = (await must('git ls-files -z --cached --others --exclude-standard', ROOT)).split('\0')
-  for (const file of files) if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(clone, file))
+  await copyRepository(clone)
   await must('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test', clone)
 }, COMMAND_MS_MAX)
 
@@ -31,17 +29,18 @@ export const misspelled = () => startCluster({ standby: 1 })
 `
 
 /** Packs the copy, because packing rebuilds the bundle, which other tests are using in the original. */
-async function packRoot(): Promise<string> {
-  await must('npm ci --no-audit --no-fund --prefer-offline --ignore-scripts', clone)
-  const printed = await must(`npm pack --silent --pack-destination ${folder}`, clone)
+async function pack(directory: string): Promise<string> {
+  await must(`npm ci --no-audit --no-fund --prefer-offline ${directory === '.' ? '--ignore-scripts' : ''}`, clone)
+  const printed = await must(`npm pack ${directory} --silent --pack-destination ${folder}`, clone)
   return join(folder, /\S+\.tgz/.exec(printed)?.[0] ?? printed)
 }
 
-// An installation from git packs the root, too, so CI runs only one of the rows.
+// The three ways give the same code, so CI runs only one of the rows.
 describe.each(
-  sampleRows(2, [
+  sampleRows(3, [
     ['git', () => Promise.resolve(address)],
-    ['pack', packRoot],
+    ['pack', () => pack('.')],
+    ['release', () => pack('./release')],
   ] as const),
 )('npm install from %s', { timeout: COMMAND_MS_MAX }, (name, findSource) => {
   const project = join(folder, name)
@@ -80,6 +79,14 @@ describe.each(
       `${ROOT}node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext ${files.join(' ')}`,
       project,
     )
+  })
+
+  test('has the dependencies, peers and versions of Node.js that the root names', () => {
+    const [own, root] = [join(project, 'node_modules/fourtwelve'), ROOT].map((path) =>
+      JSON.parse(readFileSync(join(path, 'package.json'), 'utf8')),
+    )
+    for (const key of ['dependencies', 'peerDependencies', 'peerDependenciesMeta', 'engines'])
+      expect(own[key], key).toEqual(root[key] ?? 'missing')
   })
 
   test('has every page and picture that its manual links to', () => {

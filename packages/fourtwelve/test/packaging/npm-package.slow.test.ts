@@ -73,6 +73,15 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
     expect(code).toBe(0)
   })
 
+  test('every path of the library gives the same functions', async () => {
+    const paths = ['', '/release/dist', '/release/dist/index', '/release/dist/index.js', '/release/dist/index.cjs']
+    const program = `const required = Object.entries(require('fourtwelve'))
+      for (const path of ${JSON.stringify(paths)})
+        import('fourtwelve' + path).then((found) => console.log(required.every(([name, own]) => found[name] === own)))`
+    writeFileSync(join(folder, 'paths.cjs'), program)
+    expect(await run('node paths.cjs', path)).toEqual({ code: 0, out: 'true\n'.repeat(paths.length) })
+  })
+
   test.each([
     ['npx vitest run vitest.test.js', /Tests +2 passed \(2\)/],
     ['npx jest --detectOpenHandles --testMatch "**/jest.test.cjs"', /Tests: +2 passed, 2 total/],
@@ -259,7 +268,7 @@ test('loads mutants, although the bundle has renamed functions', async () => {
 })
 
 test('names the license of everything in it', () => {
-  const licenses = readFileSync(join(folder, 'node_modules/fourtwelve/dist/LICENSES.txt'), 'utf8')
+  const licenses = readFileSync(join(folder, 'node_modules/fourtwelve/release/dist/LICENSES.txt'), 'utf8')
   for (const name of ['zod', 'yaml', 'undici', 'preact']) expect(licenses).toMatch(new RegExp(`^${name} \\d`, 'm'))
   // A name alone is no notice.
   expect(licenses.split(/^-{80}$/m).filter((notice) => notice.length < 500)).toEqual([])

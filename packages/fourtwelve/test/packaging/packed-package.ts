@@ -1,7 +1,7 @@
 /** Installs the packed npm package into an empty folder, as its users do. */
 
 import { execFile } from 'node:child_process'
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
@@ -47,12 +47,21 @@ export async function must(line: string, cwd?: string): Promise<string> {
   return out.trim()
 }
 
-/** Packs the package, and installs it with others. */
+/** Copies the repository with the changes that are not committed yet, and without anything that is built. */
+export async function copyRepository(to: string): Promise<void> {
+  const files = (await must('git ls-files -z --cached --others --exclude-standard', ROOT)).split('\0')
+  for (const file of files) if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(to, file))
+}
+
+/** Packs the root of the repository, as a release does, and installs that file with other packages. */
 export async function installPacked(...others: readonly string[]): Promise<void> {
-  await must(`node packages/fourtwelve/build/dist/main.js ${join(folder, 'release')}`, ROOT)
-  const file = await must('npm pack --silent ./release')
-  // Test runners would find its examples.
-  rmSync(join(folder, 'release'), { recursive: true })
+  const copy = join(folder, 'copy')
+  await copyRepository(copy)
+  // The copy gets its bundle from the compiled original, so that it needs no tools of its own.
+  await must(`node packages/fourtwelve/build/dist/main.js ${join(copy, 'release')}`, ROOT)
+  const file = await must(`npm pkg delete scripts.prepare && npm pack --silent --pack-destination ${folder}`, copy)
+  // Test runners would find the tests of the copy.
+  rmSync(copy, { recursive: true })
   await must('npm init --yes')
   await must(`npm install --no-audit --no-fund ./${file} ${others.join(' ')}`)
 }
