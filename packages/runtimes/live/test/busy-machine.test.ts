@@ -2,6 +2,7 @@
 
 import { UserError } from '@fourtwelve/text'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { createRunningTime } from '../dist/machine/running-time.js'
 import { startNodeThread } from '../dist/threads/node-thread.js'
 import { createNodeThreads } from '../dist/threads/node-threads.js'
 
@@ -12,7 +13,8 @@ const ignore = () => undefined
 
 function startThread(code: string) {
   const entry = new URL(`data:text/javascript,import { parentPort } from 'node:worker_threads'; ${code}`)
-  return startNodeThread(entry, { setup: { id: 'n1' }, extra: null }, ignore, ignore, ignore)
+  const setup = { id: 'n1', runningTime: { numbers: createRunningTime(1), thread: 0 } }
+  return startNodeThread(entry, { setup, extra: null }, ignore, ignore, ignore)
 }
 
 test('a node may take a minute to start', async () => {
