@@ -8,7 +8,7 @@ import { DIALECTS, type Dialect } from '@fourtwelve/protocol'
 import { startHealthChecks, type HealthChecks } from './health-checks.ts'
 import { withNodePaths } from './node-paths.ts'
 import { createProxy, type Backend, type ProxyOptions } from './proxy.ts'
-import { createSealedNodeChooser, isSealRequest, type SealedNode } from './sealed-nodes.ts'
+import { isSealRequest, SealedNodeChooser, type SealedNode } from './sealed-nodes.ts'
 import { errorResponse } from './server/http-response.ts'
 import type { HttpRequest } from './server/request-reader.ts'
 import { chooseWorstNode, listRunningNodes } from './worst-case.ts'
@@ -52,9 +52,10 @@ export function createBalancer(options: BalancerOptions): Balancer {
     options.readRunningTime,
   )
   let turn = 0
-  const chooseSealedNode = createSealedNodeChooser()
+  const sealedChooser = new SealedNodeChooser()
   const chooseHealthyNode = (): Backend | undefined => {
     const healthy = checks.healthy()
+    sealedChooser.noteUnsealed(healthy)
     return healthy[turn++ % Math.max(1, healthy.length)]
   }
   const chooseInOutage = async (request: HttpRequest): Promise<Backend | undefined> => {
@@ -63,7 +64,7 @@ export function createBalancer(options: BalancerOptions): Balancer {
     const healthy = chooseHealthyNode()
     const sealed = listSealedNodes(checks)
     if (healthy !== undefined || sealed.length === 0 || !isSealRequest(request)) return healthy
-    return chooseSealedNode(sealed, control === undefined ? null : activeNode((await readState(control)).nodes))
+    return sealedChooser.choose(sealed, control === undefined ? null : activeNode((await readState(control)).nodes))
   }
   const proxy = createFront(options, async (request, forward) => {
     const backend = chooseHealthyNode() ?? (await chooseInOutage(request))
@@ -89,15 +90,16 @@ export function createBalancer(options: BalancerOptions): Balancer {
  * before each request, because a health check does not show how far behind a node is.
  */
 export function createWorstCaseBalancer(control: Control, options: FrontOptions): Balancer {
-  const chooseSealedNode = createSealedNodeChooser()
+  const sealedChooser = new SealedNodeChooser()
   const chooseInOutage = (state: ClusterState): Backend | undefined => {
     const nodes = listRunningNodes(state).filter(({ paused }) => !paused)
     if (nodes.some((each) => each.role !== 'standby' && !isSealed(each))) return undefined
     const sealed = nodes.filter(isSealed).map((each) => ({ ...each, isInitialized: each.condition === 'sealed' }))
-    return chooseSealedNode(sealed, activeNode(nodes))
+    return sealedChooser.choose(sealed, activeNode(nodes))
   }
   return createFront(options, async (request, forward) => {
     const state = await readState(control)
+    sealedChooser.noteUnsealed(state.nodes.filter((each) => !isSealed(each)))
     const sealed = isSealRequest(request) ? chooseInOutage(state) : undefined
     const backend = sealed ?? chooseWorstNode(state, request)
     return backend === null ? errorResponse(503, 'no healthy node: none is running') : forward(backend)

@@ -17,18 +17,21 @@ export interface SealedNode extends Backend {
   readonly isInitialized: boolean
 }
 
-type ChooseSealedNode = (sealed: readonly SealedNode[], leader: NodeId | null) => SealedNode | undefined
+/** Chooses the same node as long as it is sealed, because each node counts its own key shares. */
+export class SealedNodeChooser {
+  #chosen: NodeId | undefined
 
-/**
- * Returns a function that chooses the same node as long as it is sealed, because each node counts its own key shares.
- * A new choice prefers the Raft leader, which alone can be initialized, and which serves as soon as it is unsealed.
- */
-export function createSealedNodeChooser(): ChooseSealedNode {
-  let chosen: SealedNode | undefined
-  return (sealed, leader) => {
-    const previous = sealed.find(({ node }) => node === chosen?.node)
+  /** A new choice prefers the Raft leader, which alone can be initialized, and which serves once it is unsealed. */
+  choose(sealed: readonly SealedNode[], leader: NodeId | null): SealedNode | undefined {
+    const previous = sealed.find(({ node }) => node === this.#chosen)
     if (previous?.isInitialized === true) return previous
-    chosen = sealed.find(({ node }) => node === leader) ?? previous ?? sealed[0]
-    return chosen
+    const next = sealed.find(({ node }) => node === leader) ?? previous ?? sealed[0]
+    this.#chosen = next?.node
+    return next
+  }
+
+  /** Ends the choice of a node that is unsealed, because another node may be the leader after the next seal. */
+  noteUnsealed(unsealed: readonly Backend[]): void {
+    if (unsealed.some(({ node }) => node === this.#chosen)) this.#chosen = undefined
   }
 }

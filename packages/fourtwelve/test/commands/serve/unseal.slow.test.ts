@@ -41,7 +41,9 @@ async function startUninitialized(...flags: readonly string[]) {
     expect(response.status, await response.text()).toBe(200)
   }
   const readHealth = async (node: string) => (await call(ready.addresses[node], 'GET', 'sys/health')).status
-  return { ready, vault, initialize, unseal, use, inject, readHealth }
+  const findLeader = async () =>
+    (await (await fetch(`${ready.control}/status`)).json()).nodes.find(({ role }) => role === 'active')?.node
+  return { ready, vault, initialize, unseal, use, inject, readHealth, findLeader }
 }
 
 describe.skipIf(lacks('vault', 'version'))('through one port', { timeout: 180_000 }, () => {
@@ -66,15 +68,29 @@ describe.skipIf(lacks('vault', 'version'))('through one port', { timeout: 180_00
     await expect.poll(() => readHealth('n1'), POLL).toBe(473)
   })
 
+  test.each(['perfstandbyok', ...leaveRowsToLong(['worst-case'])])(
+    'after a seal, the new leader is unsealed: %s',
+    async (mode) => {
+      const { ready, vault, initialize, unseal, use, findLeader } = await startUninitialized('--balancer', mode)
+      await initialize()
+      await unseal()
+      await vault('operator seal')
+      await expect.poll(findLeader, POLL).toMatch(/n[12]/)
+      // A load balancer with health checks uses n0 until a check has failed.
+      const readError = async () => (await fetch(`${ready.vault_addr}/v1/sys/mounts`)).text()
+      if (mode !== 'worst-case') await expect.poll(readError, POLL).toContain('no healthy node')
+      await unseal()
+      await use('first')
+    },
+  )
+
   test('another leader than n0 is initialized, and the status fails without a quorum', async () => {
-    const { ready, vault, initialize, unseal, use, inject } = await startUninitialized(
+    const { ready, vault, initialize, unseal, use, inject, findLeader } = await startUninitialized(
       '--set',
       'switches.failover=quick',
     )
     await vault('status', 2)
     await inject('step-down')
-    const findLeader = async () =>
-      (await (await fetch(`${ready.control}/status`)).json()).nodes.find(({ role }) => role === 'active')?.node
     await expect.poll(findLeader, POLL).toMatch(/n[12]/)
     await initialize()
     await unseal()
