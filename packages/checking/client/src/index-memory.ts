@@ -34,6 +34,13 @@ export function remember(policy: IndexPolicy, memory: IndexMemory, header: strin
 }
 
 /**
+ * Returns whether the next response replaces this memory, even with a lower index. Vault's Go client does that with
+ * OpenBao's values, which it cannot compare (docs/openbao.md#clients).
+ */
+export const keepsOnlyLast = (merge: MergeRule, memory: IndexMemory): boolean =>
+  merge === 'last' || (merge === 'go' && memory.some((header) => DIALECTS.vault.decodeIndex(header) === null))
+
+/**
  * The maximum number of remembered values. That is enough for four clusters, and adds about 1200 bytes to each request.
  */
 export const MEMORY_STATES_MAX = 8

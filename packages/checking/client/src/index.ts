@@ -4,7 +4,14 @@ export { decide, policyFor, timeLeft, type Decision } from './decide-retry.ts'
 export { NO_TIMEOUT, type ClientPolicy, type IndexPolicy, type RetryPolicy } from './client-policy.ts'
 export { CLIENT_PRESETS, type ClientPreset } from './accepted-presets.ts'
 export { CURRENT_PRESETS, type OpenBaoPreset } from './client-presets.ts'
-export { EMPTY_MEMORY, MEMORY_STATES_MAX, mergeStates, remember, type IndexMemory } from './index-memory.ts'
+export {
+  EMPTY_MEMORY,
+  keepsOnlyLast,
+  MEMORY_STATES_MAX,
+  mergeStates,
+  remember,
+  type IndexMemory,
+} from './index-memory.ts'
 export { mergeReplicationStates } from './merge-replication-states.ts'
 export { prepare } from './prepare-request.ts'
 export { CLIENT_SNIPPETS } from './snippets/index.ts'

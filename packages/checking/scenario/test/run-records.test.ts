@@ -62,6 +62,26 @@ steps:
     ])
   })
 
+  test.each([
+    ['vault', 'read-your-writes', 'held'],
+    ['openbao', 'bao-hvac-forward', 'held'],
+    ['openbao', 'read-your-writes', 'not-exercised'],
+  ])('says whether a client keeps its highest index after a late response: %s, %s', (dialect, mitigation, verdict) => {
+    const { invariants } = simulateText(`question: q
+dialect: ${dialect}
+lag: 300ms
+duration: 2s
+clients:
+  - name: app
+    sessions: 1
+    arrival: { rate: 2.5/s }
+    routing: round-robin
+    mitigation: ${mitigation}
+    flow: [{ put: secret/data/app, body: { data: { v: 1 } } }, { get: secret/data/app, node: n1 }]
+`)
+    expect(invariants.find(({ name }) => name === 'session-index-monotonic')?.verdict).toBe(verdict)
+  })
+
   test('lets the invariants check a 412 for a token in the body', () => {
     const { invariants, replies } = simulateText(`question: q
 lag: 400ms

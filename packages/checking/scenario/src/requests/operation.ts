@@ -8,6 +8,7 @@
 import {
   decide,
   EMPTY_MEMORY,
+  keepsOnlyLast,
   policyFor,
   prepare,
   remember,
@@ -111,8 +112,8 @@ export function runOperation(
   const memory = findMemory(session, firstNode)
   const request = prepare(session.policy, memory.states, template)
   const policy = policyFor(session.policy, request)
-  const remembers = sendsAllReceived(policy, template)
   const isRecorded = cluster.isLean !== true
+  const remembers = isRecorded && sendsAllReceived(policy, memory.states, template)
   /** The target of the last redirect. */
   let redirectedTo: NodeId | null = null
   let redirects = 0
@@ -189,8 +190,8 @@ export function runOperation(
  * can lose an index when merging those of other sessions, nor for a client that keeps only the last index. On OpenBao,
  * a request's own index replaces the remembered one.
  */
-const sendsAllReceived = ({ index, inconsistent }: ClientPolicy, request: VaultRequest): boolean =>
+const sendsAllReceived = ({ index, inconsistent }: ClientPolicy, memory: IndexMemory, request: VaultRequest): boolean =>
   index.kind === 'remember' &&
   index.sharedBy === 'session' &&
-  index.merge !== 'last' &&
+  !keepsOnlyLast(index.merge, memory) &&
   (inconsistent === undefined || request.index.length === 0)
