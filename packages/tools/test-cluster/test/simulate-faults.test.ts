@@ -42,6 +42,15 @@ test.each([
   })
 })
 
+test('the error of a run lists an election', async () => {
+  const run = simulate({ route: [], faults: [{ fault: 'step-down', request: 1 }] }, async ({ url }) => {
+    await fetch(`${url}/v1/sys/health`)
+    await new Promise((resolve) => setTimeout(resolve, 1_000))
+    throw new Error('the program failed')
+  })
+  await expect(run).rejects.toThrow('n1 is elected')
+})
+
 test('another write to the same path does not make up for an ignored one', async () => {
   const faults = [{ fault: 'overload', request: 1, for: '0s' }] as const
   const run = simulate({ route: [], given, faults }, async ({ url, token }) => {

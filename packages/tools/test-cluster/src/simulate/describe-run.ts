@@ -40,7 +40,7 @@ const NOTE_LENGTH_MAX = 60
 const CAUSE_LENGTH_MAX = 300
 
 export function describeRecord(record: HistoryRecord): string | null {
-  if (record.kind === 'lead') return `${record.node} becomes active`
+  if (record.kind === 'lead') return `${record.node} is elected`
   if (record.kind !== 'fault') return null
   return ['fault:', record.fault, record.target, record.note].filter((word) => word !== '').join(' ')
 }
