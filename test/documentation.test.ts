@@ -138,7 +138,7 @@ function measuredOn(name: string): string {
     ? `bench -- --part ${name}`
     : name === 'soak'
       ? name
-      : `bench:${name.replace('-imported', ' -- --imported')}`
+      : `bench:${name.replace(/-(imported|second-step-down)$/, ' -- --$1')}`
   return wrapLines(`\`npm run ${script}\` measured this ${describeOrigin(name)}:`, COLUMNS)
 }
 
@@ -226,6 +226,7 @@ const LISTS: Readonly<Record<string, string>> = {
   'standby reads': resultText('standby-reads'),
   soak: resultText('soak'),
   failover: resultText('failover'),
+  'second step-down': resultText('failover-second-step-down'),
   probe: `${measuredOn('probe')}\n\n${formatProbeSummary(results('probe').sections)}`,
   twin: `${measuredOn('twin')}\n\n\`\`\`text\n${formatTwin(readResult('twin'))}\`\`\`\n`,
   'imported twin': `${measuredOn('twin-imported')}\n\n\`\`\`text\n${formatImportedTwin(readResult('twin-imported'))}\`\`\`\n`,
