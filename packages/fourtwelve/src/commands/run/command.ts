@@ -10,12 +10,13 @@ import { basename, extname } from 'node:path'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { textStyle } from '../../terminal/output.ts'
+import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
 import { formatFilesVerdict } from './files-verdict.ts'
 import { worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import type { Io, TextSink } from '../../terminal/io.ts'
-import { runFile, type FileResult, type RunDeps } from './run-file.ts'
+import { runFile, type FileResult } from './run-file.ts'
 import {
   checkRunOptions,
   readAddresses,
@@ -139,14 +140,6 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     io.stdout.write(`\n${formatFilesVerdict(results, time, textStyle(io.stdout, io.env))}`)
   }
   return worstExitCode(codes)
-}
-
-/** Loads the code of mitigations only if one is named, because most runs do not need it. */
-async function loadMitigation(name: string | undefined): Promise<RunDeps['mitigate']> {
-  if (name === undefined) return (scenario) => scenario
-  const { addMitigation, readMitigation } = await import('./mitigation-option.ts')
-  const mitigation = readMitigation(name)
-  return (scenario) => addMitigation(mitigation, scenario)
 }
 
 const openFile = (path: string | undefined, io: Io): TextSink | null =>

@@ -213,8 +213,7 @@ function print(
     style: textStyle(stdout, env),
     repro,
     compare: compareCommand({ file, set }),
-    // `fuzz` has no --mitigation, so it would test another scenario.
-    fuzz: mitigation === undefined ? fuzzCommand({ file, set }) : undefined,
+    fuzz: fuzzCommand({ file, set, mitigation }),
     mitigation,
     wrongJobs,
     isChanged: isChanged(options),

@@ -245,6 +245,11 @@ describe('--mitigation', () => {
     expect(out).toContain('warning: On this platform, open connections')
   })
 
+  it('is suggested after a run that passes with a mitigation', async () => {
+    const { out } = await command(['run', 'a.yaml', '--mitigation', 'active-only'], { files: { 'a.yaml': text } })
+    expect(out).toContain('npx fourtwelve fuzz a.yaml --mitigation active-only\n')
+  })
+
   it('stays with saved and merged parts, which do not mix with others', async () => {
     const first = ['--seeds', '1..2', '--json', '--shard', '1/2', '--save', join(folder, 'mitigated.json')]
     const second = ['--seeds', '1..2', '--json', '--shard', '2/2']
