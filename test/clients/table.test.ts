@@ -24,7 +24,7 @@ function describeFailures(row) {
 }
 
 /** Lists the clients by their setting. A client's version is given once, with its default setting. */
-function describeClients(rows) {
+function describeClients(rows: typeof ROWS) {
   const name = ({ client, setting }) => (setting === AS_IT_COMES ? `${client.name} ${versionOf(client)}` : client.name)
   const settings = new Set(rows.map(({ setting }) => setting))
   return Array.from(settings, (setting) => {
