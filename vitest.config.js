@@ -48,6 +48,19 @@ const builtExcept = (...names) => [new RegExp(`/packages/(?!(?:${names.join('|')
 /** Simulations create much garbage. With a larger young generation, V8 spends less time collecting it. */
 const NODE_FLAGS = ['--max-semi-space-size=64']
 
+const PROJECTS_OF_NPM_TEST = new Set(['quick', 'mocks'])
+/** With this flag, V8 optimizes only functions that have run for longer. Only Node.js 20 has it. */
+const OPTIMIZE_LATER = process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []
+/**
+ * V8's background threads would take a quarter of the CPU time of `npm test`. Most quick tests end before optimized
+ * code repays its compilation, and they leave no core idle for a parallel garbage collector.
+ */
+const OPTIONS_OF_NPM_TEST = {
+  execArgv: [...NODE_FLAGS, ...OPTIMIZE_LATER, '--no-turbo-inlining', '--single-threaded-gc'],
+}
+/** Only `npm test` leaves runs of properties to CI: see `test/random-runs.ts`. */
+const OPTIONS_OF_OTHER_TESTS = { execArgv: NODE_FLAGS, env: { FOURTWELVE_ALL_RUNS: '1' } }
+
 const FIRST_OF_SLOW = { maxWorkers: availableParallelism(), groupOrder: 1 }
 
 const project = (name, include, exclude, { isolate = true, external = [], maxWorkers, groupOrder = 0 } = {}) => ({
@@ -57,7 +70,7 @@ const project = (name, include, exclude, { isolate = true, external = [], maxWor
     // The benchmark builds an earlier release in `tmp/`, with tests of its own.
     exclude: [...configDefaults.exclude, 'tmp/**', ...exclude],
     isolate,
-    execArgv: NODE_FLAGS,
+    ...(PROJECTS_OF_NPM_TEST.has(name) ? OPTIONS_OF_NPM_TEST : OPTIONS_OF_OTHER_TESTS),
     maxWorkers,
     sequence: { groupOrder },
     // Of the tests that are marked so: they start processes that mostly wait.

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { listTests } from './dependencies.ts'
+import { makesAllRuns } from './random-runs.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8')
 
@@ -27,6 +28,13 @@ test('the parts run every project of vitest once, except for the long tests', ()
     projects.filter((name) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern)),
   )
   expect(run.toSorted()).toEqual(projects.filter((name) => name !== 'long').toSorted())
+})
+
+test('CI makes the runs of a property that a plain `npm test` leaves out', () => {
+  const exported = Array.from(SCRIPT.matchAll(/^export (\w+)=(\w+)$/gm), ([, name, value]) => [name, value])
+  expect(makesAllRuns(Object.fromEntries(exported))).toBe(true)
+  expect(makesAllRuns({ FOURTWELVE_RUNS: '10' })).toBe(true)
+  expect(makesAllRuns({})).toBe(false)
 })
 
 test('the tests of simulate, which uses private fields of Node.js, run on Node.js 22 and 24', () => {

@@ -9,7 +9,7 @@ import { relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type * as FastCheck from 'fast-check'
 import { expect } from 'vitest'
-import { runs } from './random-runs.ts'
+import { leaveRunsToCi } from './random-runs.ts'
 
 /** What the command sets: `<seed>/<path>`. */
 const REPEAT = 'FOURTWELVE_PROPERTY'
@@ -60,7 +60,7 @@ export function reportProperties(fc: typeof FastCheck, environment: NodeJS.Proce
   }
   const isSearching = (environment['FOURTWELVE_RUNS'] ?? environment['FOURTWELVE_LONG']) !== undefined
   const seed = isSearching ? {} : { seed: USUAL_SEED }
-  fc.configureGlobal({ numRuns: runs(100), ...seed, ...repeatParameters(environment[REPEAT]), reporter })
+  fc.configureGlobal({ numRuns: leaveRunsToCi(100), ...seed, ...repeatParameters(environment[REPEAT]), reporter })
 }
 
 /** A property that was interrupted holds for fewer runs than configured: report how many. */

@@ -1,6 +1,6 @@
 /**
  * How many random runs a test makes. `FOURTWELVE_RUNS=20` makes twenty times as many; 0.1 a tenth.
- * Properties without a number of their own make `runs(100)` (`property-report.ts`).
+ * Properties without a number of their own make `leaveRunsToCi(100)` (`property-report.ts`).
  */
 
 const FACTOR = Number(process.env['FOURTWELVE_RUNS'] ?? 1)
@@ -16,3 +16,10 @@ if (!Number.isSafeInteger(FIRST_SEED) || FIRST_SEED < 1)
 
 export const runs = (usual: number, long: number = usual): number =>
   Math.max(1, Math.round((IS_LONG ? long : usual) * FACTOR))
+
+/** `.ci/run` sets FOURTWELVE_ALL_RUNS. A search with FOURTWELVE_RUNS also starts from the full number of runs. */
+export const makesAllRuns = (environment: NodeJS.ProcessEnv): boolean =>
+  environment['FOURTWELVE_ALL_RUNS'] === '1' || 'FOURTWELVE_RUNS' in environment
+
+/** Returns the number of runs for a property: `inCi` in `.ci/run`, and a third of that in a plain `npm test`. */
+export const leaveRunsToCi = (inCi: number): number => runs(makesAllRuns(process.env) ? inCi : inCi / 3)

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import { formatProblem, parseScenario, STARTER_SCENARIO } from '@fourtwelve/scenario'
 import { YAML_DEPTH_MAX as DEPTH_MAX } from '../../../text/dist/input/limits.js'
 import { readYaml, TEXT_LENGTH_MAX } from '../dist/parse/yaml-source.js'
@@ -23,7 +24,7 @@ function check(text: string, file = 'f.yaml'): number {
 
 describe('the parser never throws', () => {
   test('for arbitrary characters', () => {
-    fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => void check(text)))
+    fc.assert(fc.property(fc.string({ unit: anyCodePoint, maxLength: 200 }), (text) => void check(text)))
   })
 
   test('for arbitrary sequences of YAML syntax', () => {

@@ -2,7 +2,7 @@ import { createHistoryChecker } from '@fourtwelve/checker'
 import { SWITCHES, type JsonObject, type Switches } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { simulateText, type SimulatedText } from './simulate-text.ts'
 
 /** Any combination of switches. */
@@ -99,7 +99,7 @@ describe('servers with any configuration', () => {
           checks.set(name, (checks.get(name) ?? 0) + checked)
         }
       }),
-      { numRuns: runs(30) },
+      { numRuns: leaveRunsToCi(30) },
     )
     // A few seconds of random steps have no expired token, no DR promotion, and no lease of a secret.
     const busy = ['wal-prefix', 'token-index-applied', 'header-index-applied', '412-justified', 'no-lost-writes', 'one-leader-per-term', 'committed-log-immutable', 'applied-index-monotonic', 'convergence'] // prettier-ignore

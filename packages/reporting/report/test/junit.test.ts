@@ -2,6 +2,7 @@ import { micros } from '@fourtwelve/protocol'
 import { junitXml, type JunitSuite } from '@fourtwelve/report'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import { Measurements } from '../../../checking/scenario/dist/evaluate/measurements.js'
 import { expecting, handMadeRun, HELD, step } from './hand-made-run.ts'
 
@@ -86,7 +87,7 @@ describe('JUnit XML', () => {
 
   it('is well-formed for any text', () => {
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (file, why) => {
+      fc.property(fc.string({ unit: anyCodePoint }), fc.string({ unit: anyCodePoint }), (file, why) => {
         const xml = junitXml([{ kind: 'not-run', file, why }])
         elementsOf(xml)
         // oxlint-disable-next-line no-control-regex -- XML 1.0 cannot hold them

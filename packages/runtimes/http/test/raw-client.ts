@@ -30,19 +30,22 @@ async function sendParts(socket: Socket, parts: readonly string[]): Promise<void
 /** Reads `count` responses and closes the connection. Rejects after TIMEOUT_MS. */
 export function readResponses(socket: Socket, count: number): Promise<readonly RawResponse[]> {
   return new Promise((resolve, reject) => {
-    let received = ''
+    const responses: RawResponse[] = []
+    let unparsed = ''
     const timer = setTimeout(() => {
       socket.destroy()
-      reject(new Error(`no response after ${TIMEOUT_MS} ms; received: ${JSON.stringify(received)}`))
+      reject(new Error(`no response after ${TIMEOUT_MS} ms; received: ${JSON.stringify([...responses, unparsed])}`))
     }, TIMEOUT_MS)
     const settle = (): void => {
       clearTimeout(timer)
       socket.destroy()
-      resolve(parseResponses(received))
+      resolve(responses)
     }
     socket.on('data', (bytes) => {
-      received += bytes.toString('latin1')
-      if (parseResponses(received).length >= count) settle()
+      const parsed = parseResponses(unparsed + bytes.toString('latin1'))
+      responses.push(...parsed.responses)
+      unparsed = parsed.rest
+      if (responses.length >= count) settle()
     })
     socket.on('close', settle)
     socket.on('error', () => undefined)
@@ -51,13 +54,13 @@ export function readResponses(socket: Socket, count: number): Promise<readonly R
 
 const TIMEOUT_MS = 10_000
 
-/** The complete responses so far. A response without Content-Length has no body. */
-function parseResponses(received: string): RawResponse[] {
+/** Returns the complete responses, and the text after them. A response without Content-Length has no body. */
+function parseResponses(received: string): { responses: RawResponse[]; rest: string } {
   const responses: RawResponse[] = []
   let rest = received
   for (;;) {
     const end = rest.indexOf('\r\n\r\n')
-    if (end === -1) return responses
+    if (end === -1) return { responses, rest }
     const [line = '', ...fields] = rest.slice(0, end).split('\r\n')
     const headers = new Map(
       fields.map((field) => [
@@ -66,7 +69,7 @@ function parseResponses(received: string): RawResponse[] {
       ]),
     )
     const length = Number(headers.get('content-length') ?? 0)
-    if (rest.length < end + 4 + length) return responses
+    if (rest.length < end + 4 + length) return { responses, rest }
     const status = Number(line.split(' ')[1])
     if (status !== 100) responses.push({ status, headers, body: rest.slice(end + 4, end + 4 + length) })
     rest = rest.slice(end + 4 + length)

@@ -12,7 +12,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs } from '../../simulation/test/model/known-logs.ts'
 import { observeNodes } from '../../simulation/test/model/node-observer.ts'
 import { configOf, constant, GIVEN, lagOf, type Plan } from '../../simulation/test/plan.ts'
@@ -209,7 +209,7 @@ test('a crash between any two writes leaves exactly the state at some index', as
         }
       },
     ),
-    { numRuns: runs(10), examples: [[WRITES, 4, [20, 31]]] },
+    { numRuns: leaveRunsToCi(10), examples: [[WRITES, 4, [20, 31]]] },
   )
   if (process.env['FOURTWELVE_PROPERTY'] === undefined) expect(checkpoints).toBeGreaterThan(0)
 })

@@ -2,6 +2,7 @@
 
 import { createHmac } from 'node:crypto'
 import fc from 'fast-check'
+import assert from 'node:assert/strict'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { createRealCrypto, generateKeys, type ClusterKeys } from '@fourtwelve/live'
 import {
@@ -162,7 +163,7 @@ describe('random', () => {
     for (const length of [8, 16, 24, 32, 100]) {
       for (let i = 0; i < 3000; i++) {
         const bytes = crypto.random(length)
-        expect(bytes).toHaveLength(length)
+        assert.equal(bytes.length, length)
         for (let at = 0; at + 8 <= length; at += 8) {
           seen.add(hex(bytes.subarray(at, at + 8)))
           drawn++

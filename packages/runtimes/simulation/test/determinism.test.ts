@@ -6,7 +6,7 @@
 import { micros, nodeId, vaultRequest } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import type { Plan } from './plan.ts'
 import { plans } from './random-plans.ts'
 import { historyText, simulatePlan } from './simulate-plan.ts'
@@ -46,6 +46,6 @@ test('any plan has the same result twice', () => {
       expect(second.simulation.fingerprint()).toBe(first.simulation.fingerprint())
       expect(second.simulation.events()).toBe(first.simulation.events())
     }),
-    { numRuns: runs(20) },
+    { numRuns: leaveRunsToCi(20) },
   )
 })

@@ -2,6 +2,7 @@
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
+import assert from 'node:assert/strict'
 import { describe, expect, test } from 'vitest'
 import { EVENT_KINDS, EventHeap, NO_NODE, type SimEvent } from '../dist/event-heap.js'
 import { createKernel } from '../dist/kernel.js'
@@ -35,9 +36,9 @@ test('the next event is the earliest, and the first inserted of equal ones', () 
         return at
       }
       for (const [order, time] of script.entries()) {
-        expect(heap.size).toBe(model.length)
-        expect(heap.nextTime()).toBe(model[first()]?.time ?? null)
-        if (time === null) expect(heap.take()?.detail).toBe(model.splice(first(), 1)[0]?.order)
+        assert.equal(heap.size, model.length)
+        assert.equal(heap.nextTime(), model[first()]?.time ?? null)
+        if (time === null) assert.equal(heap.take()?.detail, model.splice(first(), 1)[0]?.order)
         else {
           heap.post(micros(time), eventOf(order))
           model.push({ time: micros(time), order })

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import {
   decodeServiceToken,
   encodeIndexState,
@@ -146,7 +147,7 @@ describe('seal and open', () => {
 describe('saltedId', () => {
   test('is `h` and 16 hexadecimal digits, which depend on the key', () => {
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (a, b) => {
+      fc.property(fc.string({ unit: anyCodePoint }), fc.string({ unit: anyCodePoint }), (a, b) => {
         expect(port.saltedId(a)).toMatch(/^h[0-9a-f]{16}$/)
         expect(port.saltedId(a) === port.saltedId(b)).toBe(a === b)
         expect(other.saltedId(a)).not.toBe(port.saltedId(a))

@@ -5,11 +5,11 @@
 
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { simulatePlan } from './simulate-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
 
-const RUNS = runs(40)
+const RUNS = leaveRunsToCi(40)
 /** Some invariants check what few plans have. */
 const RUNS_FOR_ALL = 300
 /** Needs a record that only scenarios have. */

@@ -5,7 +5,7 @@
 
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import type { Plan } from './plan.ts'
 import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
@@ -41,7 +41,7 @@ const EXPLAINED = new RegExp(
   ].join('|'),
 )
 
-const RUNS = runs(150)
+const RUNS = leaveRunsToCi(150)
 
 test(`${RUNS} random plans violate no invariant`, () => {
   fc.assert(

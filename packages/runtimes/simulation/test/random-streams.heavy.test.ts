@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import { createRandomStreams, type RandomStream } from '../dist/random-streams.js'
 
 const draws = (stream: RandomStream, count: number): number[] => Array.from({ length: count }, () => stream.uint32())
@@ -110,7 +111,7 @@ describe('seeds', () => {
 describe('names', () => {
   test('give different numbers', () => {
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (a, b) => {
+      fc.property(fc.string({ unit: anyCodePoint }), fc.string({ unit: anyCodePoint }), (a, b) => {
         expect(firstDraws(5, a).join() === firstDraws(5, b).join()).toBe(a === b)
       }),
     )

@@ -3,7 +3,7 @@ import { createRealCrypto } from '@fourtwelve/live'
 import type { RandomStream } from '@fourtwelve/simulation'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
 
@@ -41,7 +41,7 @@ test('a plan has the same replies with fake and real cryptography', () => {
         simulatePlan(plan).simulation.state().map(withoutChain),
       )
     }),
-    { numRuns: runs(10) },
+    { numRuns: leaveRunsToCi(10) },
   )
 })
 

@@ -7,7 +7,7 @@ import type { WalEntry } from '@fourtwelve/protocol'
 import { committedState, recoverNode, type NodeState } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test, vi } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { createKnownLogs, stateDifference, type KnownLogs, type Prefix } from './model/known-logs.ts'
 import { observeNodes, type NodeObserver } from './model/node-observer.ts'
 import type { Plan } from './plan.ts'
@@ -112,7 +112,7 @@ test('the state is the log replayed, also from a checkpoint', () => {
     fc.property(plansWithNodeFaults, fc.integer({ min: 7, max: 60 }), (plan, every) => {
       replayed += checkStates(plan, every)
     }),
-    { numRuns: runs(15) },
+    { numRuns: leaveRunsToCi(15) },
   )
   if (process.env['FOURTWELVE_PROPERTY'] === undefined) expect(replayed).toBeGreaterThan(0)
 })

@@ -5,7 +5,7 @@
 
 import * as fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { compareReplies, type Distortion } from './model/compare-replies.ts'
 import { modeledPlans, modeledPlansWithNodeFaults, watchPlan } from './model/watched-plan.ts'
 
@@ -24,7 +24,7 @@ test.each([
       for (const [status, count] of compared) counts.set(status, (counts.get(status) ?? 0) + count)
       expect(differences).toEqual([])
     }),
-    { numRuns: runs(count) },
+    { numRuns: leaveRunsToCi(count) },
   )
   if (process.env['FOURTWELVE_PROPERTY'] !== undefined) return
   const seen = [200, 204, 400, 403, 404, 412].filter((status) => (counts.get(status) ?? 0) > 0)

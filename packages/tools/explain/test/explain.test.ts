@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import {
   explain,
   findAndDecodeIndex,
@@ -234,7 +235,7 @@ describe('the status of nodes', () => {
 
 it('never throws', () => {
   const part = fc.oneof(
-    fc.string({ unit: 'binary' }),
+    fc.string({ unit: anyCodePoint }),
     fc.constantFrom('hvs.', 'hvb.AAAA', 'djE6', '{', '}', '"sealed":', '\n', '412'),
   )
   fc.assert(

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import {
   base64Url,
   BATCH_PREFIX,
@@ -13,7 +14,7 @@ import {
   SEAL_NONCE_BYTES,
 } from '@fourtwelve/protocol'
 import { batchEntry } from '../../../../test/batch-entry.ts'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { nodeCryptoPort } from './node-crypto-port.ts'
 
 const crypto = nodeCryptoPort('batch tokens')
@@ -106,7 +107,7 @@ test('a token with one changed bit is rejected, in its bytes and in its text', (
       }
       expect(accepted).toEqual([])
     }),
-    { numRuns: runs(15) },
+    { numRuns: leaveRunsToCi(15) },
   )
 })
 
@@ -128,7 +129,7 @@ describe('an invalid batch token', () => {
 
   test('never makes the decoder throw', () => {
     const texts = fc.oneof(
-      fc.string({ unit: 'binary', maxLength: 150, size: 'max' }),
+      fc.string({ unit: anyCodePoint, maxLength: 150, size: 'max' }),
       fc.string({ maxLength: 150, size: 'max' }).map((text) => BATCH_PREFIX + text),
       fc.uint8Array({ maxLength: 100, size: 'max' }).map((bytes) => BATCH_PREFIX + base64Url(bytes)),
       fc

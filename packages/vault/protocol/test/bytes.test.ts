@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import {
   base64,
   base64Url,
@@ -13,7 +14,7 @@ import {
   constantTimeEqual,
   utf8,
 } from '@fourtwelve/protocol'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { base64OfText } from '../dist/bytes.js'
 
 const someBytes = fc.uint8Array({ maxLength: 100, size: 'max' })
@@ -50,7 +51,7 @@ describe('each array of bytes has exactly one text', () => {
     ({ read, write, alphabet }) => {
       const nearTexts = fc.string({ unit: fc.constantFrom(...alphabet.split('')), maxLength: 12, size: 'max' })
       fc.assert(
-        fc.property(fc.oneof(nearTexts, fc.string({ unit: 'binary' })), (text) => {
+        fc.property(fc.oneof(nearTexts, fc.string({ unit: anyCodePoint })), (text) => {
           const bytes = read(text)
           if (bytes !== null) expect(write(bytes)).toBe(text)
         }),
@@ -77,7 +78,7 @@ describe('UTF-8', () => {
   test('any well-formed text decodes to itself, including a byte order mark', () => {
     const texts = fc.oneof(
       fc.string({ unit: 'grapheme' }),
-      fc.string({ unit: 'binary' }),
+      fc.string({ unit: anyCodePoint }),
       fc.string().map((text) => `\uFEFF${text}`),
     )
     fc.assert(
@@ -132,11 +133,11 @@ test('constantTimeEqual compares length and every byte', () => {
 test('base64 of several parts, of text and of long arrays is that of the whole', () => {
   const parts = fc.array(fc.uint8Array({ maxLength: 5000, size: 'max' }), { maxLength: 4 })
   fc.assert(
-    fc.property(parts, fc.string({ unit: 'binary', maxLength: 5000, size: 'max' }), (given, text) => {
+    fc.property(parts, fc.string({ unit: anyCodePoint, maxLength: 5000, size: 'max' }), (given, text) => {
       expect(base64Url(...given)).toBe(Buffer.concat(given).toString('base64url'))
       expect(base64OfText(text)).toBe(Buffer.from(text, 'utf8').toString('base64'))
     }),
-    { numRuns: runs(50) },
+    { numRuns: leaveRunsToCi(50) },
   )
   expect(base64OfText('x'.repeat(5000))).toBe(Buffer.from('x'.repeat(5000)).toString('base64'))
 })

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import {
   base64,
   decodeIndexState,
@@ -14,7 +15,7 @@ import {
   walIndex,
   type IndexState,
 } from '@fourtwelve/protocol'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { nodeCryptoPort, VECTOR_KEY } from './node-crypto-port.ts'
 
 const crypto = nodeCryptoPort(VECTOR_KEY)
@@ -110,7 +111,7 @@ test('a value with one changed bit is rejected', () => {
       }
       expect(accepted).toEqual([])
     }),
-    { numRuns: runs(20) },
+    { numRuns: leaveRunsToCi(20) },
   )
 })
 
@@ -149,9 +150,9 @@ describe("an invalid value has the Go client's error", () => {
 
 test('decoding never throws', () => {
   const texts = fc.oneof(
-    fc.string({ unit: 'binary', maxLength: 150, size: 'max' }),
+    fc.string({ unit: anyCodePoint, maxLength: 150, size: 'max' }),
     fc.uint8Array({ maxLength: 200, size: 'max' }).map(base64),
-    fc.string({ unit: 'binary', maxLength: 150, size: 'max' }).map((text) => base64(utf8(text))),
+    fc.string({ unit: anyCodePoint, maxLength: 150, size: 'max' }).map((text) => base64(utf8(text))),
     fc
       .array(fc.oneof(fc.constantFrom('v1', '', 'ab', CLUSTER), fc.nat().map(String)), { maxLength: 7 })
       .map((parts) => base64(utf8(parts.join(':')))),

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { formatDuration, micros, milliseconds, parseDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
 
 const HOUR = 3_600_000_000
@@ -112,13 +113,13 @@ test('parsing never throws, and returns a whole number', () => {
   const near = fc.string({ unit: fc.constantFrom(...'0123456789.-+nuµmshd'.split('')), maxLength: 12, size: 'max' })
   let read = 0
   fc.assert(
-    fc.property(fc.oneof(near, fc.string({ unit: 'binary', maxLength: 150, size: 'max' })), (text) => {
+    fc.property(fc.oneof(near, fc.string({ unit: anyCodePoint, maxLength: 150, size: 'max' })), (text) => {
       const time = parseDuration(text)
       if (time === null) return
       read++
       expect(Number.isSafeInteger(time) && !Object.is(time, -0)).toBe(true)
     }),
-    { numRuns: runs(1_000) },
+    { numRuns: leaveRunsToCi(1_000) },
   )
   expect(read).toBeGreaterThan(0)
 })

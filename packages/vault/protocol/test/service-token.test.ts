@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import {
   base64Url,
   decodeServiceToken,
@@ -15,7 +16,7 @@ import {
   walIndex,
   type ServiceToken,
 } from '@fourtwelve/protocol'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { nodeCryptoPort, VECTOR_KEY } from './node-crypto-port.ts'
 import { bytesEntry, numberEntry, writeToken } from './proto-writer.ts'
 
@@ -188,7 +189,7 @@ test('a token with one changed bit in its bytes is rejected', () => {
       }
       expect(accepted).toEqual([])
     }),
-    { numRuns: runs(30) },
+    { numRuns: leaveRunsToCi(30) },
   )
 })
 
@@ -205,7 +206,7 @@ test('a token with one changed bit in its text is rejected, or is not a consiste
       }
       expect(accepted).toEqual([])
     }),
-    { numRuns: runs(30) },
+    { numRuns: leaveRunsToCi(30) },
   )
 })
 
@@ -273,7 +274,7 @@ describe('an invalid token', () => {
 
 test('decoding never throws', () => {
   const texts = fc.oneof(
-    fc.string({ unit: 'binary', maxLength: 150, size: 'max' }),
+    fc.string({ unit: anyCodePoint, maxLength: 150, size: 'max' }),
     fc.string({ maxLength: 150, size: 'max' }).map((text) => SERVICE_PREFIX + text),
     fc.uint8Array({ maxLength: 120, size: 'max' }).map((bytes) => SERVICE_PREFIX + base64Url(bytes)),
     fc

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import { encodeServiceToken, epoch, sealBatchToken, tokenKind, walIndex, type TokenKind } from '@fourtwelve/protocol'
 import { batchEntry } from '../../../../test/batch-entry.ts'
 import { nodeCryptoPort, VECTOR_KEY } from './node-crypto-port.ts'
@@ -79,7 +80,7 @@ test('never throws', () => {
   const prefix = fc.constantFrom('hvs.', 'hvb.', 'hvr.', 's.', 'b.', 'r.', '')
   const body = fc.oneof(
     fc.stringMatching(/^[\w-]{0,120}$/, { size: 'max' }),
-    fc.string({ unit: 'binary', maxLength: 60, size: 'max' }),
+    fc.string({ unit: anyCodePoint, maxLength: 60, size: 'max' }),
   )
   fc.assert(
     fc.property(prefix, body, (before, after) => {

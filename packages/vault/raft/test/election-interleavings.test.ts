@@ -6,7 +6,7 @@
 
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { NodeGroup } from '../../node/test/node-group.ts'
 import { configs, plans, runCommand, recover } from './random-plans.ts'
 
@@ -42,7 +42,7 @@ describe.each([1, 2, 3, 5])('in a cluster of %i nodes', (nodes) => {
         recover(group)
         checkWhole(group)
       }),
-      { numRuns: runs(40) },
+      { numRuns: leaveRunsToCi(40) },
     )
   })
 })

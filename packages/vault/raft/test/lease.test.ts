@@ -6,7 +6,7 @@
 import { micros, milliseconds, seconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { errorsIn, type NodeGroup } from '../../node/test/node-group.ts'
 import { postponeTimeouts } from '../src/election-timer.ts'
 import { CANCELED, contents, ELECTION_TIMEOUT, electionGroup, get, put } from './election-group.ts'
@@ -162,7 +162,7 @@ test('undoing uncommitted writes restores the committed state, and what is deriv
       expect(mounts[0]).toEqual(mounts[active])
       expect(contents(group, 0)).toEqual(contents(group, active))
     }),
-    { numRuns: runs(40) },
+    { numRuns: leaveRunsToCi(40) },
   )
 })
 

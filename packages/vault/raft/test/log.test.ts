@@ -3,7 +3,7 @@
 import { term, walIndex, WAL_FORMAT, type ClusterId, type Micros, type WalEntry } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { append, createLog, entriesBetween, compact, truncate } from '../dist/log.js'
 
 const entryOf = (index: number): WalEntry => ({
@@ -51,7 +51,7 @@ test('returns the entries between two indexes, or null if some are compacted', (
         }
       },
     ),
-    { numRuns: runs(60) },
+    { numRuns: leaveRunsToCi(60) },
   )
 })
 

@@ -6,7 +6,7 @@
 import { micros, milliseconds, seconds, walIndex, type ServerConfig, type WalIndex } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/random-runs.ts'
 import { givenUser, login, NodeGroup, withConfig } from '../../node/test/node-group.ts'
 
 type Command =
@@ -261,7 +261,7 @@ describe.each([1, 2, 3, 5])('in a cluster of %i nodes', (nodes) => {
           expect([applies.length, calls.size]).toEqual([0, 0])
         }
       }),
-      { numRuns: runs(20) },
+      { numRuns: leaveRunsToCi(20) },
     )
   }, 20_000)
 })

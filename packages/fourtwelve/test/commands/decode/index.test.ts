@@ -2,6 +2,7 @@ import { createRandomStreams, createFakeCrypto } from '@fourtwelve/simulation'
 import { encodeIndexState, walIndex } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { anyCodePoint } from '../../../../../test/any-code-point.ts'
 import { decodeIndex } from '@fourtwelve/explain'
 import { command } from '../../memory-io.ts'
 
@@ -84,7 +85,7 @@ describe('fourtwelve index decode', () => {
 
   it('never throws', () => {
     fc.assert(
-      fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.base64String(), fc.string().map(header)), (value) => {
+      fc.property(fc.oneof(fc.string({ unit: anyCodePoint }), fc.base64String(), fc.string().map(header)), (value) => {
         expect(Object.keys(decodeIndex(value)).length).toBeGreaterThan(0)
       }),
     )

@@ -2,6 +2,7 @@ import { createRandomStreams, createFakeCrypto } from '@fourtwelve/simulation'
 import { encodeServiceToken, epoch, randomBase62, sealBatchToken, walIndex } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { anyCodePoint } from '../../../../../test/any-code-point.ts'
 import { batchEntry } from '../../../../../test/batch-entry.ts'
 import { decodeToken } from '@fourtwelve/explain'
 import { command } from '../../memory-io.ts'
@@ -125,7 +126,7 @@ describe('fourtwelve token decode', () => {
   it('never throws, and never repeats the token in an error', () => {
     const prefix = fc.constantFrom('', 'hvs.', 'hvs.CAESI', 'hvb.', 'hvb.AAAAAQ', 'hvr.', 's.', 'b.', 'r.')
     const rest = fc.oneof(
-      fc.string({ unit: 'binary' }),
+      fc.string({ unit: anyCodePoint }),
       fc.base64String(),
       fc.string({ unit: fc.constantFrom('A', 'Z', 'a', '0', '9', '-', '_', '.') }),
     )

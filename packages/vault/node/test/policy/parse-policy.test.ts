@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { anyCodePoint } from '../../../../../test/any-code-point.ts'
 import { seconds } from '@fourtwelve/protocol'
 import { decodePolicyText, isPolicyError, MAX_POLICY_LENGTH, parsePolicy } from '../../dist/policy/parse-policy.js'
 import type { Policy } from '../../dist/policy/policy.js'
@@ -205,7 +206,7 @@ describe('any text', () => {
     const texts = fc.oneof(
       soup,
       soup.map((text) => `{${text}`),
-      fc.string({ unit: 'binary' }),
+      fc.string({ unit: anyCodePoint }),
       fc.json(),
     )
     fc.assert(

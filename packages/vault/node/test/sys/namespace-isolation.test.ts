@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { leaveRunsToCi } from '../../../../../test/random-runs.ts'
 import { tokenStore } from '../../dist/auth/token/token-store.js'
 import type { Mount } from '../../dist/mounts/mount.js'
 import { namespaceSystem } from '../../dist/router/system.js'
@@ -56,7 +57,7 @@ test.each(PATHS)('%s reaches only the namespaces that the policies name', (path)
       expect(node.state.localIndex > before).toBe(isAllowed && /renew|revoke/.test(path))
     }),
     {
-      numRuns: 30,
+      numRuns: leaveRunsToCi(30),
       examples: [
         ['a/', 'ab/', 'all', true],
         ['a/', '', 'all', true],

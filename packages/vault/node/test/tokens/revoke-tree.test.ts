@@ -2,7 +2,7 @@ import type { WalEntry } from '@fourtwelve/protocol'
 import { vaultRequest } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { runs } from '../../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../../test/random-runs.ts'
 import type { NodeState } from '../../dist/state/node-state.js'
 import { resolveRequest } from '../../dist/request/resolve.js'
 import type { ResolvedRequest } from '../../dist/messages/resolved-request.js'
@@ -81,7 +81,7 @@ describe('revoking a tree', () => {
         const accessors = left.filter((key) => key.startsWith('sys/token/accessor/'))
         expect(accessors).toHaveLength(ids.length - gone.size)
       }),
-      { numRuns: runs(60) },
+      { numRuns: leaveRunsToCi(60) },
     )
   })
 
@@ -105,7 +105,7 @@ describe('revoking a tree', () => {
             expect(deleted.get(id)).toBeLessThan(tainted.get(ids[parent] ?? '') ?? Number.NaN)
         }
       }),
-      { numRuns: runs(40) },
+      { numRuns: leaveRunsToCi(40) },
     )
   })
 
@@ -122,7 +122,7 @@ describe('revoking a tree', () => {
         const seen = writes.map(({ key, kind }) => `${kind} ${key}`)
         expect(new Set(seen).size).toBe(seen.length)
       }),
-      { numRuns: runs(40) },
+      { numRuns: leaveRunsToCi(40) },
     )
   })
 
