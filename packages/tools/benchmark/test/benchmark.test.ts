@@ -112,7 +112,9 @@ test.each([
   const text = show({ capacity }).replaceAll('\n', ' ')
   expect(text).toContain(`allow_forwarding_via_token takes ${time} (`)
   expect(text).toContain(`against 1,000 ms, p95), and allows ${jobs} a second (`)
-  expect(text).toContain('every request allows 30% more jobs (260), and batch tokens allow 40% fewer jobs (120).')
+  expect(text).toContain(
+    'every request allows 30% more jobs (260 a second), and batch tokens allow 40% fewer jobs (120).',
+  )
   const chart = drawChart({ capacity })
   expect(chart).toContain(`<title>allow_forwarding_via_token against Go's retries: ${time}, ${jobs}/s<`)
   expect(chart).toContain('every request allows 30% more jobs, and batch tokens 40% fewer jobs')

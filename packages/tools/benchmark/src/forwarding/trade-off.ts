@@ -46,9 +46,9 @@ export function stateTradeOff(table: CapacityTable): TradeOff {
     `Compared with the Go client's retries, allow_forwarding_via_token takes ${time} ` +
       `(${formatTime(newTokens)} against ${formatTime(retries)}, p95), and allows ${compareRate(newTokens)} a second ` +
       `(${quoteRate(newTokens)} against ${quoteRate(retries)}), with ${standbys} that lag by ${table.lagMs} ms.`,
-    `Forwarding every request allows ${compareRate(everyRequest)} (${quoteRate(everyRequest)}), ` +
+    `Against those retries, forwarding every request allows ${compareRate(everyRequest)} (${quoteRate(everyRequest)} a second), ` +
       `and batch tokens allow ${compareRate(batch)} (${quoteRate(batch)}).`,
-    `Quick retries take ${formatTime(quickRetries)}.`,
+    `With the shorter waits of fast-retry, the p95 is ${formatTime(quickRetries)}.`,
   ]
   return {
     title: `allow_forwarding_via_token against Go's retries: ${time}, ${compareRate(newTokens)}/s`,
