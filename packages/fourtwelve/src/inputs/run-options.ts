@@ -4,6 +4,7 @@ import { RATE_MAX, RATE_MIN } from '@fourtwelve/real-run/load'
 import type { Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError } from 'commander'
+import { readInteger } from '../terminal/read-integer.ts'
 
 export interface RunOptions {
   /** Overrides the seeds in the files. */
@@ -67,17 +68,11 @@ function checkAgainst(options: RunOptions): void {
 
 export const readAddresses = (text: string, before: readonly string[] = []): readonly string[] => [...before, text]
 
-export function readRate(text: string): number {
-  const rate = Number(/^(\d+)(?:\/s)?$/.exec(text)?.[1])
-  if (rate >= RATE_MIN && rate <= RATE_MAX) return rate
-  throw new InvalidArgumentError(`Use an integer from ${RATE_MIN} to ${RATE_MAX}.`)
-}
+export const readRate = (text: string): number =>
+  readInteger(text.replace(/\/s$/, ''), { min: RATE_MIN, max: RATE_MAX })
 
-export function readSeed(text: string): number {
-  const seed = Number(text)
-  if (/^\d+$/.test(text) && Number.isSafeInteger(seed)) return seed
-  throw new InvalidArgumentError('Use an integer from 0 to 2^53-1.')
-}
+export const readSeed = (text: string): number =>
+  readInteger(text, { min: 0, max: Number.MAX_SAFE_INTEGER, range: '0 to 2^53-1' })
 
 /** Parses `a.b=c`, and appends it to the earlier settings. The value may contain `=`. */
 export function readSetting(text: string, before: readonly Setting[] = []): readonly Setting[] {

@@ -1,16 +1,15 @@
 /** Commands expand patterns themselves, because cmd.exe and PowerShell pass them on unchanged. */
 
 import { Command } from 'commander'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { expandFirstArgument, matchFiles, type InputKind } from '../../dist/inputs/file-patterns.js'
 import { command } from '../memory-io.ts'
 import { lacksOnWindows } from '../../../../test/skip.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'fourtwelve (patterns) '))
-afterAll(() => rmSync(folder, { recursive: true }))
+const folder = createSharedFolder('fourtwelve (patterns) ')
 const at = (name: string): string => join(folder, name)
 const NAMES = ['b.log', 'a.log', '[a].log', '.a.log', '!(c){1,2}.txt', 'n2/audit.log', 'n1/audit.log', 'n1/old/1.gz']
 for (const name of NAMES) {

@@ -1,6 +1,7 @@
 /** Words the verdict of a run, and the warnings that the user should read before relying on it. */
 
 import { strandsClients } from '@fourtwelve/comparison'
+import { sumBy } from '@fourtwelve/protocol'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
 import { explainRejectedJwts } from './rejections.ts'
@@ -118,9 +119,8 @@ export function listRunWarnings(report: RunReport): readonly string[] {
   if (evaluation.verdict !== 'pass') return notes
   const finalChecks = evaluation.invariants.filter(({ name }) => name === 'majority-progress' || name === 'convergence')
   const isLivenessUnknown = killsForever(scenario) && finalChecks.every(({ verdict }) => verdict !== 'held')
-  const logged = scenario.clients.reduce(
-    (sum, { observed }) => sum + (observed === undefined ? 0 : observed.oldReads + observed.missingReads),
-    0,
+  const logged = sumBy(scenario.clients, ({ observed }) =>
+    observed === undefined ? 0 : observed.oldReads + observed.missingReads,
   )
   return [
     ...notes,
