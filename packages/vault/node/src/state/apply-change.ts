@@ -42,9 +42,12 @@ function updateDerived(node: NodeState, key: string, item: Item<StoredValue | nu
     node.expiries.set(item, (item.value as Lease | null)?.expireTime ?? null)
 }
 
-/** Changes an uninitialized node to sealed, because the active node has initialized the cluster. */
-function joinInitialized(node: NodeState): void {
-  if (node.condition === 'uninitialized') node.condition = 'sealed'
+/** Changes an uninitialized node to sealed, because it joins a cluster that is initialized. */
+export function joinInitialized(node: NodeState): void {
+  if (node.condition !== 'uninitialized') return
+  node.condition = 'sealed'
+  // In any other cluster, the condition is an injected fault, which leaves elections alone.
+  if (node.config.starts_uninitialized) node.raft.canCampaign = false
 }
 
 /** Replaces the contents of the store with a snapshot. */

@@ -4,6 +4,7 @@ import { quietly, readBool, readString, withoutEffect } from '@fourtwelve/vault-
 import type { RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
+import { joinInitialized } from '../../state/apply-change.ts'
 import { onRaft } from '../cluster-status.ts'
 
 const FIXED = quietly('a node joins its own cluster, at once')
@@ -36,6 +37,6 @@ const AUTOPILOT = {
 
 /** Changes an uninitialized node to sealed. The node only acts uninitialized, so it already has the cluster's data. */
 function join({ turn: { node } }: RequestContext): Outcome {
-  if (node.condition === 'uninitialized') node.condition = 'sealed'
+  joinInitialized(node)
   return { kind: 'plain', status: 200, body: { joined: true } }
 }

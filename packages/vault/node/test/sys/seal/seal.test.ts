@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { firstUnsealKey } from '../../../dist/sys/seal/key-shares.js'
 import { NodeGroup, withConfig } from '../../node-group.ts'
 import { oneNode, type OneNode } from '../../one-node.ts'
-import { electionGroup } from '../../../../raft/test/election-group.ts'
+import { electionGroup, withElections } from '../../../../raft/test/election-group.ts'
 import { makeToken, part, textAt } from '../../reply-parts.ts'
 
 let node: OneNode
@@ -129,6 +129,19 @@ describe('sys/init', () => {
     expect(mounts.toSorted()).toEqual(['cubbyhole/', 'identity/', 'sys/'])
     // The token that created the initial data is revoked.
     expect(fresh.ask('GET', 'sys/mounts').status).toBe(403)
+  })
+
+  it.each([[[0]], [[0, 2]]])('lets only the unsealed nodes %j become active after a step-down', (unsealed) => {
+    const group = electionGroup(2, { config: withElections({}, {}, { starts_uninitialized: true }) })
+    const created = group.ask(0, 'PUT', 'sys/init', { json: KEYS }).reply
+    group.catchUp()
+    for (const key of part(created, 'keys') as readonly string[])
+      for (const ordinal of unsealed) group.ask(ordinal, 'PUT', 'sys/unseal', { json: { key } })
+    const token = textAt(created, 'root_token')
+    expect(group.ask(0, 'PUT', 'sys/step-down', { token }).reply.status).toBe(204)
+    group.live(seconds(60))
+    expect(unsealed).toContain(group.activeOrdinal)
+    expect(group.ask(group.elect(), 'PUT', 'cubbyhole/a', { json: { n: 1 }, token }).reply.status).toBe(204)
   })
 
   it('is noticed by a standby that was away and gets a snapshot', () => {
