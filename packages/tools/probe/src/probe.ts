@@ -20,7 +20,7 @@ import { UserError } from '@fourtwelve/text'
 import { setMaxListeners } from 'node:events'
 import { guessCanary, readCanaryPath, type CanaryPaths } from './measure/canary-path.ts'
 import { describeNeeds, prepareCanary, type Canary } from './measure/canary.ts'
-import { pause, pollStatus } from './measure/poll-status.ts'
+import { noteCutOff, pause, pollStatus } from './measure/poll-status.ts'
 import { createWatch, hasReader, type Watch } from './measure/watch.ts'
 import { listWritable, writeAndRead } from './measure/write-and-read.ts'
 import { collectResult } from './result/collect-result.ts'
@@ -161,6 +161,7 @@ async function measure(
     watch.isTakingWrites = false
     const isWaiting = (): boolean => watch.nodes.some((node) => node.hasPosition && node.tracker.isWaiting())
     await runWhile(() => measureElapsed() < measuredMs + LAST_WRITES_MS_MAX && isWaiting())
+    await Promise.all(watch.nodes.map((node) => noteCutOff(watch, node, signal)))
     report(canary !== null)
   } catch (error) {
     errors.push(error)

@@ -129,6 +129,18 @@ describe.concurrent('probe', TIMEOUT, () => {
     expect({ code, ...json }).toMatchObject({ code: 0, outcome: 'serves-no-reads', lag: null, writes: 0 })
   })
 
+  test('says that a standby is cut off', async (context) => {
+    const { cluster, nodes, env } = await start(context, { config: { version: '1.19.0+ent', election_timeout: '1s' } })
+    await cluster.cut('n1')
+    const readHealth = async () => (await fetch(`${nodes[1]}/v1/sys/health`)).json()
+    await expect
+      .poll(readHealth, { timeout: 60_000, interval: 250 })
+      .toMatchObject({ ha_connection_healthy: false, performance_standby: false })
+    const { json } = await probe([...nodes.slice(0, 2), ...SHORT, '--json'], env)
+    expect(json.summary).toContain('cut off')
+    expect(json.notes).toContain(`${nodes[1]} is cut off from the active node (474).`)
+  })
+
   test('measures through a load balancer, with and without a key', async (context) => {
     const { cluster, env, listKeys } = await start(context, { balancer: 'perfstandbyok' })
     const probes = [[], WRITE].map(

@@ -27,6 +27,7 @@ export {
 } from './quota.ts'
 export { readConnectionSettings, readCredentials, type Credentials, type Environment } from './settings.ts'
 export {
+  checkCutOff,
   expectReads,
   nameServer,
   OWN_ANSWER,

@@ -11,6 +11,7 @@ export type Product = 'vault' | 'openbao'
 export const OWN_ANSWER = { 'X-Vault-Inconsistent': 'fail' } as const
 
 const HEALTH = 'sys/health?standbyok=true&perfstandbyok=true'
+const HA_UNHEALTHY = 474
 const TEXT_LENGTH_MAX = 200
 
 export interface Server {
@@ -67,6 +68,13 @@ export async function readServer(endpoint: Endpoint, signal: AbortSignal): Promi
     isEnterprise: body['enterprise'] === true || /\+(?:ent|prem|pro)/.test(version),
     clusterId: readText(body['cluster_id']),
   }
+}
+
+/** Asks whether a standby has lost its connection to the active node. Only Vault 1.19 and later report that. */
+export async function checkCutOff({ endpoint }: Target, server: Server, signal: AbortSignal): Promise<boolean> {
+  if (server.product !== 'vault') return false
+  const reply = await endpoint.send({ method: 'GET', path: HEALTH, headers: OWN_ANSWER, signal })
+  return 'status' in reply && reply.status === HA_UNHEALTHY
 }
 
 export async function readStatus(target: Target, server: Server, signal: AbortSignal): Promise<Status | StatusFailure> {

@@ -13,7 +13,7 @@ export const createProbeData = (result: ProbeResult, savedAs: string | null): Pr
   failovers: result.failovers_at_s,
   standbys: result.standbys.map((standby) => ({
     address: standby.address,
-    state: describeState(standby),
+    state: describeState(standby, result),
     stuckAt: standby.state === 'never-catches-up' ? (standby.timeline.at(-1)?.at_s ?? 0) : null,
     figures:
       standby.lag_ms === null

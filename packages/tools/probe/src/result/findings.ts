@@ -3,8 +3,9 @@
 import { DIALECTS, formatDuration, seconds } from '@fourtwelve/protocol'
 import { describeQuotaStop } from '@fourtwelve/real-cluster'
 import { count } from '@fourtwelve/text'
+import { CUT_OFF } from '../measure/watch.ts'
 import { formatMs } from '../samples/fit-lag.ts'
-import { findWideMargin, type Measured, type StandbyResult } from './probe-result.ts'
+import { findWideMargin, listCutOff, type Measured, type StandbyResult } from './probe-result.ts'
 
 /** With fewer samples, a percentile says little. */
 export const SAMPLES_MIN = 15
@@ -29,6 +30,8 @@ export function summarize(result: Measured): string {
       return `${who} at least ${behind} behind at the end.`
     }
     case 'serves-no-reads':
+      if (listCutOff(result).length > 0)
+        return 'No standby serves reads, and at least one is cut off from the active node.'
       return `These standbys serve no reads, so their lag causes no ${DIALECTS[result.product].behind.status} and no stale read.`
     case 'no-standby':
       return 'No standby was reached, so the lag is unknown.'
@@ -75,6 +78,7 @@ export function listNotes(result: Measured): readonly string[] {
       `The active node changed ${failovers === 1 ? 'once' : `${failovers} times`}. Writes that were under way then are left out.`,
     describeLostActive(result),
     ...result.addresses.map(({ address, role, failures, last_error: error }) => {
+      if (error === CUT_OFF) return `${address} is ${CUT_OFF}.`
       if (role === 'unreachable' && (error !== null || result.quota_stop === null))
         return `${address} does not answer${error === null ? '' : `: ${error}`}.`
       return failures > 0 && `${count(failures, 'request')} to ${address} failed, the last with: ${error}.`
@@ -96,6 +100,8 @@ export function explainOutcome(result: Measured): string | null {
     case 'never-catches-up':
       return 'No retry helps a client there. Take it out of the load balancer, and read its log. If it is only slow, a longer --duration measures it.'
     case 'serves-no-reads':
+      if (listCutOff(result).length > 0)
+        return 'Check the connection to the cluster port of the active node, and probe again.'
       if (product === 'openbao')
         return 'They forward every request, as with disable_standby_reads or before OpenBao 2.5.'
       return enterprise

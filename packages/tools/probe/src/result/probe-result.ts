@@ -1,6 +1,7 @@
 /** Defines what `probe --json` prints and `--save` writes. docs/reference/json.md#probe explains the fields. */
 
 import type { QuotaStop } from '@fourtwelve/real-cluster'
+import { CUT_OFF } from '../measure/watch.ts'
 import type { TimelinePoint } from '../samples/timeline.ts'
 import type { SavedProbe, SavedStandby } from '../saved/saved-probe.ts'
 
@@ -78,6 +79,9 @@ export interface ProbeResult extends Measured {
   /** What is inferred about Vault Enterprise, and not measured on it. */
   readonly inferred: readonly string[]
 }
+
+export const listCutOff = ({ addresses }: Measured): readonly string[] =>
+  addresses.filter(({ last_error: error }) => error === CUT_OFF).map(({ address }) => address)
 
 const CONCLUSIVE: readonly Outcome[] = ['lag', 'never-catches-up', 'serves-no-reads']
 

@@ -5,7 +5,7 @@ import { textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { formatMs } from '../samples/fit-lag.ts'
 import { explainOutcome, formatSeconds } from './findings.ts'
 import { listNextSteps } from './next-steps.ts'
-import { isConclusive, type ProbeResult, type StandbyResult } from './probe-result.ts'
+import { isConclusive, listCutOff, type ProbeResult, type StandbyResult } from './probe-result.ts'
 
 const COLUMNS: readonly Column[] = [
   { title: 'standby', align: 'left' },
@@ -20,14 +20,17 @@ const BARS = '▁▂▃▄▅▆▇█'
 const NO_SAMPLE = '·'
 const CHART_WIDTH_MAX = 30
 
-export function describeState({ state, behind_ms: behind }: StandbyResult): string | null {
+export function describeState(
+  { address, state, behind_ms: behind }: StandbyResult,
+  result: ProbeResult,
+): string | null {
   switch (state) {
     case 'measured':
       return null
     case 'never-catches-up':
       return `never catches up: at least ${formatSeconds(behind / 1000)} behind at the end`
     case 'serves-no-reads':
-      return 'serves no reads'
+      return listCutOff(result).includes(address) ? 'is cut off (474)' : 'serves no reads'
     case 'no-writes':
       return 'no writes seen'
   }
@@ -74,7 +77,7 @@ export function writeResultText(result: ProbeResult, { savedAs, isVerbose }: Pro
 function createRow(standby: StandbyResult, result: ProbeResult, style: TextStyle): Row {
   const { address, samples, lag_ms: lag } = standby
   const figures = lag === null ? [] : [String(samples), ...[lag.p50, lag.p90, lag.p99, lag.max].map(formatMs)]
-  const state = describeState(standby)
+  const state = describeState(standby, result)
   if (result.standbys.every(({ lag_ms: other }) => other === null))
     return { cells: [address, '', '', '', '', '', state ?? ''].map((text) => ({ text })) }
   return {
