@@ -34,6 +34,8 @@ read_dev_flags() {
       -dev-listen-address=*) address=${flag#*=} ;;
       # These flags change nothing that a client can see.
       -dev-no-store-token | -dev-no-store-token=* | -log-level=*) ;;
+      -config | -config=*)
+        fail "server: \"$flag\" is not supported" 'use the command `serve --uninitialized --config FILE`; for a dev server, put `--config FILE` into FOURTWELVE_OPTIONS' ;;
       *) fail "server: \"$flag\" is not supported" 'remove it, and put options of `fourtwelve serve` into FOURTWELVE_OPTIONS' ;;
     esac
   done

@@ -47,6 +47,8 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the entry point', () => {
 
   test.each([
     ['server', 'add -dev'],
+    ['server -config=/x.hcl', 'serve --uninitialized'],
+    ['server -config /x.hcl', 'serve --uninitialized'],
     ['server -dev -dev-tls', '"-dev-tls" is not supported'],
     ['server -dev -dev-root-token-id', '-dev-root-token-id has no value'],
     ['server -dev -dev-listen-address=8200', '"8200" is not HOST:PORT'],

@@ -96,6 +96,7 @@ test('each of several clusters has its own committed data', () =>
 test.each([
   ['secret/app', 'Invalid path for a versioned K/V'],
   ['secrets/data/app', 'no handler for route'],
+  ['/secret/data/app', 'without a leading slash'],
   ['/v1/secret/data/app', 'without /v1/'],
   ['secret/metadata?list=true', 'use listCommitted'],
   [undefined, 'give a path'],

@@ -22,6 +22,8 @@ function readData(
 ): JsonObject | null {
   const refuse = (problem: string): Error =>
     new Error(`${method === 'LIST' ? 'listCommitted' : 'readCommitted'}(${inspect(target)}): ${problem}`)
+  if (typeof target === 'string' && target.startsWith('/') && !target.startsWith('/v1/'))
+    throw refuse("give a path without a leading slash, such as 'secret/data/app'")
   if (typeof target !== 'string' || /^(?:$|\/|https?:)/.test(target))
     throw refuse("give a path without /v1/, such as 'secret/data/app'")
   const names = simulation.clusters.map(({ name }) => name)
