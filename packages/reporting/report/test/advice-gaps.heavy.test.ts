@@ -47,7 +47,7 @@ test.each([
     unsimulated_reads: [{ ...READ, ...OWN }],
   })
   expect(limits).toEqual(expected)
-  expect(conclusion).toMatch(/Scope .*same token, address and User-Agent/)
+  expect(conclusion).toMatch(/Scope .*same token, address and User-Agent.*parallel job of its role/)
 })
 
 test('a healthy log leads with that, then names the read, and then the change that is safe either way', async () => {
@@ -111,4 +111,29 @@ test.each([
   const observed = { jobs: 50, old_reads: 20, missing_reads: 0, own_write: isOwn }
   const { recommendation } = await advise('none,index-forward', {}, { observed })
   expect(recommendation).toMatchObject({ mitigation: 'index-forward', verdict })
+})
+
+test('JSON recommends nothing for a harmed log if the only cure must not be used', async () => {
+  const { recommendation, conclusion } = await advise('none,active-only', {
+    lag_errors: [ERRORS],
+    can_change: ['jobs'],
+  })
+  expect(recommendation).toBeNull()
+  expect(conclusion).toMatch(/^Not safe as it is/)
+})
+
+test.each([
+  [0, 'none'],
+  [5, 'active-only'],
+])('a polling client with %i stale reads in the log gets %s', async (stale, mitigation) => {
+  const write = { put: 'secret/data/polled', body: { data: { value: '${session}' } } }
+  const common = { arrival: { rate: '5/s' }, routing: 'random' }
+  const observed = { jobs: 50, old_reads: stale, missing_reads: 0 }
+  const clients = [
+    { ...common, name: 'writer', flow: [write] },
+    { ...common, name: 'poller', flow: [{ get: write.put }], observed },
+  ]
+  const given = { requests: [{ ...write, body: { data: { value: 'old' } } }] }
+  const { recommendation } = await advise('none,active-only', { clients, given })
+  expect(recommendation).toMatchObject({ mitigation, verdict: 'safe' })
 })

@@ -37,6 +37,13 @@ interface Risk {
   readonly fromLag: number
 }
 
+/**
+ * Whether the log has stale reads that count against no simulated job. That includes those of a polling client, which
+ * the simulation predicts, but does not count as failures.
+ */
+const hasUnjudgedReads = ({ isUnexplained, observed, predicted }: LogCheck): boolean =>
+  isUnexplained || (predicted.low === 0 && observed.oldReads + observed.missingReads > 0)
+
 function listRisks(workload: Workload, { logChecks, lagErrorChecks }: Evidence): readonly Risk[] {
   const risks: Risk[] = []
   const servesReads = hasStandbyReads(workload)
@@ -46,7 +53,7 @@ function listRisks(workload: Workload, { logChecks, lagErrorChecks }: Evidence):
     const { client, request, isOwnWrite } = check
     risks.push({ gap: 'lag-errors', client, request, harm: countHarm(check), isOwnWrite, fromLag: 0 })
   }
-  for (const { name, observed } of logChecks.filter(({ isUnexplained }) => isUnexplained)) {
+  for (const { name, observed } of logChecks.filter(hasUnjudgedReads)) {
     const { oldReads, missingReads, isOwnWrite = false } = observed
     risks.push({ gap: 'stale-reads', client: name, harm: oldReads + missingReads, isOwnWrite, fromLag: 0 })
   }

@@ -48,7 +48,7 @@ export function writeHarmlessHeadline(risks: readonly RemainingRisk[]): string {
 }
 
 function describeRisk({ client, request, after, harm }: RemainingRisk): string {
-  if (request === undefined) return `${client}: ${count(harm, 'stale read')} that the simulation does not explain.`
+  if (request === undefined) return `${client}: ${count(harm, 'stale read')} that no simulated dependency explains.`
   return `${client}: ${request} after ${after ?? 'a related write'}.`
 }
 
@@ -102,7 +102,7 @@ export function listGapLimits(
   { isUnconfirmed }: ComparedMitigation,
 ): readonly string[] {
   const [closest] = risks.filter(({ fromLag }) => fromLag < Infinity).toSorted((a, b) => a.fromLag - b.fromLag)
-  const sentences = risks.some(reliesOnIndex) ? [ONE_PROGRAM] : []
+  const sentences = risks.some(reliesOnIndex) ? [ONE_PROGRAM, PARALLEL_RUNS] : []
   if (closest?.request === undefined || isUnconfirmed === true) return sentences
   const outcome = reliesOnIndex(closest) ? 'fail' : 'be stale'
   return [
@@ -115,3 +115,4 @@ export const reliesOnIndex = ({ isOwnWrite, sendsIndex }: RemainingRisk): boolea
 
 const ONE_PROGRAM =
   'This assumes that requests with the same token, address and User-Agent that never overlap come from one program, which keeps its index.'
+const PARALLEL_RUNS = 'It also assumes that a job needs its own change, and not that of a parallel job of its role.'

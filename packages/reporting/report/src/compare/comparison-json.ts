@@ -7,7 +7,9 @@ import {
   findPlatform,
   getSituation,
   getStatedLag,
+  isBaseline,
   isLoading,
+  showsHarm,
   listPrograms,
   rateOf,
   type ReadOutage,
@@ -160,10 +162,17 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
     })),
     lag_errors: lagErrorsJson(report.lagErrorChecks),
     gaps: findGaps(scenario, report),
-    recommendation: recommendation === null ? null : formatRecommendation(report, recommendation),
+    recommendation:
+      recommendation === null || lacksRemedy(report, recommendation)
+        ? null
+        : formatRecommendation(report, recommendation),
     command,
   }
 }
+
+/** Whether the log shows harm, and none of the compared changes does better than today's unsafe setup. */
+const lacksRemedy = ({ results, scenario }: ComparisonReport, { best, verdict }: Recommendation): boolean =>
+  results.length > 1 && isBaseline(best.mitigation) && verdict !== 'safe' && showsHarm(scenario)
 
 /** The JSON field `alternatives` keeps these longer names, because users' programs depend on them. */
 const LONG_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
@@ -234,7 +243,9 @@ const LAST_COLUMNS = ['missed_hand_over', 'missed_hand_over_share', 'wrong_share
 /** Writes RFC 4180 with a header. Null values, such as the time of jobs that never finish, are empty fields. */
 export function comparisonCsv(report: ComparisonReport): string {
   const rows = report.results.map((result) => comparisonRow(result, report))
-  const best = report.recommendation?.best.mitigation.name
+  const { recommendation } = report
+  const best =
+    recommendation === null || lacksRemedy(report, recommendation) ? null : recommendation.best.mitigation.name
   return formatCsv([
     [...Object.keys(CSV), 'recommended', ...LAST_COLUMNS],
     ...rows.map((row) => [

@@ -124,6 +124,9 @@ function listGapsToWarnOf(report: ComparisonReport): readonly Gap[] {
   return findGaps(scenario, report).filter((gap) => gap !== 'unsimulated-reads' || !(isConcluded || isClosed))
 }
 
+const POLLING_DOUBT =
+  'The audit log has stale reads that no simulated job depends on. If a client tolerates them, delete its `observed` from the file.'
+
 /** Names a gap, and says how to close or dismiss it. */
 function describeGap(gap: Gap, report: ComparisonReport): string {
   const { lagErrorChecks, scenario } = report
@@ -140,7 +143,9 @@ function describeGap(gap: Gap, report: ComparisonReport): string {
       return `${describeUnreproduced(named)} ${consequence} ${describeRemedy(named)}`.trimEnd()
     }
     case 'stale-reads':
-      return describeAuditDoubt(report)
+      return report.logChecks.some(({ isUnexplained }) => isUnexplained)
+        ? describeAuditDoubt(report)
+        : `${describeAuditDoubt(report)} ${POLLING_DOUBT}`.trimStart()
     case 'unsimulated-reads': {
       const [read, ...others] = listReadsWithinLag(scenario).map(describeRead)
       const more = others.length === 0 ? '' : `, which has ${others.length} more within the lag`
