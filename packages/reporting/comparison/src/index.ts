@@ -112,6 +112,7 @@ export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.t
 export { checkEvidence } from './steps/check-evidence.ts'
 export { applyGaps, findGaps, listRemainingRisks, type Gap, type RemainingRisk } from './evidence/gaps.ts'
 export { countHarm, showsHarm } from './workloads/logged-harm.ts'
+export { assumesOneClient } from './evidence/own-writes.ts'
 export type { LogCheck } from './evidence/log-check.ts'
 export type { ReadOutage } from './steps/read-outage.ts'
 export { leavesReadsToStandbys } from './mitigations/standby-reads.ts'

@@ -118,7 +118,7 @@ test('JSON recommends nothing for a harmed log if the only cure must not be used
     lag_errors: [ERRORS],
     can_change: ['jobs'],
   })
-  expect(recommendation).toBeNull()
+  expect(recommendation).toMatchObject({ mitigation: null, verdict: 'unconfirmed' })
   expect(conclusion).toMatch(/^Not safe as it is/)
 })
 
@@ -136,4 +136,16 @@ test.each([
   const given = { requests: [{ ...write, body: { data: { value: 'old' } } }] }
   const { recommendation } = await advise('none,active-only', { clients, given })
   expect(recommendation).toMatchObject({ mitigation, verdict: 'safe' })
+})
+
+test.each([
+  [[], 'only if one client sends all requests of a job'],
+  [[{ ...READ, request: ERRORS.request }], 'only if the reading client made the write'],
+])('reproduced errors after a write of unknown origin, with the gaps %j, say: %s', async (gaps, sentence) => {
+  const path = 'secret/data/${session}'
+  const flow = [{ put: path, body: { data: { value: 1 } } }, { get: path }]
+  const errors = { ...ERRORS, errors: 10, simulated_as: [{ client: 'app', request: `GET ${path}` }] }
+  const { conclusion } = await advise('none,index-forward', { lag_errors: [errors], unsimulated_reads: gaps }, { flow })
+  expect(conclusion).toContain(sentence)
+  expect(conclusion).not.toContain('delete its row')
 })

@@ -32,6 +32,8 @@ interface Risk {
   readonly after?: string
   /** The number of such requests that lag has harmed in the log. */
   readonly harm: number
+  /** Whether an unsimulated read also has lag errors in the log, which another row counts. */
+  readonly hasFailed?: boolean
   readonly isOwnWrite: boolean
   /** The lag, in microseconds, from which the request may go wrong. */
   readonly fromLag: number
@@ -57,8 +59,10 @@ function listRisks(workload: Workload, { logChecks, lagErrorChecks }: Evidence):
     const { oldReads, missingReads, isOwnWrite = false } = observed
     risks.push({ gap: 'stale-reads', client: name, harm: oldReads + missingReads, isOwnWrite, fromLag: 0 })
   }
-  for (const { pause, ...read } of servesReads ? (workload.unsimulatedReads ?? []) : [])
-    risks.push({ ...read, gap: 'unsimulated-reads', harm: 0, fromLag: pause })
+  for (const { pause, ...read } of servesReads ? (workload.unsimulatedReads ?? []) : []) {
+    const errors = lagErrorChecks.filter(({ client, request }) => client === read.client && request === read.request)
+    risks.push({ ...read, gap: 'unsimulated-reads', harm: 0, hasFailed: sumBy(errors, countHarm) > 0, fromLag: pause })
+  }
   // If a client was harmed although it already sends its index, then the index is not the cure.
   const isRefuted = ({ harm, client }: Risk): boolean => harm > 0 && findOwnWriteTolerance(client, workload) > 0
   return risks.map((risk) => (isRefuted(risk) ? { ...risk, isOwnWrite: false } : risk))

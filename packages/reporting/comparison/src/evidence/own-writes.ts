@@ -3,6 +3,8 @@
 import { CLIENT_PRESETS, decide, policyFor } from '@fourtwelve/client'
 import { dialectOf, micros } from '@fourtwelve/protocol'
 import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
+import type { Workload } from '../workloads/workload.ts'
 import { readsOnStandbys } from '../mitigations/standby-reads.ts'
 
 const FORWARD = 'forward-active-node'
@@ -17,6 +19,15 @@ export function findOwnWriteTolerance(role: string, scenario: Scenario): number 
   const hasClient = clients.some(({ name }) => name === role)
   const ofRole = hasClient ? clients.filter(({ name }) => `${name}-`.startsWith(`${role}-`)) : clients
   return Math.min(...ofRole.map((client) => findTolerance(client, scenario)))
+}
+
+/** Whether a mitigation relies on a job's own index for logged errors after a write of unknown origin. */
+export function assumesOneClient(mitigation: Mitigation, workload: Workload): boolean {
+  const changed = applyMitigation(mitigation, workload) ?? workload
+  const harmed = (workload.lagErrors ?? []).filter(({ isOwnWrite }) => !isOwnWrite)
+  return changed.clients
+    .filter(({ name, arrival }) => arrival.kind !== 'per-hand-over' && harmed.some(({ client }) => client === name))
+    .some((client) => readsOnStandbys(client, changed) && findTolerance(client, changed) > 0)
 }
 
 function findTolerance(client: ClientLoad, scenario: Scenario): number {

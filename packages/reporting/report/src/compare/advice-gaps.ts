@@ -1,6 +1,7 @@
 /** Words what the user's audit log shows, and what the simulation leaves unconfirmed about it. */
 
 import {
+  assumesOneClient,
   isBaseline,
   judge,
   listRemainingRisks,
@@ -56,11 +57,12 @@ function describeRisk({ client, request, after, harm }: RemainingRisk): string {
 export function listChecks(risks: readonly RemainingRisk[]): readonly string[] {
   const requests = listRequests(risks)
   const more = requests.length - REQUESTS_NAMED_MAX
-  const harmless = requests.filter(({ harm }) => harm === 0)
+  const isHarmed = ({ harm, hasFailed }: RemainingRisk): boolean => harm > 0 || hasFailed === true
+  const harmless = requests.filter((risk) => !isHarmed(risk))
   const keys = new Set(harmless.map(({ gap }) => (gap === 'lag-errors' ? '`lag_errors`' : '`unsimulated_reads`')))
   const advice = [
     more > 0 ? `The file has ${more} more.` : '',
-    risks.some(({ sendsIndex, harm }) => sendsIndex && harm > 0)
+    risks.some((risk) => risk.sendsIndex && isHarmed(risk))
       ? 'The index helps only if the reading client made the write, and got an index for it. The log does not show that.'
       : '',
     keys.size === 0
@@ -99,10 +101,12 @@ export function describeCure(report: ComparisonReport, { mitigation }: ComparedM
 /** States the assumption under which an index closes a gap, and the lag at which the next gap opens. */
 export function listGapLimits(
   risks: readonly RemainingRisk[],
-  { isUnconfirmed }: ComparedMitigation,
+  { mitigation, isUnconfirmed }: ComparedMitigation,
+  { scenario }: ComparisonReport,
 ): readonly string[] {
   const [closest] = risks.filter(({ fromLag }) => fromLag < Infinity).toSorted((a, b) => a.fromLag - b.fromLag)
   const sentences = risks.some(reliesOnIndex) ? [ONE_PROGRAM, PARALLEL_RUNS] : []
+  if (isUnconfirmed !== true && assumesOneClient(mitigation, scenario)) sentences.push(ONE_CLIENT)
   if (closest?.request === undefined || isUnconfirmed === true) return sentences
   const outcome = reliesOnIndex(closest) ? 'fail' : 'be stale'
   return [
@@ -115,4 +119,5 @@ export const reliesOnIndex = ({ isOwnWrite, sendsIndex }: RemainingRisk): boolea
 
 const ONE_PROGRAM =
   'This assumes that requests with the same token, address and User-Agent that never overlap come from one program, which keeps its index.'
+const ONE_CLIENT = 'The index helps only if one client sends all requests of a job, which the log does not show.'
 const PARALLEL_RUNS = 'It also assumes that a job needs its own change, and not that of a parallel job of its role.'

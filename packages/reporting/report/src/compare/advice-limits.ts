@@ -51,7 +51,7 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     list(false).length === 0
       ? ''
       : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
-    ...listGapLimits(risks, best),
+    ...listGapLimits(risks, best, report),
     idle.length === 0
       ? ''
       : `The jobs of ${joinWords(idle.map(({ name }) => name))} read nothing that another job has just written.`,

@@ -97,7 +97,7 @@ interface FailoverJson {
 }
 
 interface RecommendationJson {
-  readonly mitigation: string
+  readonly mitigation: string | null
   readonly verdict: Verdict
   readonly text: string
   readonly code: readonly Snippet[]
@@ -162,17 +162,18 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
     })),
     lag_errors: lagErrorsJson(report.lagErrorChecks),
     gaps: findGaps(scenario, report),
-    recommendation:
-      recommendation === null || lacksRemedy(report, recommendation)
-        ? null
-        : formatRecommendation(report, recommendation),
+    recommendation: recommendation === null ? null : formatRecommendation(report, recommendation),
     command,
   }
 }
 
-/** Whether the log shows harm, and none of the compared changes does better than today's unsafe setup. */
-const lacksRemedy = ({ results, scenario }: ComparisonReport, { best, verdict }: Recommendation): boolean =>
-  results.length > 1 && isBaseline(best.mitigation) && verdict !== 'safe' && showsHarm(scenario)
+/** Returns null if the log shows harm, and none of the compared changes does better than today's unsafe setup. */
+function nameRecommended({ results, scenario, recommendation }: ComparisonReport): string | null {
+  if (recommendation === null) return null
+  const { best, verdict } = recommendation
+  const lacksRemedy = results.length > 1 && isBaseline(best.mitigation) && verdict !== 'safe' && showsHarm(scenario)
+  return lacksRemedy ? null : best.mitigation.name
+}
 
 /** The JSON field `alternatives` keeps these longer names, because users' programs depend on them. */
 const LONG_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load balancer', role: 'login role' }
@@ -185,7 +186,7 @@ function formatRecommendation(
   const loading = order.find((result) => isLoading(result) && result.limit === 'any')
   const isNamed = loading === best || alternatives.some(({ result }) => result === loading)
   return {
-    mitigation: best.mitigation.name,
+    mitigation: nameRecommended(report),
     verdict,
     text: restoreReleasedWording([doubt, text, scope, cost, ...warnings].filter((part) => part !== '').join(' ')),
     code,
@@ -243,9 +244,7 @@ const LAST_COLUMNS = ['missed_hand_over', 'missed_hand_over_share', 'wrong_share
 /** Writes RFC 4180 with a header. Null values, such as the time of jobs that never finish, are empty fields. */
 export function comparisonCsv(report: ComparisonReport): string {
   const rows = report.results.map((result) => comparisonRow(result, report))
-  const { recommendation } = report
-  const best =
-    recommendation === null || lacksRemedy(report, recommendation) ? null : recommendation.best.mitigation.name
+  const best = nameRecommended(report)
   return formatCsv([
     [...Object.keys(CSV), 'recommended', ...LAST_COLUMNS],
     ...rows.map((row) => [
