@@ -88,7 +88,7 @@ it('finds a limit that a higher lag hides, because the standby then lacks the to
   const file = renewAndRead('1s', '26s')
   // The waits for a first login and for the renewal make the read come after the token's first TTL.
   const { limit } = await findLimit({ ...file, given: { ...file.given, requests: [] } })
-  expect(limit).toBe(milliseconds(3000))
+  expect(limit).toBe(milliseconds(2000))
 })
 
 it("calls the limit unknown if a reader waits for the index of another job's write, but not if it forwards", async () => {
@@ -128,4 +128,29 @@ it('calls the limit unknown if a standby can forward the encryption and answer t
 it('calls the limit unknown if the last retry can reach a killed node', async () => {
   const file = withCut({ do: 'kill', target: 'n2', at: '1s', for: '500ms' })
   expect(await findLimit(file)).toMatchObject({ isLimitUnknown: true })
+})
+
+it('adds up the waits on two standbys, which outlast a short token', async () => {
+  const read = (routing) =>
+    findLimit(
+      jobs([READ, { ...READ, pause: ['0s', '2800ms'] }], {
+        user: { token_ttl: '5s' },
+        client: { routing },
+        server: { replication: { allow_forwarding_via_token: 'new_token' } },
+      }),
+    )
+  expect(await read('random')).toEqual({ limit: milliseconds(1000), weakness: 'timing' })
+  expect(await read('sticky')).toEqual({ limit: milliseconds(2000), weakness: 'timing' })
+})
+
+it('names what makes a limit unknown', async () => {
+  const renew = { post: 'auth/token/renew-self', token: 'tok', pause: ['1s', '4s', '5s'] }
+  const short = jobs([renew, { ...READ, pause: ['5500ms', '3s', '100ms'] }], { user: { token_ttl: '6s' } })
+  expect(await findLimit(short)).toMatchObject({ doubt: 'expiry' })
+  expect(await findLimit(together(client('app', CHECK_AND_SET)))).toMatchObject({ doubt: 'shared-data' })
+})
+
+it('adds the longest wait before a retry to the wait for a login', async () => {
+  const file = jobs([READ, { ...READ, pause: '2800ms' }], { user: { token_ttl: '5s' }, client: { mitigation: 'go' } })
+  expect((await findLimit(file)).limit).toBe(milliseconds(600))
 })

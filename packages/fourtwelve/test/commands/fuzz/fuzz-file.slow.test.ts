@@ -240,6 +240,11 @@ describe('--mitigation', () => {
     expect(await run(finding.scenario, ...flags, '--lag', `${finding.lag_ms - 1}ms`)).toBe(0)
   })
 
+  it('says how to reach a standby if a sticky session stays on the active node', async () => {
+    const { out } = await fuzz(writeJobs('sessions: 1'), '--seeds', '1..3', '--mitigation', 'sticky')
+    expect(out.replaceAll(/\s+/g, ' ')).toContain('give it `routing: n1` in the file instead of the mitigation sticky')
+  })
+
   it('warns that a pass of active-only leaves out the connections that Kubernetes keeps', async () => {
     const { out } = await fuzz(`${text}platform: kubernetes`, '--seeds', '1..3', '--mitigation', 'active-only')
     expect(out).toContain('warning: On this platform, open connections')

@@ -4,7 +4,7 @@
  */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
-import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
+import { micros, milliseconds, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
@@ -69,7 +69,7 @@ export function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
  * Returns the TTL of a token that the job renews. A standby rejects that token only if it has the login but not the
  * renewal. A standby that lags by more than the TTL may lack both, and forward the request.
  */
-function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
+export function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
   const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
   return steps.some(({ kind }) => kind === 'renewal') ? steps.find((step) => step.kind === 'login')?.ttl : undefined
 }
@@ -85,10 +85,17 @@ export const mayRenewTooLate = (scenario: Scenario): boolean =>
     return sharesIndex && (findRenewedTtl(scenario, client) ?? Infinity) < dryRun(scenario).time + GAP_MAX
   })
 
+/** Returns whether a job's pauses and its waits for standbys can together outlast its token. */
+export function mayOutliveToken(scenario: Scenario, client: ClientLoad): boolean {
+  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
+  const longest = sumBy(client.flow, ({ pause }) => pause + GAP_MAX)
+  return steps.some((step) => step.kind === 'login' && step.ttl < longest)
+}
+
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */
 function findLoginWeakness(scenario: Scenario, client: ClientLoad): Weakness | null {
   const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
-  if (steps.some((step) => step.kind === 'login' && step.ttl < steps.length * GAP_MAX)) return 'timing'
+  if (mayOutliveToken(scenario, client)) return 'timing'
   const given = new Set(scenario.given.requests.map(({ path, body }) => JSON.stringify([path, body])))
   const isFirst = client.flow.some(
     ({ path, body }, at) => steps[at]?.kind === 'login' && !given.has(JSON.stringify([path, body])),

@@ -5,9 +5,11 @@
  */
 
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
+import { listAddedWaits } from './added-waits.ts'
+import { findSharedReads } from './dependencies.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
-import { listTestsTogether, mayRenewTooLate } from './jobs-together.ts'
+import { listTestsTogether, mayOutliveToken, mayRenewTooLate } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { countHarm, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
@@ -36,12 +38,16 @@ const STUCK: Micros = seconds(30 * 86_400)
  */
 const JUST_BELOW = 0.995
 
+type Doubt = 'shared-data' | 'outage' | 'expiry'
+
 export interface FoundLimit {
   readonly limit: LagLimit
   /** What makes a job fail above the limit. The field is absent if the limit is `any`. */
   readonly weakness?: Weakness
   /** Whether jobs may fail in a way that no limit test settles, so that the true limit may be lower. */
   readonly isLimitUnknown?: true
+  /** What may fail a job below a limit that is unknown. */
+  readonly doubt?: Doubt
 }
 
 export type IsEnough = (limit: LagLimit) => boolean
@@ -57,14 +63,27 @@ export async function findLagLimit(scenario: Scenario, search: LimitSearch): Pro
     if (found.limit === 0) break
     const refuted = await findRefuted(test, found.limit, holdsAt)
     if (refuted === null) continue
-    if (test.isHypothetical === true) return { ...found, isLimitUnknown: true }
+    if (test.isHypothetical === true) return markUnknown(found, 'shared-data')
     found = { limit: await searchBelow(refuted, holdsAt), weakness: test.weakness }
   }
   const hasFewRetries = found.limit !== 'any' && found.limit > 0 && found.limit < SEARCHED_LAG_MAX
-  if (isHidden || (hasFewRetries && mayRetryOnStoppedNode(scenario))) found = { ...found, isLimitUnknown: true }
-  if (found.limit !== 'any' && mayRenewTooLate(scenario)) found = { ...found, isLimitUnknown: true }
+  if (isHidden) found = markUnknown(found, explainHidden(variants))
+  if (hasFewRetries && mayRetryOnStoppedNode(scenario)) found = markUnknown(found, 'outage')
+  if (found.limit !== 'any' && mayRenewTooLate(scenario)) found = markUnknown(found, 'expiry')
   const isStranded = found.limit !== 'any' && found.weakness !== 'outage' && strandsClients(scenario)
   return isStranded ? { ...found, weakness: 'step-down' } : found
+}
+
+const markUnknown = (found: FoundLimit, doubt: Doubt): FoundLimit => ({ ...found, isLimitUnknown: true, doubt })
+
+/** The worst-case jobs wait in the middle of their flow, where they can collide or outlast their token without lag. */
+function explainHidden(variants: readonly Variant[]): Doubt {
+  const holdsForSome = (holds: (scenario: Scenario, client: ClientLoad) => boolean): boolean =>
+    variants.some(({ scenario, clients }) => clients.some((client) => holds(scenario, client)))
+  const sharesData = holdsForSome((scenario, client) =>
+    findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob),
+  )
+  return !sharesData && holdsForSome(mayOutliveToken) ? 'expiry' : 'shared-data'
 }
 
 /**
@@ -113,6 +132,7 @@ function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonl
     ...quickest.clients.flatMap((client) => listLearnedIndexes(quickest.scenario, client)),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
+    ...variants.flatMap((one) => one.clients.flatMap((client) => listAddedWaits(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
   ].toSorted((a, b) => Number(a.isHypothetical === true) - Number(b.isHypothetical === true))
 }

@@ -65,7 +65,7 @@ export function createOneJobCheck(
 const findLongest = ({ times }: JobTotals): number => times.at(-1) ?? 0
 
 /** Only a single session that waits for the end of each job keeps its jobs apart at any lag. */
-const mayOverlap = (clients: readonly ClientLoad[]): boolean =>
+export const mayOverlap = (clients: readonly ClientLoad[]): boolean =>
   clients.length > 1 || clients.some(({ arrival, sessions }) => arrival.kind !== 'closed' || (sessions ?? 1) > 1)
 
 const hasFailedCopy = ({ clients }: JobTotals, client: ClientLoad): boolean =>

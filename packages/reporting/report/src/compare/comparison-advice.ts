@@ -37,7 +37,7 @@ import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
 import { describeCapacity } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
-import { describeCondition, UNKNOWN_LIMIT } from './row-reasons.ts'
+import { describeCondition, explainUnknownLimit } from './row-reasons.ts'
 import { needsRepair } from './unhealthy-lag.ts'
 
 export interface Advice {
@@ -242,7 +242,7 @@ function describeLimit({ best, verdict }: Recommendation, workload: Workload): r
           `Apart from any ${dialectOf(workload.server).behind.status}, the most frequent error is ${findMainError(totals)}.`,
         ]
   const isStranding = strandsClients(applyMitigation(mitigation, workload) ?? workload)
-  if (best.isLimitUnknown === true) return [`But ${UNKNOWN_LIMIT}, so no lag is known to be safe.`]
+  if (best.isLimitUnknown === true) return [`But ${explainUnknownLimit(best)}, so no lag is known to be safe.`]
   if (best.isUnconfirmed === true && verdict !== 'by-luck')
     return isStranding ? ['But after a step-down, a job that has kept its connection reads on a standby again.'] : []
   if (best.weakness === 'step-down' && limit !== 'any')

@@ -15,7 +15,14 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
   outage: { reason: 'an outage in the file can fail a job', condition: 'during an outage in the file' },
 }
 
-export const UNKNOWN_LIMIT = 'shared data or an outage may still fail a job'
+const DOUBTS = {
+  'shared-data': "another job's write may still fail a job",
+  outage: 'lag and an outage together may still fail a job',
+  expiry: 'a token may expire before its job ends',
+} as const
+
+/** Returns why the row's limit is unknown. */
+export const explainUnknownLimit = ({ doubt = 'shared-data' }: ComparedMitigation): string => DOUBTS[doubt]
 
 /** Returns the words that say when a job fails above the row's limit, such as `with unlucky timing`. */
 export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].condition
@@ -23,7 +30,7 @@ export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): 
 function findReason(result: ComparedMitigation, workload: Workload): string | null {
   const verdict = judge(result, workload)
   if (verdict === 'by-luck') return WEAKNESSES[result.weakness ?? 'timing'].reason
-  return verdict === 'unconfirmed' && result.isLimitUnknown === true ? UNKNOWN_LIMIT : null
+  return verdict === 'unconfirmed' && result.isLimitUnknown === true ? explainUnknownLimit(result) : null
 }
 
 /** Returns one sentence for each reason, which names all rows that have it. */
