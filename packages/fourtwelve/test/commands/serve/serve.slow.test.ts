@@ -1,5 +1,6 @@
 /** `fourtwelve serve` with real processes, ports, files and signals. */
 
+import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -286,6 +287,7 @@ describe('invalid options of serve', () => {
   test('a data directory with another format is not changed', async () => {
     const data = mkdtempSync(join(folder, 'other-'))
     writeFileSync(join(data, 'cluster.json'), '{"format":99}')
+    await endSpareThreads()
     const ends: number[] = []
     const watch = (thread: Worker): void => void thread.on('exit', (code) => ends.push(code))
     process.on('worker', watch)
