@@ -20,7 +20,8 @@ import {
 } from '@fourtwelve/comparison'
 import { listAssumptions, sweepJson, type Shard, type SweepHead, type SweepPoint } from '@fourtwelve/report'
 import { PARTS } from '@fourtwelve/scenario'
-import { count, UserError } from '@fourtwelve/text'
+import { explainJwtDate } from '@fourtwelve/scenario/simulated'
+import { count, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { InvalidArgumentError, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
@@ -174,6 +175,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const pool = createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
+  const advice = new Set<string>()
   let coordinatesOf: CoordinatesOf
   try {
     coordinatesOf = await unlessInterrupted(
@@ -182,7 +184,11 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
         curves: mine,
         axis,
         scenarioAt,
-        run: shareRuns(pool.run),
+        run: shareRuns(async (...task) => {
+          const totals = await pool.run(...task)
+          for (const sentence of explainJwtDate(Object.keys(totals.rejections))) advice.add(sentence)
+          return totals
+        }),
         known: [...points],
         onPoint(point, { points: done, finishedCurves }) {
           points.push(point)
@@ -208,6 +214,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const part: SweepPart = shard === null ? result : { ...result, runs }
   saved.finish(part)
   writeReport(page, () => sweepData(result, runs))
+  for (const sentence of advice) io.stderr.write(`${wrapLines(sentence, textWidth(io.stderr))}\n`)
   return printSweep(part, options, io)
 }
 

@@ -69,6 +69,11 @@ test('compare gives the advice', async () => {
   expect(await print('compare', copyScenario(KUBERNETES, FRESH), '--only', 'none', '--jobs', '1')).toContain(ADVICE)
 })
 
+test('sweep gives the advice', async () => {
+  const flags = ['--over', 'standbys=1,2', '--only', 'none', '--jobs', '1']
+  expect(await print('sweep', copyScenario(KUBERNETES, FRESH), ...flags)).toContain(ADVICE)
+})
+
 test('fuzz gives the advice', async () => {
   expect(await print('fuzz', copyScenario(JWT, FRESH), '--seeds', '1..1', '--jobs', '1')).toContain(ADVICE)
 })
