@@ -1,8 +1,19 @@
 import { describe, expect, it } from 'vitest'
 import { startProgressLine } from '../../dist/terminal/output.js'
-import { memoryIo } from '../memory-io.ts'
+import { command, memoryIo } from '../memory-io.ts'
 
 describe('the progress line', () => {
+  it.each([
+    ['run', 'running'],
+    ['check', 'checking'],
+    ['export', 'exporting'],
+  ])('of %s appears at once on a terminal, and is cleared before other output', async (name, verb) => {
+    const files = { 'a.yaml': 'steps:\n  - wait: 1s\n' }
+    const { err } = await command([name, 'a.yaml'], { files, isTerminal: true })
+    expect(err.split('\r\u001B[K').slice(0, -1)).toEqual(['', `${verb} a.yaml`])
+    expect((await command([name, 'a.yaml'], { files })).err).not.toContain(verb)
+  })
+
   it('follows a first line that is printed at once, is updated at intervals, and cleared at the end', () => {
     let now = 0
     const io = { ...memoryIo({ isTerminal: true }), now: () => now }

@@ -14,7 +14,7 @@ import { openReport, writeReport } from '../../page/write-page.ts'
 import { recordRun, type RunRecorder } from '../../page/history-data.ts'
 import { internalError } from '../../terminal/errors.ts'
 import type { Io } from '../../terminal/io.ts'
-import { textStyle } from '../../terminal/output.ts'
+import { showUntilOutput, textStyle } from '../../terminal/output.ts'
 
 const EXAMPLES = `
 Examples:
@@ -49,12 +49,12 @@ export function addCheckCommand(program: Command, { io, finish }: CommandContext
     .option('--list', 'list all invariants')
     .option('--report <file>', 'write a page that shows the last run of a history, and works offline')
     .addHelpText('after', EXAMPLES)
-    .action((files: readonly string[], options: CheckOptions, command: Command) => {
+    .action(async (files: readonly string[], options: CheckOptions, command: Command) => {
       if (options.list === true) return finish(listInvariants(options, io))
       if (files.length === 0) command.error("error: missing required argument 'history'")
       if (options.report !== undefined && files.length > 1)
         throw new UserError('--report is for one history: check the others separately')
-      finish(check(files, options, io))
+      finish(await showUntilOutput(`checking ${files.join(', ')}`, io, (shown) => check(files, options, shown)))
     })
 }
 

@@ -9,6 +9,7 @@ import { resolve } from 'node:path'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
+import { showUntilOutput } from '../../terminal/output.ts'
 
 const EXAMPLES = `
 Examples:
@@ -33,7 +34,9 @@ export function addExportCommand(program: Command, { io, finish }: CommandContex
     .argument('<history>', 'file from `run --history` or `ctl history`')
     .option('-o, --output <file>', 'write to this file and print the number of operations')
     .addHelpText('after', EXAMPLES)
-    .action((file: string, options: ExportOptions) => finish(exportFile(file, options, io)))
+    .action(async (file: string, options: ExportOptions) =>
+      finish(await showUntilOutput(`exporting ${file}`, io, (shown) => exportFile(file, options, shown))),
+    )
 }
 
 function exportFile(file: string, { output }: ExportOptions, io: Io): ExitCode {

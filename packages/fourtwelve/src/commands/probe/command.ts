@@ -103,6 +103,7 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
   // A second Ctrl-C exits before the key is removed, so the user is warned at exit.
   process.once('exit', warnOfKey)
   const line = startProgressLine(io)
+  line.update(() => 'connecting to the cluster')
   let loggedAt = 0
   let result: ProbeResult | null
   try {
@@ -114,6 +115,7 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
       write,
       signal: interruption.signal,
       onPlan(plan) {
+        line.end()
         removalPath = plan.paths?.removal ?? null
         io.stderr.write(describePlan(plan, textWidth(io.stderr)))
       },

@@ -32,7 +32,7 @@ import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
-import { textStyle } from '../../terminal/output.ts'
+import { showUntilOutput, textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
 import type { FileEnding } from './files-verdict.ts'
 import { expectedFile } from './expected-file.ts'
@@ -81,7 +81,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
   ].join(' ')
   try {
     const scenario = deps.mitigate(loaded.scenario)
-    const first = await runOnce(scenario, deps)
+    const first = await showUntilOutput(`running ${file}`, io, (shown) => runOnce(scenario, { ...deps, io: shown }))
     const { report } = first
     const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
     print(first, { file, repro }, difference === null, deps)

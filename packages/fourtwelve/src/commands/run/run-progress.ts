@@ -1,4 +1,4 @@
-/** Shows how far a long run has come. A short one prints nothing. */
+/** Shows how far a long run has come. */
 
 import { formatDuration, micros, seconds, wholeSeconds, type Micros } from '@fourtwelve/protocol'
 import { sumPlannedTime, type Scenario } from '@fourtwelve/scenario'
