@@ -21,6 +21,14 @@ it.each([
   expect(totals.jobRate).toBeCloseTo(rateOf(load(flow, { rate: `${rate}/s` })))
 })
 
+it('gives the same load for every seed, whichever nodes the few jobs of a sample reach', async () => {
+  const sample = thinSample(load('write-and-read', { standbys: 4, rate: '3000/s' }))
+  const [first, second] = await Promise.all([1, 2].map((seed) => run({ ...sample, seed })))
+  expect(first.onActive).not.toBe(second.onActive)
+  expect(first.activeLoad).toBeCloseTo(second.activeLoad, 6)
+  expect(first.standbyLoad).toBeCloseTo(second.standbyLoad, 6)
+})
+
 it('does not trust a thinned sample that a nearly full node has room', () => {
   const whole = load('job', { rate: '300/s' })
   const result = { totals: { activeLoad: 0.98, standbyLoad: 0, jobRate: 300 } }

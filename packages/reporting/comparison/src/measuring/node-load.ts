@@ -13,6 +13,7 @@ import {
   type NodeWork,
   type Scenario,
 } from '@fourtwelve/scenario'
+import { evenOutRouting } from './even-routing.ts'
 import { classifyStep, type JobStep } from './job-steps.ts'
 import { CLUSTER_COSTS, findServiceTime, getCores, hasOwnServiceTimes } from './service-times.ts'
 import { getSituation, rateOf, type Workload } from '../workloads/workload.ts'
@@ -87,14 +88,15 @@ export function estimateLoad(measurements: Measurements, workload: Workload): Lo
     (duration || Infinity) * findSlowdown(findFirstWriter(client, clients), measurements, workload)
   const findRate = (client: ClientLoad): number =>
     findJobRate(client, clients) * thinning || (countJobs(client) * MICROS_PER_SECOND) / findRealDuration(client)
+  const [primary] = topology
   const steps = clients.flatMap((client) =>
     client.flow.map((_, at) => {
-      const { example, onActive, onStandby } = measurements.flowSteps.find(client.name, at)
+      const { example, ...work } = measurements.flowSteps.find(client.name, at)
+      const { onActive, onStandby } = workload.isThinned === true ? evenOutRouting(work, primary.standbys) : work
       const loadPerMicro = findRate(client) / (countJobs(client) || Infinity) / MICROS_PER_SECOND
       return { step: classifyStep(example, given), onActive, onStandby, loadPerMicro }
     }),
   )
-  const [primary] = topology
   const clusters = topology.map((cluster) => {
     const loads = { active: 0, standbys: new Map(nodesOfCluster(cluster).map((node) => [node, 0])) }
     for (const { step, onActive, onStandby, loadPerMicro } of steps) {

@@ -39,7 +39,7 @@ export function listWarnings(
       ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'
       : '',
     isOverloaded(best, scenario)
-      ? `${busy > 1 ? 'The active node' : 'A standby'} is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.`
+      ? `${busy > 1 || busy >= best.totals.standbyLoad ? 'The active node' : 'A standby'} is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.`
       : '',
     busy > BUSY_MAX && busy <= 1
       ? `The active node is over ${percent(BUSY_MAX)} busy, so mitigations that send it every request are ranked last.`
