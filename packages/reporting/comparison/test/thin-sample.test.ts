@@ -22,7 +22,7 @@ it.each([
 })
 
 it('gives the same load for every seed, whichever nodes the few jobs of a sample reach', async () => {
-  const sample = thinSample(load('write-and-read', { standbys: 4, rate: '3000/s' }))
+  const sample = thinSample(load('write-and-read', { standbys: '4', rate: '3000/s' }))
   const [first, second] = await Promise.all([1, 2].map((seed) => run({ ...sample, seed })))
   expect(first.onActive).not.toBe(second.onActive)
   expect(first.activeLoad).toBeCloseTo(second.activeLoad, 6)
