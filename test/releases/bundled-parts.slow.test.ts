@@ -25,11 +25,11 @@ test.each([
     writeFileSync(file, JSON.stringify({ ...part, finished: false }))
     const { out, err } = await runOnFiles(release, [...line.split(' '), '--save', file])
     if (err.includes('the scenario has changed')) refused.push(line.split('-')[0])
-    else
-      expect(JSON.parse(out), line).toMatchObject({
-        finished: true,
-        earlier_digests: expect.arrayContaining([part.digest]),
-      })
+    else {
+      const { finished, digest, earlier_digests = [] } = JSON.parse(out)
+      expect(finished, line).toBe(true)
+      expect([digest, ...earlier_digests], line).toContain(part.digest)
+    }
   }
   expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.ts').toEqual(changed)
 })

@@ -6,18 +6,22 @@ import { expect, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
 import { findMissingJson, readReleased, RELEASES, runOnFiles, startsThreads } from './releases.ts'
 
-/** A line that several releases have recorded runs once, on the files of the last. */
-const slow = new Map<string, { release: string; fields: string[] }>()
+/** The releases that have recorded each line, with the last one first. */
+const slow = new Map<string, { release: string; fields: string[] }[]>()
 for (const release of RELEASES)
   for (const [line, fields] of Object.entries<string[]>(JSON.parse(readReleased(release, 'surface.json')).json))
-    if (startsThreads(line)) slow.set(line, { release, fields: [...(slow.get(line)?.fields ?? []), ...fields] })
+    if (startsThreads(line)) slow.set(line, [{ release, fields }, ...(slow.get(line) ?? [])])
 
 // On a busy machine, a short probe can end without a sample.
 test.each([...slow])(
   '%s has the JSON fields and values of every release',
   { retry: 2 },
-  async (line, { release, fields }) => {
-    expect(await findMissingJson(release, line, fields)).toEqual([])
+  async (line, recorded) => {
+    // The files of the last release usually give all fields. The type of `lag`, however, follows that in the file.
+    let missing = recorded.flatMap(({ fields }) => fields)
+    for (const { release, fields } of recorded)
+      if (missing.some((field) => fields.includes(field))) missing = await findMissingJson(release, line, missing)
+    expect(missing).toEqual([])
   },
 )
 
