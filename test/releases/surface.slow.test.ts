@@ -13,17 +13,13 @@ for (const release of RELEASES)
     if (startsThreads(line)) slow.set(line, [{ release, fields }, ...(slow.get(line) ?? [])])
 
 // On a busy machine, a short probe can end without a sample.
-test.each([...slow])(
-  '%s has the JSON fields and values of every release',
-  { retry: 2 },
-  async (line, recorded) => {
-    // The files of the last release usually give all fields. The type of `lag`, however, follows that in the file.
-    let missing = recorded.flatMap(({ fields }) => fields)
-    for (const { release, fields } of recorded)
-      if (missing.some((field) => fields.includes(field))) missing = await findMissingJson(release, line, missing)
-    expect(missing).toEqual([])
-  },
-)
+test.each([...slow])('%s has the JSON fields and values of every release', { retry: 2 }, async (line, recorded) => {
+  // The files of the last release usually give all fields. The type of `lag`, however, follows that in the file.
+  let missing = recorded.flatMap(({ fields }) => fields)
+  for (const { release, fields } of recorded)
+    if (missing.some((field) => fields.includes(field))) missing = await findMissingJson(release, line, missing)
+  expect(missing).toEqual([])
+})
 
 test('fuzz --save continues a part of d0990ee', async () => {
   const folder = createFolder('fourtwelve-release-')
