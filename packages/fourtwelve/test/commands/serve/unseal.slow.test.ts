@@ -69,17 +69,22 @@ describe.skipIf(lacks('vault', 'version'))('through one port', { timeout: 180_00
   })
 
   test.each(['perfstandbyok', ...leaveRowsToLong(['worst-case'])])(
-    'after a seal, the new leader is unsealed: %s',
+    'after a seal, no sealed standby takes over, and one unseal is enough: %s',
     async (mode) => {
-      const { ready, vault, initialize, unseal, use, findLeader } = await startUninitialized('--balancer', mode)
+      const { ready, vault, initialize, unseal, use, findLeader, readHealth } = await startUninitialized(
+        '--balancer',
+        mode,
+      )
       await initialize()
       await unseal()
       await vault('operator seal')
-      await expect.poll(findLeader, POLL).toMatch(/n[12]/)
+      await expect.poll(findLeader, POLL).toBeUndefined()
       // A load balancer with health checks uses n0 until a check has failed.
       const readError = async () => (await fetch(`${ready.vault_addr}/v1/sys/mounts`)).text()
       if (mode !== 'worst-case') await expect.poll(readError, POLL).toContain('no healthy node')
       await unseal()
+      await expect.poll(() => readHealth('n0'), POLL).toBe(200)
+      await expect.poll(async () => (await call(ready.vault_addr, 'GET', 'sys/health')).status, POLL).toBe(200)
       await use('first')
     },
   )
