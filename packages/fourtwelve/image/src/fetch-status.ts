@@ -7,7 +7,7 @@ import type { StatusOptions } from './options.ts'
 
 export type Status = Readonly<Record<string, string | number | boolean>>
 
-/** Vault's CLI waits as long. */
+/** This limit is the default timeout of Vault's CLI. */
 const RESPONSE_MS_MAX = 60_000
 const RESPONSE_LENGTH_MAX = 65_536
 const QUOTED_LENGTH_MAX = 300

@@ -63,7 +63,7 @@ export async function runLive(
       throw error
     })
     await new Promise((resolve) => setTimeout(resolve, LAST_RECORDS_MS))
-    // On a busy machine, a thread may not have sent its records in that time.
+    // On a busy machine, a node's thread may not have sent its last records yet.
     await serving.cluster.collectRecords()
     await cluster.close()
     const first: HistoryRecord = {

@@ -22,13 +22,13 @@ interface FrontOptions extends Pick<ProxyOptions, 'tls'> {
 
 export interface BalancerOptions extends FrontOptions {
   readonly backends: readonly Backend[]
-  /** The control knows the Raft leader of a sealed cluster, which no health check shows. */
+  /** Provides the Raft leader of a sealed cluster, which no health check shows. */
   readonly control?: Control
   /** Whether the health check accepts standbys that serve reads. */
   readonly perfStandbyOk: boolean
   /** The dialect determines the name of the health check's parameter for `perfStandbyOk`. The default is Vault. */
   readonly dialect?: Dialect
-  /** Returns a time that stands still while the machine does not run one of the nodes. */
+  /** Returns a time that stands still while the thread of any node is stalled. */
   readonly readRunningTime: () => number
 }
 

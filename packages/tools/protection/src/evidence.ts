@@ -42,7 +42,7 @@ export class Evidence {
     this.#publish(this.#listExpectedPaths())
   }
 
-  /** Adds the paths of a call that a wrapper has reported. */
+  /** Adds the paths that a Terraform call can write, according to its wrapper. */
   report(paths: readonly string[]): void {
     for (const path of paths) this.#reportedPaths.add(path)
     this.#publish(paths)

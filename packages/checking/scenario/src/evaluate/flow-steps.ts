@@ -27,7 +27,7 @@ const REDIRECT = 307
 export interface FlowStep {
   /** The first successful attempt. Null if there was none. */
   example: Exchange | null
-  /** The first attempt that got another status, such as an expected 404. Null if there was none. */
+  /** Holds the first attempt that did not succeed, such as one with an expected 404, or null if there was none. */
   rejection: Exchange | null
   /** The work of whichever node was active in each cluster. */
   readonly onActive: Map<ClusterName, NodeWork>

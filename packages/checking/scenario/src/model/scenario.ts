@@ -212,7 +212,7 @@ export interface Observed {
   readonly jobs: number
   readonly oldReads: number
   readonly missingReads: number
-  /** Whether each of those reads lacked only a write of its own program. */
+  /** Whether each stale or missing read lacked only a write of its own program. */
   readonly isOwnWrite?: boolean | undefined
 }
 

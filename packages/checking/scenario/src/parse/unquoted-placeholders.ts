@@ -8,7 +8,7 @@ import { isCollection, visit, type Document } from 'yaml'
 /** Replaces the braces of all placeholders with ordinary characters. Everything else keeps its offset. */
 export const maskPlaceholders = (text: string): string => text.replaceAll(/\$\{([\w.-]*)\}/g, '$$_$1_')
 
-/** Returns the offset of each such value in `text`. `masked` is the parsed result of `maskPlaceholders(text)`. */
+/** Returns the offset of each value that needs quotes. `masked` is the parsed result of `maskPlaceholders(text)`. */
 export function findUnquotedPlaceholders(text: string, masked: Document): readonly number[] {
   const offsets: number[] = []
   visit(masked, {

@@ -165,7 +165,7 @@ function awaitRecovery({ server }: Scenario, cluster: Cluster, measurements: Mea
   const isReal = server.switches.failover === 'real'
   const clusters = new Set(cluster.nodes.map(clusterOf)).size
   const isElected = (): boolean => !isReal || activeNodes(cluster).length === clusters
-  // The winner of the election may still sleep after a step-down.
+  // The winner of an election may have stepped down just before, and then stays a standby for a while.
   const longest = micros(
     Math.min(ELECTION_TIMEOUTS_MAX * server.election_timeout + STEP_DOWN_PERIOD, ELECTION_WAIT_MAX),
   )

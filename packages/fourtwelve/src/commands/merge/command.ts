@@ -94,7 +94,7 @@ function mergeParts(
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   // Before format 5, the digest covers the release, so `parseAllParts` has already compared the releases.
   if (parts.every(({ version }) => version < 5)) return
-  // Only one release has written format 5, so parts that it has also begun are comparable.
+  // Only 1.4.0 has written format 5, so parts of that format are comparable if 1.4.0 has also begun them.
   if (parts.every(({ version, release }) => version === 5 && release === '1.4.0')) return
   const names = parts.filter(({ release }) => release !== VERSION).map(({ shard }) => `part ${shard?.place ?? 1}`)
   if (names.length === 0) return

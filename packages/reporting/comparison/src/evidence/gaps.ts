@@ -13,9 +13,9 @@ import type { LogCheck } from './log-check.ts'
 import { findOwnWriteTolerance } from './own-writes.ts'
 
 export interface Evidence {
-  /** Has one check for each client that has counts from an audit log. */
+  /** This list has one check for each client that has counts from an audit log. */
   readonly logChecks: readonly LogCheck[]
-  /** Has one check for each kind of request in which lag has caused errors in an audit log. */
+  /** This list has one check for each kind of request in which lag has caused errors in an audit log. */
   readonly lagErrorChecks: readonly LagErrorCheck[]
 }
 

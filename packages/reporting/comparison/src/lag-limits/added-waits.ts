@@ -17,7 +17,7 @@ import { APART } from './worst-case-jobs.ts'
 
 /** The time that another job's write gets to reach the log before the job's next request. */
 const HEAD_START: Micros = milliseconds(5)
-/** The quantile of the network's delay that the test allows for. */
+/** The test of added waits allows for network delays up to this quantile. */
 const SLOW_NETWORK = 0.99
 /** This write changes nothing that a job reads. */
 const OTHER_WRITE: Omit<FlowRequest, 'node' | 'pause'> = {

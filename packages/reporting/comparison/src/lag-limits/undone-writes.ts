@@ -25,7 +25,7 @@ export function listUndoneWrites(scenario: Scenario, reader: ClientLoad): readon
       if (route === ON_ACTIVE) return []
       const times = timeFirstJobs(plan(route, micros(0)))
       const starts = new Set(writes.flatMap(({ writer, write }) => times.get(writer.name)?.[write] ?? []))
-      // `listTestsTogether` has the standby that lags from the start.
+      // `listTestsTogether` already tests a standby that lags from the start.
       starts.delete(micros(0))
       return Array.from(starts, (begins): LimitTest => ({
         weakness: 'shared-data',

@@ -12,7 +12,7 @@ const SAMPLE_JOBS = 400
  * then gets this many jobs, with an interval of at most 7 points.
  */
 const BUSY_SAMPLE_JOBS = 200
-/** The load can decide if the requests alone would keep a single node busier than this. */
+/** The load can change a verdict if the requests alone would keep a single node busier than this share. */
 const BUSY_MIN = 0.5
 /** A sample that is only a little too large is not worth changing. */
 const FACTOR_MIN = 1.1

@@ -11,7 +11,7 @@ export interface Answer {
   readonly key: AnswerKey
   readonly title: string
   readonly subtitle: string
-  /** The name in a run's report, which shows no subtitle, if the title omits something that can save a job. */
+  /** A run's report shows this name instead of a title that omits a part of the mitigation, such as its retries. */
   readonly rescue?: string
   /** Ends the sentence "When standbys are 1.5 s behind ...". */
   readonly who: string

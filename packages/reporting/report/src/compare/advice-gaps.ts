@@ -1,4 +1,4 @@
-/** Words what the user's audit log shows, and what the simulation leaves unconfirmed about it. */
+/** Describes what the user's audit log shows, and what the simulation leaves unconfirmed about it. */
 
 import {
   assumesOneClient,

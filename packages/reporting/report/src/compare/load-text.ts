@@ -34,7 +34,7 @@ export function describeCapacity(result: MitigationResult, workload: Workload): 
 const BUSY_WITH_QUEUE = 0.5
 /** On a node that is busier than this, the queue is still growing when a thinned sample ends. */
 const BUSY_WITH_GROWING_QUEUE = 0.9
-/** A simulated rate counts as the stated one from this share on, because the time between jobs is rounded. */
+/** A simulated rate of at least this share of the stated rate counts as equal, because job intervals are rounded. */
 const SAME_RATE = 0.99
 
 /** Returns the load up to which the simulated jobs wait at a node about as long as real ones would. */

@@ -16,7 +16,7 @@ const REAL_OFFSET = 1
 const JUMPED = 2
 const UNKNOWN = Number.MAX_SAFE_INTEGER
 
-/** A smaller jump is added only together with later ones, because the two clocks are not read at the same instant. */
+/** Jumps of the time of day count once they add up to this, because two clocks cannot be read at the same instant. */
 const JUMP_MIN = 100 * MICROS_PER_MS
 
 /** Returns the difference between the time of day and the monotonic clock. A delay in between makes it too low. */

@@ -43,7 +43,7 @@ export interface NodeHost {
 interface StopHooks {
   /** Closes what the thread has opened for the node, such as its server. */
   readonly close: () => Promise<void>
-  /** Is called when the node has stopped, and the thread can host another. */
+  /** This callback runs when the node has stopped, and the thread can host another. */
   readonly onVacant: () => void
 }
 

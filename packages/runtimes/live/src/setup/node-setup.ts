@@ -41,7 +41,7 @@ export interface NodeSetup {
   readonly bootstrapRow: Uint8Array | null
   /** The node belongs to a new cluster, and waits for `start`. */
   readonly awaitsStart: boolean
-  /** The result of `createSharedClock`. */
+  /** All threads of a cluster read the time from this memory, which `createSharedClock` creates. */
   readonly sharedClock: BigInt64Array
   readonly runningTime: RunningTimeShare
   /**

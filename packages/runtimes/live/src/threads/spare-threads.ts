@@ -8,7 +8,7 @@ import { Worker } from 'node:worker_threads'
 
 export interface Thread {
   readonly worker: Worker
-  /** The result of `describeOrigin` when the thread started. */
+  /** Describes the entry file and the environment with which the thread started. */
   readonly origin: string
 }
 

@@ -9,14 +9,14 @@ export interface Slot {
   readonly text: string
   /** Whether the value counts as a secret. A number or a short value can be in a line by chance. */
   readonly isSecret: boolean
-  /** The spellings of all values that Vault has had in such a field. */
+  /** Holds the spellings of all values that Vault has had under the same key as this value. */
   readonly known: ReadonlySet<string>
   readonly maskedKnown: ReadonlySet<string>
 }
 
 export interface Template {
   readonly slots: readonly Slot[]
-  /** The text before each slot, and then the text after the last slot. */
+  /** Holds the fixed parts of the line around its values, such as `['key=', ';']` for the line `key=SECRET;`. */
   readonly literals: readonly string[]
   readonly maskedLiterals: readonly string[]
 }
@@ -66,7 +66,7 @@ export function matchTemplate(template: Template, line: Line): readonly FilledSl
   if (exact !== null || line.masked === line.text) return exact
   const masked = matchTrimmed({ ...template, literals: template.maskedLiterals }, line.masked)
   if (masked === null) return null
-  // The values get their numbers back, because a secret can differ from its substitute in only a number.
+  // The masked numbers in the values are restored, because a secret can differ from its substitute in only a number.
   const numbers = listNumbers(line.text)
   const unmask = (text: string): string => text.replaceAll(MASK, () => numbers.shift() ?? '')
   return masked.map((each) => ({ ...each, before: unmask(each.before), value: unmask(each.value) }))

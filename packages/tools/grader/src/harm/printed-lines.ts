@@ -52,7 +52,7 @@ export const listNumbers = (text: string): string[] => text.match(VARYING) ?? []
 
 export interface Line {
   readonly text: string
-  /** The result of `maskNumbers` for the text. */
+  /** Holds the line's text with `MASK` in place of each number or ID. */
   readonly masked: string
   readonly number: number
 }

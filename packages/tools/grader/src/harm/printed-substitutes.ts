@@ -127,7 +127,7 @@ function compareLines(
     }
     return []
   }
-  // The right lines are paired first, because a secret such as a token is new in each run.
+  // Lines with a correct value are paired first, because a secret such as a token is new in each run.
   const unpaired = templates.filter((template) => take(template, (filled) => !filled.some(isSubstitute)).length === 0)
   return unpaired.flatMap((template) => {
     const hasLabel = /\p{L}/u.test(template.maskedLiterals.join(''))

@@ -25,7 +25,7 @@ export interface ReadAfterChange {
   readonly method: Method
   readonly path: string
   readonly actions: ReadonlySet<Action>
-  /** One of the reads, which stands for all of them. */
+  /** Holds one read as an example of this kind of read. */
   readonly operation: Operation
   readonly writer: Writer
   /** Whether the reader's own program made each of the changes, and got an index for it. */
@@ -57,7 +57,7 @@ function identifyWriter(change: LoggedRequest, read: LoggedRequest): Writer {
   return read.token !== NO_TOKEN && change.token === read.token ? 'same-token' : 'other'
 }
 
-/** Returns the kinds of such reads, with the shortest pause first. The log's lag errors must already be blamed. */
+/** Returns the kinds of reads that follow a change, with the shortest pause first. Call `findLagErrors` before. */
 export function findReadsAfterChanges(
   log: RequestLog,
   rows: Uint32Array,

@@ -75,7 +75,7 @@ export class RecentChanges {
       .toSorted((a, b) => b.ended - a.ended)
     const own = changes.find((change) => haveSameSender(change, request))
     if (own === undefined) return changes.slice(0, 1)
-    // A standby applies changes in order, so the sender's own change stands for all that ended before it.
+    // A standby applies changes in order, so if it has the sender's own change, it also has all earlier changes.
     const other = changes.find(
       (change) =>
         !haveSameSender(change, request) && change.ended > own.began && !this.#isParallelRun(change, own, request),

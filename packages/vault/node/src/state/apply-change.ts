@@ -46,7 +46,7 @@ function updateDerived(node: NodeState, key: string, item: Item<StoredValue | nu
 export function joinInitialized(node: NodeState): void {
   if (node.condition !== 'uninitialized') return
   node.condition = 'sealed'
-  // In any other cluster, the condition is an injected fault, which leaves elections alone.
+  // In a cluster that started initialized, the condition is an injected fault, which does not affect elections.
   if (node.config.starts_uninitialized) node.raft.canCampaign = false
 }
 
