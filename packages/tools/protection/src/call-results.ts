@@ -3,51 +3,82 @@
  * may already be a test's fixture, so it must not be restored over the state that the test has put back afterwards.
  */
 
+import { statSync } from 'node:fs'
 import { listChanges, resolveLinks, takeSnapshot, type FileSnapshot, type SavedEntry } from './file-snapshot.ts'
 import { computeDigest } from './saved-copies.ts'
 import { listWithBackups } from './state-files.ts'
+import { findKind } from './user-commands.ts'
 
-const identifyContent = (path: string, bytes: Buffer): string => `${computeDigest(bytes)} ${resolveLinks(path)}`
+/** The content is undefined if the file is missing. */
+type Content = SavedEntry | undefined
+
+const identifyContent = (path: string, entry: Content): string =>
+  `${typeof entry === 'object' ? computeDigest(entry.bytes) : entry} ${resolveLinks(path)}`
 
 export class CallResults {
   readonly #started = new Date()
   readonly #late = new Set<string>()
-  readonly #contents = new Set<string>()
-  /** The paths of each call that has not reported its end, because it still runs or was killed. */
-  readonly #unfinished = new Set<readonly string[]>()
+  /** These files were written or moved during this run before their late copy, which may therefore be a fixture. */
+  readonly #doubtful = new Set<string>()
+  /** Maps each content that calls have left to its origin, which is what the file held before those calls. */
+  readonly #origins = new Map<string, Content>()
+  /** Holds the origins, by path, for each call that has not reported its end because it still runs or was killed. */
+  readonly #unfinished = new Set<ReadonlyMap<string, Content>>()
 
-  addLateCopy(path: string): void {
+  /** Notes a copy that was made at a call. `isFromFile` is false if its content comes from another run's copies. */
+  addLateCopy(path: string, isFromFile: boolean): void {
     this.#late.add(path).add(resolveLinks(path))
+    if (isFromFile && this.#wasTouched(path)) this.#doubtful.add(path)
   }
 
   hasLateCopy(path: string): boolean {
     return this.#late.has(path) || this.#late.has(resolveLinks(path))
   }
 
+  /** Returns the paths whose late copy may be a fixture, and forgets them. */
+  takeDoubtful(): readonly string[] {
+    const paths = [...this.#doubtful]
+    this.#doubtful.clear()
+    return paths
+  }
+
   /** Notes the start of a call. Returns a function that notes its end, and lists the paths that have changed. */
   watch(paths: readonly string[]): () => readonly string[] {
     const read = (): FileSnapshot => takeSnapshot(paths.flatMap(listWithBackups))
     const before = read()
-    const targets = paths.flatMap(listWithBackups).map(resolveLinks)
-    this.#unfinished.add(targets)
+    const origins = new Map(
+      paths.flatMap(listWithBackups).map((path) => [resolveLinks(path), this.findOrigin(path, before.get(path))]),
+    )
+    this.#unfinished.add(origins)
     return () => {
       const after = read()
       const changed = listChanges(before, after)
-      for (const path of changed) {
-        const entry = after.get(path)
-        if (typeof entry === 'object') this.#contents.add(identifyContent(path, entry.bytes))
-      }
-      this.#unfinished.delete(targets)
+      for (const path of changed)
+        this.#origins.set(identifyContent(path, after.get(path)), origins.get(resolveLinks(path)))
+      this.#unfinished.delete(origins)
       return changed
     }
   }
 
-  /** Returns whether a file with a late copy has content that no call has left in it. */
-  isReplaced(path: string, entry: SavedEntry | undefined): boolean {
-    if (typeof entry !== 'object' || entry.bytes.length === 0 || !this.hasLateCopy(path)) return false
-    if (this.#contents.has(identifyContent(path, entry.bytes))) return false
+  /** Returns what a file held before the calls that led to its content, or that content if no call has left it. */
+  findOrigin(path: string, entry: Content): Content {
+    const id = identifyContent(path, entry)
+    if (this.#origins.has(id)) return this.#origins.get(id)
     // An unfinished call may have written anything, except a file that is older than this run.
+    if (typeof entry === 'object' && entry.modified < this.#started) return entry
     const target = resolveLinks(path)
-    return entry.modified < this.#started || ![...this.#unfinished].some((paths) => paths.includes(target))
+    const call = [...this.#unfinished].findLast((origins) => origins.has(target))
+    return call === undefined ? entry : call.get(target)
+  }
+
+  /** Returns whether a file with a late copy has content that no call has left in it. */
+  isReplaced(path: string, entry: Content): boolean {
+    if (typeof entry !== 'object' || entry.bytes.length === 0 || !this.hasLateCopy(path)) return false
+    return this.findOrigin(path, entry) === entry
+  }
+
+  /** Unlike the time of the last write, a file's `ctime` also shows that it was moved or copied with its times. */
+  #wasTouched(path: string): boolean {
+    return findKind(path) === 'file' && Math.floor(statSync(path).ctimeMs) > this.#started.getTime()
   }
 }

@@ -127,7 +127,7 @@ class Protection {
    * have done to the Terraform state since then. `variables` are those that the setup passes to the main command.
    */
   endSetup(variables: Environment = {}): () => void {
-    const { current, ours } = this.#files
+    const { current, users, ours } = this.#files
     const isOurState = (path: string): boolean => ours.has(path) && !this.#tokenFiles.includes(path)
     if (this.#options.restoresState) this.#examine()
     // The setup's state is copied now, because it may be the only record of resources outside Vault.
@@ -139,7 +139,10 @@ class Protection {
     const afterSetup = new Map(current)
     this.#afterSetup = afterSetup
     return () => {
-      for (const path of this.#examine()) if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
+      const earlier = new Map(users)
+      for (const path of this.#examine())
+        if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
+        else if (isSame(afterSetup.get(path), earlier.get(path))) setEntry(afterSetup, path, users.get(path))
       const failures = this.#replacer.replace(listChanges(afterSetup, current).filter(isOurState), afterSetup)
       for (const [path, reason] of failures)
         throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
@@ -204,7 +207,7 @@ class Protection {
       .filter((path) => ![original, users, ours].some((files) => files.has(path)))
       .filter((path) => results.isReplaced(path, readEntry(path)))
     for (const path of this.#copier.addPaths(paths, returned, this.#files)) {
-      results.addLateCopy(path)
+      results.addLateCopy(path, isSame(users.get(path), current.get(path)))
       setEntry(this.#afterSetup, path, current.get(path))
     }
   }
@@ -255,7 +258,7 @@ class Protection {
 
     const left = [
       ...listChanges(this.#files.original, users).flatMap((path) =>
-        this.#leave(path, this.#files.original, this.#explainKeptChange(path)),
+        this.#leave(path, this.#files.original, this.#files.explainKeptChange(path)),
       ),
       ...kept.flatMap((path) => this.#leave(path, users, 'exec keeps the new state if there is no --setup')),
       ...disputed.flatMap((path) => this.#leave(path, users, 'another run of fourtwelve still uses it')),
@@ -274,16 +277,6 @@ class Protection {
     }
     reportOutcome(outcome, directory, this.#options.say)
     return left
-  }
-
-  /** Returns why a file keeps content that counts as the user's, or null if our commands have not written the file. */
-  #explainKeptChange(path: string): string | null {
-    if (this.#files.mixed.has(path)) return 'another process changed the file afterwards, so compare it with the copy'
-    const entry = this.#files.users.get(path)
-    const isReplaced = this.#evidence.results.isReplaced(path, entry) && this.#evidence.readAll()(path, entry)
-    return isReplaced
-      ? 'the file was replaced after Terraform had run, so it may already be your own state again'
-      : null
   }
 
   /**
@@ -318,10 +311,10 @@ class Protection {
   /** Examines the files, and copies those that the user has changed, because our next command may overwrite them. */
   #examine(): readonly string[] {
     for (const path of this.#copier.releaseTemporary(this.#files)) this.#afterSetup.delete(path)
-    const changedByOthers = this.#files.examine()
-    this.#copies.write(UPDATED, this.#files.users, changedByOthers)
-    appendPaths(this.#copies.directory, RUN_FILES.updated, changedByOthers)
-    return changedByOthers
+    const updated = this.#files.examine()
+    this.#copies.write(UPDATED, this.#files.users, updated)
+    appendPaths(this.#copies.directory, RUN_FILES.updated, updated)
+    return updated
   }
 
   #mayRestore(path: string): boolean {

@@ -62,7 +62,7 @@ export class TrackedFiles {
     for (const files of [this.original, this.users, this.current]) files.delete(path)
   }
 
-  /** Reads the files again, and returns the paths that somebody other than our commands has changed. */
+  /** Reads the files again, and returns the paths whose content to restore may have changed. */
   examine(): readonly string[] {
     const paths = this.#sources.listPaths()
     const now = takeSnapshot(paths)
@@ -85,7 +85,39 @@ export class TrackedFiles {
     // exiting.
     const candidates = paths.filter((path) => this.#locked.has(path) || !hasWritten(path, undefined))
     this.#locked = listLocked(candidates, runs)
-    return changedByOthers
+    return [...changedByOthers, ...this.#dropFixtures(runs)]
+  }
+
+  /** Returns why a file keeps content that counts as the user's, or null if our commands have not written the file. */
+  explainKeptChange(path: string): string | null {
+    if (this.mixed.has(path)) return 'another process changed the file afterwards, so compare it with the copy'
+    const { evidence } = this.#sources
+    const entry = this.users.get(path)
+    if (entry === undefined && this.ours.has(path) && evidence.results.hasLateCopy(path))
+      return 'the file was written and then removed during this run, so it may have been a fixture'
+    const isReplaced = evidence.results.isReplaced(path, entry) && evidence.readAll()(path, entry)
+    return isReplaced
+      ? 'the file was replaced after Terraform had run, so it may already be your own state again'
+      : null
+  }
+
+  /**
+   * Decides what to restore where the first copy may be a test's fixture, and returns the paths where that is not the
+   * copy. Only the writes of Terraform are undone there, so a state that the test has put back or removed stays so.
+   */
+  #dropFixtures(runs: readonly OtherRun[]): readonly string[] {
+    const { results } = this.#sources.evidence
+    const dropped: string[] = []
+    for (const path of results.takeDoubtful()) {
+      const entry = this.current.get(path)
+      if (!this.ours.has(path) || runs.some(({ uses }) => uses(path, entry))) continue
+      const origin = results.findOrigin(path, entry)
+      const isUnexplained = entry !== undefined && origin === entry
+      if (isUnexplained || isSame(origin, this.users.get(path))) continue
+      setEntry(this.users, path, origin)
+      dropped.push(path)
+    }
+    return dropped
   }
 
   /** If another run has written the path, takes the user's content from that run's copies, and returns true. */

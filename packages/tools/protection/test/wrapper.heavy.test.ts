@@ -9,6 +9,8 @@ import { lacksOnWindows } from '../../../../test/skip.ts'
 import { createProject } from './project.ts'
 
 const OUTSIDE = '../infra/terraform.tfstate'
+/** The pause lets the coarse clock of the file system advance past the start of the run. */
+const ENTER = 'sleep 0.02; cd ../infra; S=terraform.tfstate'
 
 function createWithTofu(files = {}) {
   const project = createProject({ [OUTSIDE]: 'mine', ...files })
@@ -34,17 +36,39 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     'text=$(cat $S); echo fixture > $S; tofu apply a; printf $text > $S; tofu refresh',
     'mv $S keep; tofu apply a; cp keep $S; tofu apply b',
     'tofu apply a; cp $S keep; tofu apply b; cp keep $S',
+    'mv $S keep; echo fixture > $S; tofu apply a; mv keep $S; tofu apply b',
+    'cp $S keep; cp -p old-fixture $S; tofu apply a; cp keep $S; tofu apply b; tofu apply c',
+    'touch $S; tofu apply a; mv $S keep; echo fixture > $S; tofu apply b; mv keep $S',
+    'tofu apply a; echo fixture > $S; tofu apply b',
+    'tofu apply a; rm $S',
   ])("leaves the user's state after each run of %s", async (command) => {
-    const { protect, shell, read } = createWithTofu()
+    const { protect, shell, read } = createWithTofu({ '../infra/old-fixture': 'fixture' })
     const protection = protect('make')
     for (const finish of [protection.endSetup(), protection.end]) {
-      expect(await shell(protection, `cd ../infra; S=terraform.tfstate; ${command}`)).toMatchObject({
+      expect(await shell(protection, `${ENTER}; ${command}`)).toMatchObject({
         code: 0,
         err: '',
       })
       finish()
       expect(read(OUTSIDE)).toBe('mine')
     }
+  })
+
+  test.each([
+    'echo fixture > $S; tofu apply a; rm $S',
+    'tofu init; echo fixture > $S; tofu apply a; rm $S',
+    'echo fixture > $S; tofu apply a; rm $S; tofu apply b',
+  ])('does not bring back the fixture of %s, but keeps its copy', async (command) => {
+    const { protect, shell, at, said, listCopies } = createWithTofu()
+    fs.rmSync(at(OUTSIDE))
+    const protection = protect('make')
+    for (const finish of [protection.endSetup(), protection.end]) {
+      await shell(protection, `${ENTER}; ${command}`)
+      finish()
+      expect(fs.existsSync(at(OUTSIDE))).toBe(false)
+    }
+    expect(listCopies()).toContain('original fixture\n')
+    expect(said.join('\n')).toMatch(/may have been a fixture.*cp /s)
   })
 
   test.each([
