@@ -415,6 +415,14 @@ test('standbys that serve no reads forward in the scenario, and no lag is guesse
   expect(warnings).toEqual([expect.stringContaining('no audit log'), expect.stringContaining('forward every request')])
 })
 
+test('a standby that serves no reads because it is cut off does not turn standby reads off', async () => {
+  const addresses = [{ address: 'https://vault-1', last_error: 'cut off from the active node (474)' }]
+  const { text, warnings } = await importTexts(writeProbe('serves-no-reads', { lag: null, addresses }))
+  expect(text).not.toContain('disable_performance_standby')
+  expect(text).toMatch(/^lag:/m)
+  expect(warnings).toContainEqual(expect.stringContaining('The probe measured no lag'))
+})
+
 test.each([
   [2, '{ standbys: 2 } # as probed'],
   [null, '{ standbys: 2 } # a guess'],

@@ -12,7 +12,7 @@ export {
 export { formatSeconds, SAMPLES_MIN } from './result/findings.ts'
 export { listNextSteps } from './result/next-steps.ts'
 export { describePlan } from './result/plan-text.ts'
-export { isConclusive, type ProbeResult } from './result/probe-result.ts'
+export { isConclusive, listCutOff, type ProbeResult } from './result/probe-result.ts'
 export { describeState, writeResultText } from './result/result-text.ts'
 export { formatMs } from './samples/fit-lag.ts'
 export { readProbeResult, type SavedProbe } from './saved/saved-probe.ts'

@@ -139,6 +139,7 @@ describe.concurrent('probe', TIMEOUT, () => {
     const { json } = await probe([...nodes.slice(0, 2), ...SHORT, '--json'], env)
     expect(json.summary).toContain('cut off')
     expect(json.notes).toContain(`${nodes[1]} is cut off from the active node (474).`)
+    expect((await probe([...nodes, ...SHORT, '--json'], env)).json.standby_count).toBe(2)
   })
 
   test('measures through a load balancer, with and without a key', async (context) => {

@@ -4,7 +4,7 @@
  */
 
 import { predates } from '@fourtwelve/comparison'
-import type { SavedProbe } from '@fourtwelve/probe'
+import { listCutOff, type SavedProbe } from '@fourtwelve/probe'
 import type { Guess } from '@fourtwelve/scenario'
 import { DIALECTS, asObject, type JsonObject } from '@fourtwelve/protocol'
 import { toObserved } from '../log/access-log.ts'
@@ -34,9 +34,15 @@ const NO_REGISTRATION =
   'The configuration has no service_registration "kubernetes" {}, so the Service for the active node has no endpoint. ' +
   'Add that block before you send clients there.'
 
-/** Whether the probe found that all standbys forward reads instead of serving them, as in Vault Community. */
+/**
+ * Whether the probe found that all standbys forward reads instead of serving them, as in Vault Community. A standby
+ * that is cut off proves nothing, because it may serve reads again once it is connected.
+ */
 export const findsForwarding = (probe: SavedProbe | null): boolean =>
-  probe?.lag === null && probe.standbys.length > 0 && probe.standbys.every(({ state }) => state === 'serves-no-reads')
+  probe?.lag === null &&
+  listCutOff(probe).length === 0 &&
+  probe.standbys.length > 0 &&
+  probe.standbys.every(({ state }) => state === 'serves-no-reads')
 
 export const STANDBYS_FORWARD: string =
   'The probed standbys serve no reads, so those of the scenario forward every request. Lag then causes no error and ' +

@@ -3,7 +3,7 @@
 import { DIALECTS } from '@fourtwelve/protocol'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
-import { EXACT_RATE, findWideMargin, type Measured } from './probe-result.ts'
+import { EXACT_RATE, findWideMargin, listCutOff, type Measured } from './probe-result.ts'
 
 export interface NextStep {
   readonly purpose: string
@@ -83,11 +83,12 @@ export function listNextSteps(result: Measured, savedAs: string | null): readonl
 
 /**
  * Counts the standbys that serve reads, within the limits of a scenario, or returns null if an address may hide several
- * nodes. A node that is down counts, because it will come back.
+ * nodes. A node that is down or cut off counts, because it will come back.
  */
 export function countStandbys({ addresses, standbys }: Measured): number | null {
   if (addresses.length === 1 || standbys.some(({ balancer }) => balancer)) return null
   const active = addresses.some(({ role }) => role === 'active') ? 1 : 0
-  const forwarding = standbys.filter(({ state }) => state === 'serves-no-reads').length
-  return Math.max(1, Math.min(STANDBYS_MAX, addresses.length - active - forwarding))
+  const cutOff = listCutOff({ addresses })
+  const forwarding = standbys.filter(({ address, state }) => state === 'serves-no-reads' && !cutOff.includes(address))
+  return Math.max(1, Math.min(STANDBYS_MAX, addresses.length - active - forwarding.length))
 }

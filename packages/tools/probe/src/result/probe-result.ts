@@ -80,7 +80,7 @@ export interface ProbeResult extends Measured {
   readonly inferred: readonly string[]
 }
 
-export const listCutOff = ({ addresses }: Measured): readonly string[] =>
+export const listCutOff = ({ addresses = [] }: Pick<SavedProbe, 'addresses'>): readonly string[] =>
   addresses.filter(({ last_error: error }) => error === CUT_OFF).map(({ address }) => address)
 
 const CONCLUSIVE: readonly Outcome[] = ['lag', 'never-catches-up', 'serves-no-reads']

@@ -18,6 +18,11 @@ interface Percentiles {
   readonly max: number
 }
 
+interface SavedAddress {
+  readonly address: string
+  readonly last_error?: string | null | undefined
+}
+
 export interface SavedStandby {
   readonly address: string
   readonly samples: number
@@ -43,6 +48,7 @@ export interface SavedProbe {
   readonly product: Product
   readonly version: string
   readonly enterprise?: boolean | undefined
+  readonly addresses?: readonly SavedAddress[] | undefined
   readonly standbys: readonly SavedStandby[]
   /**
    * The number of standbys that serve reads, or null if an address may be a load balancer's. After a failover,
@@ -71,6 +77,7 @@ const SAVED: z.ZodType<SavedProbe> = z.object({
   product: z.enum(['vault', 'openbao']),
   version: z.string(),
   enterprise: z.boolean().optional(),
+  addresses: z.array(z.object({ address: z.string(), last_error: z.string().nullish() })).optional(),
   standbys: z.array(
     z.object({
       address: z.string(),
