@@ -26,7 +26,9 @@ const SKIPPING = /\b(?:skip|retry)/i
 const FAILURE = /\b(?:error|failed|unavailable|unreachable|down)\b/i
 const PLAIN_WORD = /^\p{L}\p{Ll}*$/u
 const NO_VALUE = /^\W*(?:null|nil|None|undefined|no value)?\W*$/
-const CREDENTIAL = /pass|pw|secret|token|key|credential/i
+/** Matches the words that can stand between a label and its value, as in `the password is set to tiger`. */
+const LINKING_WORD = /^(?:is|was|now|set|to)$/
+const CREDENTIAL = /pass|pw|secret|token|key|credential|bearer/i
 
 interface Source {
   readonly path: string
@@ -149,7 +151,8 @@ const hasSecret = ({ slots }: Template): boolean => slots.some(({ isSecret }) =>
  */
 function isWording({ slot: { text, field }, value, before, after }: FilledSlot): boolean {
   if (!PLAIN_WORD.test(text) || NO_VALUE.test(value)) return false
-  const label = before.trim().split(/\s/).at(-1)?.toLowerCase() ?? ''
+  const words = before.trim().toLowerCase().split(/\s/)
+  const label = words.findLast((word) => !LINKING_WORD.test(word)) ?? ''
   const name = field.toLowerCase().split('.').at(-1) ?? ''
   if (CREDENTIAL.test(`${name} ${label}`) || label.includes(name)) return false
   const isAssigned = /^-|[=:]$/.test(label)
