@@ -48,9 +48,17 @@ export function startHealthChecks(
 ): HealthChecks {
   const statuses = new Map<NodeId, number | null>()
   const timers = new Set<NodeJS.Timeout>()
+  const newestChecks = new Map<NodeId, number>()
+  let startedChecks = 0
   let isStopped = false
   const refresh = async ({ node, address }: CheckedNode): Promise<void> => {
-    statuses.set(node, await check(`${address}${path}`, readRunningTime))
+    startedChecks += 1
+    const number = startedChecks
+    const status = await check(`${address}${path}`, readRunningTime)
+    // A slow check must not overwrite the result of one that started later.
+    if (number < (newestChecks.get(node) ?? 0)) return
+    newestChecks.set(node, number)
+    statuses.set(node, status)
   }
   const watch = async (checked: CheckedNode): Promise<void> => {
     await refresh(checked)
