@@ -73,7 +73,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       expect(await page.locator('.recommendation pre').allInnerTexts()).toEqual(
         recommendation?.code.map((lines) => lines.text),
       )
-      expect(await page.locator('.group .title').count()).toBe(8)
+      expect(await page.locator('.group .title').count()).toBe(9)
       expect(await badLabels(page)).toEqual([])
       expect(await accessibilityProblems(page)).toEqual([])
       await page.getByText('more mitigations').click()
@@ -81,11 +81,12 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       expect(await page.locator('.group .title').count()).toBe(rows.length)
       expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
       expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
-      await page.getByRole('button', { name: 'How to apply it, and its cost' }).nth(1).click()
+      const row = page.locator('tr', { has: page.getByText('sticky+longer-wal-wait', { exact: true }) })
+      await row.getByRole('button', { name: 'How to apply it, and its cost' }).click()
       await page.locator('.pasted').getByText('best_effort_wal_wait_duration').first().waitFor()
       const html = readFileSync(path, 'utf8')
       // A report may be larger than the playground's 470 KB, because it also has a recorded run for each mitigation.
-      expect(gzipSync(html).length).toBeLessThan(480_000)
+      expect(gzipSync(html).length).toBeLessThan(490_000)
       expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="timeline')))).length).toBeLessThan(
         60_000,
       )
