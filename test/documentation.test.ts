@@ -321,7 +321,7 @@ const TABLES: Readonly<Record<string, Table>> = {
   distributions: [['`dist`', 'Parameters', 'Times'], ...distributionRows],
   paths: [['Prefix', 'Paths'], ...PATH_ROWS],
   'forwarding exceptions': [['A standby', 'Method', 'Paths'], ...FORWARDING_EXCEPTION_ROWS],
-  'fields without effect': [['Area', 'Fields', 'Why'], ...MARKED_ROWS],
+  'fields without effect': [['Path or prefix', 'Fields', 'Why'], ...MARKED_ROWS],
   switches: [
     ['Switch', 'Values', 'What it decides'],
     ...Object.entries(SWITCHES).map(([name, { values, help }]) => [code(name), values.map(code).join(', '), help]),

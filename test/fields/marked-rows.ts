@@ -15,14 +15,18 @@ const headers = Object.entries(HEADERS_WITHOUT_EFFECT).map(([field, mark]) => ({
 /** Shortens a path to its area, such as `database` or `sys/mounts`. */
 const findArea = (path: string): string => /^((auth|sys|identity)\/)?[^/]+/.exec(path)?.[0] ?? path
 
+/** A reason with more paths than this gets their areas instead. */
+const PATHS_NAMED_MAX = 3
+
 const formatNames = (names: readonly string[]): string => Array.from(new Set(names), (name) => `\`${name}\``).join(', ')
 
 const sorted = [...marks.toSorted((a, b) => (a.path < b.path ? -1 : 1)), ...headers]
 
 export const MARKED_ROWS = Array.from(new Set(sorted.map(({ instead }) => instead)), (reason) => {
   const own = sorted.filter(({ instead }) => instead === reason)
+  const paths = [...new Set(own.map(({ path }) => path))]
   return [
-    formatNames(own.map(({ path }) => findArea(path))),
+    formatNames(paths.length > PATHS_NAMED_MAX ? paths.map(findArea) : paths),
     formatNames(own.map(({ field, part }) => part || field).toSorted()),
     `${reason[0]?.toUpperCase()}${reason.slice(1)}.`,
   ]
