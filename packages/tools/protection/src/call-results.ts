@@ -65,7 +65,7 @@ export class CallResults {
     const id = identifyContent(path, entry)
     if (this.#origins.has(id)) return this.#origins.get(id)
     // An unfinished call may have written anything, except a file that is older than this run.
-    if (typeof entry === 'object' && entry.modified < this.#started) return entry
+    if (this.predatesRun(entry)) return entry
     const target = resolveLinks(path)
     const call = [...this.#unfinished].findLast((origins) => origins.has(target))
     return call === undefined ? entry : call.get(target)
@@ -75,6 +75,10 @@ export class CallResults {
   isReplaced(path: string, entry: Content): boolean {
     if (typeof entry !== 'object' || entry.bytes.length === 0 || !this.hasLateCopy(path)) return false
     return this.findOrigin(path, entry) === entry
+  }
+
+  predatesRun(entry: Content): boolean {
+    return typeof entry === 'object' && entry.modified < this.#started
   }
 
   /** Unlike the time of the last write, a file's `ctime` also shows that it was moved or copied with its times. */

@@ -242,7 +242,7 @@ class Protection {
    * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
    */
   #restore(): readonly LeftFile[] {
-    const { users, current, ours } = this.#files
+    const { users, current, ours, swapped } = this.#files
     const { directory } = this.#copies
     appendPaths(directory, RUN_FILES.ending, [])
     this.#copier.releaseTemporary(this.#files)
@@ -265,7 +265,7 @@ class Protection {
       ...[...failures].flatMap(([path, reason]) => this.#leave(path, users, reason)),
     ]
     const undone = [...this.#replacer.replaced].filter(
-      (path) => ours.has(path) && isSame(users.get(path), current.get(path)),
+      (path) => ours.has(path) && !swapped.has(path) && isSame(users.get(path), current.get(path)),
     )
     const outcome = {
       restored: undone.filter((path) => users.has(path)),

@@ -28,6 +28,8 @@ export class TrackedFiles {
   readonly ours: Set<string> = new Set()
   /** The paths that somebody else has changed while they held what our commands had written. */
   readonly mixed: Set<string> = new Set()
+  /** The paths whose first copy is not restored, because it seems to be a test's fixture. */
+  readonly swapped: Set<string> = new Set()
   readonly #sources: Sources
   /** The states that the user's Terraform had locked at the start of the interval, and may therefore have written. */
   #locked: ReadonlySet<string> = new Set()
@@ -93,8 +95,8 @@ export class TrackedFiles {
     if (this.mixed.has(path)) return 'another process changed the file afterwards, so compare it with the copy'
     const { evidence } = this.#sources
     const entry = this.users.get(path)
-    if (entry === undefined && this.ours.has(path) && evidence.results.hasLateCopy(path))
-      return 'the file was written and then removed during this run, so it may have been a fixture'
+    if (this.swapped.has(path))
+      return "the earlier content may have been a fixture, so fourtwelve has removed only Terraform's writes"
     const isReplaced = evidence.results.isReplaced(path, entry) && evidence.readAll()(path, entry)
     return isReplaced
       ? 'the file was replaced after Terraform had run, so it may already be your own state again'
@@ -113,7 +115,11 @@ export class TrackedFiles {
       if (!this.ours.has(path) || runs.some(({ uses }) => uses(path, entry))) continue
       const origin = results.findOrigin(path, entry)
       const isUnexplained = entry !== undefined && origin === entry
-      if (isUnexplained || isSame(origin, this.users.get(path))) continue
+      const copy = this.users.get(path)
+      if (isUnexplained || isSame(origin, copy)) continue
+      // Content from before the run is more likely the user's than a missing or newly written file.
+      if (results.predatesRun(copy) && !results.predatesRun(origin)) continue
+      this.swapped.add(path)
       setEntry(this.users, path, origin)
       dropped.push(path)
     }

@@ -37,12 +37,17 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     'mv $S keep; tofu apply a; cp keep $S; tofu apply b',
     'tofu apply a; cp $S keep; tofu apply b; cp keep $S',
     'mv $S keep; echo fixture > $S; tofu apply a; mv keep $S; tofu apply b',
-    'cp $S keep; cp -p old-fixture $S; tofu apply a; cp keep $S; tofu apply b; tofu apply c',
+    'mv $S keep; cp -p old-fixture $S; tofu apply a; mv keep $S; tofu apply b; tofu apply c',
     'touch $S; tofu apply a; mv $S keep; echo fixture > $S; tofu apply b; mv keep $S',
     'tofu apply a; echo fixture > $S; tofu apply b',
     'tofu apply a; rm $S',
+    'mv $S keep; tofu apply a; mv keep $S; tofu apply b; rm $S',
+    'chmod 600 $S; tofu apply a; rm $S; tofu apply b',
+    'chmod 600 $S; tofu apply a; echo fixture > $S; tofu apply b',
+    'chmod 600 $S; tofu apply a; echo edit >> $S; tofu apply b',
   ])("leaves the user's state after each run of %s", async (command) => {
-    const { protect, shell, read } = createWithTofu({ '../infra/old-fixture': 'fixture' })
+    const { protect, shell, read, at } = createWithTofu({ '../infra/old-fixture': 'fixture' })
+    for (const path of [OUTSIDE, '../infra/old-fixture']) fs.utimesSync(at(path), 1e9, 1e9)
     const protection = protect('make')
     for (const finish of [protection.endSetup(), protection.end]) {
       expect(await shell(protection, `${ENTER}; ${command}`)).toMatchObject({
