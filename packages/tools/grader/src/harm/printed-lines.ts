@@ -42,7 +42,7 @@ export function listLines(output: string, values: readonly string[], decode: Dec
 }
 
 /** Matches what can differ between two runs: a hexadecimal ID, or a number such as a process ID or a duration. */
-const VARYING = /(?<![\da-zA-Z])(?:[\da-f]{8,}(?:-[\da-f]{4,})*\b|(?:\d+[hm]){0,2}\d+(?:\.\d+)?(?: ?[nµum]?s\b)?)/g
+const VARYING = /\b(?:[\da-f]{8,}(?:-[\da-f]{4,})*\b|(?:\d+[hm]){0,2}\d+(?:\.\d+)?(?: ?[nµum]?s\b)?)/g
 /** This private-use character stands for a match of `VARYING`. */
 export const MASK: string = '\uE000'
 

@@ -152,10 +152,11 @@ const hasSecret = ({ slots }: Template): boolean => slots.some(({ isSecret }) =>
 function isWording({ slot: { text, field }, value, before, after }: FilledSlot): boolean {
   if (!PLAIN_WORD.test(text) || NO_VALUE.test(value)) return false
   const words = before.trim().toLowerCase().split(/\s/)
-  const label = words.findLast((word) => !LINKING_WORD.test(word)) ?? ''
+  const isStatus = SKIPPING.test(value) || FAILURE.test(value)
+  const label = words.findLast((word) => isStatus || !LINKING_WORD.test(word)) ?? ''
   const name = field.toLowerCase().split('.').at(-1) ?? ''
   if (CREDENTIAL.test(`${name} ${label}`) || label.includes(name)) return false
-  const isAssigned = /^-|[=:]$/.test(label)
+  const isAssigned = /^-|[=:]$/.test(words.at(-1) ?? '')
   const isInSentence = /\p{L} $/u.test(before) || /^ \p{L}/u.test(after)
   return (isInSentence && !isAssigned) || SKIPPING.test(value)
 }
