@@ -133,7 +133,7 @@ function identifyProduct(sources: Sources): Servers {
     return { ...known, guessed: ['edition', ...guessed], warnings: [warning] }
   }
   // If the probe found standbys that forward all reads, another warning already reports that.
-  const isReported = probe?.standbys.some(({ state }) => state === 'serves-no-reads') === true
+  const isReported = findsForwarding(probe)
   const forwarding = isCommunity
     ? { disable_performance_standby: true, switches: { ...asObject(config?.server['switches']), edition: 'community' } }
     : { disable_standby_reads: true }
