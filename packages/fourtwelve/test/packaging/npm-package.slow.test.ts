@@ -368,7 +368,7 @@ test('the entry point, the options and the health check of the Dockerfile', opti
 leaveToLong(() =>
   test('the workflows install the packed file', options, async () => {
     const [line, other] = ['github-actions.yaml', 'several-machines.github.yaml'].map(
-      (name) => /npm install .+/.exec(readExample(name))?.[0],
+      (name) => /(?<=run: )npm install .+/.exec(readExample(name))?.[0],
     )
     expect(other).toBe(line)
     // In the root directory, npx can find only the global one.

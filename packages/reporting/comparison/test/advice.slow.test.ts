@@ -77,7 +77,7 @@ it('names something lighter for the time when the active node gets busy', async 
 
 leaveToLong(() =>
   it('measures less than half of the contenders for the short table, in as many runs', async () => {
-    const { measured, results, runs } = await compare('job', { runs: null })
+    const { measured, results, runs } = await compare('job', { runs: null, isBrief: true })
     expect(runs).toBe(3)
     expect(measured.length).toBeLessThan(results.length / 2)
   }),

@@ -33,10 +33,10 @@ export const withoutLosers = ({ recommendation, ...rest }) => ({
   recommendation: recommendation && { ...recommendation, order: null },
 })
 
-export async function compare(source, { only, runs = 1, ...flags } = {}) {
+export async function compare(source, { only, runs = 1, isBrief = false, ...flags } = {}) {
   const workload = load(source, flags)
   const mitigations = only?.split(',').map(parseMitigation) ?? listMitigations(workload)
-  const options = { mitigations, runs, run: shareRuns(run), onlyEligible: only === undefined }
+  const options = { mitigations, runs, isBrief, run: shareRuns(run), onlyEligible: only === undefined }
   const comparison = await compareMitigations(workload, options)
   // The shortlist shares the runs, so checking it in every situation costs little.
   const short = await compareMitigations(workload, { ...options, onlyMain: true })

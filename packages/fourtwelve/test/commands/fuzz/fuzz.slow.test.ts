@@ -82,7 +82,7 @@ leaveToLong(() =>
       })
       expect(start(...SEEDS, '--jobs', '3', '--shard', '1/2', '--save', 'part-1.json').code).toBe(0)
       writeFileSync(join(folder, 'part-2.json'), start(...SEEDS, '--shard', '2/2', '--json').out)
-      expect(start('merge', 'part-2.json', 'part-1.json', '--json')).toEqual(whole)
+      expect(start('merge', 'part-2.json', 'part-1.json', '--json')).toEqual({ ...whole, err: '' })
 
       const merged = start('merge', 'part-1.json', 'part-2.json')
       expect(merged.code).toBe(1)
