@@ -129,7 +129,7 @@ async function run(step: Step): Promise<Ended> {
   child.stdout.on('data', (part: Buffer) => (out += part.toString('utf8')))
   child.stderr.on('data', (part: Buffer) => (err += part.toString('utf8')))
   const code = await new Promise<number | null>((resolve) => child.once('close', resolve))
-  expect(err).toMatch(/^(running .+\n)?$/)
+  expect(err).toMatch(/^((running|fuzzing) .+\n)?$/)
   return { code, out }
 }
 
