@@ -1,7 +1,7 @@
 /** `grade --real-server`, with real Vault and OpenBao. CI grades four programs on Vault; the long tests do the rest. */
 
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, readdirSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -74,6 +74,25 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
         expect(real.trials['crash']?.repeat).toContain(REAL.join(' '))
       },
     )
+
+    test('a server whose port is taken is started again on another', async () => {
+      const holder = createServer()
+      await once(holder.listen(0, '127.0.0.1'), 'listening')
+      const { port } = holder.address() as AddressInfo
+      // The wrapper moves the first server to the port that is taken.
+      const wrapper = join(folder, `${dialect}-on-taken-port`)
+      const script = `#!/bin/sh
+        if [ "$1" = server ] && [ ! -e "$0.json" ]; then
+          sed 's/"address":"[^"]*"/"address":"127.0.0.1:${port}"/' "\${2#-config=}" >"$0.json"
+          set -- server "-config=$0.json"
+        fi
+        exec ${program} "$@"`
+      writeFileSync(wrapper, script, { mode: 0o755 })
+      const flags = ['--real-server', wrapper, '--only', 'own-write']
+      const { results } = await grade(flags, shell(`${API} api auth/token/lookup-self`)).finally(() => holder.close())
+      expect(existsSync(`${wrapper}.json`)).toBe(true)
+      expect(results['baseline']).toBe('pass')
+    })
 
     leaveToLong(() =>
       test('an old answer is one that a write under another path has changed, and not one that is random', async () => {

@@ -79,11 +79,13 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
   // The server gets its own process group, so that it survives Ctrl+C and can still revoke its leases.
   const child = spawn(path, ['server', `-config=${storage}.json`, ...(isRecovery ? ['-recovery'] : [])], {
     env,
-    stdio: ['ignore', 'ignore', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe'],
     detached: HAS_SIGNALS,
   })
   let log = ''
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (log = (log + text).slice(-LOG_LENGTH_MAX)))
+  // The server logs to standard error, but it reports a failed start, such as a taken port, on standard output.
+  for (const output of [child.stdout, child.stderr])
+    output.setEncoding('utf8').on('data', (text: string) => (log = (log + text).slice(-LOG_LENGTH_MAX)))
   let hasEnded = false
   const ended = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(
     () => (hasEnded = true),
