@@ -65,6 +65,7 @@ export {
   type UnsimulatedRead,
 } from './model/scenario.ts'
 export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
+export { applySituation, findOwner } from './model/situation.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
 export { withRetry } from './run/sessions.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'

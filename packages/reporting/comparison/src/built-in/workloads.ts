@@ -2,12 +2,11 @@
 
 import type { Spikes } from '@fourtwelve/runtime-contract'
 import type { DialectName } from '@fourtwelve/protocol'
-import { formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
+import { applySituation, formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
 import { modelClaimsOfJobs } from '../mitigations/alias-changes.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting, thinJobs } from '../measuring/fit-jobs.ts'
 import { fitToCores, hasOwnServiceTimes, scaleServiceTimes } from '../measuring/service-times.ts'
-import { applySituation } from '../workloads/situation.ts'
 import { fitToVersion } from '../workloads/versions.ts'
 import { addStalls } from '../workloads/stalls.ts'
 import type { Workload } from '../workloads/workload.ts'
