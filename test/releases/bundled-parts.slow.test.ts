@@ -14,6 +14,7 @@ test.each([
   ['de84f95', ['fuzz scenarios/47']],
   ['f4222ad', []],
   ['e196a85', []],
+  ['f34be13', []],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')

@@ -10,6 +10,7 @@ test.each([
   ['de84f95', '1.2.0'],
   ['f4222ad', '1.3.0'],
   ['e196a85', '1.4.0'],
+  ['f34be13', '1.5.0'],
 ])('the presets of %s have their names, or those with -%s', (release, version) => {
   for (const [name, policy] of Object.entries<object>(JSON.parse(readReleased(release, 'presets.json'))))
     expect(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name], name).toEqual({
