@@ -50,19 +50,25 @@ export function checkGivenReplies(
   return requests.flatMap(({ place, method, path }, at) => {
     const reply = replies[at]?.reply
     if (reply === undefined) return []
-    if (reply.status < 300) {
-      const warnings =
-        reply.body === null ? [reply.headers?.[WARNING_HEADER] ?? []].flat() : textsOf(reply.body['warnings'])
-      return warnings.map((text) => `${place}: given: warning for ${method} ${path}: ${text}`)
-    }
+    const warnings =
+      reply.body === null ? [reply.headers?.[WARNING_HEADER] ?? []].flat() : textsOf(reply.body['warnings'])
+    if (reply.status < 300) return warnings.map((text) => `${place}: given: warning for ${method} ${path}: ${text}`)
     const errors = textsOf(reply.body?.['errors'])
-    const isMounted = !errors.some((error) => error.startsWith('no handler for route'))
-    const fix = isMounted ? ['correct its data', ...explain(errors)].join('. ') : enableFirst(path)
-    throw new GivenError(
-      `${place}: given: ${method} ${path} returned ${reply.status} (${joinErrors(errors)}): ${fix}`,
-      { cause: joinErrors(errors) },
-    )
+    const reason = joinErrors([...errors, ...warnings])
+    const fix = findPathFix(path, reason, requests) ?? ['correct its data', ...explain(errors)].join('. ')
+    const outcome = reason === '' ? reply.status : `${reply.status} (${reason})`
+    throw new GivenError(`${place}: given: ${method} ${path} returned ${outcome}: ${fix}`, { cause: reason })
   })
+}
+
+/** Returns how to correct a path that Vault does not know, or null if Vault's reason is not about the path. */
+function findPathFix(path: string, reason: string, requests: readonly GivenRequest[]): string | null {
+  if (reason.startsWith('no handler for route')) return enableFirst(path)
+  if (!reason.startsWith('Invalid path for a versioned K/V')) return null
+  const created = requests.flatMap((request) => /^sys\/mounts\/(.+?)\/?$/.exec(request.path)?.[1] ?? [])
+  const mount = ['secret', ...created].find((name) => path.startsWith(`${name}/`))
+  if (mount === undefined) return 'add data/ after the name of the mount'
+  return `use the path ${mount}/data${path.slice(mount.length)}`
 }
 
 /**

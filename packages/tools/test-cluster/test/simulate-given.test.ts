@@ -1,0 +1,24 @@
+import { simulate } from '@fourtwelve/test-cluster/fixture'
+import { expect, test } from 'vitest'
+
+const mount = { put: 'sys/mounts/team/kv', body: { type: 'kv', options: { version: '2' } } }
+
+test.each([
+  [{ secrets: { 'secret/app': { a: 'b' } } }, 'secret/data/app'],
+  [{ secrets: { 'secret/team/app': { a: 'b' } } }, 'secret/data/team/app'],
+  [{ requests: [mount, { put: 'team/kv/app', body: { a: 'b' } }] }, 'team/kv/data/app'],
+])('the error for %j has the warning of Vault, and names %s', async (given, path) => {
+  await expect(simulate({ given }, () => {})).rejects.toThrow(
+    new RegExp(`returned 404 \\(Invalid path for a versioned K/V .*\\): use the path ${path}$`),
+  )
+})
+
+test('a field that is undefined is left out, as JSON.stringify does', () => {
+  const fields = { a: 'b', c: undefined, list: [{ d: undefined }] }
+  const given = { secrets: { 'secret/data/a': fields }, requests: [{ put: 'secret/data/b', body: { data: fields } }] }
+  return simulate({ given }, async ({ url, readCommitted }) => {
+    await (await fetch(`${url}/v1/sys/health`)).text()
+    for (const path of ['secret/data/a', 'secret/data/b'])
+      expect(readCommitted(path).data).toStrictEqual({ a: 'b', list: [{}] })
+  })
+})
