@@ -15,6 +15,7 @@ export { createProxy, RESPONSE_TIMEOUT_MS, type Backend, type ProxyOptions } fro
 export { Connection, type Respond } from './server/connection.ts'
 export { errorResponse, jsonResponse, type HttpResponse } from './server/http-response.ts'
 export { readVaultHeaders } from './server/request-headers.ts'
+export { API_PREFIX, readTarget } from './server/request-target.ts'
 export type { HttpRequest } from './server/request-reader.ts'
 export { CERTIFICATE_HEADER, debugHeaders, parseDebugHeaders } from './wire/debug-headers.ts'
 export { chooseWorstNode } from './worst-case.ts'

@@ -83,6 +83,22 @@ test.each(['vault', 'openbao'] as const)(
     }),
 )
 
+test.each([
+  ['ci%40example.com', 'ci@example.com'],
+  ['a%20b+c', 'a b+c'],
+  ['100%25', '100%'],
+  ['why%3F', 'why?'],
+  ['%C3%A9t%C3%A9', 'été'],
+  ['été', 'été'],
+  ['/a/../b', 'b'],
+])('the path %s means what it means in a URL', (written, name) =>
+  simulate({}, async (cluster) => {
+    await send(cluster, 'POST', `secret/data/${written}/${written}`.replaceAll('//', '/'), { data: { name } })
+    expect(cluster.readCommitted(`secret/data/${written}/${written}?version=%31`).data).toEqual({ name })
+    expect(cluster.listCommitted(`secret/metadata/${written}`)).toEqual([name])
+  }),
+)
+
 test('each of several clusters has its own committed data', () =>
   simulate({ clusters: 2, given }, async (cluster) => {
     await cluster.lag('east->west', '1s')
@@ -99,6 +115,9 @@ test.each([
   ['/secret/data/app', 'without a leading slash'],
   ['/v1/secret/data/app', 'without /v1/'],
   ['secret/metadata?list=true', 'use listCommitted'],
+  ['secret/data/100%', '%25 for a percent sign'],
+  ['secret/data/a%0Ab', 'unprintable'],
+  ['../sys/health', 'stays below /v1/'],
   [undefined, 'give a path'],
 ])('the path %s is an error, not a missing secret', async (path, message) => {
   await expect(simulate({ given }, ({ readCommitted }) => readCommitted(path))).rejects.toThrow(message)

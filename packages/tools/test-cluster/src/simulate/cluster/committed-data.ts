@@ -1,7 +1,16 @@
 /** Implements `readCommitted` and `listCommitted`, with which a test checks what its client has stored. */
 
 import { inspect } from 'node:util'
-import { isJsonObject, NO_INDEX, textsOf, vaultRequest, type JsonObject, type Method } from '@fourtwelve/protocol'
+import { API_PREFIX, readTarget } from '@fourtwelve/http'
+import {
+  isJsonObject,
+  NO_INDEX,
+  textsOf,
+  vaultRequest,
+  type JsonObject,
+  type Method,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import type { Simulation } from '@fourtwelve/simulation'
 import type { CommittedOptions, SimulatedCluster } from '../options/options.ts'
 
@@ -33,8 +42,7 @@ function readData(
       `there is no cluster ${inspect(options?.cluster)}: ${names.length === 1 ? 'remove the option' : `use one of ${names.join(', ')}`}`,
     )
 
-  const [path = '', search] = target.split('?')
-  const query = Object.fromEntries(new URLSearchParams(search))
+  const { path, query } = decodeTarget(target, refuse)
   if (method === 'GET' && 'list' in query) throw refuse('use listCommitted for a list')
   const request = vaultRequest(method, method === 'LIST' ? path.replace(/\/?$/, '/') : path, { query })
   const { reply, served } = simulation.readCommitted(cluster, request)
@@ -47,4 +55,14 @@ function readData(
   const data = reply.body?.['data'] ?? reply.body
   // The response shares objects with the nodes, so the test gets a copy.
   return isJsonObject(data) ? (JSON.parse(JSON.stringify(data)) as JsonObject) : null
+}
+
+/** Decodes a path and its query with the HTTP server's parser, which takes one character for each byte. */
+function decodeTarget(target: string, refuse: (problem: string) => Error): Pick<VaultRequest, 'path' | 'query'> {
+  const first = readTarget(Buffer.from(API_PREFIX + target).toString('latin1'))
+  const decoded = first.kind === 'unclean' ? readTarget(first.location) : first
+  if (decoded.kind === 'vault') return decoded
+  if (decoded.kind === 'malformed') throw refuse('write the path as in a URL, with %25 for a percent sign')
+  if (decoded.kind === 'unprintable') throw refuse('Vault refuses a path with an unprintable character: remove it')
+  throw refuse("give a path that stays below /v1/, such as 'secret/data/app'")
 }
