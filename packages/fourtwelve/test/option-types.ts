@@ -33,6 +33,48 @@ export const misspelled: readonly StartOptions[] = [
   { config: { switches: { editon: 'community' } } },
 ]
 
+export const misspelledInList: GivenOption = {
+  // @ts-expect-error: body
+  requests: [{ put: 'a', bdy: {} }],
+}
+
+/** TypeScript gives each of these bodies the other's fields, with the type `undefined`. */
+const shared = {
+  requests: [
+    { put: 'sys/auth/approle', body: { type: 'approle', config: { default_lease_ttl: '1h' } } },
+    { put: 'sys/mounts/kv', body: { type: 'kv', config: { max_lease_ttl: '1h' } } },
+    { put: 'auth/approle/role/app', body: { role_id: 'app', token_policies: ['app'] } },
+    { put: 'secret/data/app', body: { data: { hosts: [{ name: 'a' }, { port: 1 }] } } },
+    { put: 'transit/keys/app' },
+  ],
+  secrets: { 'secret/data/app': { hosts: [{ name: 'a' }, { port: 1 }] } },
+}
+
+interface Database {
+  readonly host: string
+  readonly port?: number
+}
+
+export const listShared = (database: Database): StartOptions[] => [
+  { given: shared },
+  { config: { given: shared } },
+  { given: { secrets: { 'secret/data/db': database }, requests: [{ put: 'kv/db', body: database }] } },
+]
+
+export const readStored = ({ readCommitted }: SimulatedCluster): unknown[] => [
+  readCommitted('secret/data/app')?.data.color === 'blue',
+  readCommitted('secret/data/app')?.metadata.version + 1,
+  readCommitted('kv/db') as Database | null,
+  readCommitted('kv/db')?.['host'] as string,
+  // @ts-expect-error: nothing may be stored
+  readCommitted('secret/data/app').data,
+]
+
+export const stubStored = (cluster: SimulatedCluster, stored: Record<string, unknown>): SimulatedCluster => ({
+  ...cluster,
+  readCommitted: () => stored,
+})
+
 export const plainStandbys: StartOptions = { config: { disable_performance_standby: true } }
 
 /** In a variable, each word has the type `string`. */

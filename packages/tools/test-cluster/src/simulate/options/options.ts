@@ -1,6 +1,7 @@
 /** Defines the options that `simulate` takes, and the cluster object that it passes to the program. */
 
 import type { ClusterOptions } from '../../fixture/cluster-options.ts'
+import type { Fields } from '../../fixture/config-options.ts'
 import type { ControlMethods } from '../../fixture/test-control.ts'
 import type { PlannedFault } from '../conditions/conditions.ts'
 
@@ -79,9 +80,10 @@ export interface SimulatedCluster extends Omit<ControlMethods, 'reset'> {
   staleReads(this: void): readonly SimulatedRequest[]
   /**
    * Reads a path such as `secret/data/app` from the committed data, and returns the `data` of Vault's response, or null
-   * if nothing is stored there. No lag or fault affects the read. It is not a request, and does not change the run.
+   * if nothing is stored there. Write the path as in a URL. No lag or fault affects the read. It is not a request, and
+   * does not change the run.
    */
-  readCommitted(this: void, path: string, options?: CommittedOptions): Readonly<Record<string, unknown>> | null
+  readCommitted(this: void, path: string, options?: CommittedOptions): Fields | null
   /** Returns the committed keys below a path such as `secret/metadata`, in the same way as `readCommitted`. */
   listCommitted(this: void, path: string, options?: CommittedOptions): readonly string[]
 }
