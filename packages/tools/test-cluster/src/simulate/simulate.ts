@@ -5,12 +5,18 @@
 
 import type { Program, SimulateOptions } from './options/options.ts'
 
+/** These runtimes lack the private fields of Node.js through which `simulate` replaces timers and sockets. */
+const OTHER_RUNTIMES = ['Bun', 'Deno']
+
 /**
  * Runs a program against a simulated cluster, in simulated time, and resolves to what the program returns. The same
  * options give the same run. If the program fails, the error lists the conditions and the last requests, and its
  * `cause` is the program's own error.
  */
 export async function simulate<Result>(options: SimulateOptions, program: Program<Result>): Promise<Result> {
+  const runtime = OTHER_RUNTIMES.find((name) => name.toLowerCase() in process.versions)
+  if (runtime !== undefined)
+    throw new Error(`simulate: it needs Node.js, but this is ${runtime}: run the test with node, or use startCluster`)
   const { queueProgram } = await (loading ??= import('./run-program.ts'))
   return queueProgram(options, program)
 }
