@@ -12,7 +12,7 @@ const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
 const canBuild = major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)
 
 if (!isPrepared && !canBuild) {
-  console.error(`fourtwelve: Node.js ${process.versions.node} is too old for the build: use 20.19+, 22.12+ or 24`)
+  console.error(`fourtwelve: Node.js ${process.versions.node} is too old for the build: use 20.19+, 22.12+, 24 or 26`)
   process.exitCode = 1
 } else if (!isPrepared)
   process.exitCode = spawnSync('npm run --silent release', { shell: true, stdio: 'inherit' }).status ?? 1

@@ -2,6 +2,6 @@
 ;(function () {
   var version = process.versions.node.split('.').map(Number)
   if (version[0] > 22 || (version[0] === 22 && version[1] >= 2) || (version[0] === 20 && version[1] >= 19)) return
-  console.error('fourtwelve: Node.js ' + process.versions.node + ' is too old: use 20.19+, 22.2+ or 24')
+  console.error('fourtwelve: Node.js ' + process.versions.node + ' is too old: use 20.19+, 22.2+, 24 or 26')
   process.exit(4)
 })()

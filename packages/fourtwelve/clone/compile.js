@@ -40,6 +40,7 @@ export const isCompiled = (root, sources) => listChanged(root, sources).length =
  */
 export async function compile(root, sources) {
   if (isCompiled(root, sources)) return
+  if (!existsSync(TSC)) throw new Error(`the build tools are missing: first run npm install in ${ROOT}`)
   await withLock(root, () => {
     const changed = listChanged(root, sources)
     if (changed.length === 0) return

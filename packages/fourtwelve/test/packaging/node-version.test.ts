@@ -11,6 +11,6 @@ test.each([
 ])('Node.js %s exits with %i', (version, code) => {
   const pretend = `data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '${version}' })`
   const { status, stderr } = spawnSync(process.execPath, ['--import', pretend, BIN, '--version'], { encoding: 'utf8' })
-  const line = `fourtwelve: Node.js ${version} is too old: use 20.19+, 22.2+ or 24\n`
+  const line = `fourtwelve: Node.js ${version} is too old: use 20.19+, 22.2+, 24 or 26\n`
   expect([status, stderr]).toEqual([code, code === 0 ? '' : line])
 })

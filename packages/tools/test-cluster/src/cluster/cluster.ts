@@ -104,7 +104,7 @@ export interface RunningCluster {
 export async function serveCluster(options: ServeOptions): Promise<RunningCluster> {
   // The command checks the version itself, but `startCluster` runs in the user's process.
   if (!Object.hasOwn(zlib, 'crc32'))
-    throw new UserError(`Node.js ${process.versions.node} is too old for fourtwelve: use 20.19+, 22.2+ or 24`)
+    throw new UserError(`Node.js ${process.versions.node} is too old for fourtwelve: use 20.19+, 22.2+, 24 or 26`)
   for (let attempt = 1; ; attempt++) {
     try {
       return await startWhole(options)
