@@ -11,7 +11,7 @@ import { ROOT, runIn, type Version } from './versions.ts'
  */
 const PROGRAM = `
 import { createRequire } from 'node:module'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 const [, manifest, seed] = process.argv
 const { anyConditions, simulate } = createRequire(manifest)('fourtwelve')
 const options = {

@@ -8,7 +8,7 @@
  * Needs fourtwelve, fast-check and vitest. Run it with: npx vitest run consistency.test.ts
  */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { expect, test } from 'vitest'
 

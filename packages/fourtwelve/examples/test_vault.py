@@ -1,4 +1,4 @@
-"""Needs hvac, pytest, and in this folder: npm install git+file:///path/to/clone
+"""Needs hvac, pytest, and in this folder: npm pack /path/to/clone && npm install ./fourtwelve-*.tgz
 Run it with: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest"""
 
 import os

@@ -1,6 +1,7 @@
 import { startCluster } from 'fourtwelve'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 
+/** @type {import('fourtwelve').TestCluster} */
 let cluster
 beforeAll(async () => {
   cluster = await startCluster({ lag: '1s', balancer: 'worst-case' })
@@ -8,12 +9,18 @@ beforeAll(async () => {
 beforeEach(() => cluster.reset())
 afterAll(() => cluster.stop())
 
-/** Replace this with your own client. It retries until the response is a success, for five seconds. */
+/**
+ * Replace this with your own client. It retries until the response is a success, for five seconds.
+ * @param {string} method
+ * @param {string} path
+ * @param {string} token
+ * @param {object} [body]
+ */
 async function request(method, path, token, body) {
   for (let attempt = 1; ; attempt++) {
     const options = { method, headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) }
     const response = await fetch(`${cluster.url}/v1/${path}`, options).catch(() => null)
-    if (response?.ok) return response.json()
+    if (response?.ok) return JSON.parse(await response.text())
     if (attempt === 50) throw new Error(`${method} ${path}: ${response?.status ?? 'no response'}`)
     await new Promise((done) => setTimeout(done, 100))
   }
