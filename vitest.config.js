@@ -29,6 +29,8 @@ const BUSY = [
 const BUILDS = ['test/clients/build.slow.test.ts']
 /** Slow tests that race with the clock or need a fixed port. Each has the machine to itself. */
 const ALONE = ['test/bench.slow.test.ts', 'test/live/{conformance,failover,plans,run-live}.slow.test.ts']
+/** This test installs and builds the repository several times, with the tools that users have. */
+const NEW_USER = ['packages/fourtwelve/test/packaging/new-user.slow.test.ts']
 /** The other slow tests mostly wait for processes, so more of them run at once than there are cores. */
 const WAITING_WORKERS = availableParallelism() + 1
 /** Tests that are too long for CI: `npm run test:long`, before a release. */
@@ -99,12 +101,13 @@ export default defineConfig({
       }),
       project('slow-busy', BUSY, [], { ...FIRST_OF_SLOW, external: BUILT }),
       project('slow-builds', BUILDS, [], { ...FIRST_OF_SLOW, external: BUILT }),
-      project('slow', [SLOW], [...SLOW_MOCKS, ...BUSY, ...BUILDS, ...ALONE], {
+      project('slow', [SLOW], [...SLOW_MOCKS, ...BUSY, ...BUILDS, ...ALONE, ...NEW_USER], {
         external: BUILT,
         maxWorkers: WAITING_WORKERS,
         groupOrder: 2,
       }),
       project('slow-alone', ALONE, [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
+      project('slow-new-user', NEW_USER, [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
       project('long', [LONG], [], { external: BUILT, maxWorkers: 1, groupOrder: 4 }),
     ],
   },

@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [code, quick, heavy, busy, waiting, alone, node22, node24]
+        part: [code, quick, heavy, busy, waiting, alone, new-user, node22, node24, node26]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -43,6 +43,7 @@ jobs:
         include:
           - { os: ubuntu-latest, node: 22 }
           - { os: ubuntu-latest, node: 24 }
+          - { os: ubuntu-latest, node: 26 }
           - { os: macos-latest, node: 24 }
           - { os: windows-latest, node: 24 }
     steps:

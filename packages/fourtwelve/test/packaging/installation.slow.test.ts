@@ -4,19 +4,16 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
+import { sampleRows } from '../../../../test/long-tests.ts'
 import { writeExamples } from './manual-examples.ts'
-import { COMMAND_MS_MAX, copyRepository, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
+import { cloneRepository, COMMAND_MS_MAX, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
 
 const clone = join(folder, 'clone')
 const address = `git+${pathToFileURL(clone).href}`
 const COMPARE = 'compare --lag 300ms --only go --runs 1'
 const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
 
-beforeAll(async () => {
-  await copyRepository(clone)
-  await must('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test', clone)
-}, COMMAND_MS_MAX)
+beforeAll(() => cloneRepository(clone), COMMAND_MS_MAX)
 
 const USE = `import { startCluster, type StartOptions } from 'fourtwelve'
 const options: StartOptions = { standbys: 0 }
@@ -46,6 +43,7 @@ describe.each(
   const project = join(folder, name)
   beforeAll(async () => {
     mkdirSync(project)
+    writeFileSync(join(project, '.npmrc'), 'allow-git=root\n')
     await must(`npm init --yes && ${INSTALL} ${await findSource()}`, project)
   }, COMMAND_MS_MAX)
 
@@ -73,7 +71,7 @@ describe.each(
   test('type-checks the examples of the manual, as ES modules and as CommonJS', async () => {
     for (const name of ['vitest', 'fast-check'])
       symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name))
-    const files = writeExamples(ROOT, project)
+    const files = writeExamples(project)
     expect(files.length).toBeGreaterThanOrEqual(8)
     await must(
       `${ROOT}node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext ${files.join(' ')}`,
@@ -93,18 +91,6 @@ describe.each(
     expect(findBrokenLinks(project)).toEqual([])
   })
 })
-
-// This builds the whole repository a third time.
-leaveToLong(() =>
-  test('npx runs it from git, and says that it is not installed', { timeout: COMMAND_MS_MAX }, async () => {
-    const empty = join(folder, 'empty')
-    mkdirSync(empty)
-    // npx keeps what it installs in its cache for good.
-    const out = await must(`npx --yes --cache ${folder}/cache ${address} ${COMPARE}`, empty)
-    expect(out).toMatch(/^. go /m)
-    expect(out).toContain('fourtwelve is not installed here')
-  }),
-)
 
 test('the root package names the same versions as the packages in its bundle', () => {
   const read = (path: string) => JSON.parse(readFileSync(join(ROOT, path, 'package.json'), 'utf8'))

@@ -9,6 +9,7 @@ import { parse } from 'yaml'
 import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { lacks } from '../../../../test/skip.ts'
+import { PROPERTY_GUIDE, readExamples } from './manual-examples.ts'
 import {
   COMMAND_MS_MAX,
   copyExample,
@@ -16,6 +17,7 @@ import {
   folder,
   installNode,
   installPacked,
+  must,
   ROOT,
   run,
 } from './packed-package.ts'
@@ -23,21 +25,22 @@ import {
 beforeAll(async () => {
   await installPacked('vitest@4', 'jest@30', 'typescript@7', '@types/node', 'fast-check@3')
   for (const name of ['vitest.test.js', 'jest.test.cjs', 'node.test.mjs']) copyExample(name)
-  writePropertyTests()
+  await writePropertyTests()
 }, COMMAND_MS_MAX)
 
 /**
  * The example of docs/guides/property-tests.md for each runner. Each has it once more, with a client that does not
  * retry.
  */
-function writePropertyTests(): void {
-  const page = readFileSync(new URL('../../../../docs/guides/property-tests.md', import.meta.url), 'utf8')
-  const example = /^```js\n([^]*?)^```/m.exec(page)?.[1] ?? ''
+async function writePropertyTests(): Promise<void> {
+  writeFileSync(join(folder, 'guide.ts'), readExamples(PROPERTY_GUIDE)[0])
+  await must('npx tsc --noCheck --target esnext --module esnext guide.ts')
+  const example = readFileSync(join(folder, 'guide.js'), 'utf8')
   const once = example.slice(example.indexOf('const given')).replace('RETRIES = 6', 'RETRIES = 0')
   const both = `${example.replace('(property)', '(property, { numRuns: 20 })')}\n{\n${once}}\n`
   const forJest = both
-    .replace(/.*'vitest'\n/, '')
-    .replaceAll(/^import (?:\* as )?(.+) from (.+)$/gm, 'const $1 = require($2)')
+    .replace(/.*'vitest';\n/, '')
+    .replaceAll(/^import (?:\* as )?(.+) from (.+);$/gm, 'const $1 = require($2)')
   writeFileSync(join(folder, 'property.test.js'), both)
   writeFileSync(join(folder, 'property.test.mjs'), both.replace("'vitest'", "'node:test'"))
   writeFileSync(join(folder, 'property.test.cjs'), forJest.replaceAll(' as sleep', ': sleep'))
@@ -130,8 +133,7 @@ test('the first example of docs/guides/testing-clients.md passes', async () => {
 })
 
 test('the property "no harm" of docs/guides/property-tests.md fails only for a job that hides an error', async () => {
-  const page = readFileSync(join(ROOT, 'docs/guides/property-tests.md'), 'utf8')
-  const blocks = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code = '']) => code)
+  const blocks = readExamples(PROPERTY_GUIDE)
   const correct = blocks.find((code) => code.includes('no harm')) ?? ''
   const jobs = [
     correct.replace('numRuns: 300', `seed: 1, numRuns: ${runs(30, 300)}`),
@@ -139,31 +141,23 @@ test('the property "no harm" of docs/guides/property-tests.md fails only for a j
       correct.replace('throw error', bug).replace('numRuns', 'seed: 1, endOnFailure: true, numRuns'),
     ),
   ]
-  writeFileSync(join(folder, 'harm.test.js'), [blocks[0], ...jobs.map((job) => `{\n${job}}`)].join('\n'))
-  const { out } = await run('npx vitest run harm.test.js -t "no harm"')
+  writeFileSync(join(folder, 'harm.test.ts'), [blocks[0], ...jobs.map((job) => `{\n${job}}`)].join('\n'))
+  const { out } = await run('npx vitest run harm.test.ts -t "no harm"')
   expect(out).toMatch(/Tests +2 failed \| 1 passed/)
   expect(out).toContain('the program failed: the job tried to change the existing secret')
   expect(out).toContain("'default'")
 })
 
 test('the check of stored data in docs/guides/property-tests.md fails only for a write that is repeated', async () => {
-  const page = readFileSync(join(ROOT, 'docs/guides/property-tests.md'), 'utf8')
-  const blocks = Array.from(page.matchAll(/^```js\n([^]*?)^```/gm), ([, code = '']) => code)
+  const blocks = readExamples(PROPERTY_GUIDE)
   const example = blocks.find((code) => code.includes('readCommitted')) ?? ''
   const correct = example.replace('numRuns: 300', `seed: 1, endOnFailure: true, numRuns: ${runs(30, 300)}`)
   const twice = correct.replace(/.*await saveColor.*\n/, '$&$&')
-  writeFileSync(join(folder, 'stored.test.js'), `${blocks[0]}{\n${correct}}\n{\n${twice}}`)
-  const { out } = await run('npx vitest run stored.test.js -t "one new version"')
+  writeFileSync(join(folder, 'stored.test.ts'), `${blocks[0]}{\n${correct}}\n{\n${twice}}`)
+  const { out } = await run('npx vitest run stored.test.ts -t "one new version"')
   expect(out).toMatch(/Tests +1 failed \| 1 passed/)
   expect(out).toContain('3 !== 2')
 })
-
-leaveToLong(() =>
-  test('the model-based example is in the package, and passes', async () => {
-    const example = 'node_modules/fourtwelve/packages/fourtwelve/examples/consistency.test.ts'
-    expect((await run(`cp ${example} . && npx vitest run consistency.test.ts`)).out).toMatch(/Tests +2 passed/)
-  }),
-)
 
 leaveToLong(() =>
   test('the examples for startCluster fail with a client that does not retry', async () => {
@@ -184,22 +178,6 @@ leaveToLong(() =>
     }
   }),
 )
-
-test('the ten lines of the README fail as it shows, and pass with its fix', async () => {
-  const text = readFileSync(join(folder, 'node_modules/fourtwelve/README.md'), 'utf8')
-  const example = /^```ts\n([^]*?)\n```/m.exec(text)?.[1] ?? ''
-  expect(example.split('\n').length).toBeLessThanOrEqual(10)
-  writeFileSync(join(folder, 'readme.test.ts'), example)
-  const fix = /`(replication: .*?)` after/.exec(text)?.[1]
-  writeFileSync(join(folder, 'readme-fixed.test.ts'), example.replace('...conditions,', `$& ${fix},`))
-  const { out } = await run('npx vitest run readme')
-  expect(out).toMatch(/Tests +1 failed \| 1 passed/)
-  expect(out).toMatch(/FAIL +readme\.test\.ts/)
-  const afterExample = text.slice(text.indexOf(example))
-  const shown = /^```text\n([^]*?)\n```/m.exec(afterExample)?.[1].split('\n') ?? []
-  expect(shown).toHaveLength(3)
-  for (const line of shown) expect(out).toContain(line)
-})
 
 test('has every page and picture that its manual links to', () => {
   expect(findBrokenLinks(folder)).toEqual([])
@@ -230,7 +208,7 @@ await cluster.slowDisk('n1')
 export const started: Promise<TestCluster> = startCluster()
 `,
   )
-  const property = `import fc from 'fast-check'
+  const property = `import * as fc from 'fast-check'
 import { anyConditions, simulate } from 'fourtwelve'
 export const run = fc.asyncProperty(anyConditions({ faults: ['crash'] }), (conditions) =>
   simulate({ ...conditions, dialect: 'openbao' }, async ({ kill }) => kill('n1')))

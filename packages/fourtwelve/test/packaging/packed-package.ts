@@ -41,8 +41,8 @@ export async function run(line: string, path: readonly string[] = [], cwd: strin
 }
 
 /** Returns what a command line prints, and throws if it fails. */
-export async function must(line: string, cwd?: string): Promise<string> {
-  const { code, out } = await run(line, [], cwd)
+export async function must(line: string, cwd?: string, path: readonly string[] = []): Promise<string> {
+  const { code, out } = await run(line, path, cwd)
   if (code !== 0) throw new Error(`${line} exited with ${code}:\n${out}`)
   return out.trim()
 }
@@ -51,6 +51,12 @@ export async function must(line: string, cwd?: string): Promise<string> {
 export async function copyRepository(to: string): Promise<void> {
   const files = (await must('git ls-files -z --cached --others --exclude-standard', ROOT)).split('\0')
   for (const file of files) if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(to, file))
+}
+
+/** Makes a git repository whose only commit has the files of `copyRepository`. */
+export async function cloneRepository(to: string): Promise<void> {
+  await copyRepository(to)
+  await must('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test', to)
 }
 
 /** Packs the root of the repository, as a release does, and installs that file with other packages. */
