@@ -64,6 +64,33 @@ test('standbys add capacity unless every request reaches the active node', async
   expect(readFileSync(join(out, 'forwarding.svg'), 'utf8')).toContain('come from a model')
 })
 
+test('capacity has the given standbys and the highest of the given lags', async () => {
+  const { text, result } = await benchForwarding('--only capacity --reads 4 --cores 4 --standbys 6 --lags 400ms,10ms')
+  const rows = Object.fromEntries((result.capacity?.rows ?? []).map((row) => [row.mitigation, row]))
+  expect(result.capacity?.rows.map(({ standbys }) => standbys)).toEqual([6, 6, 6, 6, 6, 6])
+  // Each of the seven nodes serves 630 jobs with batch tokens.
+  expect(rows['batch']).toMatchObject({ jobsPerSecond: 4410, fullFirst: 'both' })
+  expect(rows['fast-retry']?.p95Ms).toBeGreaterThan(400)
+  expect(text).toContain('--only capacity --lags 400ms,10ms --standbys 6 --reads 4 --cores 4\n')
+})
+
+test('capacity has no rate for retries that end before the lag does', async () => {
+  const { text, result, out } = await benchForwarding('--only capacity --reads 2 --standbys 5 --lags 60s')
+  const [go] = result.capacity?.rows ?? []
+  expect(go).toEqual({
+    mitigation: 'go',
+    standbys: 5,
+    jobsPerSecond: null,
+    fullFirst: null,
+    p95Ms: null,
+    failed: expect.any(Number),
+  })
+  expect(text).toMatch(/^the Go client's retries +- +\d+% fail$/m)
+  const chart = readFileSync(join(out, 'forwarding.svg'), 'utf8')
+  expect(chart).toMatch(/<title>Go's retries fail \d+% of the jobs; allow_forwarding_via_token allows \d+ jobs/)
+  expect(chart).not.toMatch(/NaN|null/)
+})
+
 test('the costs of the model are those of the stored measurements', () => {
   expect(CLUSTER_COSTS).toEqual(deriveCosts())
 })

@@ -68,6 +68,8 @@ function predict({ steps, mitigation }: Case): number {
   const clients = [{ name: 'job', arrival, routing: 'random', flow: steps.map((step) => requests[step]) }]
   const file = { dialect: 'openbao', topology: { standbys: 2 }, lag: 'raft', duration: '20s', clients }
   const { totals, workload } = simulateLoad(file, mitigation)
+  if (totals.failed > 0)
+    throw new Error(`${totals.failed} jobs fail with ${mitigation}, so their load would be too low`)
   return Math.round((totals.activeLoad * getCores(workload) * MICROS_PER_SECOND) / totals.jobRate)
 }
 

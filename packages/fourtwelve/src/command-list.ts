@@ -29,7 +29,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       load: async () => (await import('./commands/explain/command.ts')).addExplainCommand,
     },
     compare: {
-      summary: 'compare mitigations for your lag, and recommend one',
+      summary: 'recommend a mitigation for your jobs, at your lag',
       reads: 'scenarios',
       load: async () => (await import('./commands/compare/command.ts')).addCompareCommand,
     },
@@ -82,12 +82,12 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       load: async () => (await import('./commands/run/command.ts')).addRunCommand,
     },
     fuzz: {
-      summary: 'find a lag or fault that breaks a scenario',
+      summary: 'find a lag or fault that breaks your scenario as it is',
       reads: 'scenarios',
       load: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
     },
     bench: {
-      summary: 'measure what retries and forwarding cost on a live cluster',
+      summary: 'time retries and forwarding for a fixed job, on live nodes',
       load: async () => (await import('./commands/bench/command.ts')).addBenchCommand,
     },
   },

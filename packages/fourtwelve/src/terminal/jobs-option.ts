@@ -8,7 +8,9 @@ const JOBS_MAX = 256
 
 export function jobsOption(): Option {
   const cores = availableParallelism()
-  return new Option('--jobs <n>', 'number of threads').argParser(readJobs).default(cores, `one for each core: ${cores}`)
+  return new Option('--jobs <n>', 'number of threads, not of simulated jobs')
+    .argParser(readJobs)
+    .default(cores, `one for each core: ${cores}`)
 }
 
 const readJobs = (text: string): number => readInteger(text, { min: 1, max: JOBS_MAX, form: ANY_NOTATION })

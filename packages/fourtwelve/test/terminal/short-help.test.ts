@@ -28,6 +28,12 @@ test.each(Object.entries(EVERYDAY))('%s -h shows its everyday options, and --hel
   expect(full.length).toBeGreaterThan(short.length)
 })
 
+test('the main help has a question for each command that shows what lag costs', async () => {
+  const help = await readHelp('--help')
+  for (const name of ['compare FILE', 'sweep FILE', 'fuzz FILE', 'bench'])
+    expect(help).toMatch(new RegExp(`^ {2}\\$ fourtwelve ${name} .*\\?$`, 'm'))
+})
+
 test('the main help lists the everyday commands before the rare ones', () => {
   const lastEveryday = Math.max(...EVERYDAY['fourtwelve'].map((name) => commands.indexOf(name)))
   for (const rare of ['cleanup', 'mutants', 'export']) expect(commands.indexOf(rare)).toBeGreaterThan(lastEveryday)

@@ -90,9 +90,19 @@ test('the summary has every lag, and its last screen has the whole trade-off, ev
 
 test('the verdict quotes no figure of an overloaded machine', () => {
   const result = changeStored(/^isOverloaded$/, false)
-  expect(show(result)).toMatch(/\n\nCompared with the Go client's retries, allow_forwarding_via_token [^]*ms\.\n$/)
+  expect(show(result)).toMatch(/\n\nCompared with the Go client's retries, allow_forwarding_via_token [^]*FILE\.\n$/)
+  expect(show(result).replaceAll('\n', ' ')).toContain(
+    'ms. These figures come from the model, not from a live cluster.',
+  )
   expect(show({ firstRead: result.firstRead })).toMatch(/\n\nAt a lag of 1 s, a job takes [^]*\.\n$/)
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
+})
+
+test('every output has one name for fast-retry, and a unit for each rate', () => {
+  const result = JSON.parse(STORED)
+  for (const text of [show(result), show(result, true), drawChart(result)]) expect(text).not.toContain('quick retries')
+  expect(show(result)).toMatch(/^fast-retry +187 ms +129\/s +169\/s +189\/s$/m)
+  expect(show(result)).toContain('The limit is the active node, or all nodes with batch tokens.')
 })
 
 test.each([

@@ -32,9 +32,9 @@ const HELP = `
 Examples:
   $ fourtwelve bench
   $ fourtwelve bench --only first-read --lags 50ms,3s --rate 100 --jobs 200
-  $ fourtwelve bench --only capacity --reads 3 --cores 8
+  $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
-It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds.
+It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds. For your own jobs, use fourtwelve compare FILE.
 `
 
 interface BenchFlags extends ForwardingOptions {

@@ -114,6 +114,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const live = isLive === true ? createLiveRunner() : null
   const overload = isLive === true ? watchOverload() : null
   const simulate = shareRuns(pool.run)
+  const showsClusters = (options.json ?? options.csv) !== undefined || (!isShort && scenario.topology.length > 1)
   try {
     const [comparison, acrossClusters, readOnlyFix] = await unlessInterrupted(
       signal,
@@ -128,7 +129,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
           isBrief: isShort && options.verbose !== true,
           onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
         }),
-        isLive === true || isShort || scenario.server.dialect === 'openbao'
+        isLive === true || !showsClusters || scenario.server.dialect === 'openbao'
           ? null
           : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
         (only ?? options.json ?? options.csv) === undefined ? findReadOnlyFix(scenario, mitigations, simulate) : null,

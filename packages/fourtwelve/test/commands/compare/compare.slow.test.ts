@@ -206,17 +206,38 @@ describe('compare', () => {
     expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThanOrEqual(
       80,
     )
-    expect(out).toContain("Mitigations that make the primary's tokens work")
+    expect(out).not.toContain('secondary')
+    expect(out).toMatch(/^mitigation .* max\/s/m)
     const wide = await command(['compare', '--jobs', '1', '--verbose', ...argv], { env: { COLUMNS: '160' } })
-    expect(wide.out).toMatch(/^mitigation +failed +stale +safe up to +p95 +busy +needs +active +writes +change$/m)
+    expect(wide.out).toMatch(
+      /^mitigation +failed +stale +safe up to +p95 +busy +max\/s +needs +active +writes +change$/m,
+    )
     const csv = (await compare(...argv, '--csv')).out.split('\r\n')
     expect(csv[0]).toBe(
-      'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters,active_busy,parts,holds_up_to_ms,holds_at_any_lag,verdict,obstacle,recommended,missed_hand_over,missed_hand_over_share,wrong_share,stale_reads',
+      'mitigation,jobs,failed,failed_share,old_value,old_value_share,job_time_p50_ms,job_time_p95_ms,active_share,writes_per_job,change,works_across_clusters,active_busy,parts,holds_up_to_ms,holds_at_any_lag,verdict,obstacle,recommended,missed_hand_over,missed_hand_over_share,wrong_share,stale_reads,max_jobs_per_second',
     )
     expect(csv[1]).toMatch(
-      /^batch\+fast-read-your-writes,\d+,0,0,.*,"token_type=batch, ReadYourWrites, MaxRetries",true,[\d.]+,role jobs,35000,false,safe,,true,0,0,0,\d+$/,
+      /^batch\+fast-read-your-writes,\d+,0,0,.*,"token_type=batch, ReadYourWrites, MaxRetries",true,[\d.]+,role jobs,35000,false,safe,,true,0,0,0,\d+,[\d.]+$/,
     )
     expect((await compare(...argv, '--markdown')).out).toContain('| none (today) | ')
+  })
+
+  it('shows the highest rate of every row, as an upper bound if jobs fail', async () => {
+    const argv = ['--only', 'none,active-only,batch', '--flow', 'jwt', '--set', 'duration=5s', '--runs', '1']
+    const { rows } = JSON.parse((await compare(...argv, '--json')).out)
+    for (const format of [[], ['--verbose'], ['--markdown']]) {
+      const lines = (await compare(...argv, ...format)).out.split('\n')
+      for (const { mitigation, failed, max_jobs_per_second: rate } of rows) {
+        const row = lines.find((line) => new RegExp(`^(. )?${mitigation} .*(%|none of)`).test(line))
+        expect(row).toMatch(new RegExp(`${failed > 0 ? '(<|&lt;)' : ' '}${rate}( |$)`))
+      }
+    }
+  })
+
+  it('names the mitigations that work across clusters if the file has several', async () => {
+    const clusters = 'topology={ clusters: { east: { standbys: 1 }, west: { standbys: 1 } } }'
+    const argv = ['--only', 'none,batch', '--set', clusters, '--flow', 'jwt', '--set', 'duration=1s', '--runs', '1']
+    expect((await compare(...argv, '--markdown')).out).toContain('tokens work in a performance secondary')
   })
 
   it.each([

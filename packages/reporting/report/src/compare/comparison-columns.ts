@@ -35,6 +35,15 @@ export function formatLimit({
   return `${formatLagMs(ms)}${ms * MICROS_PER_MS === SEARCHED_LAG_MAX ? ' or more' : ''}`
 }
 
+/** A failed job skips its later requests, so the rate of a row with failures is only an upper bound. */
+export const MAX_RATE: Figure = {
+  title: 'max/s',
+  importance: 7,
+  align: 'right',
+  help: 'the jobs a second at which the first node is full (an upper bound if jobs fail)',
+  text: ({ max_jobs_per_second: rate, failed }) => (rate === null ? '-' : `${failed > 0 ? '<' : ''}${rate}`),
+}
+
 const MAIN_FIGURES: readonly Figure[] = [
   { title: 'mitigation', align: 'left', help: '', text: ({ mitigation }) => mitigation },
   {
@@ -58,18 +67,19 @@ const MAIN_FIGURES: readonly Figure[] = [
   },
   {
     title: 'p95',
-    importance: 5,
+    importance: 6,
     align: 'right',
     help: 'the time in which 95% of jobs finish (never if over 5% fail)',
     text: ({ job_time_ms }) => (job_time_ms.p95 === null ? 'never' : formatJobTime(job_time_ms.p95)),
   },
   {
     title: 'busy',
-    importance: 6,
+    importance: 5,
     align: 'right',
     help: 'the load on the active node',
     text: ({ active_busy }) => percent(active_busy),
   },
+  MAX_RATE,
   { title: 'needs', importance: 4, align: 'left', help: '', text: ({ parts }) => parts.join(', ') },
 ]
 

@@ -239,7 +239,13 @@ const CSV: Readonly<Record<string, (row: ComparisonRow) => string | number | boo
 }
 
 /** These follow `recommended`, so that no column moves for a program that reads them by position. */
-const LAST_COLUMNS = ['missed_hand_over', 'missed_hand_over_share', 'wrong_share', 'stale_reads'] as const
+const LAST_COLUMNS = [
+  'missed_hand_over',
+  'missed_hand_over_share',
+  'wrong_share',
+  'stale_reads',
+  'max_jobs_per_second',
+] as const
 
 /** Writes RFC 4180 with a header. Null values, such as the time of jobs that never finish, are empty fields. */
 export function comparisonCsv(report: ComparisonReport): string {

@@ -204,9 +204,12 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
   return `${jobText(workload).replace('The jobs', jobs)} ${facts.join(', ')}.`
 }
 
-/** Names the mitigations that work across clusters with performance replication, in the order of the table. */
+/**
+ * Names the mitigations that work across clusters with performance replication, in the order of the table.
+ * The text is empty for a single cluster.
+ */
 export function acrossClustersText({ scenario, results, acrossClusters: across }: ComparisonReport): string {
-  if (scenario.server.dialect === 'openbao') return ''
+  if (scenario.topology.length === 1) return ''
   if (across === null) return 'Whether they work across clusters is not measured on live clusters.'
   const namesIn = (working: ReadonlySet<string>): string =>
     results.flatMap(({ mitigation: { name } }) => (working.has(name) ? [name] : [])).join(', ') || 'none of these'

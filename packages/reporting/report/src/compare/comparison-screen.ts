@@ -34,7 +34,7 @@ import {
 import { shownColumns, textTable, type Column } from '@fourtwelve/text/table'
 import { clientCells, clientLines } from './client-lines.ts'
 import { listMainResults, writeAdvice, type Advice } from './comparison-advice.ts'
-import { formatLimit, listFigures, writeLegend } from './comparison-columns.ts'
+import { formatLimit, listFigures, MAX_RATE, writeLegend } from './comparison-columns.ts'
 import { acrossClustersText, describeShortSample, summarizeJobs, type ComparisonReport } from './comparison-report.ts'
 import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
@@ -75,6 +75,7 @@ const LAST_COLUMNS: readonly Column[] = [
 const LAST_COLUMNS_WITH_LOAD: readonly Column[] = [
   { title: 'p95', align: 'right', importance: 2 },
   { title: 'busy', align: 'right', importance: 3 },
+  MAX_RATE,
   { title: 'you change', align: 'left', importance: 1 },
 ]
 
@@ -105,7 +106,7 @@ function writeShortTable(
       formatShare(outdatedShare(result.totals)),
       formatLimit(row).replace(' or more', '+') || '-',
       time.p95 === null ? '-' : formatJobTime(time.p95),
-      ...(showsLoad ? [percent(row.active_busy)] : []),
+      ...(showsLoad ? [percent(row.active_busy), MAX_RATE.text(row)] : []),
       parts.map((part) => (parts.length === 1 ? (PART_NAMES[part] ?? part) : part)).join(', '),
     ]
     return { cells: texts.map((text) => ({ text })) }

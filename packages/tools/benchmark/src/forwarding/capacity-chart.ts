@@ -19,7 +19,8 @@ export function drawCapacity(table: CapacityTable): ChartPart {
   const groupHeight = sizes.length * STEP + GROUP_GAP
   const drawBars = (row: CapacityRow, top: number, at: number): readonly string[] =>
     PANELS.map(({ x, width, field, format }) => {
-      const length = Math.max(1, Math.round((width * row[field]) / Math.max(...table.rows.map((one) => one[field]))))
+      const [value, longest] = [row[field], Math.max(...table.rows.map((one) => one[field] ?? 0))]
+      const length = value === null ? 0 : Math.max(1, Math.round((width * value) / longest))
       return drawLabeledBar(x, top + GROUP_GAP / 2 + at * STEP + 1, length, `size${at}`, format(row))
     })
   const { title, subtitle } = stateTradeOff(table)

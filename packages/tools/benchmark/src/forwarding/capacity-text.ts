@@ -1,8 +1,9 @@
 /** Formats the table `capacity`. */
 
-import { count, PLAIN, wrapText, type TextStyle } from '@fourtwelve/text'
+import { count, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded, WIDTH } from '../measuring/row.ts'
+import { formatLag, formatShare } from './figures.ts'
 import { CAPACITY_LABELS } from './mitigations.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
@@ -10,10 +11,12 @@ export const MODEL_NOTE =
   'These figures come from a model: simulated jobs, with CPU times that were measured on real servers.'
 
 export const describeJob = ({ reads, cores, lagMs }: CapacityTable): string =>
-  `A job logs in through a load balancer, and reads ${count(reads, 'time')}. The lag is ${lagMs} ms, and each node has ${count(cores, 'core')}.`
+  `A job logs in through a load balancer, and reads ${count(reads, 'time')}. The lag is ${formatLag(lagMs)}, and each node has ${count(cores, 'core')}.`
 
-export const formatRate = ({ jobsPerSecond }: CapacityRow): string => `${rounded(jobsPerSecond)}/s`
-export const formatTime = ({ p95Ms }: CapacityRow): string => `${rounded(Math.round(p95Ms))} ms`
+export const formatRate = (row: CapacityRow): string =>
+  row.jobsPerSecond === null ? `${formatShare(row.failed)} fail` : `${rounded(row.jobsPerSecond)}/s`
+export const formatTime = ({ p95Ms }: CapacityRow): string =>
+  p95Ms === null ? '-' : `${rounded(Math.round(p95Ms))} ms`
 
 export const listStandbys = ({ rows }: CapacityTable): readonly number[] => [
   ...new Set(rows.map((row) => row.standbys)),
@@ -36,23 +39,36 @@ export function findGroup(table: CapacityTable, name: string): Group {
 export const groupRows = (table: CapacityTable): readonly Group[] =>
   Object.keys(CAPACITY_LABELS).map((name) => findGroup(table, name))
 
+const OTHER_FULL_NODES = { both: 'all nodes', standby: 'a standby' } as const
+
+/** Says which node limits the rate. That is the active node in most rows, so only the other rows are named. */
+function describeFullNodes(table: CapacityTable): string {
+  const exceptions = Object.entries(OTHER_FULL_NODES).flatMap(([kind, nodes]) => {
+    const names = groupRows(table).flatMap(({ label, rows }) => {
+      const sizes = rows.filter(({ fullFirst }) => fullFirst === kind).map(({ standbys }) => count(standbys, 'standby'))
+      if (sizes.length === 0) return []
+      return sizes.length === rows.length ? [label] : [`${label} (${sizes.join(', ')})`]
+    })
+    return names.length === 0 ? [] : [`${nodes} with ${joinWords(names)}`]
+  })
+  return `The limit is ${['the active node', ...exceptions].join(', or ')}.`
+}
+
 export function tabulateCapacity(table: CapacityTable, style: TextStyle): readonly string[] {
-  const nameWidth = Math.max(...table.rows.map(({ fullFirst }) => fullFirst.length))
   const columns: readonly Column[] = [
     { title: 'mitigation', align: 'left' },
     { title: 'p95', align: 'right', importance: 1 },
     ...listStandbys(table).map((standbys): Column => ({ title: count(standbys, 'standby'), align: 'right' })),
   ]
-  const lines = groupRows(table).map(({ label, rows, largest }) => {
-    const rates = rows.map((row) => `${rounded(row.jobsPerSecond)} ${row.fullFirst.padEnd(nameWidth)}`)
-    return { cells: [label, formatTime(largest), ...rates].map((text) => ({ text })) }
-  })
-  return textTable(columns, lines, { style }).map((line) => line.trimEnd())
+  const lines = groupRows(table).map(({ label, rows, largest }) => ({
+    cells: [label, formatTime(largest), ...rows.map(formatRate)].map((text) => ({ text })),
+  }))
+  return [...textTable(columns, lines, { style }), ...wrapText(describeFullNodes(table), textWidth(style))]
 }
 
 export function formatCapacity(table: CapacityTable, width: number = WIDTH): string {
   const intro =
-    `Capacity: the most jobs a second, and which node is full first. ${describeJob(table)} ` +
-    `p95 is the time of a job with ${listStandbys(table).at(-1)} standbys, at a low rate. ${MODEL_NOTE}`
+    `Capacity: the most jobs a second. ${describeJob(table)} ` +
+    `p95 is the time of a job with ${count(Math.max(...listStandbys(table)), 'standby')}, at a low rate. ${MODEL_NOTE}`
   return [...wrapText(intro, width), '', ...tabulateCapacity(table, { ...PLAIN, columns: width }), ''].join('\n')
 }

@@ -3,7 +3,7 @@
  * a live cluster share the cores of one machine, so that more standbys would add no capacity.
  */
 
-import { estimateCapacity, jobTime, scaleServiceTimes, TIME_PERCENT } from '@fourtwelve/comparison'
+import { estimateCapacity, failedShare, jobTime, scaleServiceTimes, TIME_PERCENT } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { LOG_IN, simulateLoad } from '../measuring/simulated-load.ts'
@@ -12,32 +12,42 @@ import { CAPACITY_LABELS, SECRET_PATH } from './mitigations.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
 export interface CapacityOptions {
+  /** The table uses the highest of these lags, which are in milliseconds. */
+  readonly lags?: readonly number[]
+  readonly standbys?: number
   readonly reads: number
   readonly cores: number
 }
 
-const STANDBY_COUNTS = [1, 3, 5]
-const LAG_MS = 100
-/** This number is a multiple of each number of nodes, so that the load balancer can give every node the same share. */
-const JOBS = 120
+const DEFAULT_STANDBY_COUNTS = [1, 3, 5]
+const DEFAULT_LAG_MS = 100
+const JOBS_MIN = 120
 /** At this number of jobs a second, even the longest jobs hardly queue. */
 const RATE = 4
 /** Nodes whose loads differ by less than this factor count as full at the same rate. */
 const EQUAL_LOAD = 1.05
 
-function computeRow(mitigation: string, standbys: number, { reads, cores }: CapacityOptions): CapacityRow {
+function computeRow(
+  mitigation: string,
+  standbys: number,
+  { reads, cores, lagMs }: Omit<CapacityTable, 'rows'>,
+): CapacityRow {
+  // The number of jobs is a multiple of the number of nodes, so that the load balancer gives every node the same share.
+  const jobs = Math.ceil(JOBS_MIN / (standbys + 1)) * (standbys + 1)
   const flow = [LOG_IN, ...Array.from({ length: reads }, () => ({ get: SECRET_PATH, token: 'job' }))]
   const { read, write, login } = scaleServiceTimes('approle', cores)
   const file = {
     topology: { standbys },
-    lag: `${LAG_MS}ms`,
-    duration: `${JOBS / RATE}s`,
+    lag: `${lagMs}ms`,
+    duration: `${jobs / RATE}s`,
     cores,
     network: { client: '1ms' },
     server: { service_time: { read: `${read}us`, write: `${write}us`, login: `${login}us` } },
     clients: [{ name: 'job', arrival: { rate: `${RATE}/s` }, routing: 'round-robin', flow }],
   }
   const { totals, workload } = simulateLoad(file, mitigation)
+  if (totals.failed > 0)
+    return { mitigation, standbys, jobsPerSecond: null, fullFirst: null, p95Ms: null, failed: failedShare(totals) }
   const [capacity, time] = [estimateCapacity({ totals }, workload), jobTime(totals, TIME_PERCENT)]
   if (capacity === null || time === null) throw new Error(`no job has finished with ${mitigation}`)
   const loads = [totals.activeLoad, totals.standbyLoad]
@@ -47,12 +57,15 @@ function computeRow(mitigation: string, standbys: number, { reads, cores }: Capa
 
 export async function computeCapacity(options: CapacityOptions, { onStage }: Host): Promise<CapacityTable> {
   onStage('capacity')
+  const { reads, cores, lags = [DEFAULT_LAG_MS] } = options
+  const setup = { source: 'model', reads, cores, lagMs: Math.max(...lags) } as const
+  const sizes = options.standbys === undefined ? DEFAULT_STANDBY_COUNTS : [options.standbys]
   const rows: CapacityRow[] = []
   for (const mitigation of Object.keys(CAPACITY_LABELS))
-    for (const standbys of STANDBY_COUNTS) {
+    for (const standbys of sizes) {
       // Ctrl-C and the progress line need the event loop.
       await nextTurn()
-      rows.push(computeRow(mitigation, standbys, options))
+      rows.push(computeRow(mitigation, standbys, setup))
     }
-  return { source: 'model', reads: options.reads, cores: options.cores, lagMs: LAG_MS, rows }
+  return { ...setup, rows }
 }

@@ -2,9 +2,11 @@
 
 import { count } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
+import { formatLag, formatShare } from './figures.ts'
+import { labelMitigation } from './mitigations.ts'
 import type { FirstRead, FirstReadRow } from './result.ts'
 import { drawBar, drawGroup, drawLabeledBar, drawText, GROUP_GAP, MARGIN, STEP, type ChartPart } from './svg.ts'
-import { formatJobTime, formatLag, formatShare, formatWholeMicros } from './tables.ts'
+import { formatJobTime, formatWholeMicros } from './tables.ts'
 
 const TOP = 122
 const LEGEND_STEP = 76
@@ -75,7 +77,7 @@ export function drawFirstRead({ rate, jobs, standbys, rows }: FirstRead): ChartP
       const x = MARGIN + 36 + at * LEGEND_STEP
       return drawBar(x, 78, 14, `lag${at}`) + drawText(x + 19, 88, 'label', formatLag(lagMs))
     }),
-    ...mitigations.map((mitigation) => drawGroup(topOf(mitigation), groupHeight, mitigation)),
+    ...mitigations.map((mitigation) => drawGroup(topOf(mitigation), groupHeight, labelMitigation(mitigation))),
     ...(hasCpu ? [TIME_PANEL, CPU_PANEL] : [TIME_PANEL]).flatMap(drawPanel),
   ]
   return { title, height, shades: { name: 'lag', hue: 212, count: lags.length }, shapes }

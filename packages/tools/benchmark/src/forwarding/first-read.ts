@@ -22,16 +22,19 @@ const WARM_UP_MS_MAX = 6000
  */
 const SIMULATED_JOBS_MAX = 200
 
+export const DEFAULT_LAGS_MS: readonly number[] = [0, 10, 100, 1000]
+const DEFAULT_STANDBYS = 2
+
 export interface FirstReadOptions {
   /** The lags to measure, in milliseconds. */
-  readonly lags: readonly number[]
-  readonly standbys: number
+  readonly lags?: readonly number[]
+  readonly standbys?: number
   readonly rate: number
   readonly jobs: number
 }
 
 export async function measureFirstRead(
-  { lags, standbys, rate, jobs }: FirstReadOptions,
+  { lags = DEFAULT_LAGS_MS, standbys = DEFAULT_STANDBYS, rate, jobs }: FirstReadOptions,
   { bin, onStage }: Host,
 ): Promise<FirstRead> {
   onStage('first read: warming up')

@@ -4,7 +4,7 @@ import { shellQuote, UserError } from '@fourtwelve/text'
 import { RequestError } from '../measuring/load.ts'
 import { stopProcesses } from '../servers/processes.ts'
 import { computeCapacity, type CapacityOptions } from './capacity.ts'
-import { measureFirstRead, type FirstReadOptions } from './first-read.ts'
+import { DEFAULT_LAGS_MS, measureFirstRead, type FirstReadOptions } from './first-read.ts'
 import type { Host } from './host.ts'
 import { measureOneRequest } from './one-request.ts'
 import type { Forwarding } from './result.ts'
@@ -25,7 +25,7 @@ const isChosen = (table: (typeof TABLE_NAMES)[number], { only }: ForwardingOptio
 /** Returns how often `measureForwarding` will call `onStage`. Throws UserError if `--only` matches no table. */
 function countStages(options: ForwardingOptions): number {
   const stages =
-    (isChosen('first-read', options) ? options.lags.length + 2 : 0) +
+    (isChosen('first-read', options) ? (options.lags ?? DEFAULT_LAGS_MS).length + 2 : 0) +
     (isChosen('one-request', options) ? 2 : 0) +
     (isChosen('token-types', options) ? options.tokenStandbys.length : 0) +
     (isChosen('capacity', options) ? 1 : 0)
@@ -61,13 +61,18 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
   }
 }
 
-/** Returns the command-line flags that affected a result, including those left at their defaults. */
+/**
+ * Returns the command-line flags that affected a result, including those left at their defaults. `--lags` and
+ * `--standbys` are listed only if they were given, because their defaults differ between the tables.
+ */
 export function listUsedFlags(options: ForwardingOptions, result: Forwarding): readonly string[] {
   const { lags, rate, jobs, standbys, tokenStandbys, rounds, reads, cores, only } = options
-  const lagList = lags.map((ms) => `${ms}ms`).join(',')
+  const hasJobs = (result.firstRead ?? result.capacity) !== undefined
   return [
     ...(only === '' ? [] : [`--only ${shellQuote(only)}`]),
-    ...(result.firstRead ? [`--lags ${lagList}`, `--rate ${rate}`, `--jobs ${jobs}`, `--standbys ${standbys}`] : []),
+    ...(hasJobs && lags !== undefined ? [`--lags ${lags.map((ms) => `${ms}ms`).join(',')}`] : []),
+    ...(result.firstRead ? [`--rate ${rate}`, `--jobs ${jobs}`] : []),
+    ...(hasJobs && standbys !== undefined ? [`--standbys ${standbys}`] : []),
     ...(result.tokenTypes ? [`--token-standbys ${tokenStandbys.join(',')}`] : []),
     ...(result.oneRequest || result.tokenTypes ? [`--rounds ${rounds}`] : []),
     ...(result.capacity ? [`--reads ${reads}`, `--cores ${cores}`] : []),

@@ -26,10 +26,13 @@ export const MITIGATIONS: readonly Mitigation[] = [
   { name: 'active node only', preset: 'none', reader: 'n0' },
 ]
 
+/** Returns the name under which a row of the first-read table is shown. The JSON keeps the row's released name. */
+export const labelMitigation = (name: string): string => (name === 'quick retries' ? 'fast-retry' : name)
+
 /** The mitigations of the table `capacity`, by their names in `compare`. */
 export const CAPACITY_LABELS: Readonly<Record<string, string>> = {
   go: "the Go client's retries",
-  'fast-retry': 'quick retries',
+  'fast-retry': 'fast-retry',
   'new-token-forwarding': 'allow_forwarding_via_token',
   'disable-performance-standby': 'forward every request',
   'active-only': 'active node only',

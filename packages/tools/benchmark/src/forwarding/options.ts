@@ -14,10 +14,10 @@ export const DEFAULT_ROUNDS = 5
 
 export const addForwardingOptions = (command: Command): Command =>
   command
-    .addOption(
-      new Option('--lags <list>', 'lags at which a new token is read, separated by commas')
-        .argParser(listOf(duration(LAG_MS_MAX)))
-        .default([0, 10, 100, 1000], '0,10ms,100ms,1s'),
+    .option(
+      '--lags <list>',
+      'lags, separated by commas; capacity uses the highest (default: 0,10ms,100ms,1s, and 100ms in capacity)',
+      listOf(duration(LAG_MS_MAX)),
     )
     .option(
       '--rate <n>',
@@ -25,8 +25,12 @@ export const addForwardingOptions = (command: Command): Command =>
       between(1, RATE_MAX),
       300,
     )
-    .option('--jobs <n>', 'jobs for each lag and mitigation', between(1, JOBS_MAX), 600)
-    .option('--standbys <n>', 'standbys in first-read; the jobs read from n1', between(1, STANDBYS_MAX), 2)
+    .option('--jobs <n>', 'jobs to send for each lag and mitigation (not threads)', between(1, JOBS_MAX), 600)
+    .option(
+      '--standbys <n>',
+      'standbys (default: 2 in first-read, and 1, 3 and 5 in capacity)',
+      between(1, STANDBYS_MAX),
+    )
     .addOption(
       new Option('--token-standbys <list>', 'numbers of standbys to test in token-types')
         .argParser(listOf(between(0, STANDBYS_MAX)))

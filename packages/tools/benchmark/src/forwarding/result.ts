@@ -76,7 +76,9 @@ export interface TokenRow extends LoadRow {
   readonly perSecond: number
 }
 
-export interface CapacityRow {
+export type CapacityRow = WorkingRow | FailingRow
+
+export interface WorkingRow {
   /** The name of the mitigation in `compare`. */
   readonly mitigation: string
   readonly standbys: number
@@ -86,6 +88,15 @@ export interface CapacityRow {
   readonly fullFirst: 'active' | 'standby' | 'both'
   /** The time within which 95% of the jobs finish, at a rate far below the highest. */
   readonly p95Ms: number
+}
+
+/** A row in which jobs fail has no figures, because a failed job skips its later requests. */
+interface FailingRow extends Pick<WorkingRow, 'mitigation' | 'standbys'> {
+  readonly jobsPerSecond: null
+  readonly fullFirst: null
+  readonly p95Ms: null
+  /** The share of the jobs that failed, from 0 to 1. */
+  readonly failed: number
 }
 
 export interface CapacityTable {

@@ -13,18 +13,11 @@ import {
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
 import { rounded } from '../measuring/row.ts'
 import { tabulateCapacity } from './capacity-text.ts'
+import { formatLag, formatShare } from './figures.ts'
+import { labelMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
-import {
-  formatJobTime,
-  formatLag,
-  formatMs,
-  formatShare,
-  formatTables,
-  formatWholeMicros,
-  warnOfOverload,
-  warnOfStall,
-} from './tables.ts'
+import { formatJobTime, formatMs, formatTables, formatWholeMicros, warnOfOverload, warnOfStall } from './tables.ts'
 import { stateTradeOff } from './trade-off.ts'
 
 /**
@@ -53,7 +46,7 @@ export function summarizeForwarding(result: Forwarding, isVerbose: boolean, styl
     firstRead === undefined || isVerbose
       ? ["Live clusters of fourtwelve on this machine; these are not Vault's figures."]
       : describeJobs(firstRead, lacksCpu)
-  const sentence = capacity === undefined ? firstRead && quoteLongestLag(firstRead) : stateTradeOff(capacity).conclusion
+  const sentence = capacity === undefined ? firstRead && quoteLongestLag(firstRead) : concludeFromModel(capacity)
   const answer = sentence === undefined ? formatLabeled(others, style) : wrap(sentence)
   const second =
     capacity === undefined
@@ -70,6 +63,9 @@ export function summarizeForwarding(result: Forwarding, isVerbose: boolean, styl
   }
 }
 
+const concludeFromModel = (capacity: CapacityTable): string =>
+  `${stateTradeOff(capacity).conclusion} These figures come from the model, not from a live cluster. For other jobs, run fourtwelve compare FILE.`
+
 const describeJobs = ({ jobs, rate, standbys }: FirstRead, lacksCpu: boolean): Section => [
   `Live fourtwelve (not Vault): ${count(standbys, 'standby')}, ${count(jobs, 'job')} a cell, ${rounded(rate)} a second`,
   `Median time of a job (create a token, read with it)${lacksCpu ? '' : ", and the active node's CPU"}`,
@@ -77,7 +73,7 @@ const describeJobs = ({ jobs, rate, standbys }: FirstRead, lacksCpu: boolean): S
 
 const describeModel = ({ reads, cores, lagMs }: CapacityTable): Section => [
   `Model with Vault's CPU times: ${count(cores, 'core')}, lag ${formatLag(lagMs)}, a login and ${count(reads, 'read')} a job`,
-  'Time of a job, the most jobs a second, and which node is full first',
+  'Time of a job, and the most jobs a second',
 ]
 
 function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
@@ -95,7 +91,7 @@ function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   const lines = [...new Set(rows.map(({ mitigation }) => mitigation))].map((name) => {
     const own = rows.filter(({ mitigation }) => mitigation === name)
     const cpu = formatWholeMicros(own.at(-1)?.activeCpuMicros ?? null)
-    return { cells: [{ text: name }, ...own.map((row) => showJob(row, style)), { text: cpu }] }
+    return { cells: [{ text: labelMitigation(name) }, ...own.map((row) => showJob(row, style)), { text: cpu }] }
   })
   return textTable(columns, lines, { style })
 }

@@ -6,7 +6,9 @@ import { CONNECTIONS } from '../measuring/load.ts'
 import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { formatCapacity } from './capacity-text.ts'
+import { formatLag, formatShare } from './figures.ts'
 import { explainGap } from './gaps.ts'
+import { labelMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, LoadRow, RequestRow, TokenRow } from './result.ts'
 
@@ -15,17 +17,6 @@ export const warnOfOverload = (rows: readonly FirstReadRow[]): readonly string[]
 
 export const warnOfStall = (rows: readonly LoadRow[]): readonly string[] =>
   rows.some((row) => row.hasStalled) ? [STALL_WARNING] : []
-
-export const formatLag = (ms: number): string => (ms === 0 ? '0' : ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
-
-/**
- * Formats a share as a percentage. A share close to 0 or 1 is shown as `<1%` or `>99%`, so that rounding never suggests
- * none or all.
- */
-export function formatShare(share: number): string {
-  if (share > 0 && share < 0.01) return '<1%'
-  return share > 0.99 && share < 1 ? '>99%' : `${Math.round(100 * share)}%`
-}
 
 /**
  * Formats a job's time in milliseconds, with one decimal below 10 ms and none above, or as `never` for null. More
@@ -84,7 +75,7 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
       'Times are in ms, and "never" means that too many jobs failed. "sim" is the p50 of the same jobs in a ' +
       "simulation, with the letter of a note if the two differ. The 412s and the active node's CPU time are averages for one job.",
     columns: {
-      '': ({ mitigation }) => mitigation,
+      '': ({ mitigation }) => labelMitigation(mitigation),
       p50: ({ p50Ms }) => formatJobTime(p50Ms),
       [appendMarks('sim', '')]: (row) => appendMarks(formatJobTime(row.simulated.p50Ms), listMarks(row)),
       p99: ({ p99Ms }) => formatJobTime(p99Ms),

@@ -1,12 +1,13 @@
 /**
  * States the result of the table `capacity` in words, for the terminal, the chart and the README. Each mitigation is
- * compared with the Go client's retries on the largest cluster.
+ * compared with the Go client's retries on the largest cluster. If those retries fail jobs, the figures stand alone.
  */
 
 import { count } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
 import { findGroup, formatTime } from './capacity-text.ts'
-import type { CapacityRow, CapacityTable } from './result.ts'
+import { formatLag, formatShare } from './figures.ts'
+import type { CapacityRow, CapacityTable, WorkingRow } from './result.ts'
 
 export interface TradeOff {
   /** Compares `allow_forwarding_via_token` with retries, in one line. */
@@ -32,23 +33,46 @@ function describeRatio(ratio: number, { lower, equal, higher }: Comparatives): s
   return `${percent}% ${ratio < 1 ? lower : higher}`
 }
 
+/** Returns a row that no lag can fail, because its requests are forwarded or need no stored token. */
+function findWorkingRow(table: CapacityTable, name: string): WorkingRow {
+  const row = findGroup(table, name).largest
+  if (row.jobsPerSecond === null) throw new Error(`jobs fail with ${name} in the table capacity`)
+  return row
+}
+
+const quoteRate = (row: WorkingRow): string => rounded(row.jobsPerSecond)
+
+const describeFastRetry = (row: CapacityRow): string =>
+  `With the shorter waits of fast-retry, ${row.p95Ms === null ? `${formatShare(row.failed)} of the jobs fail` : `the p95 is ${formatTime(row)}`}.`
+
 export function stateTradeOff(table: CapacityTable): TradeOff {
   const retries = findGroup(table, 'go').largest
-  const quickRetries = findGroup(table, 'fast-retry').largest
-  const newTokens = findGroup(table, 'new-token-forwarding').largest
-  const everyRequest = findGroup(table, 'disable-performance-standby').largest
-  const batch = findGroup(table, 'batch').largest
-  const time = describeRatio(newTokens.p95Ms / retries.p95Ms, TIME)
-  const compareRate = (row: CapacityRow): string => describeRatio(row.jobsPerSecond / retries.jobsPerSecond, JOBS)
-  const quoteRate = (row: CapacityRow): string => rounded(row.jobsPerSecond)
+  const fastRetry = describeFastRetry(findGroup(table, 'fast-retry').largest)
+  const newTokens = findWorkingRow(table, 'new-token-forwarding')
+  const everyRequest = findWorkingRow(table, 'disable-performance-standby')
+  const batch = findWorkingRow(table, 'batch')
   const standbys = count(retries.standbys, 'standby')
+  const cluster = `${standbys} that ${retries.standbys === 1 ? 'lags' : 'lag'} by ${formatLag(table.lagMs)}`
+  if (retries.jobsPerSecond === null) {
+    const failed = `${formatShare(retries.failed)} of the jobs`
+    const others = `Forwarding every request allows ${quoteRate(everyRequest)} jobs a second, and batch tokens ${quoteRate(batch)}`
+    return {
+      title: `Go's retries fail ${failed}; allow_forwarding_via_token allows ${quoteRate(newTokens)} jobs/s`,
+      subtitle: `${others}, all with ${standbys}.`,
+      conclusion:
+        `The Go client's retries fail ${failed}, with ${cluster}. With allow_forwarding_via_token, none fails, ` +
+        `the p95 is ${formatTime(newTokens)}, and ${quoteRate(newTokens)} jobs a second are possible. ${others}. ${fastRetry}`,
+    }
+  }
+  const time = describeRatio(newTokens.p95Ms / retries.p95Ms, TIME)
+  const compareRate = (row: WorkingRow): string => describeRatio(row.jobsPerSecond / retries.jobsPerSecond, JOBS)
   const sentences = [
     `Compared with the Go client's retries, allow_forwarding_via_token takes ${time} ` +
       `(${formatTime(newTokens)} against ${formatTime(retries)}, p95), and allows ${compareRate(newTokens)} a second ` +
-      `(${quoteRate(newTokens)} against ${quoteRate(retries)}), with ${standbys} that lag by ${table.lagMs} ms.`,
+      `(${quoteRate(newTokens)} against ${quoteRate(retries)}), with ${cluster}.`,
     `Against those retries, forwarding every request allows ${compareRate(everyRequest)} (${quoteRate(everyRequest)} a second), ` +
       `and batch tokens allow ${compareRate(batch)} (${quoteRate(batch)}).`,
-    `With the shorter waits of fast-retry, the p95 is ${formatTime(quickRetries)}.`,
+    fastRetry,
   ]
   return {
     title: `allow_forwarding_via_token against Go's retries: ${time}, ${compareRate(newTokens)}/s`,

@@ -24,6 +24,7 @@ const GIVEN = {
 
 /**
  * `file` has the keys of a scenario file. Its `given` is set to the secret `secret/data/app` and the role of `LOG_IN`.
+ * A job that fails skips its later requests, so the load is too low unless `totals.failed` is 0.
  */
 export function simulateLoad(file: object, name: string): { readonly totals: JobTotals; readonly workload: Workload } {
   const parsed = parseScenario(JSON.stringify({ ...file, given: GIVEN, crypto: 'fake' }), { file: 'load.yaml' })
@@ -33,6 +34,5 @@ export function simulateLoad(file: object, name: string): { readonly totals: Job
   const workload = tryMitigation(mitigation, parsed.scenario)
   if ('reason' in workload) throw new Error(`${name} does not apply: ${workload.reason}`)
   const totals = totalsOf(runWorkload(workload, { isLean: true }), workload)
-  if (totals.failed > 0) throw new Error(`${totals.failed} jobs fail with ${name}, so their load would be too low`)
   return { totals, workload }
 }
