@@ -4,10 +4,13 @@
  */
 
 import { inject } from 'vitest'
-import { WORKER_ENTRY } from '../packages/tools/test-cluster/dist/cluster/worker-entry.js'
+import { BALANCER_ENTRY, WORKER_ENTRY } from '../packages/tools/test-cluster/dist/cluster/worker-entry.js'
 
 // After a failed build in watch mode, no test may pass on the earlier code.
 if (inject('buildError')) throw new Error(inject('buildError') ?? '')
-if (inject('isBundled')) WORKER_ENTRY.href = new URL('../release/dist/node-worker.cjs', import.meta.url).href
+if (inject('isBundled')) {
+  WORKER_ENTRY.href = new URL('../release/dist/node-worker.cjs', import.meta.url).href
+  BALANCER_ENTRY.href = new URL('../release/dist/balancer-worker.cjs', import.meta.url).href
+}
 // With this variable, the nodes have a known bug instead (docs/development/testing.md#mutants).
 if (process.env['FOURTWELVE_MUTANT']) WORKER_ENTRY.href = new URL('./mutant-node-worker.js', import.meta.url).href

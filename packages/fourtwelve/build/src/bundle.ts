@@ -20,6 +20,7 @@ const ENTRIES = [
 
 /** The entry points that a live cluster starts. Each is bundled into one file, because it needs all of its code. */
 const NODE_WORKER = join(PACKAGES, 'tools/test-cluster/dist/cluster/node-worker.js')
+const BALANCER_WORKER = join(PACKAGES, 'tools/test-cluster/dist/cluster/balancer-worker.js')
 const READ_DISK = join(PACKAGES, 'runtimes/live/dist/setup/read-disk.js')
 
 /** `bench` starts its clusters with the command itself. */
@@ -36,7 +37,8 @@ const locateFiles: Plugin = {
       for (const [, path = ''] of code.matchAll(/new URL\('(\.[^']+\.js)', import\.meta\.url\)/g))
         if (
           path !== COMMAND &&
-          (dirname(path) !== '.' || ![...ENTRIES, NODE_WORKER, READ_DISK].includes(join(dirname(id), path)))
+          (dirname(path) !== '.' ||
+            ![...ENTRIES, NODE_WORKER, BALANCER_WORKER, READ_DISK].includes(join(dirname(id), path)))
         )
           throw new Error(`${id} loads ${path}: keep both in one folder, and add it to ENTRIES`)
       return code
@@ -157,6 +159,7 @@ export async function bundleAll(): Promise<string[]> {
     ...startQuickly,
   ])
   const ofNode = await bundle({ node: NODE_WORKER }, oneFile, startQuickly)
+  const ofBalancer = await bundle([BALANCER_WORKER], oneFile, startQuickly)
   const ofReader = await bundle([READ_DISK], oneFile, [withDependencies])
   await bundle([inStart('code-cache.js')], oneFile, [])
   await bundle([inStart('node-worker.js')], oneFile, [shareCodeCache('./code-cache.cjs')])
@@ -167,5 +170,12 @@ export async function bundleAll(): Promise<string[]> {
     oldSyntax,
   ])
   writeFileSync(join(TO, 'bin/package.json'), '{ "type": "commonjs" }\n')
-  return [...ofLibrary, ...ofCommands, ...ofNode, ...ofReader, join(ROOT, 'node_modules/ordered-binary/index.js')]
+  return [
+    ...ofLibrary,
+    ...ofCommands,
+    ...ofNode,
+    ...ofBalancer,
+    ...ofReader,
+    join(ROOT, 'node_modules/ordered-binary/index.js'),
+  ]
 }

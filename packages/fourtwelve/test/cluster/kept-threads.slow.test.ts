@@ -1,14 +1,15 @@
 /** A new cluster takes over the threads of a stopped one, and nothing else of it. */
 
+import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { startCluster } from 'fourtwelve'
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 
-/** Returns a list that collects the new threads. A changed variable keeps those of other tests from being used. */
-function watchThreads() {
-  vi.stubEnv('KEPT_THREADS_TEST', crypto.randomUUID())
+/** Returns a list that collects the new threads. The threads that other tests have left are ended first. */
+async function watchThreads() {
+  await endSpareThreads()
   const threads = []
   const add = (thread) => threads.push(thread)
   process.on('worker', add)
@@ -26,7 +27,7 @@ const send = (url: string, path: string, token = 'root', body?: object) =>
   })
 
 test('no data, port, connection or fault survives in the threads, which end when they stay unused', async () => {
-  const threads = watchThreads()
+  const threads = await watchThreads()
   const first = await startCluster({ rootToken: 'root', given: { secrets: { 'secret/data/old': { v: 1 } } } })
   const { auth } = await (await send(first.url, 'auth/token/create', 'root', { type: 'batch', policies: ['a'] })).json()
   const socket = connect(Number(new URL(first.url).port), '127.0.0.1').on('error', () => undefined)
@@ -57,13 +58,16 @@ test('no data, port, connection or fault survives in the threads, which end when
   await Promise.all(threads.map((thread) => once(thread, 'exit')))
 })
 
-test('a thread is not used again after the environment has changed, which can name a mutant', async () => {
-  const threads = watchThreads()
-  for (const value of ['a', 'a', 'b']) {
-    vi.stubEnv('ANY_VARIABLE', value)
-    await (await startCluster({ standbys: 0 })).stop()
+test('the threads of the nodes and the load balancer are used again after VAULT_ADDR has changed', async () => {
+  const threads = await watchThreads()
+  onTestFinished(() => void vi.unstubAllEnvs())
+  for (const balancer of ['plain', 'worst-case', 'perfstandbyok'] as const) {
+    await using cluster = await startCluster({ standbys: 0, balancer })
+    vi.stubEnv('VAULT_ADDR', cluster.url)
+    expect((await send(cluster.url, 'sys/health')).status).toBe(200)
   }
   expect(threads).toHaveLength(2)
+  await Promise.all([endSpareThreads(), ...threads.map((thread) => once(thread, 'exit'))])
 })
 
 test('a kept thread stays with its new cluster, which starts while the timers of node:test are faked', () => {
@@ -81,7 +85,7 @@ test('a kept thread stays with its new cluster, which starts while the timers of
 })
 
 test('a thread that still waits for keys ends with its cluster, and closes that connection', async () => {
-  const threads = watchThreads()
+  const threads = await watchThreads()
   const server = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   const cluster = await startCluster({ standbys: 0, rootToken: 'root' })

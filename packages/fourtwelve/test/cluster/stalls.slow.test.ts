@@ -63,16 +63,25 @@ test.skipIf(lacksOnWindows('signals'))('a secondary does not lose its primary in
   expect(await writing).toBe(200)
 })
 
-test('a health check waits for a thread that did not run, but not for a paused node', async () => {
+test.skipIf(lacksOnWindows('signals'))('a suspension does not count toward the timeout of a health check', async () => {
+  const { ready, child: server } = await serve({}, ...QUICK, '--standbys', '0', '--balancer', 'plain')
+  await send(`${ready.control}/pause`, { node: 'n0' })
+  server.kill('SIGSTOP')
+  await sleep(1_500)
+  const asking = send(`${ready.vault_addr}/v1/sys/health`)
+  server.kill('SIGCONT')
+  await sleep(50)
+  await send(`${ready.control}/resume`, { node: 'n0' })
+  expect((await asking).status).toBe(200)
+})
+
+test('a paused node fails its health check until it resumes, or the cluster is reset', async () => {
   await using cluster = await startCluster({ standbys: 0, balancer: 'plain' })
   const askHealth = () => fetch(`${cluster.url}/v1/sys/health`, { signal: AbortSignal.timeout(300) })
   await cluster.pause('n0')
-  // A check begins during this wait, and is still pending when the thread of the load balancer is blocked.
-  await sleep(300)
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200)
-  await sleep(0)
+  await expect.poll(async () => (await askHealth()).status, PATIENTLY).toBe(503)
   await cluster.resume('n0')
-  expect((await send(`${cluster.url}/v1/sys/health`)).status).toBe(200)
+  expect((await send(`${cluster.url}/v1/sys/health`)).status, 'right after the pause').toBe(200)
   await cluster.pause('n0')
   await expect.poll(async () => (await askHealth()).status, PATIENTLY).toBe(503)
   await cluster.reset()

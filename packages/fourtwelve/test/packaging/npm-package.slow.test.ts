@@ -1,7 +1,7 @@
 /** The packed npm package in an empty folder: command line, examples and types, on each supported version of Node.js. */
 
 import { EXIT } from 'fourtwelve/commands'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
@@ -26,7 +26,17 @@ beforeAll(async () => {
   await installPacked('vitest@4', 'jest@30', 'typescript@7', '@types/node', 'fast-check@3')
   for (const name of ['vitest.test.js', 'jest.test.cjs', 'node.test.mjs']) copyExample(name)
   await writePropertyTests()
+  writeTimerTests()
 }, COMMAND_MS_MAX)
+
+/** Writes a test for Jest and one for `node:test`. Each installs its fake timers before it loads the package. */
+function writeTimerTests(): void {
+  cpSync(new URL('../cluster/use-every-wait.cjs', import.meta.url), join(folder, 'use-every-wait.cjs'))
+  const use = "require('./use-every-wait.cjs')(require('fourtwelve').startCluster)"
+  writeFileSync(join(folder, 'jest-timers.cjs'), `jest.useFakeTimers(); test('waits', () => ${use}, 120_000)`)
+  const ofNode = `require('node:test')('waits', ({ mock }) => (mock.timers.enable(), ${use}))`
+  writeFileSync(join(folder, 'node-timers.cjs'), ofNode)
+}
 
 /**
  * The example of docs/guides/property-tests.md for each runner. Each has it once more, with a client that does not
@@ -94,6 +104,13 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
     expect(out).toMatch(expected)
     expect(out).not.toContain('open handle')
     expect(code).toBe(0)
+  })
+
+  test.each([
+    ['npx jest --testMatch "**/jest-timers.cjs"', /Tests: +1 passed, 1 total/],
+    ['node --test node-timers.cjs', /pass 1$/m],
+  ])('a cluster starts, waits and stops under fake timers: %s', async (line, expected) => {
+    expect(await run(line, path)).toEqual({ code: 0, out: expect.stringMatching(expected) })
   })
 
   test.each(

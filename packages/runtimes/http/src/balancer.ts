@@ -3,130 +3,78 @@
  * have been executed.
  */
 
-import { activeNode, type ClusterControl, type ClusterState, type NodeControlState } from '@fourtwelve/runtime-contract'
-import { DIALECTS, type Dialect } from '@fourtwelve/protocol'
-import { startHealthChecks, type HealthChecks } from './health-checks.ts'
+import { activeNode } from '@fourtwelve/runtime-contract'
 import { withNodePaths } from './node-paths.ts'
 import { createProxy, type Backend, type ProxyOptions } from './proxy.ts'
 import { isSealRequest, SealedNodeChooser, type SealedNode } from './sealed-nodes.ts'
 import { errorResponse } from './server/http-response.ts'
-import type { HttpRequest } from './server/request-reader.ts'
-import { chooseWorstNode, listRunningNodes } from './worst-case.ts'
+import type { HttpServer } from './server/http-server.ts'
+import { chooseWorstNode, type RankedNode } from './worst-case.ts'
 
-type Control = Pick<ClusterControl, 'state'>
+export type { Backend }
+export type Balancer = HttpServer
 
-interface FrontOptions extends Pick<ProxyOptions, 'tls'> {
+export interface BalancedNode extends Backend, RankedNode {
+  /** The status of the node's health check, or null if the check gets no response. */
+  readonly health: number | null
+}
+
+export interface BalancerOptions extends Pick<ProxyOptions, 'tls'> {
+  /** Returns the current state of the nodes of one cluster. It is called for each request. */
+  readonly readNodes: () => readonly BalancedNode[]
   /** The nodes that a request can choose by its path, as in `/n1/v1/sys/health`. */
   readonly nodePaths?: readonly Backend[] | undefined
 }
 
-export interface BalancerOptions extends FrontOptions {
-  readonly backends: readonly Backend[]
-  /** Provides the Raft leader of a sealed cluster, which no health check shows. */
-  readonly control?: Control
-  /** Whether the health check accepts standbys that serve reads. */
-  readonly perfStandbyOk: boolean
-  /** The dialect determines the name of the health check's parameter for `perfStandbyOk`. The default is Vault. */
-  readonly dialect?: Dialect
-  /** Returns a time that stands still while the thread of any node is stalled. */
-  readonly readRunningTime: () => number
-}
-
-export interface Balancer {
-  /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
-  listen(port: number, host: string): Promise<number>
-  /** Checks the health of every node at once. A load balancer without health checks lacks this method. */
-  refresh?(): Promise<void>
-  close(): Promise<void>
-}
-
-/**
- * Round robin over the nodes whose sys/health returns 200. The plain check `/v1/sys/health` removes performance
- * standbys (473); `?perfstandbyok=true` keeps them. It checks every node once before it listens.
- */
+/** Creates a load balancer that does round robin over the nodes whose health check returns 200. */
 export function createBalancer(options: BalancerOptions): Balancer {
-  const { backends, control, perfStandbyOk, dialect = DIALECTS.vault } = options
-  const checks = startHealthChecks(
-    backends,
-    perfStandbyOk ? `/v1/sys/health?${dialect.standbyOk}=true` : '/v1/sys/health',
-    options.readRunningTime,
-  )
   let turn = 0
   const sealedChooser = new SealedNodeChooser()
-  const chooseHealthyNode = (): Backend | undefined => {
-    const healthy = checks.healthy()
+  return createFront(options, async (request, forward) => {
+    const nodes = options.readNodes()
+    const healthy = nodes.filter(({ health }) => health === HEALTH.healthy)
     sealedChooser.noteUnsealed(healthy)
-    return healthy[turn++ % Math.max(1, healthy.length)]
-  }
-  const chooseInOutage = async (request: HttpRequest): Promise<Backend | undefined> => {
-    // A client uses a node as soon as it has unsealed it, which is before the next periodic check.
-    await Promise.all(listSealedNodes(checks).map(checks.refresh))
-    const healthy = chooseHealthyNode()
-    const sealed = listSealedNodes(checks)
-    if (healthy !== undefined || sealed.length === 0 || !isSealRequest(request)) return healthy
-    return sealedChooser.choose(sealed, control === undefined ? null : activeNode((await readState(control)).nodes))
-  }
-  const proxy = createFront(options, async (request, forward) => {
-    const backend = chooseHealthyNode() ?? (await chooseInOutage(request))
-    return backend === undefined ? errorResponse(503, noHealthyNode(checks)) : forward(backend)
+    const backend =
+      healthy.length === 0 && isSealRequest(request)
+        ? sealedChooser.choose(listSealedNodes(nodes), activeNode(nodes))
+        : healthy[turn++ % Math.max(1, healthy.length)]
+    return backend === undefined ? errorResponse(503, noHealthyNode(nodes)) : forward(backend)
   })
-  return {
-    async listen(port, host) {
-      await checks.first
-      return proxy.listen(port, host)
-    },
-    async refresh() {
-      await Promise.all(backends.map(checks.refresh))
-    },
-    async close() {
-      checks.stop()
-      await proxy.close()
-    },
-  }
 }
 
-/**
- * Creates a load balancer that sends reads to the standby that is furthest behind. It asks the nodes for their state
- * before each request, because a health check does not show how far behind a node is.
- */
-export function createWorstCaseBalancer(control: Control, options: FrontOptions): Balancer {
+/** Creates a load balancer that ignores health checks, and sends reads to the standby that is furthest behind. */
+export function createWorstCaseBalancer(options: BalancerOptions): Balancer {
   const sealedChooser = new SealedNodeChooser()
-  const chooseInOutage = (state: ClusterState): Backend | undefined => {
-    const nodes = listRunningNodes(state).filter(({ paused }) => !paused)
+  const chooseInOutage = (all: readonly BalancedNode[]): Backend | undefined => {
+    const nodes = all.filter(({ running, paused }) => running && !paused)
     if (nodes.some((each) => each.role !== 'standby' && !isSealed(each))) return undefined
     const sealed = nodes.filter(isSealed).map((each) => ({ ...each, isInitialized: each.condition === 'sealed' }))
     return sealedChooser.choose(sealed, activeNode(nodes))
   }
   return createFront(options, async (request, forward) => {
-    const state = await readState(control)
-    sealedChooser.noteUnsealed(state.nodes.filter((each) => !isSealed(each)))
-    const sealed = isSealRequest(request) ? chooseInOutage(state) : undefined
-    const backend = sealed ?? chooseWorstNode(state, request)
+    const nodes = options.readNodes()
+    sealedChooser.noteUnsealed(nodes.filter((each) => !each.running || !isSealed(each)))
+    const sealed = isSealRequest(request) ? chooseInOutage(nodes) : undefined
+    const backend = sealed ?? chooseWorstNode(nodes, request)
     return backend === null ? errorResponse(503, 'no healthy node: none is running') : forward(backend)
   })
 }
 
-const readState = (control: Control): Promise<ClusterState> => new Promise((done) => control.state(done))
+const isSealed = ({ condition }: BalancedNode): boolean => condition === 'sealed' || condition === 'uninitialized'
 
-const isSealed = ({ condition }: NodeControlState): boolean => condition === 'sealed' || condition === 'uninitialized'
+const HEALTH = { healthy: 200, uninitialized: 501, sealed: 503 } as const
 
-const HEALTH = { uninitialized: 501, sealed: 503 } as const
+const listSealedNodes = (nodes: readonly BalancedNode[]): readonly SealedNode[] =>
+  nodes
+    .filter(({ health }) => health === HEALTH.uninitialized || health === HEALTH.sealed)
+    .map(({ node, address, health }) => ({ node, address, isInitialized: health === HEALTH.sealed }))
 
-const listSealedNodes = (checks: HealthChecks): readonly SealedNode[] =>
-  checks
-    .statuses()
-    .filter(({ status }) => status === HEALTH.uninitialized || status === HEALTH.sealed)
-    .map(({ node, address, status }) => ({ node, address, isInitialized: status === HEALTH.sealed }))
-
-const createFront = ({ tls, nodePaths }: FrontOptions, balance: ProxyOptions['handle']): Balancer =>
+const createFront = ({ tls, nodePaths }: BalancerOptions, balance: ProxyOptions['handle']): Balancer =>
   createProxy({
     tls,
     carriesWebSockets: true,
     handle: nodePaths === undefined ? balance : withNodePaths(balance, nodePaths),
   })
 
-const noHealthyNode = (checks: HealthChecks): string =>
-  `no healthy node: ${checks
-    .statuses()
-    .map(({ node, status }) => `${node} returned ${status ?? 'nothing'}`)
-    .join(', ')}`
+const noHealthyNode = (nodes: readonly BalancedNode[]): string =>
+  `no healthy node: ${nodes.map(({ node, health }) => `${node} returned ${health ?? 'nothing'}`).join(', ')}`

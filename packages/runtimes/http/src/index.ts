@@ -1,11 +1,10 @@
 /**
- * This package serves Vault's HTTP API for a node, and provides the load balancer and the control API. The HTTP client
- * has its own entry point, `@fourtwelve/http/transport`, so that servers do not have to load it.
+ * This package serves Vault's HTTP API for a node, and provides the control API. The load balancer and the HTTP client
+ * have their own entry points, `@fourtwelve/http/balancer` and `/transport`, so that a thread loads only what it runs.
  */
 
 export { DEFAULT_LIMITS, type VaultServerOptions } from './server/options.ts'
 export { configureVaultServer, createVaultServer, listNodeHeaders } from './server/vault-server.ts'
-export { createBalancer, createWorstCaseBalancer, type Balancer } from './balancer.ts'
 export { parseCommands } from './control/commands.ts'
 export { createControlServer, formatRejection } from './control/server.ts'
 export { explainNoActiveNode, statusJson } from './control/status.ts'
@@ -18,4 +17,4 @@ export { readVaultHeaders } from './server/request-headers.ts'
 export { API_PREFIX, readTarget } from './server/request-target.ts'
 export type { HttpRequest } from './server/request-reader.ts'
 export { CERTIFICATE_HEADER, debugHeaders, parseDebugHeaders } from './wire/debug-headers.ts'
-export { chooseWorstNode } from './worst-case.ts'
+export { chooseWorstNode, listRankedNodes } from './worst-case.ts'

@@ -8,7 +8,7 @@ import type { JsonObject } from '@fourtwelve/protocol'
 import { request as plainRequest, type IncomingMessage, type RequestOptions } from 'node:http'
 import { request as tlsRequest } from 'node:https'
 
-type Options = Pick<RequestOptions, 'method' | 'headers' | 'timeout' | 'signal'>
+type Options = Pick<RequestOptions, 'method' | 'headers' | 'timeout'>
 
 /**
  * Sends one request, and resolves with its response. It always opens a new connection, because an existing one may

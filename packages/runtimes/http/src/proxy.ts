@@ -102,8 +102,9 @@ function forward(
   { node, address }: Backend,
   agents: Agents,
 ): void {
-  const { hostname, port, protocol } = new URL(address)
+  const { host, hostname, port, protocol } = new URL(address)
   const { agent, request: send } = agents[protocol === 'https:' ? 'https:' : 'http:']
+  const passed = endToEnd(headers)
   const options: RequestOptions = {
     agent,
     hostname,
@@ -111,7 +112,9 @@ function forward(
     method,
     path: target,
     headers: [
-      ...endToEnd(headers),
+      ...passed,
+      // A request of HTTP/1.0 may lack this header, which HTTP/1.1 requires.
+      ...(passed.some((name, at) => at % 2 === 0 && name.toLowerCase() === 'host') ? [] : ['Host', host]),
       ...(isWebSocket ? UPGRADE_HEADERS : []),
       'Content-Length',
       String(body.length),

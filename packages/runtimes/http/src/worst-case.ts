@@ -10,30 +10,37 @@ import type { HttpRequest } from './server/request-reader.ts'
 /** Scripts wait until this path returns 200, which by default it does only on the active node. */
 const HEALTH_CHECK = /^\/v1\/sys\/health(?:\?|$)/
 
+/** The fields by which a node is chosen. */
+export interface RankedNode extends Pick<
+  NodeControlState,
+  'node' | 'running' | 'paused' | 'condition' | 'role' | 'term' | 'applied'
+> {
+  /** Whether a hold is in effect on a link to the node. */
+  readonly held: boolean
+}
+
 /** Lists only nodes of the first cluster, because a service token works only in its own cluster. */
-export function listRunningNodes({ nodes }: ClusterState): readonly NodeControlState[] {
+export function listRankedNodes({ nodes, links }: ClusterState): readonly RankedNode[] {
   const [first] = nodes
-  return nodes.filter(
-    ({ node, running }) => running && first !== undefined && clusterOf(node) === clusterOf(first.node),
-  )
+  return nodes
+    .filter(({ node }) => first !== undefined && clusterOf(node) === clusterOf(first.node))
+    .map((each) => ({ ...each, held: links.some(({ link, held }) => held && linkEnds(link)[1] === each.node) }))
 }
 
 /**
  * Prefers the active node for a write or a health check, and otherwise the performance standby that is furthest behind.
  */
-export function chooseWorstNode(
-  state: ClusterState,
+export function chooseWorstNode<Node extends RankedNode>(
+  nodes: readonly Node[],
   { method, target }: Pick<HttpRequest, 'method' | 'target'>,
-): NodeControlState | null {
-  const running = listRunningNodes(state)
+): Node | null {
+  const running = nodes.filter((each) => each.running)
   const leader = activeNode(running)
   const active = running.find(({ node }) => node === leader)
-  const isHeld = ({ node }: NodeControlState): number =>
-    Number(state.links.some(({ link, held }) => held && linkEnds(link)[1] === node))
   // If two standbys are equally far behind, prefer one that is held, because it will not catch up.
   const [standby] = running
     .filter((each) => each.role === 'performance-standby' && !each.paused && each.condition === 'normal')
-    .toSorted((a, b) => (a.applied ?? 0) - (b.applied ?? 0) || isHeld(b) - isHeld(a))
+    .toSorted((a, b) => (a.applied ?? 0) - (b.applied ?? 0) || Number(b.held) - Number(a.held))
   const prefersStandby = isReadMethod(method) && !HEALTH_CHECK.test(target)
   return (prefersStandby ? (standby ?? active) : (active ?? standby)) ?? running[0] ?? null
 }

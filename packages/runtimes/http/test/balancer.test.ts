@@ -1,9 +1,8 @@
-import { createBalancer, type Balancer } from '@fourtwelve/http'
+import { createBalancer } from '@fourtwelve/http/balancer'
 import { nodeId } from '@fourtwelve/protocol'
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
-import { until } from '../../../../test/kit/waiting.ts'
 
 /** A node with the health that a test sets. It records its requests. */
 interface Backend {
@@ -25,10 +24,7 @@ async function backend(name: string, health: number): Promise<Backend> {
     return JSON.stringify({ name, method, url, rawHeaders, body: Buffer.concat(chunks).toString() })
   }
   const server = createServer((request, response) => {
-    if (request.url?.startsWith('/v1/sys/health') === true) {
-      const status = own.health === 473 && request.url.includes('perfstandbyok=true') ? 200 : own.health
-      return void response.writeHead(status).end()
-    }
+    if (request.url?.startsWith('/v1/sys/health') === true) return void response.writeHead(own.health).end()
     if (request.url === '/cut') return void request.socket.destroy()
     void echo(request).then((text) => response.writeHead(200, ['Set-Cookie', 'a=1', 'Set-Cookie', 'b=2']).end(text))
   })
@@ -43,11 +39,9 @@ async function backend(name: string, health: number): Promise<Backend> {
   return own
 }
 
-async function balance(backends: readonly Backend[], perfStandbyOk: boolean): Promise<string> {
-  const balancer: Balancer = createBalancer({
-    readRunningTime: () => performance.now(),
-    backends: backends.map(({ address }, at) => ({ node: nodeId(at), address })),
-    perfStandbyOk,
+async function balance(backends: readonly Backend[]): Promise<string> {
+  const balancer = createBalancer({
+    readNodes: () => backends.map(({ address, health }, at) => ({ node: nodeId(at), address, health })),
   })
   open.push(() => balancer.close())
   return `http://127.0.0.1:${await balancer.listen(0, '127.0.0.1')}`
@@ -60,27 +54,27 @@ const names = async (url: string, count: number): Promise<string[]> => {
 }
 
 describe('a load balancer', () => {
-  test('sends everything to the active node if it checks plain sys/health', async () => {
-    const url = await balance([await backend('n0', 200), await backend('n1', 473)], false)
+  test('sends everything to the only node whose health check returns 200', async () => {
+    const url = await balance([await backend('n0', 200), await backend('n1', 473)])
     expect(await names(url, 4)).toEqual(['n0', 'n0', 'n0', 'n0'])
   })
 
-  test('includes performance standbys if it checks with perfstandbyok', async () => {
-    const url = await balance([await backend('n0', 200), await backend('n1', 473), await backend('n2', 429)], true)
+  test('takes turns among the healthy nodes', async () => {
+    const url = await balance([await backend('n0', 200), await backend('n1', 200), await backend('n2', 429)])
     expect(await names(url, 4)).toEqual(['n0', 'n1', 'n0', 'n1'])
   })
 
   test('removes an unhealthy node, and adds it again', async () => {
     const [n0, n1] = [await backend('n0', 200), await backend('n1', 200)]
-    const url = await balance([n0, n1], false)
+    const url = await balance([n0, n1])
     n1.health = 503
-    await until(async () => !(await names(url, 2)).includes('n1'))
+    expect(await names(url, 2)).not.toContain('n1')
     n1.health = 200
-    await until(async () => (await names(url, 2)).includes('n1'))
+    expect(await names(url, 2)).toContain('n1')
   })
 
   test('returns 503 with the status of each node if none is healthy', async () => {
-    const url = await balance([await backend('n0', 503), await backend('n1', 473)], false)
+    const url = await balance([await backend('n0', 503), await backend('n1', 473)])
     const reply = await fetch(`${url}/v1/secret/data/a`)
     expect(reply.status).toBe(503)
     expect(await reply.json()).toEqual({ errors: ['no healthy node: n0 returned 503, n1 returned 473'] })
@@ -88,11 +82,11 @@ describe('a load balancer', () => {
 
   test('passes status, init and unseal to one sealed node, and uses it as soon as it is unsealed', async () => {
     const [n0, n1] = [await backend('n0', 429), await backend('n1', 501)]
-    const url = await balance([n0, n1, await backend('n2', 501)], false)
+    const url = await balance([n0, n1, await backend('n2', 501)])
     expect((await fetch(`${url}/v1/sys/health`)).status).toBe(501)
     expect(await names(`${url}/v1/sys/init`, 2)).toEqual(['n1', 'n1'])
     n0.health = n1.health = 503
-    await until(async () => (await (await fetch(`${url}/v1/sys/mounts`)).text()).includes('n0 returned 503'))
+    expect(await (await fetch(`${url}/v1/sys/mounts`)).text()).toContain('n0 returned 503')
     for (const path of ['unseal', 'seal-status', 'leader'])
       expect(await names(`${url}/v1/sys/${path}`, 2)).toEqual(['n1', 'n1'])
     n1.health = 429
@@ -102,18 +96,18 @@ describe('a load balancer', () => {
   })
 
   test('returns 503 for status, init and unseal in an outage without a sealed node', async () => {
-    const url = await balance([await backend('n0', 429), await backend('n1', 474)], true)
+    const url = await balance([await backend('n0', 429), await backend('n1', 474)])
     for (const path of ['seal-status', 'health', 'leader', 'init', 'unseal'])
       expect((await fetch(`${url}/v1/sys/${path}`)).status).toBe(503)
   })
 
   test('returns 502 if the node closes the connection, and tries no other node', async () => {
-    const url = await balance([await backend('n0', 200)], false)
+    const url = await balance([await backend('n0', 200)])
     expect((await fetch(`${url}/cut`)).status).toBe(502)
   })
 
   test('forwards method, path, headers and bodies unchanged in both directions', async () => {
-    const url = await balance([await backend('n0', 200)], false)
+    const url = await balance([await backend('n0', 200)])
     const reply = await fetch(`${url}/v1/a%2Fb?list=true`, {
       method: 'POST',
       body: '{"x":1}',
@@ -131,9 +125,18 @@ describe('a load balancer', () => {
     ])
   })
 
+  test('adds a Host header to a request of HTTP/1.0 that has none', async () => {
+    const n0 = await backend('n0', 200)
+    const socket = connect(Number(new URL(await balance([n0])).port), '127.0.0.1')
+    socket.write('GET /v1/sys/leader HTTP/1.0\r\n\r\n')
+    const response = Buffer.concat(await socket.toArray()).toString()
+    expect(response).toMatch(/^HTTP\/1\.1 200 /)
+    expect(response).toContain(`"Host","${new URL(n0.address).host}"`)
+  })
+
   test('forwards LIST, and adds no body to a request without one', async () => {
     const n0 = await backend('n0', 200)
-    const url = await balance([n0], false)
+    const url = await balance([n0])
     // This server has no rewriter for LIST, so the test looks for the method in the bytes.
     const received = new Promise<string>((resolve) => {
       n0.server.on('clientError', (error: Error & { rawPacket?: Buffer }) => resolve(String(error.rawPacket)))

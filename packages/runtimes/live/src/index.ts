@@ -10,4 +10,5 @@ export { CLUSTER_FAULTS, type ClusterFaultName, type NodeFault } from './node/no
 export type { LiveStatus, NodeCommand } from './node/node-commands.ts'
 export type { StorageMode } from './storage/node-storage.ts'
 export type { NodeThreadData } from './threads/node-thread.ts'
+export type { DiskOrder } from './threads/write-disks.ts'
 export { createRealCrypto, generateKeys, type ClusterKeys } from './machine/real-crypto.ts'

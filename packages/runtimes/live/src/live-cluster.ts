@@ -31,6 +31,7 @@ import { createGroups, groupSetup, openGroups, type RaftGroup } from './raft-gro
 import { discardStagedDisks, stageDisks } from './setup/staged-disks.ts'
 import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
+import { writeDisks } from './threads/write-disks.ts'
 import { createRunningTime, readRunningTime } from './machine/running-time.ts'
 import { clockFrom, createSharedClock } from './machine/wall-clock.ts'
 
@@ -95,11 +96,13 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
    */
   const stageGroup = async (group: RaftGroup): Promise<void> => {
     if (folder === null || options.isTemporary === true) return
-    const { initDisk } = await import('./setup/node-disk.ts')
     const identities = groups.map(({ identity }) => identity)
-    await stageDisks(folder, nodes, identities, async (staging) => {
-      for (const id of group.nodes) await initDisk({ ...setupOf(id, [group]), folder: nodeDir(staging, id) }, clock)
-    })
+    await stageDisks(folder, nodes, identities, (staging) =>
+      writeDisks(
+        options.entry,
+        group.nodes.map((id) => ({ ...setupOf(id, [group]), folder: nodeDir(staging, id) })),
+      ),
+    )
   }
 
   let stopped: Promise<void> | null = null
@@ -173,11 +176,10 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         // Write new disks for the nodes that could not start or be reset, so that they have the new log after a
         // restart.
         clearClusterDir(folder, notRunning())
-        // The module is imported on demand, because this case is rare.
-        if (notRunning().length > 0) {
-          const { initDisk } = await import('./setup/node-disk.ts')
-          for (const id of notRunning()) await initDisk(setupOf(id), clock)
-        }
+        await writeDisks(
+          options.entry,
+          notRunning().map((id) => setupOf(id)),
+        )
         saveClusters()
       }
     } finally {
@@ -239,7 +241,6 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       return groups.flatMap((group) => group.created?.records ?? [])
     },
     clock,
-    readRunningTime: () => readRunningTime(runningTime),
     detailsOf: (id) => threads.of(id).details,
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),

@@ -26,8 +26,6 @@ export interface LiveCluster {
    */
   readonly bootstrapRecords: readonly HistoryRecord[]
   readonly clock: Clock
-  /** Returns a time that stands still while the thread of any node is stalled. */
-  readonly readRunningTime: Clock
   /** Returns the value that the node's thread passed to `NodeHost.ready`. */
   detailsOf(node: NodeId): unknown
   /** Returns null if the node is not running, or exits before it replies. */

@@ -2,6 +2,7 @@
 
 import type { Topology } from '@fourtwelve/runtime-contract'
 import type { HistoryRecord, NodeId, ServedReply, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
+import type { SharedState } from './machine/shared-state.ts'
 import type { NodeSetup } from './setup/node-setup.ts'
 import type { StorageMode } from './storage/node-storage.ts'
 
@@ -34,6 +35,8 @@ export interface LiveOptions {
   readonly entry: URL
   /** Returns additional data that is sent to a node's thread together with its setup. */
   readonly extra: (node: NodeId) => unknown
+  /** The memory in which nodes publish their state for a load balancer. A node without an entry publishes nothing. */
+  readonly sharedStates?: ReadonlyMap<NodeId, SharedState>
   readonly recording: NodeSetup['recording']
   /**
    * Receives a batch of history records, usually from one node. `isCut` is true if that node has dropped earlier

@@ -68,6 +68,7 @@ export function groupSetup(
     checkpointEvery: options.checkpointEvery ?? null,
     bootstrapRow: created?.row ?? null,
     recording: options.recording,
+    sharedState: options.sharedStates?.get(id),
   }
 }
 

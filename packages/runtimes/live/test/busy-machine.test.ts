@@ -2,12 +2,19 @@
 
 import { UserError } from '@fourtwelve/text'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { realTime } from '../dist/machine/real-time.js'
 import { createRunningTime } from '../dist/machine/running-time.js'
 import { startNodeThread } from '../dist/threads/node-thread.js'
 import { createNodeThreads } from '../dist/threads/node-threads.js'
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
-afterEach(() => void vi.useRealTimers())
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  vi.spyOn(realTime, 'after').mockImplementation((ms, onTimeout) => {
+    const timer = setTimeout(onTimeout, ms)
+    return () => clearTimeout(timer)
+  })
+})
+afterEach(() => void vi.useRealTimers().restoreAllMocks())
 
 const ignore = () => undefined
 
@@ -22,7 +29,7 @@ test('a node may take a minute to start', async () => {
   vi.advanceTimersByTime(60_000)
   const thread = await started
   expect(thread.details).toBe(7)
-  vi.useRealTimers()
+  vi.useRealTimers().restoreAllMocks()
   await thread.kill()
 })
 

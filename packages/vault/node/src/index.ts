@@ -55,6 +55,7 @@ export { listStateParts, type StateLoader, type StatePart } from './state/load-s
 export { reportedRole } from './state/node-condition.ts'
 export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './state/node-state.ts'
 export type { Effect } from './state/turn.ts'
+export { createHealthCheck } from './sys/health.ts'
 export { step } from './step.ts'
 export { HEADERS_WITHOUT_EFFECT } from './response/field-warnings.ts'
 export { copyOf } from './state/compact-tokens.ts'

@@ -32,6 +32,8 @@ export interface ControlServerOptions {
   readonly writeRecord: (record: HistoryRecord) => string
   /** Renders the console as an HTML page. It is null if the server has no console. */
   readonly drawPage: ((status: ClusterStatus) => Promise<string>) | null
+  /** Waits for a later turn of the event loop. The default is `setImmediate`, which a test may have faked. */
+  readonly nextTurn?: () => Promise<void>
 }
 
 export interface ControlServer {
@@ -162,7 +164,8 @@ function sendPage(response: ServerResponse, html: string): void {
 }
 
 /** A history can have hundreds of thousands of lines, so it is written in slices, as fast as the client reads. */
-async function sendHistory(response: ServerResponse, { control, writeRecord }: ControlServerOptions): Promise<void> {
+async function sendHistory(response: ServerResponse, options: ControlServerOptions): Promise<void> {
+  const { control, writeRecord, nextTurn = () => new Promise((resolve) => setImmediate(resolve)) } = options
   const records = await new Promise<readonly HistoryRecord[]>((done) => control.history(done))
   response.writeHead(200, { 'Content-Type': 'application/x-ndjson', 'Cache-Control': 'no-store' })
   const closed = new Promise<void>((resolve) => response.once('close', resolve))
@@ -171,9 +174,7 @@ async function sendHistory(response: ServerResponse, { control, writeRecord }: C
       .slice(at, at + HISTORY_SLICE_LINES)
       .map((record) => `${writeRecord(addLegacyRecordFields(record))}\n`)
     const hasRoom = response.write(lines.join(''))
-    const next = new Promise<void>(
-      (resolve) => void (hasRoom ? setImmediate(resolve) : response.once('drain', resolve)),
-    )
+    const next = hasRoom ? nextTurn() : new Promise((resolve) => response.once('drain', resolve))
     await Promise.race([next, closed])
   }
   response.end()

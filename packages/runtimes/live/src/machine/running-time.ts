@@ -24,7 +24,7 @@ const NO_DEADLINE = Number.MAX_SAFE_INTEGER
  * A turn therefore counts as at most this share of an election timeout.
  */
 const TURN_SHARE = 1 / 16
-/** A turn never counts as longer than this, so that slow turns fail no health check under a long election timeout. */
+/** A turn never counts as longer than this, so that stalls end no other timeout under a long election timeout. */
 const TURN_MAX: Micros = milliseconds(100)
 
 /** One thread's access to the running time. */

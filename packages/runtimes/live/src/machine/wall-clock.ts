@@ -1,14 +1,14 @@
 /** Real time in microseconds since the Unix epoch. It never goes back, and all threads of a cluster agree on it. */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
+import { realTime } from './real-time.ts'
 import { createSharedNumbers, raiseShared, readShared, replaceShared } from './shared-numbers.ts'
 
 export type Clock = () => Micros
 
-const NANOS_PER_MICRO = 1000n
 const MICROS_PER_MS = 1000
 
-const sinceBoot = (): number => Number(process.hrtime.bigint() / NANOS_PER_MICRO)
+const readMonotonic = (): number => Math.floor(realTime.now() * MICROS_PER_MS)
 
 /** These are the positions in the shared memory of a clock. */
 const START_OFFSET = 0
@@ -20,14 +20,14 @@ const UNKNOWN = Number.MAX_SAFE_INTEGER
 const JUMP_MIN = 100 * MICROS_PER_MS
 
 /** Returns the difference between the time of day and the monotonic clock. A delay in between makes it too low. */
-const readEpochOffset = (): number => Date.now() * MICROS_PER_MS - sinceBoot()
+const readEpochOffset = (): number => Date.now() * MICROS_PER_MS - readMonotonic()
 
 /** Creates the shared memory of a clock that starts at `Date.now()` of this thread, even if a test has faked that. */
 export const createSharedClock = (): BigInt64Array => createSharedNumbers([Math.round(readEpochOffset()), UNKNOWN, 0])
 
 export function clockFrom(shared: BigInt64Array): Clock {
   const offset = readShared(shared, START_OFFSET)
-  return () => micros(sinceBoot() + offset + readShared(shared, JUMPED))
+  return () => micros(readMonotonic() + offset + readShared(shared, JUMPED))
 }
 
 /**

@@ -57,6 +57,8 @@ export interface LiveNodeDeps extends Pick<
   readonly recordEntries: Recorder['recordEntries']
   /** Is called when a hold ends because it has reached its `rejections` limit. */
   readonly onRelease: (link: LinkId) => void
+  /** This callback runs after each step, before the step's effects let anybody else see its result. */
+  readonly onStep?: (() => void) | undefined
 }
 
 /**
@@ -131,7 +133,9 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     const lostTime = moment.stalled - lastStep.stalled + snapshotPause.takePausedTime(moment)
     lastStep = moment
     if (lostTime > 0) postponeTimeouts(state.raft, micros(lostTime))
-    for (const effect of step(state, event, micros(moment.now + skew), crypto, auditLog.prepare)) perform(effect)
+    const effects = step(state, event, micros(moment.now + skew), crypto, auditLog.prepare)
+    deps.onStep?.()
+    for (const effect of effects) perform(effect)
   }
 
   function awaitKeys(event: NodeEvent): void {
@@ -304,6 +308,8 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       startTogether(state, micros(at + lastStep.stalled), crypto)
       resume()
     },
+    steppedAt: () => lastStep.now,
+    isPaused: () => paused !== null,
     pause() {
       paused ??= []
     },

@@ -20,7 +20,8 @@ import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import { injectIntoNode } from './node-faults.ts'
 import { createNodeLinks } from './node-links.ts'
 import { createRecorder, type Recorder } from './recorder.ts'
-import { diskWriteError, loadNode } from '../setup/node-disk.ts'
+import { createStatePublisher } from './state-publisher.ts'
+import { diskWriteError, initDisk, loadNode } from '../setup/node-disk.ts'
 import type { LiveStatus, NodeCommand, NodeReport, NumberedCommand } from './node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
@@ -75,6 +76,14 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   }
   process.on('unhandledRejection', throwRejection)
   const links = createNodeLinks(current)
+  const publisher =
+    setup.sharedState && createStatePublisher(setup.sharedState, setup.config, current, stalls.readMoment)
+  // The thread reports its own end, because its parent may be the blocked thread of a test.
+  const withdraw = (): void => {
+    publisher?.stop()
+    stalls.stop()
+  }
+  process.on('exit', withdraw)
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
     const crypto = createRealCrypto(own.identity.keys)
@@ -95,7 +104,11 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       loadedAt,
       record: recorder.record,
       recordEntries: recorder.recordEntries,
-      onRelease: (link) => report({ kind: 'released', link }),
+      onRelease(link) {
+        publisher?.publish()
+        report({ kind: 'released', link })
+      },
+      onStep: publisher?.publish,
     })
     for (const peer of state.raft.peers.keys()) if (!links.isJoined(peer)) created.disconnected(peer)
     return created
@@ -111,13 +124,13 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   let hooks: StopHooks | null = null
   const stop = async (): Promise<void> => {
     current().stop('the cluster stops')
-    stalls.stop()
+    withdraw()
     links.leaveAll()
     await Promise.all([storage.close(), hooks?.close()])
     recorder.discard()
     if (!(await becomesIdle())) process.exit()
     port.off('message', receive)
-    process.off('unhandledRejection', throwRejection)
+    process.off('unhandledRejection', throwRejection).off('exit', withdraw)
     hooks?.onVacant()
   }
 
@@ -166,7 +179,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         begin(command.setup)
         return
       case 'die':
-        stalls.stop()
+        withdraw()
         recorder.flush()
         return process.exit()
       case 'stop':
@@ -179,6 +192,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   const receive = ({ order, what }: NumberedCommand): void => {
     queue = queue
       .then(() => execute(what))
+      .finally(publisher?.publish)
       .then(
         () => report({ kind: 'done', order, status: statusOf(current().state, what.kind === 'copy') }),
         (error: unknown) =>
@@ -195,9 +209,15 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       hooks = stopHooks
       port.on('message', receive)
       begin(setup)
+      publisher?.start()
       report({ kind: 'ready', details })
     },
   }
+}
+
+/** Initializes the disks of nodes that do not run, which is the other task of a node's thread. */
+export async function initDisks(setups: readonly NodeSetup[]): Promise<void> {
+  for (const setup of setups) await initDisk(setup, clockFrom(setup.sharedClock))
 }
 
 const statusOf = (state: NodeState, withCopy: boolean): LiveStatus => ({

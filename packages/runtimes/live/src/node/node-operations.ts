@@ -36,6 +36,9 @@ export interface LiveNode {
    * running time `at`.
    */
   start(at: Micros): void
+  /** Returns the monotonic time of the node's last step. */
+  steppedAt(): Micros
+  isPaused(): boolean
   /** Events wait until `resume`. */
   pause(): void
   resume(): void

@@ -6,6 +6,7 @@ import type { NodeOptions, OtherCluster } from '@fourtwelve/vault-node'
 import type { StorageMode } from '../storage/node-storage.ts'
 import type { ClusterKeys } from '../machine/real-crypto.ts'
 import type { RunningTimeShare } from '../machine/running-time.ts'
+import type { SharedState } from '../machine/shared-state.ts'
 
 export interface NodeSetup {
   readonly id: NodeId
@@ -49,6 +50,8 @@ export interface NodeSetup {
    * (`snapshot-pause.ts`).
    */
   readonly pauseTimes: BigInt64Array
+  /** The memory in which the node publishes its state, if a load balancer reads it. */
+  readonly sharedState?: SharedState | undefined
   readonly recording: Recording
 }
 

@@ -3,7 +3,9 @@
 import type { TransferListItem } from 'node:worker_threads'
 import type { HistoryRecord, LinkId } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
+import { realTime } from '../machine/real-time.ts'
 import { removeDeadline } from '../machine/running-time.ts'
+import { markStopped } from '../machine/shared-state.ts'
 import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { returnThread, takeThread } from './spare-threads.ts'
@@ -58,29 +60,30 @@ export async function startNodeThread(
   const end = (reason: string): void => {
     if (hasExited) return
     hasExited = true
+    // A thread that is terminated, or runs out of memory, cannot do this itself.
     removeDeadline(data.setup.runningTime)
+    if (data.setup.sharedState !== undefined) markStopped(data.setup.sharedState)
     for (const { reject } of pending.values()) reject(new NodeExited(reason))
     pending.clear()
     if (!isKilled) onExit(reason)
   }
 
   const details = await new Promise<unknown>((resolve, reject) => {
-    const timer = setTimeout(
-      () => fail(new UserError(`${data.setup.id} did not start within ${START_SECONDS_MAX} s. ${BUSY_MACHINE_HINT}`)),
-      START_SECONDS_MAX * 1000,
+    const cancelTimeout = realTime.after(START_SECONDS_MAX * 1000, () =>
+      fail(new UserError(`${data.setup.id} did not start within ${START_SECONDS_MAX} s. ${BUSY_MACHINE_HINT}`)),
     )
     let failure: Error | null = null
     // Terminate the thread before rejecting, because the caller has no handle to it and may open its disk next. Keep
     // the first error, because the resulting exit calls this function again.
     const fail = (error: Error): void => {
-      clearTimeout(timer)
+      cancelTimeout()
       failure ??= error
       void worker.terminate().finally(() => reject(failure))
     }
     worker.on('message', (report: NodeReport) => {
       switch (report.kind) {
         case 'ready':
-          clearTimeout(timer)
+          cancelTimeout()
           return resolve(report.details)
         case 'records':
           return observe(report.records, report.isCut)
@@ -115,7 +118,7 @@ export async function startNodeThread(
   async function kill(): Promise<void> {
     isKilled = true
     if (!hasExited) worker.postMessage({ order: ++commands, what: { kind: 'die' } satisfies NodeCommand })
-    await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, EXIT_TIMEOUT_MS).unref())])
+    await Promise.race([exited, realTime.sleep(EXIT_TIMEOUT_MS)])
     await worker.terminate()
     end(`${data.setup.id} was killed`)
   }

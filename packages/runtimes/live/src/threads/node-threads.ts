@@ -2,6 +2,7 @@
 
 import { MessageChannel } from 'node:worker_threads'
 import { term, type NodeId } from '@fourtwelve/protocol'
+import { realTime } from '../machine/real-time.ts'
 import type { LiveStatus, NodeCommand } from '../node/node-commands.ts'
 import { UserError } from '@fourtwelve/text'
 import { BUSY_MACHINE_HINT, NodeExited, type NodeThread } from './node-thread.ts'
@@ -101,7 +102,7 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
         const leaders = (await statuses(ids)).filter(({ role }) => role === 'active')
         const [first] = leaders.toSorted((a, b) => b.term - a.term)
         if (first !== undefined) return first.node
-        await new Promise((resolve) => setTimeout(resolve, LEADER_POLL_MS))
+        await realTime.sleep(LEADER_POLL_MS)
       }
       const hasMajority = ids.filter((id) => threads.has(id)).length > ids.length / 2
       const advice = hasMajority ? `. ${BUSY_MACHINE_HINT}` : ': a majority of the nodes must be running'
@@ -117,7 +118,7 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
         active !== undefined && active.committed < wanted && waited < COMMIT_WAIT_MS_MAX;
         waited += LEADER_POLL_MS
       ) {
-        await new Promise((resolve) => setTimeout(resolve, LEADER_POLL_MS))
+        await realTime.sleep(LEADER_POLL_MS)
         active = await findActive()
       }
     },

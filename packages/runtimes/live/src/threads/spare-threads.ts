@@ -3,36 +3,35 @@
  * takes most of the start of a cluster. An unused thread does not keep the process alive.
  */
 
-import { clearTimeout, setTimeout } from 'node:timers'
-import { Worker } from 'node:worker_threads'
+import { SHARE_ENV, Worker } from 'node:worker_threads'
+import { realTime } from '../machine/real-time.ts'
 
 export interface Thread {
   readonly worker: Worker
-  /** Describes the entry file and the environment with which the thread started. */
-  readonly origin: string
+  /** The URL of the thread's entry file. */
+  readonly entry: string
 }
 
-/** There are at most as many spare threads as a cluster can have nodes. */
+/** An entry file has at most as many spare threads as a cluster can have nodes. */
 const SPARES_MAX = 16
 /** How long the thread of a stopped node is kept. Under Jest, the threads of all test files would otherwise add up. */
 const IDLE_MS_MAX = 6_000
 const spares = new Set<Thread>()
 
-/** A thread has a copy of the environment, so it can replace a new thread only while that is unchanged. */
-const describeOrigin = (entry: URL): string => JSON.stringify([entry.href, process.env])
+const listSpares = (entry: string): readonly Thread[] => [...spares].filter((thread) => thread.entry === entry)
 
 /**
  * The thread does not inherit the process's flags, because `--import tsx` would slow it down and `--input-type` would
- * stop it.
+ * stop it. It shares the environment, so that a kept thread sees the same variables as a new one.
  */
 const startThread = (entry: URL): Thread => ({
-  worker: new Worker(entry, { execArgv: [] }),
-  origin: describeOrigin(entry),
+  worker: new Worker(entry, { execArgv: [], env: SHARE_ENV }),
+  entry: entry.href,
 })
 
 /** Starts threads for `takeThread`, until there are `count` of them or SPARES_MAX. */
 export function prepareThreads(entry: URL, count: number): void {
-  while (spares.size < Math.min(count, SPARES_MAX)) addSpare(startThread(entry))
+  while (listSpares(entry.href).length < Math.min(count, SPARES_MAX)) addSpare(startThread(entry))
 }
 
 function addSpare(thread: Thread): void {
@@ -47,10 +46,9 @@ function removeListeners({ worker }: Thread): void {
   for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event)
 }
 
-/** Returns a spare or new thread that runs `entry` and waits for the setup of a node. */
+/** Returns a spare or new thread that runs `entry` and waits for its setup. */
 export function takeThread(entry: URL): Thread {
-  const origin = describeOrigin(entry)
-  const spare = [...spares].find((thread) => thread.origin === origin)
+  const [spare] = listSpares(entry.href)
   if (spare === undefined) return startThread(entry)
   spares.delete(spare)
   removeListeners(spare)
@@ -58,17 +56,17 @@ export function takeThread(entry: URL): Thread {
   return spare
 }
 
-/** Takes back a thread whose node has stopped, and that waits for the setup of another node. */
+/** Takes back a thread that has finished its work, and waits for another setup. */
 export function returnThread(thread: Thread): void {
-  // Each return gets its own entry, so that the timer needs no clearing, which a test's fake timers would prevent.
+  // Each return gets its own entry, so that the timer of an earlier return cannot dismiss the thread.
   const spare = { ...thread }
   const dismiss = (): void => {
     if (spares.delete(spare)) spare.worker.postMessage(NOT_NEEDED)
   }
   removeListeners(spare)
   addSpare(spare)
-  setTimeout(dismiss, IDLE_MS_MAX).unref()
-  if (spares.size > SPARES_MAX) dismiss()
+  realTime.after(IDLE_MS_MAX, dismiss)
+  if (listSpares(spare.entry).length > SPARES_MAX) dismiss()
 }
 
 /** A spare thread that receives this instead of a setup must exit. */
@@ -89,9 +87,9 @@ export async function endSpareThreads(): Promise<void> {
 
 function waitForExit(worker: Worker): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => void worker.terminate(), EXIT_TIMEOUT_MS)
+    const cancelTimeout = realTime.after(EXIT_TIMEOUT_MS, () => void worker.terminate())
     worker.once('exit', () => {
-      clearTimeout(timer)
+      cancelTimeout()
       resolve()
     })
     worker.ref()

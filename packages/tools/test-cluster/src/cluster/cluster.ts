@@ -12,14 +12,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import zlib from 'node:zlib'
 import { CONTROL_HOST, nodesOfTopology, type ClusterControl, lagOfLink } from '@fourtwelve/runtime-contract'
-import {
-  createBalancer,
-  createControlServer,
-  createWorstCaseBalancer,
-  nodeAddressAt,
-  type Balancer,
-} from '@fourtwelve/http'
+import { createControlServer, nodeAddressAt, type Backend } from '@fourtwelve/http'
 import { startLiveCluster, type LiveCluster, type StorageMode } from '@fourtwelve/live'
+import { realTime } from '@fourtwelve/live/real-time'
+import { createSharedState, type SharedState } from '@fourtwelve/live/shared-state'
 import {
   clusterOf,
   dialectOf,
@@ -31,6 +27,8 @@ import {
 import { parseFaultParameters, type ServeConfig } from '@fourtwelve/scenario'
 import { checkGivenReplies, givenRequests } from '@fourtwelve/scenario/simulated'
 import { exactJson, systemError, UserError } from '@fourtwelve/text'
+import { startBalancerThread } from './balancer-thread.ts'
+import type { BalancerSetup } from './balancer-worker.ts'
 import { drawConsole } from './console-page.ts'
 import { KV_V1_REQUESTS } from './kv-v1.ts'
 import { createLiveControl } from './live-control.ts'
@@ -152,9 +150,15 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const inner: Record<NodeId, string> = Object.fromEntries(backends.map(({ node, address }) => [node, address]))
   const addresses = front === null ? inner : Object.fromEntries(nodes.map((node) => [node, nodeAddressAt(front, node)]))
 
+  // The load balancer's thread starts first, so that it loads its code while the nodes start.
+  const balancerThread = balancer === null ? null : startBalancerThread()
+  undo.push(() => balancerThread?.stop())
+  const balanced = listBalancedNodes(options, backends)
+  const sharedStates = new Map(balanced.map(({ node, shared }) => [node, shared]))
+
   const history = createLiveHistory(served.config, options.keepsHistory)
   const folder = dataDirFor(options, undo)
-  const cluster = await startNodes(options, { nodes, ports, addresses: inner, history, folder })
+  const cluster = await startNodes(options, { nodes, ports, addresses: inner, history, folder, sharedStates })
   undo.push(() => cluster.stop())
   // The records are collected first, because a cluster from a data directory has already made some.
   await cluster.collectRecords()
@@ -171,7 +175,6 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const rootToken = (): string | null => cluster.rootToken ?? givenToken
 
   let running: RunningCluster | null = null
-  let loadBalancer: Balancer | null = null
   const control = createLiveControl({
     cluster,
     dialect: dialectOf(served.config),
@@ -180,16 +183,15 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     history,
     keepsLogs: folder !== null,
     rootToken: () => givenToken,
-    onReset: async () => {
+    onReset: () => {
       if (running !== null) options.onReset(running)
-      // The load balancer's last checks were of the earlier cluster, or were lost with it.
-      await loadBalancer?.refresh?.()
     },
   })
   const controlServer = createControlServer({
     control,
     parseParameters: parseFaultParameters,
     writeRecord: exactJson,
+    nextTurn: () => realTime.sleep(0),
     drawPage: (status) =>
       drawConsole({
         status,
@@ -203,25 +205,17 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const controlPort = await controlServer.listen(ports[nodes.length] ?? 0)
   undo.push(() => controlServer.close())
 
-  if (balancer !== null) {
-    const common = { tls: tls ?? undefined, nodePaths: front === null ? undefined : backends }
-    const perfStandbyOk = balancer.mode !== 'plain'
-    // The load balancer serves only the first cluster, because a service token works only in its own cluster.
-    const balanced = backends.filter(({ node }) => clusterOf(node) === served.topology[0].name)
-    const server =
-      balancer.mode === 'worst-case'
-        ? createWorstCaseBalancer(control, common)
-        : createBalancer({
-            ...common,
-            backends: balanced,
-            control,
-            perfStandbyOk,
-            dialect: dialectOf(served.config),
-            readRunningTime: cluster.readRunningTime,
-          })
-    loadBalancer = server
-    undo.push(() => server.close())
-    await server.listen(balancerPort ?? 0, host)
+  if (balancer !== null && balancerThread !== null) {
+    // The load balancer stops before the nodes, so that its last requests get their responses.
+    undo.push(() => balancerThread.stop())
+    await balancerThread.listen({
+      mode: balancer.mode,
+      host,
+      port: balancerPort ?? 0,
+      tls: tls ?? undefined,
+      nodes: balanced,
+      nodePaths: front === null ? undefined : backends,
+    })
   }
   running = {
     cluster,
@@ -238,6 +232,15 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     stop,
   }
   return running
+}
+
+/** The load balancer serves only the first cluster, because a service token works only in its own cluster. */
+function listBalancedNodes({ served, balancer }: ServeOptions, backends: readonly Backend[]): BalancerSetup['nodes'] {
+  if (balancer === null) return []
+  const healthQuery = balancer.mode === 'plain' ? {} : { [dialectOf(served.config).standbyOk]: 'true' }
+  return backends
+    .filter(({ node }) => clusterOf(node) === served.topology[0].name)
+    .map((backend) => ({ ...backend, shared: createSharedState(healthQuery) }))
 }
 
 const toUrl = (scheme: string, host: string, port = 0): string => `${scheme}://${urlHost(host)}:${port}`
@@ -267,6 +270,7 @@ interface NodeSettings {
   readonly addresses: Readonly<Record<NodeId, string>>
   readonly history: LiveHistory
   readonly folder: string | null
+  readonly sharedStates: ReadonlyMap<NodeId, SharedState>
 }
 
 /**
@@ -278,7 +282,7 @@ const CLUSTER_PORT_OFFSET = 1_000
 async function startNodes(options: ServeOptions, settings: NodeSettings): Promise<LiveCluster> {
   const { served, tls, hasDebugHeaders, storage } = options
   const host = hostOfNodes(options)
-  const { nodes, ports, addresses, history, folder } = settings
+  const { nodes, ports, addresses, history, folder, sharedStates } = settings
   const starts = new Map<NodeId, number>()
   const extra = (node: NodeId): WorkerExtra => {
     const before = starts.get(node) ?? 0
@@ -318,6 +322,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
     onGivenReplies: (replies) => checkGivenReplies(given, replies).forEach(options.onWarning),
     entry: WORKER_ENTRY,
     extra,
+    sharedStates,
     recording:
       (options.onRecords ?? options.watchRecords) !== undefined ? 'always' : options.keepsHistory ? 'asked' : 'off',
     observe:

@@ -50,7 +50,7 @@ export interface LiveControlOptions {
   readonly keepsLogs: boolean
   /** The root token that the user gave, for a cluster that has only the hash. */
   readonly rootToken: () => string | null
-  readonly onReset: () => Promise<void>
+  readonly onReset: () => void
 }
 
 const isClusterFault = (fault: Fault): fault is FaultOf<ClusterFaultName> =>
@@ -115,7 +115,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   const replaceCluster = async (): Promise<void> => {
     await cluster.reset()
     history.begin(cluster)
-    await options.onReset()
+    options.onReset()
   }
 
   const reset = async (): Promise<void> => {

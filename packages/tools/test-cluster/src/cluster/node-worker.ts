@@ -8,8 +8,9 @@
 import { parentPort, type MessagePort } from 'node:worker_threads'
 import type { SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import { createVaultServer, listNodeHeaders } from '@fourtwelve/http/vault-server'
-import type { NodeThreadData } from '@fourtwelve/live'
-import { hostNode, type NodeHost } from '@fourtwelve/live/node-host'
+import type { DiskOrder, NodeThreadData } from '@fourtwelve/live'
+import { toReply } from '@fourtwelve/live/borrowed-thread'
+import { hostNode, initDisks, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
 import { callRecord, replyDraft, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 import { openTokenLog } from './token-log.ts'
@@ -43,6 +44,10 @@ async function hostNextNode(): Promise<boolean> {
   if (parentPort === null) throw new Error('this module is the entry of a thread: start it as a worker')
   const data = await receiveSetup(parentPort)
   if (data === NOT_NEEDED) return false
+  if ('disks' in data) {
+    parentPort.postMessage(await toReply(initDisks(data.disks)))
+    return hostNextNode()
+  }
   const { setup, extra } = data
   const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls, tokenLog } = extra as WorkerExtra
   const node = await hostNode(setup, parentPort)
@@ -71,9 +76,11 @@ async function hostNextNode(): Promise<boolean> {
   return true
 }
 
+type Setup = NodeThreadData | DiskOrder | typeof NOT_NEEDED
+
 /** Waits for the thread's setup. Threads start before their node is known, and some turn out not to be needed. */
-function receiveSetup(port: MessagePort): Promise<NodeThreadData | typeof NOT_NEEDED> {
-  return new Promise((resolve) => port.once('message', (data: NodeThreadData | typeof NOT_NEEDED) => resolve(data)))
+function receiveSetup(port: MessagePort): Promise<Setup> {
+  return new Promise((resolve) => port.once('message', (data: Setup) => resolve(data)))
 }
 
 type Serve = (request: VaultRequest, done: (result: SendResult) => void, subscriber?: Subscriber) => void

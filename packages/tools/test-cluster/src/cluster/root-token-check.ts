@@ -5,7 +5,7 @@
 
 import { UserError } from '@fourtwelve/text'
 import { fetchStatus } from '@fourtwelve/http/local-request'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { realTime } from '@fourtwelve/live/real-time'
 
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
@@ -30,7 +30,7 @@ export async function checkRootToken(
 ): Promise<void> {
   let status = await lookUp(await findActive(), token)
   for (let attempts = 1; attempts < ATTEMPTS_MAX && mayPass(status); attempts++) {
-    await sleep(PAUSE_MS)
+    await realTime.sleep(PAUSE_MS)
     status = await lookUp(await findActive(), token)
   }
   if (status === 200) return

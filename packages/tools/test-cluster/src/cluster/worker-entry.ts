@@ -1,3 +1,4 @@
-/** The entry point of node threads. It has its own file, so that threads can start before other modules are loaded. */
+/** The entry points of threads. They have their own file, so that threads can start before other modules are loaded. */
 
 export const WORKER_ENTRY: URL = new URL('./node-worker.js', import.meta.url)
+export const BALANCER_ENTRY: URL = new URL('./balancer-worker.js', import.meta.url)

@@ -131,17 +131,26 @@ async function runProgram<Result>(
 const isSkip = (error: unknown): boolean =>
   (Object(error) as { footprint?: unknown }).footprint === Symbol.for('fast-check/PreconditionFailure')
 
+/** Inside a program, these globals follow the simulated clock. */
+const PROGRAM_TIME = {
+  now: () => performance.now(),
+  sleep: (ms: number) => new Promise<void>((done) => setTimeout(done, ms)),
+}
+
 function exposeCluster(
   { url, addresses, control, simulation }: ClusterOfRun,
   { servers, status }: Run,
 ): SimulatedCluster {
-  const { reset: _, ...methods } = testControl({
-    ...control,
-    state(done) {
-      if (status.hasEnded) throw new Error('simulate: this run has ended: use its cluster only inside the program')
-      control.state(done)
+  const { reset: _, ...methods } = testControl(
+    {
+      ...control,
+      state(done) {
+        if (status.hasEnded) throw new Error('simulate: this run has ended: use its cluster only inside the program')
+        control.state(done)
+      },
     },
-  })
+    PROGRAM_TIME,
+  )
   return {
     ...methods,
     ...createCommittedReaders(simulation),

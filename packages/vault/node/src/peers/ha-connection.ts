@@ -8,6 +8,7 @@
 import { micros, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { heartbeatInterval } from '@fourtwelve/raft'
 import { isSealed, knownActive } from '../state/node-condition.ts'
+import type { NodeState } from '../state/node-state.ts'
 import { readRunningTime, type Turn } from '../state/turn.ts'
 import { isVersionAtLeast } from '../state/version.ts'
 import { ECHO_INTERVAL } from './echo.ts'
@@ -37,13 +38,12 @@ export function confirmHaConnection(turn: Turn, from: NodeId, silentFor: Micros)
 }
 
 /** Returns the health of the connection, or null if the node has no connection or its version reports none. */
-export function checkHaConnection(turn: Turn): HaHealth | null {
-  const { node, raft } = turn
-  const { config, failover } = node
-  if (config.dialect === 'openbao' || !isVersionAtLeast(config, 1, 19)) return null
+export function checkHaConnection(node: NodeState, monotonicNow: Micros): HaHealth | null {
+  const { config, failover, raft } = node
   if (failover.haConnection === null || isSealed(node)) return null
+  if (config.dialect === 'openbao' || !isVersionAtLeast(config, 1, 19)) return null
   const { openedAt, confirmedAt } = failover.haConnection
-  const now = readRunningTime(turn)
+  const now = readRunningTime({ monotonicNow, raft })
   // Each heartbeat confirms the one before it, so the confirmation of a working connection is up to two intervals old.
   const workedUntil = Math.min(now, confirmedAt + 2 * heartbeatInterval(raft.config))
   const lastEchoAt = workedUntil - ((workedUntil - openedAt) % ECHO_INTERVAL)

@@ -66,7 +66,8 @@ export interface Turn extends RaftTurn {
 }
 
 /** Returns the monotonic time without the stalls of the machine, which say nothing about a connection. */
-export const readRunningTime = ({ monotonicNow, raft }: Turn): Micros => micros(monotonicNow - raft.postponedBy)
+export const readRunningTime = ({ monotonicNow, raft }: Pick<Turn, 'monotonicNow' | 'raft'>): Micros =>
+  micros(monotonicNow - raft.postponedBy)
 
 /**
  * Writes one key, as one entry with one index. Null deletes. Throws on a standby: it must forward the request instead.

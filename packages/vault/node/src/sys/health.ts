@@ -3,7 +3,14 @@
  * Invariant: every node answers for itself, without a token. An invalid parameter is a 400 in every condition.
  */
 
-import { MICROS_PER_MS, wholeSeconds, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  MICROS_PER_MS,
+  wholeSeconds,
+  type JsonObject,
+  type JsonValue,
+  type Micros,
+  type ServerConfig,
+} from '@fourtwelve/protocol'
 import { goText, weakBool } from '@fourtwelve/vault-sdk/formats'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
@@ -38,18 +45,48 @@ type StatusParameter = keyof typeof STATUSES
 
 const BAD_PARAMETER: Outcome = { kind: 'plain', status: 400, body: { errors: [] } }
 
-function read(context: RequestContext): Outcome {
-  const { node, now } = context.turn
-  const isOpenBao = node.config.dialect === 'openbao'
-  const data = isOpenBao ? asVaultParameters(context.data) : context.data
+interface HealthQuery {
+  readonly standbyOk: boolean
+  readonly perfStandbyOk: boolean
+  readonly statuses: Readonly<Record<StatusParameter, number>>
+}
+
+/** Returns null if a parameter is invalid. */
+function readQuery({ dialect }: ServerConfig, given: JsonObject): HealthQuery | null {
+  const data = dialect === 'openbao' ? asVaultParameters(given) : given
   const standbyOk = flag(data['standbyok'])
   const perfStandbyOk = flag(data['perfstandbyok'])
   const statuses = readStatuses(data)
-  if (standbyOk === null || perfStandbyOk === null || statuses === null) return BAD_PARAMETER
+  return standbyOk === null || perfStandbyOk === null || statuses === null
+    ? null
+    : { standbyOk, perfStandbyOk, statuses }
+}
+
+/**
+ * Creates a function that returns the status of `sys/health` with these query parameters, without a request. That
+ * function returns null while the node changes its role, because the node then holds all requests.
+ */
+export function createHealthCheck(
+  config: ServerConfig,
+  parameters: JsonObject,
+): (node: NodeState, monotonicNow: Micros) => number | null {
+  const query = readQuery(config, parameters)
+  if (query === null) throw new Error(`a health check has invalid parameters: ${JSON.stringify(parameters)}`)
+  return (node, monotonicNow) =>
+    node.failover.transition === null
+      ? query.statuses[parameterOf(node, checkHaConnection(node, monotonicNow), query)]
+      : null
+}
+
+function read(context: RequestContext): Outcome {
+  const { node, now, monotonicNow } = context.turn
+  const isOpenBao = node.config.dialect === 'openbao'
+  const query = readQuery(node.config, context.data)
+  if (query === null) return BAD_PARAMETER
   const role = effectiveRole(node)
   const enterprise = node.config.switches.edition === 'enterprise'
   const keyless = isSealed(node)
-  const connection = checkHaConnection(context.turn)
+  const connection = checkHaConnection(node, monotonicNow)
   const body: JsonObject = {
     initialized: node.condition !== 'uninitialized',
     sealed: keyless,
@@ -67,7 +104,7 @@ function read(context: RequestContext): Outcome {
     ...describeRemoval(node.config),
     ...(connection === null ? {} : describeConnection(connection)),
   }
-  const status = statuses[parameterOf(node, connection, standbyOk, perfStandbyOk)]
+  const status = query.statuses[parameterOf(node, connection, query)]
   const shown = isOpenBao ? Object.fromEntries(Object.entries(body).filter(([key]) => OPENBAO_FIELDS.has(key))) : body
   return { kind: 'plain', status, body: context.request.http.method === 'HEAD' ? null : shown }
 }
@@ -106,8 +143,7 @@ const asVaultParameters = (given: JsonObject): JsonObject => ({
 function parameterOf(
   node: NodeState,
   connection: HaHealth | null,
-  standbyOk: boolean,
-  perfStandbyOk: boolean,
+  { standbyOk, perfStandbyOk }: HealthQuery,
 ): StatusParameter {
   if (node.condition === 'uninitialized') return 'uninitcode'
   if (node.condition === 'sealed') return 'sealedcode'

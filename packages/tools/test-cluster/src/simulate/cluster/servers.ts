@@ -13,6 +13,7 @@ import {
   DEFAULT_LIMITS,
   errorResponse,
   listNodeHeaders,
+  listRankedNodes,
   RESPONSE_TIMEOUT_MS,
   type HttpRequest,
   type HttpResponse,
@@ -174,7 +175,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     const statuses = simulation.state()
     const name = wanted === 'active' ? activeNode(statuses) : wanted
     const named = statuses.find(({ node, running }) => running && node === name)
-    return (named ?? chooseWorstNode(cluster.state(), request))?.node ?? null
+    return (named ?? chooseWorstNode(listRankedNodes(cluster.state()), request))?.node ?? null
   }
 
   const balance = (request: HttpRequest, logged: LoggedRequest, respond: Respond): void => {

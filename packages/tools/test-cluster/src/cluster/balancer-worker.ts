@@ -1,0 +1,41 @@
+/** Entry of the load balancer's thread. It serves one cluster after the other, and reads their nodes' shared state. */
+
+import { parentPort } from 'node:worker_threads'
+import { createBalancer, createWorstCaseBalancer, type Backend, type Balancer } from '@fourtwelve/http/balancer'
+import { toReply } from '@fourtwelve/live/borrowed-thread'
+import { readState, type SharedState } from '@fourtwelve/live/shared-state'
+import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
+import type { BalancerMode } from './validation.ts'
+
+export interface BalancerSetup {
+  readonly mode: BalancerMode
+  readonly host: string
+  readonly port: number
+  readonly tls: { readonly key: string; readonly cert: string } | undefined
+  /** The nodes among which the load balancer chooses. */
+  readonly nodes: readonly (Backend & { readonly shared: SharedState })[]
+  /** The nodes that a request can choose by its path. */
+  readonly nodePaths: readonly Backend[] | undefined
+}
+
+export type BalancerCommand = BalancerSetup | 'close'
+
+let balancer: Balancer | null = null
+
+async function execute(command: BalancerCommand): Promise<void> {
+  const previous = balancer
+  balancer = null
+  await previous?.close()
+  if (command === 'close') return
+  const { mode, host, port, tls, nodes, nodePaths } = command
+  const readNodes = () => nodes.map(({ node, address, shared }) => ({ node, address, ...readState(shared) }))
+  balancer = (mode === 'worst-case' ? createWorstCaseBalancer : createBalancer)({ readNodes, tls, nodePaths })
+  await balancer.listen(port, host)
+}
+
+const parent = parentPort
+if (parent === null) throw new Error('this module is the entry of a thread: start it as a worker')
+parent.on('message', (command: BalancerCommand | typeof NOT_NEEDED) => {
+  if (command === NOT_NEEDED) parent.close()
+  else void toReply(execute(command)).then((reply) => parent.postMessage(reply))
+})
