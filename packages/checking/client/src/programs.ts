@@ -69,6 +69,11 @@ interface Program {
    * the workload says.
    */
   readonly needsServiceToken?: true
+  /**
+   * When the program asks `sys/internal/ui/mounts` for the KV version: before each request for a secret (`always`), or
+   * before the first (`once`). `maybe` is for a group of programs of which only some ask.
+   */
+  readonly kvPreflight?: 'always' | 'once' | 'maybe'
   /** A sentence for the advice that says what the program needs in order to use batch tokens. */
   readonly batchNote?: string
   /**
@@ -131,6 +136,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     commands: ['vault', 'bao'],
     preset: 'none',
     keepsConnection: false,
+    kvPreflight: 'always',
     snippets: { go: ['envRetry2'], 'go-retry-5': ['envRetry5'] },
     best: { retry: 'go-retry-5' },
     baoFixes: { outage: 'baoEnvRetry5' },
@@ -153,6 +159,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     userAgent: /^Go-http-client/,
     preset: 'go',
     keepsConnection: true,
+    kvPreflight: 'maybe',
     snippets: {
       go: ['goRetry2'],
       'go-retry-5': ['goRetry5'],
@@ -238,6 +245,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     signs: { userAgent: /Java|Reactor|Jetty|okhttp/, text: /springframework|spring-boot|Spring Boot/ },
     preset: 'none',
     keepsConnection: true,
+    kvPreflight: 'once',
     snippets: {},
     proxyFix: {
       advice:
@@ -254,7 +262,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     best: { retry: 'hvac-retry-5' },
     fixes: ['new-token', 'long-lag', 'outage'],
   },
-  other: { title: 'other clients', preset: 'none', keepsConnection: false, snippets: {} },
+  other: { title: 'other clients', preset: 'none', keepsConnection: false, kvPreflight: 'maybe', snippets: {} },
 }
 
 export const selectPrograms = (isWanted: (program: Program, name: ProgramName) => unknown): readonly ProgramName[] =>

@@ -27,7 +27,7 @@ test.each([
 
 test('jobs that only read need no change, but `bao kv` and revoked tokens are named', async () => {
   const { out } = await command(['compare', ...OPENBAO, '--flow', 'jwt', '--lag', '1s', '--only', 'none,active-only'])
-  expect(flatten(out)).toMatch(/OpenBao.*"bao kv" gets a 403.*Recommended: no change.*accepts revoked tokens/)
+  expect(flatten(out)).toMatch(/Recommended: no change.*Scope.*"bao kv".*standby refuses it.*accepts revoked tokens/)
 })
 
 test('sweep finds the lag at which two retries are used up', async () => {

@@ -7,6 +7,7 @@ import { modelClaimsOfJobs } from '../mitigations/alias-changes.ts'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting, thinJobs } from '../measuring/fit-jobs.ts'
 import { fitToCores, hasOwnServiceTimes, scaleServiceTimes } from '../measuring/service-times.ts'
+import { addPreflights, reliesOnPreflight412 } from '../workloads/kv-preflight.ts'
 import { fitToVersion } from '../workloads/versions.ts'
 import { addStalls } from '../workloads/stalls.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -192,14 +193,19 @@ export function builtInWorkload(name: WorkloadName, settings: readonly Setting[]
 /** Applies the user's situation, and sizes the runs. A `duration` in `settings` is kept. */
 export function prepareWorkload(written: Workload, settings: readonly Setting[], stalls?: Spikes): Prepared {
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
-  const isStated = settings.some(([path]) => path === 'server.switches.alias_metadata')
+  const isStated = (name: string): boolean => settings.some(([path]) => path === `server.switches.${name}`)
   const situated = fitToVersion(
-    applySituation(fitToCores({ ...(isStated ? written : modelClaimsOfJobs(written)), lag, crypto: 'fake' })),
+    applySituation(
+      fitToCores({ ...(isStated('alias_metadata') ? written : modelClaimsOfJobs(written)), lag, crypto: 'fake' }),
+    ),
   )
   if (situated.situation?.cores !== undefined && hasOwnServiceTimes(situated))
     return { problems: ['cores and server.service_time both say how fast a node is: remove one'] }
-  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(situated))
-  const scenario = isFitted ? fitJobs(situated) : thinJobs(situated)
+  const whole = written.isBuiltIn === true ? addPreflights(situated) : situated
+  const isGuess = reliesOnPreflight412(whole) && !isStated('kv_preflight')
+  const jobs: Workload = isGuess ? { ...whole, guessesPreflight: true } : whole
+  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(jobs))
+  const scenario = isFitted ? fitJobs(jobs) : thinJobs(jobs)
   const problem = checkSize(scenario)
   return problem === null ? { scenario } : { problems: [problem] }
 }

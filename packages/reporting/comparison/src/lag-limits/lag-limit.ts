@@ -11,6 +11,9 @@ import { findSharedReads } from './dependencies.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
 import { listTestsTogether, mayOutliveToken, mayRenewTooLate } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
+import { refusePreflights } from '../workloads/kv-preflight.ts'
+import type { Workload } from '../workloads/workload.ts'
+import { findWorstLag } from '../workloads/worst-lag.ts'
 import { countHarm, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
 import { listLearnedIndexes } from './learned-index.ts'
@@ -38,7 +41,7 @@ const STUCK: Micros = seconds(30 * 86_400)
  */
 const JUST_BELOW = 0.995
 
-type Doubt = 'shared-data' | 'outage' | 'expiry'
+type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight'
 
 export interface FoundLimit {
   readonly limit: LagLimit
@@ -53,7 +56,7 @@ export interface FoundLimit {
 export type IsEnough = (limit: LagLimit) => boolean
 
 /** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
-export async function findLagLimit(scenario: Scenario, search: LimitSearch): Promise<FoundLimit> {
+export async function findLagLimit(scenario: Workload, search: LimitSearch): Promise<FoundLimit> {
   const quickest = planQuickest(scenario)
   const variants = [quickest, ...listSlowerVariants(quickest.scenario)]
   const { limit, isHidden } = await searchVariants(variants, search)
@@ -70,8 +73,18 @@ export async function findLagLimit(scenario: Scenario, search: LimitSearch): Pro
   if (isHidden) found = markUnknown(found, explainHidden(variants))
   if (hasFewRetries && mayRetryOnStoppedNode(scenario)) found = markUnknown(found, 'outage')
   if (found.limit !== 'any' && mayRenewTooLate(scenario)) found = markUnknown(found, 'expiry')
+  if (await failsAfterRefusedPreflight(scenario, found.limit, search)) found = markUnknown(found, 'preflight')
   const isStranded = found.limit !== 'any' && found.weakness !== 'outage' && strandsClients(scenario)
   return isStranded ? { ...found, weakness: 'step-down' } : found
+}
+
+/**
+ * Returns whether `limit` holds only if a standby answers the request for the KV version with a 412. A limit below the
+ * worst lag is not tested, because its jobs fail either way.
+ */
+async function failsAfterRefusedPreflight(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<boolean> {
+  if (workload.guessesPreflight !== true || (limit !== 'any' && limit < findWorstLag(workload))) return false
+  return (await createOneJobCheck(planQuickest(refusePreflights(workload)), search)(chooseLag(limit))) === 'harmed'
 }
 
 const markUnknown = (found: FoundLimit, doubt: Doubt): FoundLimit => ({ ...found, isLimitUnknown: true, doubt })

@@ -42,12 +42,6 @@ interface JobChange extends Pick<
   readonly cost: string
 }
 
-/** See docs/vault/requests.md#kv-preflight. */
-export const KV_PREFLIGHT =
-  'Use "vault read": with a new token, "vault kv get" may get a 403 that is not retried (inferred; switch kv_preflight).'
-
-const mayUseCli = ({ clients }: Scenario): boolean => clients.some(({ program = 'cli' }) => program === 'cli')
-
 /**
  * Finds the programs that have snippets for their preset. If a workload has none of them, `usual`'s snippet is shown.
  */
@@ -82,7 +76,7 @@ const changeJobs = (preset: ClientPreset, { cost, ...change }: JobChange): Chang
     needs: findNeed(preset),
     parts: ['jobs'],
     decides: 'retries',
-    cost: (workload) => (preset in PROGRAMS.cli.snippets && mayUseCli(workload) ? `${cost} ${KV_PREFLIGHT}` : cost),
+    cost: () => cost,
     apply: (workload) => eachClient(workload, (client) => setPreset(client, preset)),
   })
 

@@ -2,7 +2,7 @@
 
 import { PROGRAMS, type RetryPreset } from '@fourtwelve/client'
 import type { ClientLoad } from '@fourtwelve/scenario'
-import { CLIENT_CHANGES, KV_PREFLIGHT, setPreset } from './client-changes.ts'
+import { CLIENT_CHANGES, setPreset } from './client-changes.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { describeOwnCode, needsOwnCode, OWN_CODE_PRESETS, OWN_CODE_PROGRAMS } from './own-code.ts'
 import { listPrograms } from '../workloads/situation.ts'
@@ -37,10 +37,7 @@ function changeEachClient(
     cost({ clients }) {
       const left = clients.filter((client) => findPreset(client) === undefined)
       const titles = new Set(left.map(({ program, name }) => (program === undefined ? name : PROGRAMS[program].title)))
-      return [
-        ...(titles.size === 0 ? [] : [`There are no such lines for ${[...titles].join(' or ')}.`]),
-        ...(clients.some(({ program }) => program === 'cli') ? [KV_PREFLIGHT] : []),
-      ].join(' ')
+      return titles.size === 0 ? '' : `There are no such lines for ${[...titles].join(' or ')}.`
     },
     apply: (workload) =>
       workload.clients.some(findPreset)

@@ -3,10 +3,12 @@
  * the setting that helps.
  */
 
-import { nameProgram, PROGRAM_NAMES, PROGRAMS } from '@fourtwelve/client'
+import { nameProgram, PROGRAM_NAMES, PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
 import type { MitigationResult } from './rank.ts'
+import { hasStep } from '../measuring/dry-run.ts'
+import { findPreflight, hasPreflight } from '../workloads/kv-preflight.ts'
+import type { Workload } from '../workloads/workload.ts'
 import { failedShare, outdatedShare, type JobTotals } from '../measuring/results.ts'
 
 const IN_ORDER = PROGRAM_NAMES.toSorted((a, b) => (PROGRAMS[a].row?.place ?? 0) - (PROGRAMS[b].row?.place ?? 0))
@@ -22,17 +24,21 @@ export interface ClientResult {
  * Returns a row for each well-known client whose defaults and setting were both simulated. The result without any
  * mitigation stands for a client without retries, but only if the scenario's own clients do not retry either.
  */
-export function clientResults(
-  results: readonly MitigationResult[],
-  { clients, server }: Scenario,
-): readonly ClientResult[] {
+export function clientResults(results: readonly MitigationResult[], scenario: Workload): readonly ClientResult[] {
+  const { clients, server } = scenario
   const hasRetries = clients.some(
     ({ mitigation, retry }) => (mitigation !== 'none' && mitigation !== 'go-no-retry') || retry.max !== null,
   )
   const totalsOf = (name: string | undefined): JobTotals | null =>
     results.find(({ mitigation }) => mitigation.name === name)?.totals ?? null
   const dialect = dialectOf(server)
-  return IN_ORDER.flatMap((name): ClientResult[] => {
+  // OpenBao refuses a new token only in the request for the KV version, so that request decides a program's result.
+  const isSimulated = (program: ProgramName): boolean =>
+    dialect.name !== 'openbao' ||
+    clients.every((client) => hasPreflight(client) === (findPreflight({ program }) !== undefined)) ||
+    scenario.isBuiltIn !== true ||
+    !hasStep(scenario, 'login')
+  return IN_ORDER.filter(isSimulated).flatMap((name): ClientResult[] => {
     const { preset, row } = PROGRAMS[name]
     const help = row?.[dialect.name]
     // With OpenBao, a client's default retries change nothing, because a lagging standby returns 429 only to clients

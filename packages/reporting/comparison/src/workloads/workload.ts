@@ -15,6 +15,8 @@ export interface Workload extends Scenario {
   }
   /** The role of a built-in workload is only an example, so its snippets have a placeholder. */
   readonly isBuiltIn?: true
+  /** Whether the jobs ask Vault for the KV version, and the user has not said how a lagging standby answers. */
+  readonly guessesPreflight?: true
   /** Whether `thinSample` has reduced the number of jobs. */
   readonly isThinned?: true
 }

@@ -17,6 +17,7 @@ import { hasHandOver } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import { listGapLimits, reliesOnIndex } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
+import { describeUntestedPreflight } from './preflight-scope.ts'
 
 /**
  * Returns sentences that say which kinds of jobs the recommendation was tested with, and which it was not. With
@@ -51,6 +52,7 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     list(false).length === 0
       ? ''
       : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
+    describeUntestedPreflight(scenario, best.mitigation),
     ...listGapLimits(risks, best, report),
     idle.length === 0
       ? ''

@@ -1,10 +1,9 @@
 /** Warns about pitfalls of the mitigation that is recommended for OpenBao, which its simulated results do not show. */
 
-import { CLIENT_PRESETS, type ProgramName } from '@fourtwelve/client'
+import { CLIENT_PRESETS } from '@fourtwelve/client'
 import {
   applyMitigation,
   findWorstLag,
-  hasStep,
   leavesReadsToStandbys,
   type Mitigation,
   type Workload,
@@ -17,7 +16,6 @@ export function listOpenBaoWarnings(workload: Workload, best: Mitigation): reado
   const { consistency_max_index_wait: wait, consistency_fallback_behavior: fallback } = server.listener
   const isDefault = wait === DEFAULT_SERVER_CONFIGS.openbao.listener.consistency_max_index_wait
   const policies = clients.map(({ mitigation }) => CLIENT_PRESETS[mitigation])
-  const mayUse = (name: ProgramName): boolean => clients.some(({ program = name }) => program === name)
   return [
     policies.some(({ inconsistent }) => inconsistent?.join() === 'await-state') &&
       fallback !== 'forward-active-node' &&
@@ -25,9 +23,6 @@ export function listOpenBaoWarnings(workload: Workload, best: Mitigation): reado
       `The ${isDefault ? 'default ' : ''}wait of await-state, ${formatDuration(wait)}, is too short for this lag: raise consistency_max_index_wait.`,
     policies.some(({ index }) => index.kind === 'remember' && index.merge === 'last') &&
       'A Go client that goroutines share, or clone, loses its index: it keeps the last one, not the highest. Give each its own api.NewClient.',
-    mayUse('cli') &&
-      hasStep(workload, 'login') &&
-      'With a new token, "bao kv" gets a 403 from a standby that lags. This comparison does not cover that: use "bao read".',
     server.switches.consistent_tokens === 'on' &&
       'With disable_ssct_tokens = false, a standby refuses a new token with 403 instead of forwarding it.',
   ].filter((warning) => warning !== false)

@@ -19,6 +19,7 @@ const DOUBTS = {
   'shared-data': "another job's write may still fail a job",
   outage: 'lag and an outage together may still fail a job',
   expiry: 'a token may expire before its job ends',
+  preflight: 'a standby may answer the request for the KV version with a 403, which is not retried',
 } as const
 
 /** Returns why the row's limit is unknown. */
