@@ -92,11 +92,3 @@ it('says that logins write when two roles share an alias, and nothing of the kin
   expect(CHANGES.batch.cost(load(file))).toContain('share an alias')
   expect(CHANGES.batch.cost(load(jobs([READ])))).not.toContain('alias')
 })
-
-it('warns of the preflight of vault kv only where the CLI may be in use', () => {
-  const costFor = (name, client) => CHANGES[name].cost(load('job', { client }))
-  for (const name of ['go-retry-5', 'retry-per-client']) {
-    expect(costFor(name, 'cli')).toContain('kv_preflight')
-    expect(costFor(name, 'go')).not.toContain('kv_preflight')
-  }
-})

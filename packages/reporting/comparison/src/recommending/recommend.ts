@@ -231,10 +231,11 @@ function keepCorrect(results: Results, workload: Workload): Results {
   const graded = keepLowest(results, (result) => VERDICTS.indexOf(judge(result, workload)))
   const reliable = keepLowest(graded, ({ totals }) => failedShare(totals), TOLERANCE.share)
   // If every result has stale reads, small differences are chance, so those in which no job can fail are preferred.
-  const lasting = reliable.filter(
-    (result) =>
-      judgeLag({ ...result, totals: { ...result.totals, oldValue: 0, missedHandOver: 0 } }, workload) === 'safe',
-  )
+  // An inferred 403 does not count here, because it would put a fixed wait before retries.
+  const lasting = reliable.filter(({ totals, isUnconfirmed = false, ...row }) => {
+    const neverStale = { ...row, totals: { ...totals, oldValue: 0, missedHandOver: 0 } }
+    return judgeLag({ ...neverStale, isUnconfirmed: isUnconfirmed && row.doubt !== 'preflight' }, workload) === 'safe'
+  })
   const fresh = keepLowest(
     lasting.length > 0 && reliable.every(({ totals }) => countOutdated(totals) > 0) ? lasting : reliable,
     ({ totals }) => outdatedShare(totals),

@@ -58,7 +58,7 @@ function describeClient(report: RunReport, client: string, preset: string): read
   const { status } = dialectOf(report.scenario.server).behind
   const stale = read('old_value_jobs') + read('missed_hand_over_jobs')
   return [
-    ['client', `${client} (mitigation: ${preset})`],
+    ['client', `${client} (preset: ${preset})`],
     ['jobs', `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed, ${figure(stale)} read a stale value`],
     [
       'requests',
