@@ -43,7 +43,7 @@ test.each([
   ['hvac', 'safe'],
 ])('on OpenBao, %s is %s with a new token, and safe where no standby lacks one', async (client, none) => {
   const only = 'none,active-only,disable-standby-reads'
-  expect(await judgeRows('login-and-read', { dialect: 'openbao', client, only })).toEqual({
+  expect(await judgeRows('jwt', { dialect: 'openbao', client, only })).toEqual({
     none,
     'active-only': 'safe',
     'disable-standby-reads': 'safe',
