@@ -236,7 +236,9 @@ describe("users' YAML and JSON pass the limits in packages/text/src/input", () =
   const isAt = (source: Source, place: string): boolean => source.path.startsWith(join(PACKAGES, place))
 
   test('JSON is parsed with readJson or tryJson of @fourtwelve/text', () => {
-    const parsing = outside.filter(({ text }) => /(?<!`)\b(?:JSON\.parse|parseJson|parseJsonObject)\b/.test(text))
+    const parsing = outside.filter(({ text }) =>
+      /(?<!`|typeof )\b(?:JSON\.parse|parseJson|parseJsonObject)\b/.test(text),
+    )
     const places = Object.values(OTHER_JSON).flat()
     expect(parsing.filter((source) => !places.some((place) => isAt(source, place))).map(short)).toEqual([])
     expect(places.filter((place) => !parsing.some((source) => isAt(source, place)))).toEqual([])

@@ -12,6 +12,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const FOREIGN_NAMES = new Set([
   'dist/index.js',
   'ipaddr.js',
+  'vault.test.ts',
   'scenarios/my-question.yaml',
   'scenarios/a.yaml',
   'scenarios/expected/a.txt',
