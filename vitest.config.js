@@ -42,7 +42,7 @@ const MOCKS = [
   'packages/runtimes/simulation/test/replay-matches-state.test.ts',
   'packages/runtimes/simulation/test/replies-match-model.test.ts',
 ]
-const SLOW_MOCKS = ['packages/runtimes/simulation/test/model-detects-*.slow.test.ts']
+const SLOW_MOCKS = ['packages/runtimes/simulation/test/{model-detects-*,idle-time-mutant}.slow.test.ts']
 /** Built packages are plain JavaScript, which Node.js loads several times as fast as vitest. */
 const BUILT = [/\/packages\/(?:[^/]+\/){1,2}dist\//]
 /** Vitest can replace a module only for the packages that it loads itself. Node.js loads the other built packages. */

@@ -36,6 +36,7 @@ export interface ScenarioFile {
   readonly server?: JsonObject
   readonly duration?: string
   readonly cooldown?: string
+  readonly skip_idle_time?: boolean
   readonly given?: JsonObject
   readonly values?: Readonly<Record<string, string>>
   readonly steps?: readonly FileRow[]

@@ -60,11 +60,13 @@ export function startBudget(end: number | null): Budget {
 export type Failover = Switches['failover']
 
 /** The options that, together with a seed, determine the generated scenario. */
-export type Variant = Pick<FuzzTask, 'failover' | 'dialect' | 'wide' | 'liveness'>
+export type Variant = Pick<FuzzTask, 'failover' | 'dialect' | 'wide' | 'liveness' | 'skipIdleTime'>
 
-export function generateDraft(seed: number, kind: DraftKind | null, { dialect, wide, liveness }: Variant): Draft {
+export function generateDraft(seed: number, kind: DraftKind | null, variant: Variant): Draft {
+  const { dialect, wide, liveness, skipIdleTime } = variant
   const streams: Streams = (name) => createRandomStreams(seed).stream(`explore ${name}`)
-  const draft = generateScenario(streams, seed, kind, dialect, wide)
+  const drawn = generateScenario(streams, seed, kind, dialect, wide)
+  const draft = skipIdleTime === false ? { ...drawn, file: { ...drawn.file, skip_idle_time: false } } : drawn
   return liveness === true ? withMinorityDown(draft, streams) : draft
 }
 

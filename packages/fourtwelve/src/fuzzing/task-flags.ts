@@ -9,11 +9,13 @@ export const flagsOf = ({
   dialect,
   wide,
   liveness,
-}: Pick<FuzzTask, 'mutant' | 'failover' | 'dialect' | 'wide' | 'liveness'>): string =>
+  skipIdleTime,
+}: Pick<FuzzTask, 'mutant' | 'failover' | 'dialect' | 'wide' | 'liveness' | 'skipIdleTime'>): string =>
   [
     wide === true ? ' --wide' : '',
     liveness === true ? ' --liveness' : '',
     dialect === 'openbao' ? ' --dialect openbao' : '',
     mutant === null ? '' : ` --mutant ${mutant}`,
     failover === 'real' || (wide === true && failover !== undefined) ? ` --failover ${failover}` : '',
+    skipIdleTime === false ? ' --no-skip-idle-time' : '',
   ].join('')

@@ -18,6 +18,7 @@ export interface ClientRequests {
   end(id: RequestId, result: SendResult): void
   /** Ends all pending requests that have arrived at this node with the result `lost`. */
   lose(node: NodeId, reason: string): void
+  hasPending(): boolean
 }
 
 export function createClientRequests(
@@ -31,11 +32,15 @@ export function createClientRequests(
     const open = pending.get(id)
     if (open === undefined) throw new Error(`request ${id} was never sent, or has a result already`)
     pending.delete(id)
-    kernel.post(delay(), EVENT_KINDS.reply, ordinalOf(open.node), replyDigest(id, result), () => open.onResult(result))
+    kernel.post(delay(), EVENT_KINDS.reply, ordinalOf(open.node), replyDigest(id, result), () => {
+      kernel.disturb()
+      open.onResult(result)
+    })
   }
 
   return {
     end,
+    hasPending: () => pending.size > 0,
     send(id, node, arrive, onResult) {
       const open: OpenRequest = { onResult, node, hasArrived: false }
       pending.set(id, open)

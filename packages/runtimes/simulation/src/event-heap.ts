@@ -9,6 +9,9 @@ export interface SimEvent {
   readonly node: number
   readonly detail: number
   readonly run: () => void
+  readonly postedAt: Micros
+  /** The number of events that were posted before this one, to any heap. */
+  readonly order: number
 }
 
 export const NO_NODE = 255
@@ -43,6 +46,33 @@ export class EventHeap {
   nextTime(): Micros | null {
     const time = this.#times[0]
     return time === undefined ? null : (time as Micros)
+  }
+
+  peek(): SimEvent | null {
+    return this.#events[0] ?? null
+  }
+
+  every(isTrue: (event: SimEvent) => boolean): boolean {
+    return this.#events.every(isTrue)
+  }
+
+  /** Returns the time of the next event of this kind, or Infinity if there is none. */
+  nextTimeOf(kind: EventKind): number {
+    return this.#times.reduce(
+      (next, time, slot) => (time < next && this.#events[slot]?.kind === kind ? time : next),
+      Infinity,
+    )
+  }
+
+  /** Returns whether the next event of this heap comes before that of the other. */
+  isAheadOf(other: EventHeap): boolean {
+    if (this.size === 0 || other.size === 0) return this.size > 0
+    const difference = (this.#times[0] as number) - (other.#times[0] as number)
+    if (difference !== 0) return difference < 0
+    const own = this.#events[0] as SimEvent
+    const others = other.#events[0] as SimEvent
+    // A cluster that catches up posts its events after those that clients have posted at later times.
+    return before(own.postedAt, own.order, others.postedAt, others.order)
   }
 
   post(time: Micros, event: SimEvent): void {

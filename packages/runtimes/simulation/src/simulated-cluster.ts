@@ -43,6 +43,7 @@ import { createClientRequests } from './client-requests.ts'
 import { createCommittedReader, type CommittedReader } from './committed-reader.ts'
 import { createClusters, type BootstrapCache, type InitialCluster } from './create-clusters.ts'
 import type { GateTimer } from './gate-timer.ts'
+import { createIdleCluster } from './idle-cluster.ts'
 import { createKernel } from './kernel.ts'
 import { statusOf } from './node-status.ts'
 import { createPeerLink } from './peer-link.ts'
@@ -69,7 +70,12 @@ export interface Simulation extends Cluster {
 
 export function createSimulation(options: SimulationOptions, cache?: BootstrapCache): Simulation {
   const { seed, config, observe } = options
-  const kernel = createKernel()
+  const idle = createIdleCluster(options, {
+    listNodes: () => [...nodes.values()],
+    // A changed lag is no obstacle, because the link's gate then acts as if it had been configured.
+    isDisturbed: () => requests.hasPending() || faults.all().some(({ kind }) => kind !== 'lag'),
+  })
+  const kernel = createKernel(options.skipsIdleTime === false ? null : idle)
   const random = createRandomStreams(seed)
   const crypto = options.crypto(random.stream('crypto'))
   const clusters = createClusters(options, crypto, random.stream('crypto'), cache)
@@ -268,7 +274,10 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     fingerprint: kernel.fingerprint,
     run: kernel.run,
     readCommitted: createCommittedReader(options, { clusters, nodeOf, recorder, now: kernel.now }),
-    record: observe,
+    record(record) {
+      kernel.catchUp()
+      observe(record)
+    },
     inject: createFaultInjector({
       observe,
       kernel,
@@ -286,6 +295,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     random: (stream) => random.stream(`scenario ${stream}`),
     after: (delay, then) => kernel.post(delay, EVENT_KINDS.client, NO_NODE, 0, then),
     send(id, request, vaultRequest, onResult) {
+      kernel.disturb()
       const node = nodeOf(id)
       const arrive = (): void => {
         if (killed.has(id)) requests.end(request, { kind: 'lost', reason: `${id} does not run` })
@@ -293,7 +303,10 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       }
       requests.send(request, node.state.id, arrive, onResult)
     },
-    state: () => Array.from(nodes.values(), ({ state }) => statusOf(state, !killed.has(state.id))),
+    state() {
+      kernel.catchUp()
+      return Array.from(nodes.values(), ({ state }) => statusOf(state, !killed.has(state.id)))
+    },
   }
 }
 

@@ -152,6 +152,7 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
   }
 
   return (fault) => {
+    kernel.disturb()
     if ('link' in fault) connected(fault.link)
     if ('node' in fault) running(fault.node)
     const record = { fault: fault.kind, target: faultTarget(fault), note: describeParameters(fault) }

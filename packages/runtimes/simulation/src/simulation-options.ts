@@ -21,6 +21,8 @@ export interface SimulationOptions {
   readonly flush: Distribution
   /** How long a node is busy with one request. Others wait in a queue. */
   readonly serviceTime: ServiceTimes
+  /** Whether the simulation skips the heartbeats, echoes and canaries of an idle cluster. Default: true. */
+  readonly skipsIdleTime?: boolean | undefined
   /** Requests that create the initial state: policies, users, secrets. */
   readonly given: readonly VaultRequest[]
   /** The root token to use, or null to generate a random one. */

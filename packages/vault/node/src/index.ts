@@ -3,9 +3,12 @@
 export {
   appliedPosition,
   committedState,
+  heartbeatInterval,
+  isSteady,
   knownCommitted,
   persistedState,
   postponeTimeouts,
+  skipHeartbeats,
   type HardState,
   type LogPosition,
   type PersistedLog,
@@ -22,6 +25,7 @@ export {
   type PrimarySource,
 } from './bootstrap.ts'
 export type { NodeEvent } from './event.ts'
+export { isIdle, skipCanaries, skipEchoes } from './idle.ts'
 export { isPermitted } from './is-permitted.ts'
 export { convertLegacyState } from './legacy-state.ts'
 export { laneOf, type PeerMessage } from './messages/peer-message.ts'
@@ -57,5 +61,6 @@ export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from '.
 export type { Effect } from './state/turn.ts'
 export { createHealthCheck } from './sys/health.ts'
 export { step } from './step.ts'
+export { nextRoutine, nextWork } from './timers.ts'
 export { HEADERS_WITHOUT_EFFECT } from './response/field-warnings.ts'
 export { copyOf } from './state/compact-tokens.ts'

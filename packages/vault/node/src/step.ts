@@ -13,32 +13,30 @@ import {
   disconnected,
   emitAppend,
   isAtUncommittedLimit,
-  nextTick,
   persisted,
   release,
   tick,
 } from '@fourtwelve/raft'
 import type { NodeEvent } from './event.ts'
-import { checkSubscriptionsIfDue, nextSubscriptionCheck, repeatWantEvents } from './events/subscriptions.ts'
+import { checkSubscriptionsIfDue, repeatWantEvents } from './events/subscriptions.ts'
 import { timeOutCalls } from './peers/calls.ts'
-import { echoIfDue, nextEcho } from './peers/echo.ts'
-import { endTransitionIfDue, nextFailoverStep, stepDown } from './peers/failover.ts'
+import { echoIfDue } from './peers/echo.ts'
+import { endTransitionIfDue, stepDown } from './peers/failover.ts'
 import { loseCall, receiveMessage } from './receive-message.ts'
 import { timeOutPrimaryCalls } from './replication/after-primary.ts'
 import {
   askPrimaryIfDue,
   connectedToPrimary,
   disconnectedFromPrimary,
-  nextRequestToPrimary,
   releaseFromPrimary,
 } from './replication/follow-primary.ts'
 import { endWaits } from './request/await-state.ts'
 import { canReleaseHeld, receiveOrHold, releaseHeld } from './request/hold.ts'
 import { timeOutWaits } from './response/respond.ts'
 import type { NodeState } from './state/node-state.ts'
-import { nextDeadline } from './state/pending.ts'
 import type { Effect, PrepareAuditFile, Turn } from './state/turn.ts'
-import { canRevokeExpired, continueRevocations, revokeExpired } from './tokens/revoke-tree.ts'
+import { nextWake } from './timers.ts'
+import { continueRevocations, revokeExpired } from './tokens/revoke-tree.ts'
 import { endSleepIfDue, VAULT_STATE_MACHINE } from './vault-state-machine.ts'
 
 export function step(
@@ -146,19 +144,10 @@ export function endTurn(turn: Turn): readonly Effect[] {
   // Revocations pause while too many entries are uncommitted, and resume after the next commit.
   if (canReleaseHeld(node) || (node.revocations.length > 0 && !isAtUncommittedLimit(node.raft)))
     effects.push({ kind: 'continue' })
-  const tickAt = earlier(
-    earlier(earlier(nextTick(node.raft), nextEcho(node)), node.waiting.states.nextDeadline()),
-    earlier(earlier(nextRequestToPrimary(node), nextFailoverStep(node)), nextSubscriptionCheck(node)),
-  )
-  const deadline = earlier(
-    earlier(nextDeadline(node.waiting), canRevokeExpired(node) ? node.expiries.next() : null),
-    tickAt === null ? null : micros(tickAt + node.clockSkew),
-  )
+  const deadline = nextWake(node)
   if (deadline !== null && (node.wakeAt === null || deadline < node.wakeAt)) {
     node.wakeAt = deadline
     effects.push({ kind: 'wake', at: deadline })
   }
   return effects
 }
-
-const earlier = (a: Micros | null, b: Micros | null): Micros | null => (a === null ? b : b === null || a < b ? a : b)

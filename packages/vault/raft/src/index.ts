@@ -11,5 +11,6 @@ export { bootstrap, restart, startTimeouts, type PersistedLog, type PersistedSta
 export { committedState, persistedState } from './snapshot.ts'
 export type { KeyChange, StateMachine } from './state-machine.ts'
 export { createRaft, electsQuickly, type HardState, type RaftState } from './state.ts'
+export { isSteady, skipHeartbeats } from './steady.ts'
 export { connected, disconnected, persisted, receive, tick } from './step.ts'
 export { emitAppend, type RaftEffect, type RaftTurn } from './turn.ts'

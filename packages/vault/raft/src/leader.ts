@@ -53,7 +53,7 @@ const HEARTBEATS_PER_TIMEOUT = 10
  */
 export const leaseDuration = ({ electionTimeout }: RaftConfig): number => electionTimeout / 2
 
-export const heartbeatInterval = ({ electionTimeout }: RaftConfig): number =>
+export const heartbeatInterval = ({ electionTimeout }: Pick<RaftConfig, 'electionTimeout'>): number =>
   Math.max(1, Math.floor(electionTimeout / HEARTBEATS_PER_TIMEOUT))
 
 export function sendHeartbeats({ raft, monotonicNow, effects }: RaftTurn): void {

@@ -28,6 +28,8 @@ export interface Scenario {
   /** The value `simulation` means that the scenario depends on exact times, and so cannot run on a live cluster. */
   readonly runtime: 'any' | 'simulation'
   readonly crypto: 'fake' | 'real'
+  /** This field exists only if the file turns skipping off. */
+  readonly skipsIdleTime?: false
   readonly given: Given
   /** Saved names that exist from the start, in the steps and in every flow. */
   readonly values: Readonly<Record<string, string>>

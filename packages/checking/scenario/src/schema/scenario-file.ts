@@ -87,6 +87,10 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       .describe(
         'Whether a simulation uses fast `fake` cryptography, or the `real` algorithms of Vault. Default `fake`.',
       ),
+    skip_idle_time: z
+      .boolean()
+      .optional()
+      .describe('If false, a simulation runs every heartbeat and canary, even during a long wait. Default true.'),
     given: given(context).optional().describe('Data that every node has at the start.'),
     values: z
       .record(identifier, z.string())
@@ -150,6 +154,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       serviceTime: settings.serviceTime,
       runtime: raw.runtime ?? 'any',
       crypto: raw.crypto ?? 'fake',
+      ...(raw.skip_idle_time === false ? { skipsIdleTime: false } : {}),
       given: raw.given ?? NOTHING_GIVEN,
       values: raw.values ?? {},
       steps: raw.steps ?? [],

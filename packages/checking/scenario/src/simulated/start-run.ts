@@ -112,6 +112,7 @@ function optionsOf(
     network: scenario.network,
     flush: scenario.disk.flush,
     serviceTime: scenario.serviceTime,
+    skipsIdleTime: scenario.skipsIdleTime,
     given: givenRequests(scenario.given),
     rootToken: null,
     crypto: cryptoOf(scenario, realCrypto),

@@ -47,6 +47,7 @@ interface FuzzOptions extends DialectFlag, BoundFlags {
   readonly save?: string
   readonly mutant?: string
   readonly failover?: Failover
+  readonly skipIdleTime: boolean
   readonly wide?: true
   readonly liveness?: true
   readonly out: string
@@ -90,6 +91,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
         SWITCHES.failover.values,
       ),
     )
+    .option('--no-skip-idle-time', 'simulate every heartbeat, even during a long wait')
     .addOption(outOption())
     .option('--verbose', 'with a file: also explain the terms')
     .option('--junit <file>', 'write JUnit XML')
@@ -122,11 +124,14 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
     : fuzzSeedRange({ ...options, seeds, mutant, dialect, liveness, shard: shard ?? null }, io)
 }
 
-function listSettings({ set = [], dialect, failover }: FuzzOptions): readonly Setting[] {
+function listSettings({ set = [], dialect, failover, skipIdleTime }: FuzzOptions): readonly Setting[] {
   const lag = set.find(([path]) => /^lag(\.|$)/.test(path))
   if (lag !== undefined)
     throw new UserError(`--set ${lag[0]} has no effect, because fuzz chooses the lag: use --lag 0s..5s`)
-  return withDialect(dialect, failover === undefined ? set : [...set, ['server.switches.failover', failover]])
+  const settings = [...set]
+  if (failover !== undefined) settings.push(['server.switches.failover', failover])
+  if (!skipIdleTime) settings.push(['skip_idle_time', 'false'])
+  return withDialect(dialect, settings)
 }
 
 function readTime(text: string): Micros {

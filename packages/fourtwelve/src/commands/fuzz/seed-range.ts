@@ -26,6 +26,7 @@ interface SeedRangeOptions extends PrintOptions {
   readonly save?: string
   readonly mutant: string | null
   readonly failover?: Failover
+  readonly skipIdleTime?: boolean
   readonly wide?: true
   readonly liveness?: true | undefined
   readonly dialect: DialectName
@@ -106,12 +107,14 @@ const taskOf = ({
   dialect,
   wide,
   liveness,
+  skipIdleTime,
 }: SeedRangeOptions): Omit<FuzzTask, 'first' | 'endsAt'> => ({
   mutant,
   failover,
   dialect,
   wide,
   liveness,
+  skipIdleTime,
   step: 1,
   count: 1,
   milliseconds: null,

@@ -21,6 +21,7 @@ interface TimedFuzzOptions {
   readonly shard: Shard
   readonly mutant: string | null
   readonly failover?: Failover
+  readonly skipIdleTime?: boolean
   readonly wide?: true
   readonly liveness?: true | undefined
   readonly dialect: DialectName
@@ -48,6 +49,7 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
         dialect: options.dialect,
         wide: options.wide,
         liveness: options.liveness,
+        skipIdleTime: options.skipIdleTime,
         first: thread.first,
         step,
         count: Number.MAX_SAFE_INTEGER,

@@ -33,6 +33,8 @@ export interface ApplyGate {
    * is waiting, or if a hold blocks it.
    */
   next(): Micros | null
+  /** Returns a recent commit time such that the lag of all commits up to that time has passed at `at`. */
+  findDueCommitTime(at: Micros): Micros
   /**
    * Lets `due` advance by at most `after` entries beyond its last result. The gate still learns of commits, and their
    * lag keeps elapsing.
@@ -90,6 +92,16 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
       const due = applicable >= limit ? null : pending.firstDue()
       return due === null ? null : micros(due + delay)
     },
+    findDueCommitTime(at) {
+      let before = 0
+      while (before < at) {
+        const lag = Math.ceil(rule.longestLag(micros(at - before))) + delay
+        if (lag <= before) break
+        // While a lag falls, each earlier commit has a longer lag. Doubling keeps that search short.
+        before = Math.max(lag, 2 * before)
+      }
+      return micros(at - before)
+    },
     hold(after = 0) {
       limit = applicable + after
     },
@@ -116,6 +128,8 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
 interface DueRule {
   /** Returns when a standby may apply a commit that was made at `commitTime` and that it learns of at `now`. */
   dueTime(commitTime: Micros, now: Micros): Micros
+  /** Returns the longest time that a commit made at `commitTime` can wait. */
+  longestLag(commitTime: Micros): number
   /** Handles the arrival of an append message. Returns whether that makes all known commits due. */
   appended(now: Micros): boolean
 }
@@ -130,6 +144,7 @@ function sampledRule(model: SampledLag, seed: number): DueRule {
   const lagAt = lagFunction(model, seed)
   return {
     dueTime: (commitTime, now) => micros(Math.max(now, commitTime + lagAt(micros(Math.max(0, commitTime))))),
+    longestLag: lagAt,
     appended: () => false,
   }
 }
@@ -148,6 +163,7 @@ function raftRule(seed: number): DueRule {
       while (fires < now) fires = firesAfter(fires)
       return fires
     },
+    longestLag: () => 2 * COMMIT_TIMEOUT,
     appended(now) {
       fires = firesAfter(now)
       return true

@@ -23,7 +23,7 @@ import { CANARY_KEY } from '../storage/keys.ts'
 export const ECHO_INTERVAL: Micros = seconds(5)
 
 /** The interval between two canaries; 0 for none. */
-const canaryInterval = ({ config }: NodeState): Micros =>
+export const canaryInterval = ({ config }: NodeState): Micros =>
   config.switches.edition === 'community'
     ? micros(0)
     : seconds(config.replication.replication_canary_write_interval_seconds)

@@ -31,7 +31,7 @@ import { readRunningTime, writeCopy, type Turn } from '../state/turn.ts'
 import { PRIMARY_POSITION_KEY } from '../storage/keys.ts'
 import { abandonCopies, continueCopied, failPrimaryCalls } from './after-primary.ts'
 
-const ASK_INTERVAL: Micros = seconds(1)
+export const ASK_INTERVAL: Micros = seconds(1)
 /** After this long without an answer, a secondary assumes that the primary has no active node. */
 const SILENT_MAX: Micros = seconds(4)
 /**

@@ -46,6 +46,10 @@ export function logName(node: NodeState, secondary: ClusterName): string {
   return `${node.cluster} ${start}${hidden}`
 }
 
+/** Returns whether a secondary follows the current log, and has been sent all of it that is committed. */
+export const isShipped = (node: NodeState, id: NodeId, { log, sentIndex }: Secondary): boolean =>
+  sentIndex === node.raft.log.committed && log === logName(node, clusterOf(id))
+
 export function receiveWalRequest(turn: Turn, from: NodeId, { log, received, room }: MessageOf<'wal-request'>): void {
   const { node } = turn
   if (!isActiveAndNormal(node) || replicationRole(node)?.mode !== 'primary') return

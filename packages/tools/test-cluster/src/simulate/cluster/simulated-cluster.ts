@@ -71,6 +71,7 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
     network: { client: constant(settings.latency), replication: constant(0), forwarding: constant(500) },
     flush: constant(100),
     serviceTime: { read: NO_TIME, write: NO_TIME, login: NO_TIME },
+    skipsIdleTime: settings.skipsIdleTime,
     given,
     rootToken,
     crypto: (random) => createFakeCrypto(key, random),

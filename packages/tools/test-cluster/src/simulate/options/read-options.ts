@@ -25,6 +25,7 @@ export interface Settings extends ServeConfig {
   readonly faults: readonly FaultPlan[]
   readonly latency: Micros
   readonly healthCheck: Micros
+  readonly skipsIdleTime: boolean
   readonly allowsNotSimulated: boolean
   readonly allowsTimers: boolean
   readonly allowsFailedRequests: boolean
@@ -43,6 +44,7 @@ const OPTIONS: Readonly<Record<Exclude<keyof SimulateOptions, keyof ClusterOptio
   report: true,
   latency: true,
   allow: true,
+  skipIdleTime: true,
   limits: true,
 }
 const FAULT_KEYS: readonly (keyof PlannedFault)[] = ['fault', 'request', 'after', 'node', 'for']
@@ -105,7 +107,8 @@ export function readOptions(options: SimulateOptions): Settings {
     'balancer',
     'would replace the route, such as the one that anyConditions generates: remove one of them',
   )
-  const { report } = options
+  const { report, skipIdleTime = true } = options
+  check(typeof skipIdleTime === 'boolean', 'skipIdleTime', 'must be true or false')
   check(
     report === undefined || (typeof report === 'string' && report !== ''),
     'report',
@@ -120,6 +123,7 @@ export function readOptions(options: SimulateOptions): Settings {
     faults: readList('faults', options.faults).flatMap(readFault),
     latency: readTime('latency', options.latency) ?? micros(0),
     healthCheck: readTime('healthCheck', options.healthCheck) ?? micros(0),
+    skipsIdleTime: skipIdleTime,
     allowsNotSimulated: allowed.includes('not-simulated'),
     allowsTimers: allowed.includes('timers'),
     // Failed requests are allowed without `route`. Such a test does not use `anyConditions`, and often provokes a 412

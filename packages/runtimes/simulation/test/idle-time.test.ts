@@ -1,0 +1,67 @@
+/** When a simulation skips idle time, and when it must not. */
+
+import { seconds } from '@fourtwelve/protocol'
+import { expect, test } from 'vitest'
+import { runFile } from './long-waits.ts'
+
+const CANARY = { replication: { replication_canary_write_interval_seconds: 1 } }
+const HEALTH = { node: 'n1', get: 'sys/health' }
+const CREATE = {
+  node: 'n0',
+  post: 'auth/token/create',
+  body: { policies: ['default'], ttl: '500h' },
+  save: { token: 'auth.client_token' },
+}
+const LOOK_UP = { node: 'n1', get: 'auth/token/lookup-self', token: 'token' }
+
+const runBoth = (file: object) => [runFile(file, true), runFile(file, false)] as const
+
+test('a run without a quiet minute keeps its fingerprint', () => {
+  const [skipping, full] = runBoth({ steps: [{ wait: '59s' }, HEALTH, { wait: '59s' }, HEALTH] })
+  expect(skipping.fingerprint).toBe(full.fingerprint)
+})
+
+test('after a quiet minute, shorter pauses are skipped too, in the same way each time', () => {
+  const steps = [{ wait: '61s' }, HEALTH]
+  const longer = { steps: [...steps, { wait: '30s' }, HEALTH] }
+  const [skipping, full] = runBoth(longer)
+  const before = runFile({ steps }, true).events
+  expect(skipping.events - before).toBeLessThan((full.events - before) / 5)
+  expect(runFile(longer, true).fingerprint).toBe(skipping.fingerprint)
+})
+
+test.each([
+  ['a fault', { topology: { standbys: 2 }, steps: [{ kill: 'n2' }, { wait: '100s' }, HEALTH] }],
+  ['a write that a standby has not applied', { lag: '101s', steps: [CREATE, { wait: '100s' }, HEALTH] }],
+  [
+    'a network that can lose a lease',
+    { network: { replication: { dist: 'lognormal', median: '5ms', sigma: 2 } }, steps: [{ wait: '100s' }, HEALTH] },
+  ],
+])('nothing is skipped with %s', (_, file) => {
+  const [skipping, full] = runBoth(file)
+  expect(skipping.fingerprint).toBe(full.fingerprint)
+})
+
+test('a month costs little more than its first minute, and a token is revoked when it expires', () => {
+  const steps = [CREATE, { wait: '360h' }, LOOK_UP, { wait: '360h' }, LOOK_UP]
+  const { history, responses, events, violated } = runFile({ lag: '100ms', server: CANARY, steps }, true)
+  expect(responses.map(({ status }) => status)).toEqual([200, 200, 403])
+  const deleted = history.find((record) => JSON.stringify(record).includes('token-deleted'))
+  expect(deleted?.t).toBe(seconds(500 * 3_600))
+  expect(events).toBeLessThan(2 * runFile({ lag: '100ms', server: CANARY, steps: [{ wait: '60s' }] }, true).events)
+  expect(violated).toEqual([])
+})
+
+test('after a skip, the canary is as old as the lag makes it, and a standby lags behind the next write', () => {
+  const steps = [{ wait: '100h' }, { wait: '250ms' }, HEALTH, CREATE, LOOK_UP, { wait: '3s' }, LOOK_UP]
+  const [health, , early, late] = runFile({ lag: '3s', server: CANARY, steps }, true).responses
+  expect(health?.body.replication_primary_canary_age_ms).toBe(3_250)
+  expect([early?.status, late?.status]).toEqual([412, 200])
+})
+
+test('a planned fault begins on time during a pause', () => {
+  const faults = [{ at: '50h', do: 'step-down' }]
+  const { history } = runFile({ duration: '100h', faults, steps: [{ wait: '100h' }, HEALTH] }, true)
+  expect(history.find(({ kind }) => kind === 'fault')?.t).toBe(seconds(50 * 3_600))
+  expect(history.find(({ kind }) => kind === 'lead')?.t).toBeLessThan(seconds(50 * 3_600 + 1))
+})
