@@ -72,7 +72,9 @@ export { asList, asObject, asText, parseJson, parseJsonObject, textsOf } from '.
 export { FALLBACK_BEHAVIORS, type FallbackBehavior, type ListenerStanza } from './listener.ts'
 export {
   clampMicros,
+  formatClockTime,
   formatDuration,
+  LONG_RUN,
   micros,
   MICROS_PER_MS,
   MICROS_PER_SECOND,

@@ -71,3 +71,16 @@ export function formatDuration(value: Micros): string {
   const rest = (value % (60 * MICROS_PER_SECOND)) / MICROS_PER_SECOND
   return `${hours > 0 ? `${hours}h` : ''}${minutes > 0 ? `${minutes}m` : ''}${rest > 0 ? `${rest}s` : ''}`
 }
+
+/** From this time of a run on, a number of seconds is hard to read, and `formatClockTime` is used instead. */
+export const LONG_RUN: Micros = seconds(3600)
+
+/** Formats a time since the start of a run like `31d 12:00:05.25`, or like `02:30:00.00` on its first day. */
+export function formatClockTime(time: Micros, decimals: number): string {
+  const [whole, fraction] = (time / MICROS_PER_SECOND).toFixed(decimals).split('.')
+  const total = Number(whole)
+  const days = Math.floor(total / 86_400)
+  const parts = [(total / 3600) % 24, (total / 60) % 60, total % 60]
+  const clock = parts.map((part) => String(Math.floor(part)).padStart(2, '0')).join(':')
+  return `${days > 0 ? `${days}d ` : ''}${clock}${fraction === undefined ? '' : `.${fraction}`}`
+}

@@ -2,7 +2,15 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { anyCodePoint } from '../../../../test/any-code-point.ts'
 import { leaveRunsToCi } from '../../../../test/random-runs.ts'
-import { formatDuration, micros, milliseconds, parseDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
+import {
+  formatClockTime,
+  formatDuration,
+  micros,
+  milliseconds,
+  parseDuration,
+  seconds,
+  wholeSeconds,
+} from '@fourtwelve/protocol'
 
 const HOUR = 3_600_000_000
 const someMicros = fc
@@ -144,4 +152,13 @@ describe('times', () => {
   ])('%i microseconds hold %i whole seconds', (time, whole) => {
     expect(wholeSeconds(micros(time))).toBe(whole)
   })
+})
+
+test.each([
+  [0.0003, 4, '00:00:00.0003'],
+  [9_000, 0, '02:30:00'],
+  [31.5 * 86_400 + 5.25, 2, '31d 12:00:05.25'],
+  [86_399.9999, 3, '1d 00:00:00.000'],
+])('formatClockTime shows %d s with %d decimals as %s', (time, decimals, text) => {
+  expect(formatClockTime(micros(time * 1e6), decimals)).toBe(text)
 })

@@ -1,5 +1,13 @@
 /** Formats times and percentages for the pages. */
 
+import { formatClockTime, LONG_RUN, MICROS_PER_MS, milliseconds } from '@fourtwelve/protocol'
+
+export const isLongRun = (ms: number): boolean => ms * MICROS_PER_MS >= LONG_RUN
+
+/** Formats a time since the start of a run as `2.500 s`, or after the first hour as `31d 12:00:02.500`. */
+export const formatRunTime = (ms: number, decimals: number): string =>
+  isLongRun(ms) ? formatClockTime(milliseconds(ms), decimals) : `${(ms / 1000).toFixed(decimals)} s`
+
 /** Formats a time as `2.5 s`, or a short one as `43 ms`. */
 export const formatTime = (ms: number): string =>
   ms > 0 && ms < 100 ? `${Math.ceil(ms)} ms` : `${(ms / 1000).toFixed(1)} s`

@@ -2,7 +2,7 @@
 
 import { isSuccessStatus } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
-import { formatTime } from '../frame/format.ts'
+import { formatRunTime, formatTime } from '../frame/format.ts'
 import { explainStaleRead } from '../timeline/steps.ts'
 import { isOutdated, isRefused, type RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
@@ -32,7 +32,7 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
               class={request === shown ? 'chosen' : ''}
               onClick={() => (state.cursor.value = request.began)}
             >
-              <td>{(request.began / 1000).toFixed(3)} s</td>
+              <td>{formatRunTime(request.began, 3)}</td>
               <td>{`${request.method} ${request.path}`}</td>
               <td>{request.node}</td>
               <td class={isSuccessStatus(request.status) ? (isOutdated(request) ? 'old' : '') : 'bad'}>

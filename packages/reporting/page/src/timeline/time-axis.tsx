@@ -3,6 +3,7 @@
 import type { ReadonlySignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { ticks } from 'd3-array'
+import { formatRunTime, isLongRun } from '../frame/format.ts'
 import type { Geometry, TimeWindow } from './geometry.ts'
 import { HEAD_WIDTH, TARGET } from './shapes.tsx'
 import { textWidth } from './text-width.ts'
@@ -10,6 +11,10 @@ import { textWidth } from './text-width.ts'
 const TICKS = 7
 /** The minimum distance, in pixels, between axis labels that have many digits. */
 const TICK_GAP_MIN = 80
+/** The minimum distance, in pixels, between axis labels that show days, hours and minutes. */
+const CLOCK_GAP_MIN = 170
+/** A long window has its labels at round numbers of days, hours or minutes. These are their lengths in seconds. */
+const CLOCK_UNITS = [86_400, 3_600, 60]
 const PILL_WIDTH = 48
 /** In a window shorter than this many milliseconds, a cursor that shows seconds gets more decimals. */
 const SHORT_WINDOW = 1_500
@@ -32,13 +37,21 @@ export function TimeAxis({ geometry, window, zero, onMove, label, ...props }: Ti
   const length = window.to - window.from
   const digits = length < SHORT_WINDOW / 10 ? 3 : length < SHORT_WINDOW ? 2 : 1
   const isInMs = window.to - zero < 1000
-  const shown = isInMs ? `${Math.round(cursor - zero)} ms` : `${((cursor - zero) / 1000).toFixed(digits)} s`
+  const shown = isInMs ? `${Math.round(cursor - zero)} ms` : formatRunTime(cursor - zero, digits)
   const pill = Math.max(PILL_WIDTH, textWidth(shown, 12) + 16)
+  const isLong = isLongRun(window.to - zero)
+  const gap = isLong ? CLOCK_GAP_MIN : digits > 1 ? TICK_GAP_MIN : 1
+  const unit = (isLong ? CLOCK_UNITS.find((each) => length / 1000 >= TICKS * each) : undefined) ?? 1
   const seconds = ticks(
-    (window.from - zero) / 1000,
-    (window.to - zero) / 1000,
-    Math.min(TICKS, width / (digits > 1 ? TICK_GAP_MIN : 1)),
-  )
+    (window.from - zero) / 1000 / unit,
+    (window.to - zero) / 1000 / unit,
+    Math.min(TICKS, width / gap),
+  ).map((tick) => tick * unit)
+  const formatTick = (second: number): string => {
+    if (isInMs) return `${Math.round(second * 1000)} ms`
+    if (!isLongRun(second * 1000)) return `${Number(second.toFixed(3))} s`
+    return formatRunTime(second * 1000, length / 1000 < TICKS ? 3 : 0)
+  }
   const pillAt = Math.min(width - pill / 2, Math.max(pill / 2, x(cursor)))
   return (
     <g>
@@ -49,7 +62,7 @@ export function TimeAxis({ geometry, window, zero, onMove, label, ...props }: Ti
       )}
       {seconds.map((second) => {
         const at = x(zero + second * 1000)
-        const text = isInMs ? `${Math.round(second * 1000)} ms` : `${Number(second.toFixed(3))} s`
+        const text = formatTick(second)
         const reach = textWidth(text, 12) / 2
         const hasRoom = at >= reach && at <= width - reach && Math.abs(at - pillAt) >= pill / 2 + reach + 8
         return second < 0 || !hasRoom ? null : (

@@ -4,7 +4,7 @@
  */
 
 import { inspect, stripVTControlCharacters } from 'node:util'
-import { formatDuration, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
+import { formatClockTime, formatDuration, LONG_RUN, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
 import { describeLag, type LagModel } from '@fourtwelve/runtime-contract'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { showControlCharacters } from '@fourtwelve/text'
@@ -77,7 +77,7 @@ const explainLag = (lag: LagModel): string => (lag.kind === 'raft' ? 'up to 100m
 
 function listConditions({ options, settings }: FailedRun): readonly string[] {
   const { lag, route, faults, seed } = settings
-  const { dialect, standbys, clusters, replication, switches, config, latency, healthCheck } = options
+  const { dialect, standbys, clusters, replication, switches, config, latency, healthCheck, skipIdleTime } = options
   const others = Object.entries({
     dialect,
     standbys,
@@ -87,6 +87,7 @@ function listConditions({ options, settings }: FailedRun): readonly string[] {
     config,
     latency,
     healthCheck,
+    skipIdleTime,
     seed,
   })
     .filter(([, value]) => value !== undefined)
@@ -130,6 +131,8 @@ function listEvents({ log, events, endedAt }: FailedRun): readonly string[] {
   ].toSorted((a, b) => a.at - b.at || a.order - b.order)
   if (rows.length === 0) return []
   const shown = rows.slice(-EVENTS_SHOWN_MAX).map(({ at, cells: [number = '', text = ''] }) => ({ number, at, text }))
+  const formatTime = (time: Micros): string =>
+    endedAt < LONG_RUN ? `${(time / 1e6).toFixed(4)}s` : formatClockTime(time, 4)
   const format = (number: string, time: string, text: string): string =>
     `${number.padStart(String(log.length).length + 2)}  ${time.padStart(formatTime(endedAt).length)}  ${text}`
   return [
@@ -139,8 +142,6 @@ function listEvents({ log, events, endedAt }: FailedRun): readonly string[] {
     format('', formatTime(endedAt), 'the run ends'),
   ]
 }
-
-const formatTime = (time: Micros): string => `${(time / 1e6).toFixed(4)}s`
 
 function listCells({ number, node, method, path, status, endedAt, note, isStale }: LoggedRequest): readonly string[] {
   const outcome = status ?? (endedAt === null ? 'no response yet' : 'no response:')
