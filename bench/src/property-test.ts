@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { showProgress } from './result.ts'
-import { figuresOf, type Section } from '@fourtwelve/benchmark/measuring/row'
+import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { ROOT, runIn, type Version } from './versions.ts'
 
 /**
@@ -34,15 +34,34 @@ const start = performance.now()
 await fc.assert(property, { seed: Number(seed), numRuns: 100 })
 console.log(performance.now() - start)`
 
-export async function measurePropertyTest({ project }: Version, rounds: number): Promise<Section> {
-  const name = 'simulate, the first 100 runs'
+/** The property of docs/guides/long-tests.md, whose client renews its token twice a day. */
+const LONG_PROGRAM = `
+import { createRequire } from 'node:module'
+import fc from 'fast-check'
+import { LONG_LIVED, runLongLived } from './test/corpus/clients/long-lived.js'
+const [, manifest, seed] = process.argv
+const { anyConditions, simulate } = createRequire(manifest)('fourtwelve')
+const property = fc.asyncProperty(anyConditions(), (conditions) => runLongLived(simulate, conditions, LONG_LIVED.correct))
+const start = performance.now()
+await fc.assert(property, { seed: Number(seed), numRuns: 100 })
+console.log(performance.now() - start)`
+
+function measureProgram({ project }: Version, name: string, program: string, rounds: number): Row {
   showProgress(name)
-  const words = ['--input-type=module', '--eval', PROGRAM, join(project, 'package.json')]
+  const words = ['--input-type=module', '--eval', program, join(project, 'package.json')]
   const times = Array.from({ length: rounds }, (_, round) =>
     Number(runIn(ROOT, process.execPath, [...words, String(round + 1)])),
   )
-  return {
-    title: 'A property test of a job with four requests, in a new process.',
-    rows: [{ name, unit: 'ms', ...figuresOf(times), target: { atMost: 1_000 } }],
-  }
+  return { name, unit: 'ms', ...figuresOf(times) }
 }
+
+export const measurePropertyTests = (version: Version, rounds: number): readonly Section[] => [
+  {
+    title: 'A property test of a job with four requests, in a new process.',
+    rows: [{ ...measureProgram(version, 'simulate, the first 100 runs', PROGRAM, rounds), target: { atMost: 1_000 } }],
+  },
+  {
+    title: 'A property test of a client that renews its token twice a day, in a new process.',
+    rows: [measureProgram(version, '100 runs of 40 days', LONG_PROGRAM, rounds)],
+  },
+]

@@ -9,7 +9,7 @@ import { VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { sumBy } from '@fourtwelve/protocol'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { measurePropertyTest } from './property-test.ts'
+import { measurePropertyTests } from './property-test.ts'
 import { showProgress } from './result.ts'
 import { timeNode, type Version } from './versions.ts'
 
@@ -97,7 +97,7 @@ export async function measureStartUp(own: Version, rounds: number): Promise<read
   return [
     { title: `Until every node has answered. ${rival}`, rows: serving },
     { title: 'Until the process ends.', rows: ending },
-    await measurePropertyTest(own, rounds),
+    ...measurePropertyTests(own, rounds),
     size,
   ]
 }
