@@ -45,8 +45,8 @@ import { createClusters, type BootstrapCache, type InitialCluster } from './crea
 import type { GateTimer } from './gate-timer.ts'
 import { createIdleCluster } from './idle-cluster.ts'
 import { createKernel } from './kernel.ts'
+import { createLanes } from './lanes.ts'
 import { statusOf } from './node-status.ts'
-import { createPeerLink } from './peer-link.ts'
 import { createRecorder } from './recorder.ts'
 import { createFaultInjector } from './simulated-faults.ts'
 import { createSimulatedLinks } from './simulated-links.ts'
@@ -107,21 +107,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
 
   const links = createSimulatedLinks({
     nodes: ids,
-    lane(from, to, lane) {
-      const [name, delay] = LANE_DELAYS[lane]
-      return createPeerLink(
-        delayOf(`${name} ${from}->${to}`, options.network[delay]),
-        kernel.now,
-        (after, detail, run) =>
-          kernel.post(
-            after,
-            lane === 'leadership' ? EVENT_KINDS.leadership : EVENT_KINDS.message,
-            ordinalOf(to),
-            detail,
-            run,
-          ),
-      )
-    },
+    lane: createLanes({ kernel, network: options.network, delayOf, ordinalOf }),
     runs: (node) => !killed.has(node),
     receive: (to, from, message) => nodeOf(to).receive(from, message),
     onChange: (end, peer, isUp) => nodeOf(end).handle({ kind: isUp ? 'connected' : 'disconnected', peer }),
@@ -309,15 +295,5 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     },
   }
 }
-
-/**
- * For each lane, the name of its random stream and the option that sets its delay. The streams are separate, so that
- * heartbeats do not change the delays of other messages.
- */
-const LANE_DELAYS = {
-  log: ['delivery', 'replication'],
-  calls: ['forward', 'forwarding'],
-  leadership: ['leadership', 'replication'],
-} as const
 
 const STEADY_FORWARDING = { delay: micros(0), fails: false } as const
