@@ -8,14 +8,15 @@
 import { quantileOf, type Distribution } from '@fourtwelve/runtime-contract'
 import { micros, type Micros } from '@fourtwelve/protocol'
 import {
+  areIdle,
   heartbeatInterval,
-  isIdle,
   isSteady,
   nextRoutine,
   nextWork,
   skipCanaries,
   skipEchoes,
   skipHeartbeats,
+  skipPolls,
 } from '@fourtwelve/vault-node'
 import type { IdleCluster } from './kernel.ts'
 import { RUN_START, type SimulatedNode } from './simulated-node.ts'
@@ -58,9 +59,9 @@ export function createIdleCluster(options: SimulationOptions, { listNodes, isDis
     findEndOfPause(now) {
       // On a network that can delay a heartbeat beyond the next one, any skipped round might have caused an election.
       if (isDisturbed() || findLongestTimes().heartbeat > interval) return now
-      const nodes = listNodes()
-      if (!nodes.every(({ state }) => isIdle(state, onNodeClock(now)))) return now
-      return Math.min(...nodes.map(({ state }) => onKernelClock(nextWork(state))))
+      const states = listNodes().map(({ state }) => state)
+      if (!areIdle(states, onNodeClock(now))) return now
+      return Math.min(...states.map((state) => onKernelClock(nextWork(state))))
     },
     skipRoutine(end) {
       const nodes = listNodes()
@@ -81,7 +82,9 @@ export function createIdleCluster(options: SimulationOptions, { listNodes, isDis
               .findDueCommitTime(micros(copiedAt - transit)) ?? copiedAt,
         ),
       )
-      for (const { state } of nodes) skipCanaries(state, onNodeClock(writtenAt))
+      const states = nodes.map(({ state }) => state)
+      for (const state of states) skipCanaries(state, onNodeClock(writtenAt))
+      skipPolls(states, onNodeClock(writtenAt))
     },
     skipHeartbeats(now, nextApply, end) {
       const nodes = listNodes()

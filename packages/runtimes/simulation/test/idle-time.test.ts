@@ -65,3 +65,18 @@ test('a planned fault begins on time during a pause', () => {
   expect(history.find(({ kind }) => kind === 'fault')?.t).toBe(seconds(50 * 3_600))
   expect(history.find(({ kind }) => kind === 'lead')?.t).toBeLessThan(seconds(50 * 3_600 + 1))
 })
+
+test.each([
+  ['east/n0', 'primary/demote'],
+  ['west/n0', 'secondary/promote'],
+])('after %s got %s, both clusters notice the silence as without skipping', (node, action) => {
+  const statuses = ['east/n0', 'west/n0'].map((each) => ({ node: each, get: 'sys/replication/status' }))
+  const change = { node, post: `sys/replication/performance/${action}` }
+  const [skipping, full] = runBoth({
+    topology: { clusters: { east: { standbys: 1 }, west: { standbys: 1 } } },
+    server: { election_timeout: '2s' },
+    steps: [{ wait: '62s' }, change, { wait: '30s' }, ...statuses],
+  })
+  expect(skipping.responses[0]?.status).toBeLessThan(300)
+  expect(skipping.responses).toEqual(full.responses)
+})

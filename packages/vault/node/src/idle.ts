@@ -1,44 +1,48 @@
 /**
- * Decides whether a node is idle, and leaves out the routine of an idle node, so that a simulation can skip idle time.
+ * Decides whether nodes are idle, and leaves out the routine of idle nodes, so that a simulation can skip idle time.
  *
  * Invariant: a skipped timer keeps its phase, so whatever is not skipped happens at the same time as without skipping.
  */
 
-import { micros, type Micros, type WalIndex } from '@fourtwelve/protocol'
+import { micros, walIndex, type Micros, type WalIndex } from '@fourtwelve/protocol'
 import { entriesBetween, isSteady, type KeyChange } from '@fourtwelve/raft'
 import { canaryInterval, ECHO_INTERVAL, nextEcho } from './peers/echo.ts'
-import { isSecondary, replicationRole } from './records/replication-role.ts'
-import { ASK_INTERVAL } from './replication/follow-primary.ts'
+import { replicationRole } from './records/replication-role.ts'
+import { ASK_INTERVAL, nextRequestToPrimary } from './replication/follow-primary.ts'
 import { isShipped } from './replication/ship-log.ts'
 import type { NodeState } from './state/node-state.ts'
 import { CANARY_KEY, PRIMARY_POSITION_KEY } from './storage/keys.ts'
 
 /**
- * Returns whether the node has applied all writes other than canaries, and has only its routine to do until
- * `nextWork`. The answer counts only if no message, flush or request is in progress, and if all nodes give it. The
- * clock of an idle node shows its monotonic time.
+ * Returns whether the nodes of all clusters have applied all writes other than canaries, and have only their routine to
+ * do until `nextWork`. No message, flush or request may be in progress. An idle node's clock shows its monotonic time.
  */
-export function isIdle(node: NodeState, now: Micros): boolean {
+export const areIdle = (nodes: readonly NodeState[], now: Micros): boolean =>
+  nodes.every((node) => isIdle(node, now) && (!isCopying(node) || isReplicationIdle(node, findPrimary(node, nodes))))
+
+function isIdle(node: NodeState, now: Micros): boolean {
   const { raft, failover, events } = node
   if (node.condition !== 'normal' || node.clockSkew !== 0 || !isSteady(raft, now)) return false
   if (failover.transition !== null || failover.held.length > 0) return false
   if (node.revocations.length > 0 || events.subscriptions.size > 0) return false
-  if (raft.role === 'leader') return node.role === 'active' && isReplicationIdle(node)
+  if (raft.role === 'leader') return node.role === 'active'
   // With Consul storage, a standby applies an entry before its index is released.
-  return hasOnlyCanariesAfter(node, raft.log.released < raft.log.applied ? raft.log.released : raft.log.applied)
+  return hasOnlyCanariesAfter(node, walIndex(Math.min(raft.log.released, raft.log.applied)))
 }
 
-function isReplicationIdle(node: NodeState): boolean {
-  const { others, secondaries, primaryFeed: feed } = node
-  if (others.length === 0) return true
-  if (isSecondary(node))
-    return feed.active !== null && feed.waiting.every((each) => each.kind === 'entry' && each.changes.every(isCanary))
-  if (replicationRole(node)?.mode !== 'primary') return true
+const isCopying = (node: NodeState): boolean => nextRequestToPrimary(node) !== null
+
+const findPrimary = ({ primaryFeed }: NodeState, nodes: readonly NodeState[]): NodeState | undefined =>
+  nodes.find(({ id }) => id === primaryFeed.active)
+
+/** Returns whether the primary answers a secondary's polls, and only canaries are left for the secondary to copy. */
+function isReplicationIdle({ id, primaryFeed }: NodeState, primary: NodeState | undefined): boolean {
+  const secondary = primary?.secondaries.get(id)
+  if (primary === undefined || secondary === undefined || replicationRole(primary)?.mode !== 'primary') return false
   return (
-    secondaries.size === others.length &&
-    [...secondaries].every(
-      ([id, secondary]) => isShipped(node, id, secondary) && hasOnlyCanariesAfter(node, secondary.receivedIndex),
-    )
+    isShipped(primary, id, secondary) &&
+    hasOnlyCanariesAfter(primary, secondary.receivedIndex) &&
+    primaryFeed.waiting.every((each) => each.kind === 'entry' && each.changes.every(isCanary))
   )
 }
 
@@ -58,20 +62,27 @@ export function skipEchoes(node: NodeState, until: Micros): Micros | null {
   return node.echo.dueAt
 }
 
-/**
- * Makes an idle active node skip its canaries and its polls of the primary, except for the last ones that are due by
- * `until`. The skipped polls count as answered, so that neither cluster takes the other for silent.
- */
+/** Makes an idle active node skip its canaries, except for the last one that is due by `until`. */
 export function skipCanaries(node: NodeState, until: Micros): void {
-  const { echo, primaryFeed: feed, secondaries } = node
-  if (node.role !== 'active') return
-  if (nextEcho(node) !== null) echo.dueAt = findLastDue(echo.dueAt, canaryInterval(node), until)
-  const lastPollAt = micros(until - ASK_INTERVAL)
-  for (const [id, secondary] of secondaries)
-    if (secondary.askedAt < lastPollAt) secondaries.set(id, { ...secondary, askedAt: lastPollAt })
-  if (!isSecondary(node)) return
-  feed.askAt = findLastDue(feed.askAt, ASK_INTERVAL, until)
-  if (feed.heardAt < lastPollAt) feed.heardAt = lastPollAt
+  if (node.role === 'active' && nextEcho(node) !== null)
+    node.echo.dueAt = findLastDue(node.echo.dueAt, canaryInterval(node), until)
+}
+
+/**
+ * Makes idle secondaries skip their polls of the primary, except for the last one that is due by `until`. The skipped
+ * polls count as answered, so that neither cluster takes the other for silent.
+ */
+export function skipPolls(nodes: readonly NodeState[], until: Micros): void {
+  for (const node of nodes.filter(isCopying)) {
+    const { id, primaryFeed: feed } = node
+    const askAt = findLastDue(feed.askAt, ASK_INTERVAL, until)
+    const secondaries = findPrimary(node, nodes)?.secondaries
+    const secondary = secondaries?.get(id)
+    if (askAt === feed.askAt || secondary === undefined) continue
+    feed.askAt = askAt
+    feed.heardAt = micros(askAt - ASK_INTERVAL)
+    secondaries?.set(id, { ...secondary, askedAt: feed.heardAt })
+  }
 }
 
 /** Returns the last time up to `until` at which a periodic timer is due, or `next` if that is later. */

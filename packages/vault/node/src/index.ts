@@ -25,7 +25,7 @@ export {
   type PrimarySource,
 } from './bootstrap.ts'
 export type { NodeEvent } from './event.ts'
-export { isIdle, skipCanaries, skipEchoes } from './idle.ts'
+export { areIdle, skipCanaries, skipEchoes, skipPolls } from './idle.ts'
 export { isPermitted } from './is-permitted.ts'
 export { convertLegacyState } from './legacy-state.ts'
 export { laneOf, type PeerMessage } from './messages/peer-message.ts'
