@@ -4,6 +4,10 @@
 
 # Any image with a supported Node.js, npm and sh.
 ARG BASE=docker.io/library/node:24-slim
+# Any image with a statically linked /bin/busybox.
+ARG BUSYBOX=docker.io/library/busybox:musl
+
+FROM $BUSYBOX AS busybox
 
 FROM $BASE AS build
 WORKDIR /source
@@ -21,10 +25,14 @@ RUN --mount=type=secret,id=npmrc,target=/root/.npmrc \
 FROM $BASE
 COPY --from=build /opt/fourtwelve /opt/fourtwelve
 COPY packages/fourtwelve/image/entrypoint.sh /opt/fourtwelve/
-RUN ln -s /opt/fourtwelve/bin/fourtwelve.js /usr/local/bin/fourtwelve
-# The command `vault` has only `status`, for health checks. It is last on the PATH, so that a real CLI takes precedence.
+# Health checks use `vault` and `bao`, which have only `status`, and BusyBox's `wget` and `nc`. These commands are last
+# on the PATH, so that a real program of the same name takes precedence.
 COPY --from=build /source/packages/fourtwelve/image/dist/*.js /opt/fourtwelve/image/dist/
-COPY --chmod=755 packages/fourtwelve/image/bin/vault /opt/fourtwelve/image/bin/
+COPY --chmod=755 packages/fourtwelve/image/bin/vault packages/fourtwelve/image/bin/bao /opt/fourtwelve/image/bin/
+COPY --from=busybox /bin/busybox /opt/fourtwelve/image/bin/
+RUN ln -s /opt/fourtwelve/bin/fourtwelve.js /usr/local/bin/fourtwelve \
+ && ln -s busybox /opt/fourtwelve/image/bin/wget \
+ && ln -s busybox /opt/fourtwelve/image/bin/nc
 ENV PATH=$PATH:/opt/fourtwelve/image/bin
 # A number, so that Kubernetes can verify runAsNonRoot.
 USER 1000:1000

@@ -68,8 +68,8 @@ esac
 case $1 in
   -h | --help | -V | --version) ;;
   -*) set -- serve "$@" ;;
-  vault)
-    program=vault
+  vault | bao)
+    program=$1
     shift
     ;;
   server)

@@ -12,9 +12,6 @@ const RESPONSE_MS_MAX = 60_000
 const RESPONSE_LENGTH_MAX = 65_536
 const QUOTED_LENGTH_MAX = 300
 
-/** Go prints this for a time that is not set. */
-const ZERO_TIME = '0001-01-01T00:00:00Z'
-
 /** Throws if the server does not respond, or responds with anything but a status. */
 export async function fetchStatus(options: StatusOptions): Promise<Status> {
   const seal = await fetchFields('sys/seal-status', options)
@@ -23,7 +20,7 @@ export async function fetchStatus(options: StatusOptions): Promise<Status> {
   // A sealed node does not answer sys/leader.
   const leader: Status = seal['sealed'] ? { ha_enabled: true } : await fetchFields('sys/leader', options)
   const withoutEmpty = Object.fromEntries(Object.entries(leader).filter(([, value]) => Boolean(value)))
-  return { ...seal, ha_enabled: false, active_time: ZERO_TIME, ...withoutEmpty }
+  return { ...seal, ha_enabled: false, ...withoutEmpty }
 }
 
 async function fetchFields(path: string, options: StatusOptions): Promise<Status> {

@@ -1,6 +1,7 @@
-/** Reads the flags and environment variables of `vault status`. A flag overrides its variable. */
+/** Reads the flags and environment variables of `vault status` and `bao status`. A flag overrides its variable. */
 
 import { existsSync, readFileSync } from 'node:fs'
+import type { Program } from './programs.ts'
 
 export interface StatusOptions {
   /** The base URL of the server, without a slash at its end. */
@@ -10,24 +11,28 @@ export interface StatusOptions {
   readonly verifiesCertificate: boolean
 }
 
+/** The variable of each flag, without its prefix. */
 const VARIABLES = {
-  address: 'VAULT_ADDR',
-  format: 'VAULT_FORMAT',
-  'ca-cert': 'VAULT_CACERT',
-  'tls-skip-verify': 'VAULT_SKIP_VERIFY',
+  address: 'ADDR',
+  format: 'FORMAT',
+  'ca-cert': 'CACERT',
+  'tls-skip-verify': 'SKIP_VERIFY',
 } as const
 
 export const FLAGS: string = '-address=URL, -format=table|json, -ca-cert=FILE, -tls-skip-verify'
 
 /** Throws an error that says how to correct an invalid flag or variable. */
-export function readOptions(words: readonly string[], env: NodeJS.ProcessEnv): StatusOptions {
+export function readOptions({ prefixes }: Program, words: readonly string[], env: NodeJS.ProcessEnv): StatusOptions {
   const flags = readFlags(words)
-  const read = (name: keyof typeof VARIABLES): string | null => flags.get(name) || env[VARIABLES[name]] || null
+  const readVariable = (name: string): string | undefined =>
+    prefixes.map((prefix) => env[`${prefix}_${name}`]).find((value) => value !== undefined)
+  const read = (name: keyof typeof VARIABLES): string | null => flags.get(name) || readVariable(VARIABLES[name]) || null
   const format = read('format')?.toLowerCase() ?? 'table'
   if (format !== 'table' && format !== 'json')
     throw new Error(`the format "${format}" is not supported: use table or json`)
   const given = read('address')
-  const { vault_addr: address, ca_file } = given === null ? readOwnServer(env) : { vault_addr: given, ca_file: null }
+  const { vault_addr: address, ca_file } =
+    given === null ? readOwnServer(env, prefixes[0]) : { vault_addr: given, ca_file: null }
   if (!/^https?:\/\//i.test(address) || !URL.canParse(address))
     throw new Error(`the address "${address}" is not a URL: write it as http://HOST:PORT`)
   return {
@@ -58,7 +63,7 @@ interface ReadyFile {
 }
 
 /** The default server is the container's own, because Vault's default address has HTTPS, which a dev server lacks. */
-function readOwnServer({ FOURTWELVE_READY_FILE: file = '' }: NodeJS.ProcessEnv): ReadyFile {
-  if (!existsSync(file)) throw new Error('no cluster is ready in this container: wait, or set VAULT_ADDR')
+function readOwnServer({ FOURTWELVE_READY_FILE: file = '' }: NodeJS.ProcessEnv, prefix: string): ReadyFile {
+  if (!existsSync(file)) throw new Error(`no cluster is ready in this container: wait, or set ${prefix}_ADDR`)
   return JSON.parse(readFileSync(file, 'utf8')) as ReadyFile
 }

@@ -24,6 +24,7 @@ const listRows = (status: Status): readonly Row[] => [
   ...(status['sealed'] ? listUnsealRows(status) : []),
   ['Version', status['version']],
   ['Build Date', status['build_date']],
+  ['Commit Date', status['commit_date']],
   ['Storage Type', status['storage_type']],
   ['Cluster Name', status['cluster_name']],
   ['Cluster ID', status['cluster_id']],

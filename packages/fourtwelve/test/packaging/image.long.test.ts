@@ -86,6 +86,7 @@ async function startWithCompose(file: string): ReturnType<typeof startContainer>
 const isSkipped =
   lacks('podman', '--version') ||
   lacks('runc', '--version') ||
+  lacks('busybox', 'true') ||
   lacks('slirp4netns', '--version') ||
   shouldSkip(process.getuid?.() === 0 ? null : 'the tests of the image need root')
 
@@ -122,6 +123,26 @@ describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
     const url = `http://${await podman(`port ${id} 1234`)}`
     expect([await tokenStatus(url, 'ci'), await tokenStatus(url, 'root')]).toEqual([200, 403])
     expect(await podman(`logs ${id}`)).toMatch(/lag 300ms[^]*perfstandbyok/)
+  })
+
+  test('the health checks with `bao`, `wget` and `nc` pass, and fail without a server', async () => {
+    const checks = (port: number): readonly string[] => [
+      `bao status -address=http://127.0.0.1:${port}`,
+      `BAO_ADDR=http://127.0.0.1:${port} bao status`,
+      `wget -q --spider http://127.0.0.1:${port}/n0/v1/sys/health`,
+      `wget -qO- 'http://localhost:${port}/v1/sys/health?standbyok=true&perfstandbyok=true'`,
+      // Debian's BusyBox is built without `nc -z`, unlike that of the default image.
+      `nc -w 5 127.0.0.1 ${port} < /dev/null`,
+    ]
+    const options = `--env FOURTWELVE_OPTIONS='--dialect openbao --balancer perfstandbyok' --health-cmd 'bao status'`
+    const { id } = await startContainer(options, 'bao server -dev')
+    // The load balancer takes turns among three nodes, so each check runs three times.
+    const check = (line: string) => run(`${PODMAN} exec ${id} sh -c ${shellQuote(`${line} && ${line} && ${line}`)}`)
+    for (const line of checks(8200)) expect(await check(line), line).toMatchObject({ code: 0 })
+    for (const line of checks(8201)) expect(await check(line), line).toMatchObject({ code: 1 })
+    expect(await podman(`exec ${id} bao status`)).toMatch(/^Sealed +false$/m)
+    const other = await run(`${RUN} --rm ${IMAGE} bao kv get secret/app`)
+    expect(other).toEqual({ code: 127, out: expect.stringContaining("not OpenBao's CLI") })
   })
 
   describe.skipIf(lacks('docker-compose', 'version') || lacks('vault', 'version'))('with Compose', () => {

@@ -1,6 +1,6 @@
 /**
  * Runs podman with a store of its own, and builds the image of the `Dockerfile`. No registry of images is needed: the
- * base is assembled from the Node.js, npm and shell of this machine.
+ * base is assembled from the Node.js, npm and shell of this machine, and the image of BusyBox from its `busybox`.
  */
 
 import { execFileSync } from 'node:child_process'
@@ -10,6 +10,7 @@ import { folder, must, ROOT } from './packed-package.ts'
 
 export const IMAGE = 'localhost/fourtwelve'
 const BASE = 'localhost/fourtwelve-base'
+const BUSYBOX = 'localhost/fourtwelve-busybox'
 
 /** These settings also work inside a sandbox, which may have neither systemd nor overlay mounts nor high limits. */
 const CONTAINERS_CONF = `
@@ -64,12 +65,20 @@ async function assembleBase(): Promise<void> {
   await must(`chmod 1777 base/tmp && tar -C base -c . | ${PODMAN} import --quiet ${changes} - ${BASE} && rm -r base`)
 }
 
+/** The program must be statically linked, as that of Debian's package busybox-static is. */
+async function assembleBusyBox(): Promise<void> {
+  cpSync(findProgram('busybox'), join(folder, 'busybox/bin/busybox'))
+  await must(`tar -C busybox -c . | ${PODMAN} import --quiet - ${BUSYBOX} && rm -r busybox`)
+}
+
 export async function buildImage(): Promise<void> {
   writeFileSync(join(folder, 'containers.conf'), CONTAINERS_CONF)
   await assembleBase()
+  await assembleBusyBox()
   writeFileSync(join(folder, 'npmrc'), `registry=${await must('npm config get registry')}\n`)
   // Only Docker's format has a health check. Without overlay mounts, each layer would be a copy of all files.
   const options = '--format docker --layers=false --pull=never --network host --secret id=npmrc,src=npmrc'
   const limits = '--ulimit nofile=4096:4096 --ulimit nproc=4096:4096'
-  await must(`${PODMAN} build ${options} ${limits} --build-arg BASE=${BASE} --tag ${IMAGE} ${ROOT}`)
+  const images = `--build-arg BASE=${BASE} --build-arg BUSYBOX=${BUSYBOX}`
+  await must(`${PODMAN} build ${options} ${limits} ${images} --tag ${IMAGE} ${ROOT}`)
 }

@@ -1,9 +1,10 @@
-/** The image's command `vault`, on a live cluster and next to the real CLI. */
+/** The image's commands `vault` and `bao`, on a live cluster and next to the real CLIs. */
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { BAO } from '../../../../test/kit/real-servers.ts'
 import { serve } from '../../../../test/kit/serve.ts'
 import { lacks } from '../../../../test/skip.ts'
 import { call } from '../vault-calls.ts'
@@ -14,30 +15,39 @@ const runOurs = (line: string) => run(line, [`${ROOT}packages/fourtwelve/image/b
 /** The indexes rise between two calls. */
 const maskIndexes = (out: string): string => out.replaceAll(/(?<=(?:index|wal)(?:":)? +)\d+/gi, '1')
 
-async function expectSameStatus(address: string, code: number): Promise<void> {
-  for (const [line, read] of [
-    [`VAULT_ADDR=${address}/ vault status`, String],
-    [`VAULT_ADDR=${address}/other vault status --address ${address} -format=json`, JSON.parse],
+const CLIS = [
+  { name: 'vault', path: 'vault', variable: 'VAULT_ADDR', flags: ['--set', 'version=1.19.0+ent'] },
+  { name: 'bao', path: BAO, variable: 'BAO_ADDR', flags: ['--dialect', 'openbao'] },
+] as const
+
+async function expectSameStatus(cli: (typeof CLIS)[number], address: string, code: number): Promise<void> {
+  for (const [variables, flags, read] of [
+    [`VAULT_ADDR=${address}/other BAO_ADDR=${address}/other ${cli.variable}=${address}/`, '', String],
+    [`${cli.variable}=${address}/other`, `--address ${address} -format=json`, JSON.parse],
   ] as const) {
-    const [ours, real] = await Promise.all([runOurs(line), run(`HOME=${folder} ${line}`)])
+    const [ours, real] = await Promise.all([
+      runOurs(`${variables} ${cli.name} status ${flags}`),
+      run(`HOME=${folder} ${variables} ${cli.path} status ${flags}`),
+    ])
     expect([ours.code, real.code], ours.out).toEqual([code, code])
     expect(read(maskIndexes(ours.out))).toEqual(read(maskIndexes(real.out)))
   }
 }
 
 describe('vault status', { timeout: 120_000 }, () => {
-  test.skipIf(lacks('vault', 'version'))('has the output and the exit codes of the real CLI', async () => {
-    const { ready } = await serve({}, '--one-port', '--standbys', '1', '--uninitialized', '--set', 'version=1.19.0+ent')
-    const { n0, n1 } = ready.addresses
-    await expectSameStatus(n0, 2)
-    const { keys } = (await call(n0, 'PUT', 'sys/init', { body: { secret_shares: 1, secret_threshold: 1 } })).body
-    await expect.poll(async () => (await call(n1, 'GET', 'sys/health')).status, { timeout: 60_000 }).toBe(503)
-    await expectSameStatus(n0, 2)
-    for (const address of [n0, n1]) {
-      await call(address, 'PUT', 'sys/unseal', { body: { key: keys[0] } })
-      await expectSameStatus(address, 0)
-    }
-  })
+  for (const cli of CLIS)
+    test.skipIf(lacks(cli.path, 'version'))(`has the output and the exit codes of the real ${cli.name}`, async () => {
+      const { ready } = await serve({}, '--one-port', '--standbys', '1', '--uninitialized', ...cli.flags)
+      const { n0, n1 } = ready.addresses
+      await expectSameStatus(cli, n0, 2)
+      const { keys } = (await call(n0, 'PUT', 'sys/init', { body: { secret_shares: 1, secret_threshold: 1 } })).body
+      await expect.poll(async () => (await call(n1, 'GET', 'sys/health')).status, { timeout: 60_000 }).toBe(503)
+      await expectSameStatus(cli, n0, 2)
+      for (const address of [n0, n1]) {
+        await call(address, 'PUT', 'sys/unseal', { body: { key: keys[0] } })
+        await expectSameStatus(cli, address, 0)
+      }
+    })
 
   test('asks its own cluster by default, verifies certificates, and fails when the server has ended', async () => {
     const file = join(folder, 'ready.json')
@@ -46,6 +56,10 @@ describe('vault status', { timeout: 120_000 }, () => {
     expect((await runOurs(`FOURTWELVE_READY_FILE=${file} vault status`)).code).toBe(0)
     expect(await runOurs(status)).toEqual({ code: 1, out: expect.stringContaining('certificate') })
     expect((await runOurs(`${status} -tls-skip-verify`)).code).toBe(0)
+    for (const prefix of ['BAO', 'VAULT'])
+      expect(
+        (await runOurs(`${prefix}_ADDR=${ready.vault_addr} ${prefix}_CACERT=${ready.ca_file} bao status`)).code,
+      ).toBe(0)
     expect((await runOurs(`VAULT_CACERT=${ready.ca_file} ${status}`)).code).toBe(0)
     await end('SIGTERM')
     expect(await runOurs(status)).toEqual({ code: 1, out: expect.stringContaining('ECONNREFUSED') })
