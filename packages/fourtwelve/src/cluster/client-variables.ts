@@ -33,6 +33,7 @@ export const listClientVariables = (
   readyFile: string | undefined,
 ): Variables => ({
   ...listVaultVariables(running.dialect, running.vaultAddress, running.rootToken(), caFile),
+  FOURTWELVE_ACTIVE: running.addresses[running.active[0]],
   FOURTWELVE_STANDBYS: standbysOf(running).join(','),
   FOURTWELVE_CONTROL: running.controlAddress,
   FOURTWELVE_READY_FILE: readyFile,

@@ -3,7 +3,7 @@
  * Invariant: everything that was started is stopped, also after an error.
  */
 
-import { DataDirError } from '@fourtwelve/live'
+import { DataDirError, type LagNote } from '@fourtwelve/live'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
@@ -22,6 +22,7 @@ import { toReady, writeReadyFile } from './ready-file.ts'
 export interface ClusterUse<Result> {
   readonly onReset: (running: RunningCluster) => void
   readonly watchRecords?: (records: readonly HistoryRecord[]) => void
+  readonly onLagNote?: (note: LagNote) => void
   readonly tokenLog?: string
   /**
    * The cluster runs until this function's promise settles. `caFile` has the CA certificate, or is null without TLS.
@@ -32,7 +33,7 @@ export interface ClusterUse<Result> {
 export async function withCluster<Result>(
   { flags, served, listening, ownTls, defaultRootToken }: ServePlan,
   io: Io,
-  { onReset, watchRecords, tokenLog, use }: ClusterUse<Result>,
+  { onReset, watchRecords, onLagNote, tokenLog, use }: ClusterUse<Result>,
 ): Promise<Result> {
   const { host, dataDir } = flags
   const undo: (() => void | Promise<void>)[] = []
@@ -58,6 +59,7 @@ export async function withCluster<Result>(
       hasDebugHeaders: flags.debugHeaders,
       keepsHistory: flags.history,
       watchRecords,
+      onLagNote,
       tokenLog,
       onNodeExit: (node, why) =>
         io.stderr.write(

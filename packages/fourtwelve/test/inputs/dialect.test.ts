@@ -133,7 +133,16 @@ test('serve says what is wrong with such a file, or with its flags', () => {
 })
 
 test("exec's summary names the status and the variable of the dialect", () => {
-  const none = { requests: 0, rejected: 0, tokenWrites: 0, rejectedWrites: 0, stale: 0, forwarded: 0 }
+  const none = {
+    requests: 0,
+    rejected: 0,
+    tokenWrites: 0,
+    rejectedWrites: 0,
+    stale: 0,
+    forwarded: 0,
+    denied: 0,
+    unjudged: 0,
+  }
   expect(summarizeRequests(none, true, true, DIALECTS.openbao)).toEqual([
     'fourtwelve: error: no request got a 429, which --require-412 demands.',
     'hint: the command must send requests other than sys/health to BAO_ADDR',

@@ -43,6 +43,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const runningTime = createRunningTime(nodes.length)
   const pauseTimes = new Map(nodes.map((node) => [clusterOf(node), createPauseTimes()]))
   const startedAt = clock()
+  const lagNotes = options.onLagNote && { channel: `fourtwelve-${crypto.randomUUID()}`, rootToken: options.rootToken }
   const threads = createNodeThreads(nodes, options.onNodeExit)
   const stored =
     folder === null ? null : await openClusterDir(folder, nodes, startedAt, options.onNotice, dialectOf(options.config))
@@ -75,6 +76,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       awaitsStart: isCreating,
       isClusterStart: !isLinked,
       sharedClock,
+      lagNotes,
       runningTime: { numbers: runningTime, thread: nodes.indexOf(id) },
       pauseTimes: pauseTimes.get(clusterOf(id)) ?? createPauseTimes(),
     }
@@ -129,6 +131,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         options.observe,
         (link) => onRelease?.(link),
         onExit,
+        options.onLagNote,
       ),
     )
   }

@@ -3,6 +3,7 @@
 import type { Topology } from '@fourtwelve/runtime-contract'
 import type { HistoryRecord, NodeId, ServedReply, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
 import type { SharedState } from './machine/shared-state.ts'
+import type { LagNote } from './node/lag-notes.ts'
 import type { NodeSetup } from './setup/node-setup.ts'
 import type { StorageMode } from './storage/node-storage.ts'
 
@@ -43,6 +44,8 @@ export interface LiveOptions {
    * records.
    */
   readonly observe: (records: readonly HistoryRecord[], isCut: boolean) => void
+  /** If this is set, the nodes find out which 403s are due to lag, and which requests have `rootToken`. */
+  readonly onLagNote?: ((note: LagNote) => void) | undefined
   /** Called with a line for the user before a data directory is migrated. */
   readonly onNotice?: (notice: string) => void
   /** Is called when a node's thread has ended unexpectedly. */

@@ -3,7 +3,7 @@
 export { serveCluster, type RunningCluster } from './cluster/cluster.ts'
 export { adaptLiveCluster } from './cluster/live-adapter.ts'
 export { clusterFields } from './cluster/live-history.ts'
-export { createRequestTally, type RequestCounts } from './cluster/request-tally.ts'
+export { createRequestTally, type AffectedRequest, type RequestCounts } from './cluster/request-tally.ts'
 export { startScenarioCluster } from './cluster/scenario-cluster.ts'
 export { isInTokenLog, openTokenLog } from './cluster/token-log.ts'
 export { testControl } from './fixture/test-control.ts'

@@ -27,6 +27,7 @@ export {
 export type { NodeEvent } from './event.ts'
 export { areIdle, skipCanaries, skipEchoes, skipPolls } from './idle.ts'
 export { isPermitted } from './is-permitted.ts'
+export { judgeDenial, type Denial, type DenialCause } from './judge-denial.ts'
 export { convertLegacyState } from './legacy-state.ts'
 export { laneOf, type PeerMessage } from './messages/peer-message.ts'
 export { NO_REQUEST, type RequestId } from './messages/resolved-request.ts'
@@ -37,6 +38,7 @@ export { readCommitted } from './read-committed.ts'
 export { epochIn, epochOf } from './records/consistent-token.ts'
 export {
   followedPrimary,
+  isSecondary,
   primaryIndex,
   replicationRole,
   type OtherCluster,

@@ -3,7 +3,15 @@
 export { release } from './apply.ts'
 export { nextTick, postponeTimeouts } from './election-timer.ts'
 export { checkQuorum, heartbeatInterval, transferLeadership } from './leader.ts'
-export { appliedPosition, entriesBetween, knownCommitted, termAt, type LogPosition, type Snapshot } from './log.ts'
+export {
+  appliedPosition,
+  entriesBetween,
+  knownCommitted,
+  startAfter,
+  termAt,
+  type LogPosition,
+  type Snapshot,
+} from './log.ts'
 export { laneOf, type RaftMessage } from './messages.ts'
 export { isAtUncommittedLimit, propose, UNCOMMITTED_MAX } from './propose.ts'
 export { Queue } from './queue.ts'

@@ -88,6 +88,16 @@ export const createLog = (): Log => ({
   pendingSnapshot: null,
 })
 
+/** Makes an empty log continue after `position`, for a state machine that already has the state at that position. */
+export function startAfter(log: Log, { index, term: termOfIndex, chain }: LogPosition): void {
+  log.firstIndex = walIndex(index + 1)
+  log.prevTerm = termOfIndex
+  log.lastIndex = index
+  log.applied = index
+  log.appliedTerm = termOfIndex
+  log.chain = chain
+}
+
 /** Throws on a gap: connections keep order, so a gap is a bug. */
 export function append(log: Log, entry: WalEntry): void {
   if (entry.index !== log.lastIndex + 1)

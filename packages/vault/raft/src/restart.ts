@@ -8,7 +8,7 @@ import { micros, term as asTerm, walIndex, type StoredValue, type WalEntry, type
 import { applyCommitted } from './apply.ts'
 import { ageElectionTimer, randomTimeout, resetElectionTimer } from './election-timer.ts'
 import { leaseDuration } from './leader.ts'
-import { append, compact, lastTerm, type LogPosition } from './log.ts'
+import { append, compact, lastTerm, startAfter, type LogPosition } from './log.ts'
 import { electsQuickly, type HardState } from './state.ts'
 import type { RaftTurn } from './turn.ts'
 
@@ -72,14 +72,9 @@ const FIRST_TIMEOUT_FACTOR = 3
 export function restart(turn: RaftTurn, persisted: PersistedState | PersistedLog, isClusterStart: boolean): void {
   const { raft, machine, monotonicNow } = turn
   const { log } = raft
-  const { index, term, chain, entries, committed, hardState } = persisted
+  const { index, entries, committed, hardState } = persisted
   if ('values' in persisted) machine.restore(turn, persisted.values)
-  log.firstIndex = walIndex(index + 1)
-  log.prevTerm = term
-  log.lastIndex = index
-  log.applied = index
-  log.appliedTerm = term
-  log.chain = chain
+  startAfter(log, persisted)
   const replay = (): void => {
     log.persisted = log.lastIndex
     applyCommitted(turn, walIndex(Math.min(log.lastIndex, Math.max(committed, index))))

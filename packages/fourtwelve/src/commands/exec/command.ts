@@ -17,12 +17,13 @@ Examples:
   $ fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest
   $ fourtwelve exec --lag 1s --balancer worst-case -- go test ./...
 
-Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, and how many reads were stale. It warns if lag affected no request.
+Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, how many reads were stale, and how many got a 403 that the active node would not have returned. If the command fails, exec lists the first of these requests. It warns if lag affected no request.
 
 The command gets these environment variables:
   VAULT_ADDR             the address of n0, the active node; with --balancer, the load balancer's address
   VAULT_TOKEN            the root token
   VAULT_CACERT           with --tls: the file with the CA certificate
+  FOURTWELVE_ACTIVE      the address of n0, which is the active node until a failover
   FOURTWELVE_STANDBYS    the addresses of the standbys, with commas between them
   FOURTWELVE_CONTROL     the address of the control API: see fourtwelve ctl --help
   FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster

@@ -11,6 +11,7 @@ import { withCluster } from '../../cluster/with-cluster.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { say } from '../../terminal/say.ts'
+import { listAffectedRequests } from './affected-requests.ts'
 import { codeOfSignal, runCommand, type Words } from './run-command.ts'
 import { summarizeRequests } from './summary.ts'
 
@@ -39,6 +40,7 @@ export function runWithCluster(
     tokenLog: files.tokenLog,
     onReset: () => tally.forgetWrites(),
     watchRecords: (records) => tally.add(records),
+    onLagNote: (note) => tally.addNote(note),
     async use(running, caFile) {
       const early = await Promise.race([signal, Promise.resolve(null)])
       if (early !== null) return codeOfSignal(early)
@@ -70,9 +72,10 @@ export function runWithCluster(
       await running.cluster.collectRecords()
       const counts = tally.count()
       const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
-      const lines = summarizeRequests(counts, requires412, isHard, dialect).flatMap((line) =>
-        wrapText(line, textWidth(io.stderr)),
-      )
+      const width = textWidth(io.stderr)
+      const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), width)
+      const summary = summarizeRequests(counts, requires412, isHard, dialect, listed.length > 0)
+      const lines = [...listed, ...summary.flatMap((line) => wrapText(line, width))]
       io.stderr.write(`${lines.join('\n')}\n`)
       return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code
     },

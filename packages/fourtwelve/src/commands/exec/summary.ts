@@ -10,28 +10,36 @@ const noteOnlyReads = ({ behind, newToken }: Dialect): readonly string[] => [
   `hint: send a write with a new ${newToken === 'behind' ? 'token' : 'index'} to an address in FOURTWELVE_STANDBYS`,
 ]
 
-/** The counts are the last line. `isHard` means that the flags already send every read to a standby that lags. */
+/**
+ * The counts are the last line. `isHard` means that the flags already send every read to a standby that lags.
+ * `hasListed` means that the command failed and the affected requests are listed, so hints on how to get more 412s
+ * would distract.
+ */
 export function summarizeRequests(
   counts: RequestCounts,
   requires412: boolean,
   isHard: boolean,
   dialect: Dialect,
+  hasListed = false,
 ): readonly string[] {
   const { status } = dialect.behind
-  const { requests, rejected, stale, forwarded } = counts
+  const { requests, rejected, stale, forwarded, denied, unjudged } = counts
   const figures = [
     count(requests, 'request'),
     `${rejected.toLocaleString('en-US')} got a ${status}`,
     count(stale, 'stale read'),
+    ...(denied > 0 ? [`${denied.toLocaleString('en-US')} got a 403 due to lag`] : []),
+    ...(unjudged > 0 ? [`${unjudged.toLocaleString('en-US')} got a 403 that may be due to lag`] : []),
     ...(forwarded === 0 ? [] : [`${forwarded.toLocaleString('en-US')} forwarded for lag`]),
   ].join(', ')
-  if (rejected > 0 && counts.tokenWrites > 0 && counts.rejectedWrites === 0)
+  if (!hasListed && rejected > 0 && counts.tokenWrites > 0 && counts.rejectedWrites === 0)
     return [...noteOnlyReads(dialect), `fourtwelve: ${figures}`]
-  if (rejected > 0 || (!requires412 && stale + forwarded > 0)) return [`fourtwelve: ${figures}`]
+  if (rejected > 0 || (!requires412 && stale + forwarded + denied + unjudged > 0)) return [`fourtwelve: ${figures}`]
   const problem = requires412
     ? `error: no request got a ${status}, which --require-412 demands.`
     : `warning: lag affected no request, so this run does not test ${status}s.`
-  return [`fourtwelve: ${problem}`, `hint: ${suggestFix(counts, isHard, dialect)}`, `fourtwelve: ${figures}`]
+  const hint = hasListed ? [] : [`hint: ${suggestFix(counts, isHard, dialect)}`]
+  return [`fourtwelve: ${problem}`, ...hint, `fourtwelve: ${figures}`]
 }
 
 function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean, dialect: Dialect): string {

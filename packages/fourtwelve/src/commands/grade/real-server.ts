@@ -59,6 +59,7 @@ const runRealServer =
           tls: tls === null ? undefined : { ...tls, asksForCertificate: true },
           listVariables: (address) => ({
             ...listVaultVariables(stage.dialect, address, rootToken, caFile),
+            FOURTWELVE_ACTIVE: address,
             FOURTWELVE_STANDBYS: stage.standbys.map(() => address).join(','),
             FOURTWELVE_CONTROL: undefined,
             FOURTWELVE_READY_FILE: undefined,

@@ -8,6 +8,9 @@ import { BIN, startIn } from '../../start-process.ts'
 const exec = (...argv: readonly string[]): ReturnType<ReturnType<typeof startIn>> => startIn('.')('exec', ...argv)
 const script = (text: string): readonly string[] => ['--', process.execPath, '--input-type=module', '-e', text]
 
+const FAILED = 'fourtwelve: the command failed. The first requests that lag affected:'
+const maskTimes = (text: string): string => text.replaceAll(/ +\d+\.\d{4}s/g, '  TIME')
+
 test('runs a command with the address and token of a cluster, and ends with its code', () => {
   const { code, out, err } = exec(
     '--lag',
@@ -25,9 +28,12 @@ test('runs a command with the address and token of a cluster, and ends with its 
       process.exit(7)`),
   )
   const [readyFile = '', ...statuses] = out.trim().split('\n').toReversed()
-  expect([code, err, statuses]).toEqual([
+  expect([code, maskTimes(err), statuses]).toEqual([
     7,
-    'fourtwelve: 4 requests, 2 got a 412, 0 stale reads\n',
+    `${FAILED}
+  3  TIME  n1  GET auth/token/lookup-self  412 node is behind, 2 times
+fourtwelve: 4 requests, 2 got a 412, 0 stale reads
+`,
     ['200', '412', '412', '200'],
   ])
   expect(existsSync(readyFile)).toBe(false)
@@ -139,4 +145,84 @@ test('runs --setup on the active node, does not count it, and starts the command
   const { code, out, err } = exec('--lag', '1s', '--balancer', 'worst-case', '--setup', setup, ...read)
   expect([code, out, err]).toEqual([0, '200 200\n', expect.stringContaining('1 request, 0 got a 412, 0 stale reads')])
   expect(exec('--standbys', '0', '--setup', 'exit 3', ...read)).toMatchObject({ code: 4, out: '' })
+})
+
+const LAGGING = ['--standbys', '1', '--lag', '1m', '--balancer', 'worst-case']
+
+test('lists the stale read of a fixture that has the root token, and names two ways out', () => {
+  const text = `${SEND}
+    await send(active, 'sys/auth/approle', { type: 'approle' })
+    await send(active, 'auth/approle/role/app', { token_policies: ['default'] })
+    for (const address of [process.env.VAULT_ADDR, process.env.FOURTWELVE_ACTIVE])
+      console.log((await send(address, 'auth/approle/role/app/role-id')).status)
+    process.exit(3)`
+  const { code, out, err } = exec(...LAGGING, '--require-412', ...script(text))
+  expect([code, out]).toEqual([3, '404\n200\n'])
+  expect(maskTimes(err)).toBe(`${FAILED}
+  3  TIME  n1  GET auth/approle/role/app/role-id  404 stale read, root token
+hint: if the requests with the root token prepare your tests, move them into
+--setup COMMAND, or send them to $FOURTWELVE_ACTIVE
+fourtwelve: error: no request got a 412, which --require-412 demands.
+fourtwelve: 4 requests, 0 got a 412, 1 stale read
+`)
+})
+
+const POLICY = `const writePolicy = (path) =>
+  send(active, 'sys/policies/acl/app', { policy: 'path "' + path + '" { capabilities = ["read"] }' });
+  const create = async (body) => (await (await send(active, 'auth/token/create', { policies: ['app'], ...body })).json()).auth.client_token;`
+
+test('counts a 403 only if the active node would have allowed the request at that moment', () => {
+  // A token with a custom id has no index, and a history cannot tell it from the root token.
+  const text = `${SEND} ${POLICY}
+    const token = await create({ id: 'custom' })
+    for (const name of ['a', 'b', 'c', 'd', 'e', 'f'])
+      for (const allowed of ['other', 'secret/*']) {
+        await writePolicy(allowed)
+        await send(standby, 'secret/data/' + name.repeat(name === 'e' ? 100 : 1), undefined, token)
+      }
+    await send(active, 'auth/token/revoke', { token })
+    process.exit(1)`
+  expect(maskTimes(exec(...LAGGING, ...script(text)).err).split('\n')).toEqual([
+    FAILED,
+    '   5  TIME  n1  GET secret/data/a  403 due to lag',
+    '   9  TIME  n1  GET secret/data/b  403 due to lag',
+    '  13  TIME  n1  GET secret/data/c  403 due to lag',
+    '  17  TIME  n1  GET secret/data/d  403 due to lag',
+    expect.stringMatching(/^ {2}21 {2}TIME {2}n1 {2}GET secret\/data\/e+…e{10,30} {2}403 due to lag$/),
+    'fourtwelve: 26 requests, 0 got a 412, 0 stale reads, 6 got a 403 due to lag',
+    '',
+  ])
+})
+
+test('does not blame lag for a 403 that the active node also returns', () => {
+  const text = `${SEND} ${POLICY}
+    await writePolicy('other')
+    const token = await create({ type: 'batch' })
+    for (const path of ['secret/data/a', 'sys/internal/ui/mounts/secret/a'])
+      console.log((await send(standby, path, undefined, token)).status)
+    process.exit(1)`
+  const { out, err } = exec(...LAGGING, ...script(text))
+  expect(out).toBe('403\n403\n')
+  expect(err).toMatch(/^fourtwelve: warning: lag affected no request.*4 requests, 0 got a 412, 0 stale reads\n$/s)
+})
+
+test("a 403 due to lag does not satisfy --require-412, also in OpenBao's dialect", () => {
+  const text = `${SEND} ${POLICY}
+    await writePolicy('secret/*')
+    await send(standby, 'sys/internal/ui/mounts/secret/a', undefined, await create({}))`
+  const { code, err } = exec(...LAGGING, '--dialect', 'openbao', '--require-412', ...script(text))
+  expect(code).toBe(1)
+  expect(err).toMatch(/^fourtwelve: error: no request got a 429.*0 stale reads, 1 got a 403 due to lag\n$/s)
+})
+
+test('neither blames nor rules out lag if the active node has ended before the 403', () => {
+  const text = `${SEND} ${POLICY}
+    await writePolicy('secret/*')
+    const token = await create({ type: 'batch' })
+    await fetch(control + '/kill', { method: 'POST', body: '{"node": "active"}' })
+    await send(standby, 'sys/internal/ui/mounts/secret/a', undefined, token)
+    process.exit(1)`
+  // A standby of OpenBao serves reads without an active node.
+  const { err } = exec('--standbys', '1', '--lag', '1m', '--dialect', 'openbao', ...script(text))
+  expect(err).toMatch(/^fourtwelve: 3 requests, 0 got a 429, 0 stale reads, 1 got a 403 that may be due\sto\slag\n$/)
 })

@@ -6,7 +6,7 @@
  */
 
 import { ActiveFaults, isOwnRejection, releaseRecord, type SendResult } from '@fourtwelve/runtime-contract'
-import { clusterOf, micros, type CryptoPort, type LinkId, type Micros } from '@fourtwelve/protocol'
+import { clusterOf, micros, type CryptoPort, type Micros } from '@fourtwelve/protocol'
 import {
   findKeySource,
   findNewRsaBits,
@@ -16,50 +16,18 @@ import {
   step,
   type Effect,
   type NodeEvent,
-  type NodeState,
 } from '@fourtwelve/vault-node'
 import { createAuditWriter } from './audit-writer.ts'
 import { createKeyFetcher } from './key-fetcher.ts'
+import { openLagNotes } from './lag-notes.ts'
 import { createLinkLag } from './link-lag.ts'
 import { createLogWriter } from '../storage/log-writer.ts'
 import { createNativeRsa } from './native-rsa.ts'
-import type { NodeLinks } from './node-links.ts'
+import type { LiveNodeDeps } from './node-deps.ts'
 import type { LiveNode } from './node-operations.ts'
-import type { Recorder } from './recorder.ts'
 import { createSnapshotPause } from './snapshot-pause.ts'
 import { createSubscribers } from './subscribers.ts'
-import type { NodeSetup } from '../setup/node-setup.ts'
-import type { NodeStorage } from '../storage/node-storage.ts'
-import type { Moment } from '../machine/running-time.ts'
-import { timerMs, type Clock } from '../machine/wall-clock.ts'
-
-export interface LiveNodeDeps extends Pick<
-  NodeSetup,
-  | 'lag'
-  | 'seed'
-  | 'startedAt'
-  | 'firstRequest'
-  | 'checkpointEvery'
-  | 'awaitsStart'
-  | 'auditDirectory'
-  | 'allowsRemoteKeys'
-  | 'pauseTimes'
-> {
-  readonly state: NodeState
-  readonly crypto: CryptoPort
-  readonly storage: NodeStorage
-  readonly links: NodeLinks
-  readonly clock: Clock
-  readonly readMoment: () => Moment
-  /** A moment before `state` was loaded. Later stalls postpone its timeouts. */
-  readonly loadedAt: Moment
-  readonly record: Recorder['record']
-  readonly recordEntries: Recorder['recordEntries']
-  /** Is called when a hold ends because it has reached its `rejections` limit. */
-  readonly onRelease: (link: LinkId) => void
-  /** This callback runs after each step, before the step's effects let anybody else see its result. */
-  readonly onStep?: (() => void) | undefined
-}
+import { timerMs } from '../machine/wall-clock.ts'
 
 /**
  * Once this many events wait for a paused node, further requests are lost, and links go down until the node resumes.
@@ -104,6 +72,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   const auditLog = createAuditWriter(deps.auditDirectory)
   const snapshotPause = createSnapshotPause(deps.pauseTimes, readMoment)
   const subscribers = createSubscribers(handle)
+  const lagNotes = deps.lagNotes === undefined ? null : openLagNotes(deps.lagNotes, state, crypto, deps.onLagNote)
   const pending = new Map<number, { onResult: ((result: SendResult) => void) | null }>()
   let nextRequest = deps.firstRequest
   let isTurnEnding = false
@@ -129,6 +98,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
   }
 
   function takeStep(event: NodeEvent): void {
+    lagNotes?.judgePosted()
     const moment = readMoment()
     const lostTime = moment.stalled - lastStep.stalled + snapshotPause.takePausedTime(moment)
     lastStep = moment
@@ -271,11 +241,16 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     serve(id, request, onResult, subscriber) {
       if (stopReason !== null) return onResult({ kind: 'lost', reason: stopReason })
       const number = id === 0 ? nextRequest++ : id
-      pending.set(number, { onResult })
+      const noteAndRespond = (result: SendResult): void => {
+        if (result.kind === 'reply') lagNotes?.noteResponse(number, request, result.value, lastStep.now)
+        onResult(result)
+      }
+      pending.set(number, { onResult: lagNotes === null ? onResult : noteAndRespond })
       if (subscriber !== undefined) subscribers.add(number, subscriber)
       handle({ kind: 'request', id: number, request })
     },
     isPermitted: (request) => isPermitted(state, request, nodeClock(), crypto),
+    judgeDenials: () => (stopReason === null ? lagNotes?.judgePosted() : undefined),
     receive(from, message) {
       if (message.kind === 'append') log.rows.remember(message.entries)
       handle({ kind: 'message', from, message })
@@ -318,6 +293,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       stopReason = reason
       for (const id of pending.keys()) finish(id, { kind: 'lost', reason })
       subscribers.endAll(reason)
+      lagNotes?.close()
       log.checkpoints.stop()
       lag.stop()
       primaryLag.stop()

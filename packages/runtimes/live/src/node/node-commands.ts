@@ -4,6 +4,7 @@ import type { MessagePort } from 'node:worker_threads'
 import type { NodeStatus } from '@fourtwelve/runtime-contract'
 import type { Epoch, HistoryRecord, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
 import type { NodeState, ReplicationRole } from '@fourtwelve/vault-node'
+import type { LagNote } from './lag-notes.ts'
 import type { NodeFault } from './node-faults.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 
@@ -50,5 +51,6 @@ export type NodeReport =
   | { readonly kind: 'failed'; readonly order: number; readonly why: string }
   /** A hold has ended because it has reached its `rejections` limit. */
   | { readonly kind: 'released'; readonly link: LinkId }
+  | { readonly kind: 'lag-note'; readonly note: LagNote }
   /** `isCut` is true if the node has dropped earlier records to limit its memory. */
   | { readonly kind: 'records'; readonly records: readonly HistoryRecord[]; readonly isCut: boolean }

@@ -109,6 +109,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         report({ kind: 'released', link })
       },
       onStep: publisher?.publish,
+      onLagNote: (note) => port.postMessage({ kind: 'lag-note', note } satisfies NodeReport),
     })
     for (const peer of state.raft.peers.keys()) if (!links.isJoined(peer)) created.disconnected(peer)
     return created
@@ -135,6 +136,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   }
 
   const execute = async (command: NodeCommand): Promise<void> => {
+    // The 403s are judged first, because the command may end the node, or collect its last records.
+    current().judgeDenials()
     switch (command.kind) {
       case 'join':
         // If this link replaces an earlier one, the messages in flight on that link are lost.

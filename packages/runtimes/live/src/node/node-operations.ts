@@ -9,6 +9,8 @@ export interface LiveNode {
   /** Handles a client's request. If `id` is 0, the node assigns a request id. */
   serve(id: number, request: VaultRequest, onResult: (result: SendResult) => void, subscriber?: Subscriber): void
   isPermitted(request: VaultRequest): boolean
+  /** Judges the 403s that standbys have posted until now (`lag-notes.ts`). */
+  judgeDenials(): void
   receive(from: NodeId, message: PeerMessage): void
   /** Notifies the node that one of its forwarded requests or RPCs has failed. */
   loseCall(call: number): void

@@ -53,6 +53,14 @@ export interface NodeSetup {
   /** The memory in which the node publishes its state, if a load balancer reads it. */
   readonly sharedState?: SharedState | undefined
   readonly recording: Recording
+  /** If this is set, the node reports a `LagNote` for some requests. */
+  readonly lagNotes?: LagNotesSetup | undefined
+}
+
+export interface LagNotesSetup {
+  /** The name of the `BroadcastChannel` that the nodes share. */
+  readonly channel: string
+  readonly rootToken: string | null
 }
 
 /**

@@ -6,6 +6,7 @@ import { UserError } from '@fourtwelve/text'
 import { realTime } from '../machine/real-time.ts'
 import { removeDeadline } from '../machine/running-time.ts'
 import { markStopped } from '../machine/shared-state.ts'
+import type { LagNote } from '../node/lag-notes.ts'
 import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { returnThread, takeThread } from './spare-threads.ts'
@@ -44,6 +45,7 @@ export async function startNodeThread(
   observe: (records: readonly HistoryRecord[], isCut: boolean) => void,
   onRelease: (link: LinkId) => void,
   onExit: (reason: string) => void,
+  onLagNote?: (note: LagNote) => void,
 ): Promise<NodeThread> {
   const thread = takeThread(entry)
   const { worker } = thread
@@ -89,6 +91,8 @@ export async function startNodeThread(
           return observe(report.records, report.isCut)
         case 'released':
           return onRelease(report.link)
+        case 'lag-note':
+          return onLagNote?.(report.note)
         case 'done':
           pending.get(report.order)?.resolve(report.status)
           return void pending.delete(report.order)

@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import zlib from 'node:zlib'
 import { CONTROL_HOST, nodesOfTopology, type ClusterControl, lagOfLink } from '@fourtwelve/runtime-contract'
 import { createControlServer, nodeAddressAt, type Backend } from '@fourtwelve/http'
-import { startLiveCluster, type LiveCluster, type StorageMode } from '@fourtwelve/live'
+import { startLiveCluster, type LagNote, type LiveCluster, type StorageMode } from '@fourtwelve/live'
 import { realTime } from '@fourtwelve/live/real-time'
 import { createSharedState, type SharedState } from '@fourtwelve/live/shared-state'
 import {
@@ -67,6 +67,7 @@ export interface ServeOptions extends Listening {
    * Receives the records of the nodes as they arrive, in addition to the history. It is ignored if `onRecords` is set.
    */
   readonly watchRecords?: ((records: readonly HistoryRecord[]) => void) | undefined
+  readonly onLagNote?: ((note: LagNote) => void) | undefined
   /** The file in which the nodes record the tokens that clients obtain or look up. */
   readonly tokenLog?: string | undefined
   /** Called when a node exits unexpectedly. */
@@ -331,6 +332,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
         history.add(records, isCut)
         options.watchRecords?.(records)
       }),
+    onLagNote: options.onLagNote,
     onNodeExit: options.onNodeExit,
   })
 }

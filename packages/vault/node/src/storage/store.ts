@@ -154,6 +154,13 @@ export class Store {
     this.#size += names.set(name, value).size - size
   }
 
+  /** Replaces the contents with those of another store. The two stores share only their values. */
+  copyFrom(other: Store): void {
+    this.clear()
+    for (const [prefix, names] of other.#byPrefix) this.#byPrefix.set(prefix, new Map(names))
+    this.#size = other.#size
+  }
+
   clear(): void {
     this.#byPrefix.clear()
     this.#size = 0

@@ -1,0 +1,36 @@
+/** Lists the first requests that lag affected, in the columns that `simulate` uses for a failed run. */
+
+import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import type { AffectedRequest } from '@fourtwelve/test-cluster'
+import { showControlCharacters, wrapText } from '@fourtwelve/text'
+
+const EFFECTS = { rejected: 'node is behind', stale: 'stale read', denied: 'due to lag' } as const
+/** A path is shortened to fit the terminal, but not to fewer characters than this. */
+const PATH_LENGTH_MIN = 24
+
+const ROOT_TOKEN_HINT =
+  'hint: if the requests with the root token prepare your tests, move them into --setup COMMAND, or send them to $FOURTWELVE_ACTIVE'
+
+export function listAffectedRequests(requests: readonly AffectedRequest[], width: number): readonly string[] {
+  const last = requests.at(-1)
+  if (last === undefined) return []
+  const rows = requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken }) => {
+    const time = formatTime(sentAt).padStart(formatTime(last.sentAt).length)
+    const before = `  ${String(number).padStart(String(last.number).length)}  ${time}  ${node}  ${method} `
+    const remarks = [EFFECTS[effect], ...(hasRootToken ? ['root token'] : []), ...(times > 1 ? [`${times} times`] : [])]
+    const after = `  ${status} ${remarks.join(', ')}`
+    const room = Math.max(PATH_LENGTH_MIN, width - before.length - after.length)
+    return before + shortenMiddle(showControlCharacters(path), room) + after
+  })
+  const hint = requests.some(({ hasRootToken }) => hasRootToken) ? wrapText(ROOT_TOKEN_HINT, width) : []
+  return [...wrapText('fourtwelve: the command failed. The first requests that lag affected:', width), ...rows, ...hint]
+}
+
+const formatTime = (time: number): string => `${(time / MICROS_PER_SECOND).toFixed(4)}s`
+
+/** Keeps both ends of a path, because they name the mount and the item. */
+function shortenMiddle(path: string, length: number): string {
+  if (path.length <= length) return path
+  const kept = Math.floor((length - 1) / 2)
+  return `${path.slice(0, kept)}…${path.slice(kept + 1 - length)}`
+}
