@@ -71,7 +71,7 @@ test('capacity has the given standbys and the highest of the given lags', async 
   // Each of the seven nodes serves 630 jobs with batch tokens.
   expect(rows['batch']).toMatchObject({ jobsPerSecond: 4410, fullFirst: 'both' })
   expect(rows['fast-retry']?.p95Ms).toBeGreaterThan(400)
-  expect(text).toContain('--only capacity --lags 400ms,10ms --standbys 6 --reads 4 --cores 4\n')
+  expect(text).toContain('--only capacity --lags 10ms,400ms --standbys 6 --reads 4 --cores 4\n')
 })
 
 test('capacity has no rate for retries that end before the lag does', async () => {
