@@ -98,6 +98,12 @@ test('the verdict quotes no figure of an overloaded machine', () => {
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
 })
 
+test('a small share of failed jobs is escaped in the chart', () => {
+  const chart = drawChart(changeStored(/^failed$/, 0.005))
+  expect(chart).toContain('&lt;1% fail')
+  expect(chart).not.toContain('<1%')
+})
+
 test('every output has one name for fast-retry, and a unit for each rate', () => {
   const result = JSON.parse(STORED)
   for (const text of [show(result), show(result, true), drawChart(result)]) expect(text).not.toContain('quick retries')

@@ -40,7 +40,7 @@ export function drawChart({ capacity, firstRead }: Forwarding): string | null {
   const parts = [...(capacity ? [drawCapacity(capacity)] : []), ...(firstRead ? [drawFirstRead(firstRead)] : [])]
   if (parts.length === 0) return null
   const height = addHeights(parts)
-  return [
+  const svg = [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img">`,
     `<title>${parts.map(({ title }) => title).join('. ')}</title>`,
     '<style>text{font:13px system-ui,sans-serif}.value{font-size:11px}.title{font-size:16px}',
@@ -54,4 +54,6 @@ export function drawChart({ capacity, firstRead }: Forwarding): string | null {
     ]),
     '</svg>\n',
   ].join('\n')
+  // A share such as `<1%` is text, and not the start of a tag.
+  return svg.replaceAll(/<(?=\d)/g, '&lt;')
 }
