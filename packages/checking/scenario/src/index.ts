@@ -1,6 +1,8 @@
 /** This package parses, runs and evaluates scenario files. It does no I/O, because the caller supplies the cluster. */
 
 export { parseScenario, readScenarioValue, type ParseOptions } from './parse/parse-scenario.ts'
+export { findLinksWithoutLag } from './parse/cluster-links.ts'
+export { findProgramWarnings } from './parse/program-warnings.ts'
 export {
   createLagParser,
   parseFaultParameters,
@@ -31,6 +33,7 @@ export { type FlowRequest, type ReplyExpectation, type RequestTemplate } from '.
 export { fillPlaceholders, fillValue, namesUsedBy, placeholdersIn } from './schema/placeholders.ts'
 export { isMetricName, METRIC_NAMES, METRICS, type CountName, type MetricName } from './model/metrics.ts'
 export {
+  isAbsolute,
   isWithinLimit,
   parseMetricReference,
   parseThreshold,
@@ -49,6 +52,8 @@ export type { NodeWork } from './evaluate/flow-steps.ts'
 export { CORES_MAX } from './schema/situation.ts'
 export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
+export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
+export { assessRange, type RangeCheck, type RangeFailure } from './run/range-check.ts'
 export type { StepReply, StepResult } from './run/steps.ts'
 export { joinErrors, notSimulated } from './evaluate/check-reply.ts'
 export type { Rejection } from './evaluate/measurements.ts'
@@ -65,7 +70,7 @@ export {
   type UnsimulatedRead,
 } from './model/scenario.ts'
 export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
-export { applySituation, findOwner } from './model/situation.ts'
+export { applySituation, applyStatedSituation, findOwner, getWrittenName, statesClients } from './model/situation.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
 export { withRetry } from './run/sessions.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'

@@ -1,9 +1,10 @@
 /** The result of a sweep as a part that can be saved and joined. */
 
-import { sweepJson, type SweepJson } from '@fourtwelve/report'
+import { SWEEP_MODEL, sweepJson, type SweepHead, type SweepJson, type SweepPoint } from '@fourtwelve/report'
 import { PARTS, type Scenario } from '@fourtwelve/scenario'
 import { z } from 'zod'
 import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
+import { VERSION } from '../terminal/version.ts'
 import type { SweepRuns } from './sweep-runs.ts'
 
 export interface SweepPart extends SweepJson {
@@ -52,7 +53,7 @@ const runs = z.object({
 const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
-  version: z.literal([1, 2, 3, 4, 5, 6]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7]),
   release: z.string().exactOptional(),
   earlier_digests: z.array(z.string()).exactOptional(),
   workload: z.string(),
@@ -75,6 +76,10 @@ const sweep: z.ZodType<SweepPart> = z.object({
 })
 
 export const SWEEP_FORMAT: PartFormat<SweepPart> = { kind: 'sweep', schema: sweep }
+
+/** Returns whether a part was begun by another release, or has points that name an older model. */
+export const isOfOtherRelease = ({ release }: SweepHead, points: readonly SweepPoint[]): boolean =>
+  release !== VERSION || points.some(({ rows }) => rows.some(({ model = SWEEP_MODEL }) => model < SWEEP_MODEL))
 
 export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
   // Only the newest format among the parts can hold the rows of all of them.

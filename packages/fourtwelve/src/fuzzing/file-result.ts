@@ -9,6 +9,8 @@ import { z } from 'zod'
 import { PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
 import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
 
+export const FILE_RESULT_VERSION = 4
+
 export interface FileFinding {
   readonly seed: number
   /** The name of the check that failed, which is an invariant, the expectation of a step, or a threshold. */
@@ -27,10 +29,10 @@ export interface FileFinding {
 export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
   /**
-   * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`, and is written only
-   * for a search that has one.
+   * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. Format 4 has the
+   * same fields, but its runs apply the file's `client` and `balancing`, and its shrinking lowers the lag first.
    */
-  readonly version: 1 | 2 | 3
+  readonly version: 1 | 2 | 3 | 4
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   readonly name: string
   readonly mutant: string | null
@@ -68,7 +70,9 @@ export function addSeeds(result: FileResult, more: SeedCounts): FileResult {
 export function joinFileResults([first, ...others]: readonly [FileResult, ...(readonly FileResult[])]): FileResult {
   const findings = [first, ...others].flatMap(({ finding }) => finding ?? [])
   const finding = findings.toSorted((a, b) => a.seed - b.seed)[0] ?? null
-  return { ...others.reduce(addSeeds, first), shard: null, finding }
+  // A result with seeds of an older format keeps that format, so that it is never taken for one of today's meaning.
+  const { version } = others.reduce((oldest, part) => (part.version < oldest.version ? part : oldest), first)
+  return { ...others.reduce(addSeeds, first), version, shard: null, finding }
 }
 
 const count = z.int().min(0)
@@ -76,7 +80,7 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2, 3]),
+  version: z.literal([1, 2, 3, 4]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),

@@ -15,7 +15,7 @@ import {
   type Subject,
 } from '@fourtwelve/fuzzer'
 import { MICROS_PER_MS, type JsonObject } from '@fourtwelve/protocol'
-import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
+import { applyStatedSituation, formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
@@ -49,7 +49,7 @@ export function createSimulator(mitigate: Mitigate = (scenario) => scenario): Si
     },
     mitigate(scenario) {
       try {
-        return mitigate(scenario)
+        return mitigate(applyStatedSituation(scenario))
       } catch (error) {
         if (error instanceof UserError || error instanceof GivenError) return error.message
         throw error

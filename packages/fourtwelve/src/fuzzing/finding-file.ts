@@ -4,7 +4,7 @@ import type { FuzzFinding } from '@fourtwelve/fuzzer'
 import { shellQuote } from '@fourtwelve/text'
 import { Option } from 'commander'
 import { join } from 'node:path'
-import { loadScenario } from '../inputs/load-scenario.ts'
+import { loadRun } from '../inputs/load-run.ts'
 import { simulateScenario } from '../runners/simulate-scenario.ts'
 import { writeFile } from './result-files.ts'
 import type { Io } from '../terminal/io.ts'
@@ -59,7 +59,7 @@ export function writeFinding(
   ]
   const repro = `npx fourtwelve run ${words.map(shellQuote).join(' ')}`
   if (mutant === null) return { file, problem, repro, withoutMutant: null }
-  const loaded = loadScenario(file, { set: [], seed: null, readText: () => ({ text: scenario }) })
+  const loaded = loadRun(file, { set: [] }, () => ({ text: scenario }))
   if ('problems' in loaded) throw new Error(`${file} was written, but cannot be read: ${loaded.problems.join('\n')}`)
   const withoutMutant = simulateScenario(loaded.scenario, { realCrypto: null }).evaluation.verdict
   return { file, problem, repro, withoutMutant }

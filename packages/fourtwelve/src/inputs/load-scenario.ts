@@ -1,12 +1,19 @@
 /** Loads a scenario file with the overrides of the command line. */
 
-import { formatProblem, parseScenario, type ReadText, type Scenario, type Setting } from '@fourtwelve/scenario'
+import {
+  formatProblem,
+  parseScenario,
+  type ParseOptions,
+  type ReadText,
+  type Scenario,
+  type Setting,
+} from '@fourtwelve/scenario'
 import { explainMistake } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { dirname } from 'node:path'
 import { readScenario } from './shipped-scenarios.ts'
 
-export interface LoadOptions {
+export interface LoadOptions extends Pick<ParseOptions, 'hasLagFlag' | 'findWarnings'> {
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
   /** With null, the seed in the file is used. */
@@ -18,7 +25,7 @@ export interface LoadOptions {
 
 export function loadScenario(
   file: string,
-  { set, seed, readText, warn }: LoadOptions,
+  { set, seed, readText, warn, hasLagFlag, findWarnings }: LoadOptions,
 ): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
   const read = readScenario(file, readText)
   if ('error' in read) return { problems: [`${file}: ${read.error}`] }
@@ -28,6 +35,8 @@ export function loadScenario(
     traces: createTraceSource(dirname(file), readText, typed),
     set,
     warn,
+    hasLagFlag,
+    findWarnings,
   })
   if ('problems' in parsed) {
     const mistake = explainMistake(file, read.text)

@@ -11,7 +11,7 @@ import {
 } from '@fourtwelve/comparison'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
-import type { Scenario, Setting } from '@fourtwelve/scenario'
+import { findLinksWithoutLag, findProgramWarnings, type Scenario, type Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import type { DialectFlag } from './dialect-option.ts'
 import { loadScenario } from './load-scenario.ts'
@@ -86,14 +86,16 @@ export function loadWorkload(
     throw new UserError(`--stalls ${options.stalls}: write how long a stall lasts and how often one comes, as in 5s/1h`)
   if (file !== undefined && options.flow !== undefined)
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
-  const written =
-    file === undefined ? null : unwrap(loadScenario(file, { set: settings, seed: seed ?? null, readText, warn }))
+  const hasLagFlag = options.lag !== undefined
+  const findWarnings = [findProgramWarnings, findLinksWithoutLag]
+  const reading = { set: settings, seed: seed ?? null, readText, warn, hasLagFlag, findWarnings }
+  const written = file === undefined ? null : unwrap(loadScenario(file, reading))
   if (written?.clients.length === 0)
     throw new UserError(
       `${file} has no \`clients\`: only their jobs are compared. Add some, or omit the file to use the built-in jobs`,
     )
   const scenario = unwrap(
-    written === null ? builtInWorkload(flow, settings, stalls) : prepareWorkload(written, settings, stalls),
+    written === null ? builtInWorkload(flow, settings, stalls, hasLagFlag) : prepareWorkload(written, settings, stalls),
   )
   return { name: file ?? flow, scenario: { ...scenario, seed: seed ?? scenario.seed }, written }
 }

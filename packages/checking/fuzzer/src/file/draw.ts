@@ -5,10 +5,17 @@
 
 import { clusterOf, micros, MICROS_PER_MS, milliseconds, nodeId } from '@fourtwelve/protocol'
 import type { Micros, NodeId } from '@fourtwelve/protocol'
-import { measureLead, type ClientLoad, type Scenario, type TimeRange } from '@fourtwelve/scenario'
+import {
+  getWrittenName,
+  isAbsolute,
+  measureLead,
+  type ClientLoad,
+  type Scenario,
+  type TimeRange,
+} from '@fourtwelve/scenario'
 import type { Dice } from '../dice.ts'
 import { findFirstNode, listFollowers, listNodes, type Bounds, type Conditions, type DrawnFault } from './conditions.ts'
-import { isAbsolute, type Simulator } from './simulate-once.ts'
+import type { Simulator } from './simulate-once.ts'
 
 /**
  * Returns the clients that the fuzzer may give a fixed route: those with `round-robin` or `random` routing after the
@@ -20,10 +27,12 @@ export function listBalanced(scenario: Scenario, simulator: Simulator): readonly
   if (faults.length > 0 || steps.some(({ kind }) => kind === 'fault')) return []
   const mitigated = simulator.mitigate(scenario)
   if (typeof mitigated === 'string') throw new Error(`the mitigation was not checked: ${mitigated}`)
-  const balanced = mitigated.clients.filter(
-    ({ routing }) => routing.kind === 'round-robin' || routing.kind === 'random',
-  )
-  return clients.filter(({ name }) => balanced.some((one) => one.name === name))
+  const isBalanced = ({ routing }: ClientLoad): boolean => routing.kind === 'round-robin' || routing.kind === 'random'
+  // A route applies to all programs that share a client, so it must be possible for each of them.
+  return clients.filter(({ name }) => {
+    const copies = mitigated.clients.filter((copy) => getWrittenName(copy) === name)
+    return copies.length > 0 && copies.every(isBalanced)
+  })
 }
 
 /**

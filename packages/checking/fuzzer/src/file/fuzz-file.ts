@@ -1,12 +1,12 @@
 /** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
 import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
-import { findJobRate, type Scenario } from '@fourtwelve/scenario'
+import { applyStatedSituation, findJobRate, isAbsolute, type Scenario } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
 import { drawFaults, drawLags, drawWorstCases, listBalanced } from './draw.ts'
-import { isAbsolute, simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
+import { simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
 
 /** The scenario that is being fuzzed, and the settings that are the same for all seeds. */
 export interface Subject {
@@ -68,6 +68,7 @@ export function prepareFile(value: JsonObject, { clients, expect }: Scenario): J
 export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): SimulatedTrial | string {
   const parsed = simulator.parse(addConditions(trial.file, scenario, trial.conditions))
   if (typeof parsed === 'string') return parsed
+  if (!keepsPrograms(parsed, scenario)) return 'a client runs as another program than in the whole file'
   const mitigated = simulator.mitigate(parsed)
   if (typeof mitigated === 'string') return mitigated
   const simulated = simulateOnce(mitigated, simulator)
@@ -77,6 +78,17 @@ export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): S
   const skipped = parsed.expect.thresholds.flatMap((one) => (isPinned && !isAbsolute(one) ? one.text : []))
   const broken = simulated.broken.filter(({ name }) => !skipped.includes(name))
   return { file: trial.file, conditions: trial.conditions, scenario: parsed, ...simulated, broken }
+}
+
+/**
+ * Returns whether the clients of a shrunk file run as the same programs as in the whole file. If a client is removed,
+ * the top-level `client` can give its program to another one, whose failure the user's file does not have.
+ */
+function keepsPrograms(shrunk: Scenario, whole: Scenario): boolean {
+  const known = applyStatedSituation(whole).clients
+  return applyStatedSituation(shrunk).clients.every(({ name, program }) =>
+    known.some((client) => client.name === name && client.program === program),
+  )
 }
 
 /**
@@ -155,7 +167,7 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
       ({ conditions, faultTimes }) =>
         conditions.faults.some((fault) => fault.name === name && faultTimes.has(fault.at)),
     ]),
-    ...scenario.clients.map(({ name }): Goal => [
+    ...applyStatedSituation(scenario).clients.map(({ name }): Goal => [
       `No job of ${name} succeeded in any run: see \`fourtwelve run\`.`,
       (trial) => count(trial, 'jobs', name) > count(trial, 'wrong_jobs', name),
     ]),

@@ -4,10 +4,11 @@
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { isAbsolute } from '@fourtwelve/scenario'
 import { without } from '../reductions.ts'
 import { addConditions, describeConditions, findHighestLag, listRows, type DrawnFault } from './conditions.ts'
 import type { SimulatedTrial, Subject } from './fuzz-file.ts'
-import { isAbsolute, type Broken } from './simulate-once.ts'
+import type { Broken } from './simulate-once.ts'
 import { Search } from './search.ts'
 import { shrinkFaults, shrinkLags } from './shrink-conditions.ts'
 import { shrinkJobs } from './shrink-jobs.ts'

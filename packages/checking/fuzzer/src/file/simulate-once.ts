@@ -3,6 +3,8 @@
 import { formatDuration, micros, type CallRecord, type HistoryRecord, type JsonObject } from '@fourtwelve/protocol'
 import type { Micros, NodeId } from '@fourtwelve/protocol'
 import {
+  getWrittenName,
+  isAbsolute,
   joinErrors,
   type FinishedJob,
   type JobOutcome,
@@ -28,8 +30,8 @@ export interface Simulator {
   /** Parses a scenario file. If the file is invalid, returns a description of its problems instead. */
   parse(file: JsonObject): Scenario | string
   /**
-   * Applies the user's mitigation, if there is one. Returns a reason instead if the mitigation does not apply, as when
-   * shrinking has removed the login that it changes.
+   * Applies the file's `client` and `balancing`, and then the user's mitigation, if there is one. Returns a reason
+   * instead if the mitigation does not apply, as when shrinking has removed the login that it changes.
    */
   mitigate(scenario: Scenario): Scenario | string
   /**
@@ -61,6 +63,7 @@ export interface Broken {
 }
 
 interface WrongJob {
+  /** The name that the job's client has in the file. */
   readonly client: string
   /** The node that got the last attempt of each of the job's requests. */
   readonly route: readonly NodeId[]
@@ -74,16 +77,6 @@ export interface SimulatedRun {
   readonly times: readonly Micros[]
   readonly faultTimes: ReadonlySet<Micros>
 }
-
-/**
- * Returns whether a single request or job can break the threshold, however many others there are. This is true for
- * `count==0` or a limit on the maximum, but not for a percentile.
- */
-export const isAbsolute = ({ aggregate: { kind }, comparator, limit }: Threshold): boolean =>
-  kind === 'max'
-    ? comparator === '<' || comparator === '<='
-    : (kind === 'count' || kind === 'rate') &&
-      (comparator === '<' ? kind === 'count' && limit === 1 : ['<=', '=='].includes(comparator) && limit === 0)
 
 /** The last attempt of an operation. */
 interface Attempt extends Pick<CallRecord, 'attempt' | 'method' | 'path' | 'node'> {
@@ -113,7 +106,7 @@ export function simulateOnce(scenario: Scenario, simulator: Simulator): Simulate
     },
     onJob(job) {
       const key = `${job.outcome} ${job.client}`
-      if (job.outcome !== 'right' && !wrongJobs.has(key)) wrongJobs.set(key, describeJob(job, byOperation))
+      if (job.outcome !== 'right' && !wrongJobs.has(key)) wrongJobs.set(key, describeJob(job, byOperation, scenario))
       for (const operation of job.operations) byOperation.delete(operation)
     },
   })
@@ -190,7 +183,9 @@ const HARMS: Readonly<Record<JobOutcome, string>> = {
 function describeJob(
   { client, outcome, operations, wrongOperation }: FinishedJob,
   byOperation: ReadonlyMap<number, Attempt>,
+  { clients }: Scenario,
 ): JobFailure {
+  const [written = client] = clients.filter(({ name }) => name === client).map(getWrittenName)
   const route = operations.flatMap((operation) => byOperation.get(operation)?.node ?? [])
   const attempt = byOperation.get(wrongOperation ?? 0)
   const harm = `make a job of ${client} ${HARMS[outcome]}`
@@ -200,7 +195,7 @@ function describeJob(
     detail: attempt === undefined ? 'it lacks a value to send' : describeAttempt(attempt, outcome),
     // Digits are removed from the path, because it may contain the job's number, which changes during shrinking.
     symptom: `${harm} ${attempt?.method} ${attempt?.path.replaceAll(/\d+/g, '')} ${attempt?.status}`,
-    job: { client, route },
+    job: { client: written, route },
   }
 }
 

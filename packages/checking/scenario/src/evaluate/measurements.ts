@@ -25,6 +25,8 @@ import { Latencies } from './latencies.ts'
 import type { FinishedJob, JobRecord } from './jobs.ts'
 import type { Aggregate, MetricReference } from '../model/metric-expression.ts'
 import { METRICS, type CountName, type MetricName } from '../model/metrics.ts'
+import type { ClientLoad } from '../model/scenario.ts'
+import { getWrittenName } from '../model/situation.ts'
 import type { Attempt, OperationEnd } from '../requests/operation.ts'
 import { ReplicationLag } from './replication-lag.ts'
 import { WriteOutages } from './write-outages.ts'
@@ -75,6 +77,8 @@ const STATUS_METRICS: Readonly<Record<number, keyof Counts>> = {
 export class Measurements {
   readonly #all: Tally = newTally()
   readonly #clients = new Map<string, Tally>()
+  /** The sum of all copies of a client that is split among programs, by the name of each copy. */
+  readonly #wholes = new Map<string, Tally>()
   /** The rejections by client, and then by status and reason. */
   readonly #rejections = new Map<string, Map<string, Rejection>>()
   readonly #outages: WriteOutages
@@ -82,6 +86,7 @@ export class Measurements {
   readonly flowSteps: FlowSteps = new FlowSteps()
   readonly #staleReads = new StaleReads()
   #missedWrites = 0
+  #lastJobEnd = micros(0)
   readonly #unsupported = new Set<string>()
   /** The active node of each cluster. */
   readonly #active = new Map<ClusterName, NodeId>()
@@ -89,11 +94,14 @@ export class Measurements {
   readonly #primary: ClusterName
 
   /** `active` lists each cluster's active node at the start, beginning with the primary's. */
-  constructor(active: readonly NodeId[]) {
+  constructor(active: readonly NodeId[], clients: readonly ClientLoad[] = []) {
     const [first = null] = active
     this.#outages = new WriteOutages(first)
     this.#primary = first === null ? ONLY_CLUSTER : clusterOf(first)
     for (const node of active) this.#active.set(clusterOf(node), node)
+    for (const client of clients)
+      if (client.arrival.share !== undefined)
+        this.#wholes.set(client.name, this.#wholes.get(getWrittenName(client)) ?? newTally())
   }
 
   /** Counts a finished attempt of an operation. `inFlow` is omitted if the request belongs to a step. */
@@ -153,6 +161,7 @@ export class Measurements {
 
   job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
     this.#missedWrites += missedWrites
+    this.#lastJobEnd = ended
     for (const { counts, jobTimes } of this.#tallies(client)) {
       counts.jobs += 1
       if (outcome === 'failed') counts.failed_jobs += 1
@@ -197,6 +206,10 @@ export class Measurements {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
   }
 
+  lastJobEnd(): Micros {
+    return this.#lastJobEnd
+  }
+
   writeOutage(): Micros {
     return this.#outages.longest()
   }
@@ -215,11 +228,21 @@ export class Measurements {
 
   /** Returns a metric's value. It is 0 for a client that has sent no request. */
   value(metric: MetricReference, aggregate: Aggregate): number {
-    const { counts, latencies } = metric.client === null ? this.#all : (this.#clients.get(metric.client) ?? newTally())
-    if (metric.name === 'latency') return latencies.value(aggregate)
-    if (metric.name === 'write_outage') return this.writeOutage()
-    const count = counts[metric.name]
-    const base = METRICS[metric.name].shareOf
+    const tally = metric.client === null ? this.#all : (this.#clients.get(metric.client) ?? newTally())
+    return this.#read(tally, metric.name, aggregate)
+  }
+
+  /** Returns the value that a threshold checks. Unlike in `value`, a client's name stands for all of its copies. */
+  valueOfWhole(metric: MetricReference, aggregate: Aggregate): number {
+    const whole = metric.client === null ? undefined : this.#wholes.get(metric.client)
+    return whole === undefined ? this.value(metric, aggregate) : this.#read(whole, metric.name, aggregate)
+  }
+
+  #read({ counts, latencies }: Tally, name: MetricName, aggregate: Aggregate): number {
+    if (name === 'latency') return latencies.value(aggregate)
+    if (name === 'write_outage') return this.writeOutage()
+    const count = counts[name]
+    const base = METRICS[name].shareOf
     if (aggregate.kind !== 'rate' || base === null) return count
     return counts[base] === 0 ? 0 : count / counts[base]
   }
@@ -247,7 +270,8 @@ export class Measurements {
       tally = newTally()
       this.#clients.set(client, tally)
     }
-    return [this.#all, tally]
+    const whole = this.#wholes.get(client)
+    return whole === undefined ? [this.#all, tally] : [this.#all, tally, whole]
   }
 }
 

@@ -16,7 +16,7 @@ export const findAwaited = ({ flow }: ClientLoad): string | undefined =>
 
 /**
  * Returns the clients whose write `reader` waits for. A scenario file has only one writer for each hand-over, but
- * `compare` creates one for each program that runs the writer's flow.
+ * `applySituation` creates one for each program that runs the writer's flow.
  */
 export function listWriters(reader: ClientLoad, clients: readonly ClientLoad[]): readonly ClientLoad[] {
   const awaited = findAwaited(reader)

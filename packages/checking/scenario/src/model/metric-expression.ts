@@ -60,6 +60,27 @@ export function isWithinLimit(value: number, comparator: Comparator, limit: numb
   }
 }
 
+/**
+ * Returns whether a single request or job can break the threshold, however many others there are. This is true for
+ * `count==0` or a limit on the maximum, but not for a percentile.
+ */
+export const isAbsolute = ({ aggregate: { kind }, comparator, limit }: Threshold): boolean =>
+  kind === 'max'
+    ? comparator === '<' || comparator === '<='
+    : (kind === 'count' || kind === 'rate') &&
+      (comparator === '<' ? kind === 'count' && limit === 1 : ['<=', '=='].includes(comparator) && limit === 0)
+
+/**
+ * Returns whether the threshold limits a share of the jobs or requests, as `rate<0.05` and `p(99)<1s` do. A limit that
+ * every share meets, such as `rate<=1`, does not count.
+ */
+export function limitsShare(threshold: Threshold): boolean {
+  const { aggregate, comparator, limit } = threshold
+  if (aggregate.kind !== 'rate') return aggregate.kind === 'percentile' || aggregate.kind === 'med'
+  const isAlwaysMet = comparator !== '!=' && [0, 1].every((share) => isWithinLimit(share, comparator, limit))
+  return !isAlwaysMet && !isAbsolute(threshold)
+}
+
 const REFERENCE = /^\s*([A-Za-z0-9_-]+)\s*(?:\{\s*client\s*:\s*([A-Za-z0-9_-]+)\s*\})?\s*$/
 
 /** Parses a metric with an optional client, such as `http_412` or `latency{client:ci}`. */

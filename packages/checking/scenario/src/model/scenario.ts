@@ -227,7 +227,9 @@ export interface Observed {
  * - `per-hand-over` starts `count` jobs for each job of the writer, earlier than that job by one of the times in
  *   `ahead`.
  */
-export type Arrival =
+export type Arrival = ArrivalPattern & { readonly share?: Share }
+
+type ArrivalPattern =
   | {
       readonly kind: 'constant-rate' | 'poisson'
       readonly count: number
@@ -238,6 +240,15 @@ export type Arrival =
   | { readonly kind: 'closed'; readonly think: Micros }
   | { readonly kind: 'once' }
   | { readonly kind: 'per-hand-over'; readonly count: number; readonly ahead: readonly Micros[] }
+
+/**
+ * Marks one of the `of` copies of a client that is split among programs. The copy runs the client's jobs number `at`,
+ * `at + of` and so on, counted from 0. Its `count` and `flowsMax` cover only those jobs.
+ */
+export interface Share {
+  readonly at: number
+  readonly of: number
+}
 
 export type Routing =
   | { readonly kind: 'sticky' | 'round-robin' | 'random' | 'active-only' }

@@ -1,22 +1,40 @@
 /** Makes the clients of a scenario behave as the user's programs do today, behind the user's load balancer. */
 
 import { PROGRAM_NAMES, PROGRAMS, selectPrograms, type ClientPreset, type ProgramName } from '@fourtwelve/client'
-import { USUAL_SITUATION, type ClientLoad, type Scenario, type Situation } from './scenario.ts'
+import { USUAL_SITUATION, type ClientLoad, type Scenario, type Share, type Situation } from './scenario.ts'
+
+/**
+ * Returns the scenario that `run` and `fuzz` simulate. A file that has `client` or `balancing` is read as `compare`
+ * reads it. In any other file, no program is guessed.
+ */
+export const applyStatedSituation = (scenario: Scenario): Scenario =>
+  statesClients(scenario) ? applySituation(scenario) : scenario
+
+/** Returns whether the file has a top-level `client` or `balancing`. */
+export const statesClients = ({ situation = USUAL_SITUATION }: Scenario): boolean =>
+  situation.programs.length > 0 || situation.balancing !== null
 
 export function applySituation(scenario: Scenario): Scenario {
   const { programs, balancing } = scenario.situation ?? USUAL_SITUATION
   const named = scenario.clients.map((client) => client.program ?? guessProgram(client, programs))
   const unused = programs.filter((program) => !named.includes(program))
+  const names = new Set(scenario.clients.map(({ name }) => name))
   const clients = scenario.clients.flatMap((client, at) => {
     const program = named[at]
-    if (program === undefined) return shareFlow(client, unused.length > 0 ? unused : programs)
+    if (program === undefined) return shareFlow(client, unused.length > 0 ? unused : programs, names)
     const own = programs.includes(program) && client.program === undefined
     // A program that the user has named must be covered, even if each flow has one of its own.
-    if (!named.includes(undefined) && unused.length > 0) return shareFlow(client, [program, ...unused])
-    return own ? shareFlow(client, [program]) : [{ ...client, program }]
+    if (!named.includes(undefined) && unused.length > 0) return shareFlow(client, [program, ...unused], names)
+    return own ? shareFlow(client, [program], names) : [{ ...client, program }]
   })
   return { ...scenario, clients: clients.map((client) => balance(client, balancing)) }
 }
+
+/** Returns the name that a client has in the file, which thresholds use. The copies of a split client share it. */
+export const getWrittenName = ({ name, sessionName = name }: ClientLoad): string => sessionName
+
+/** Returns how many of a client's first `total` jobs or sessions belong to the copy that has this share. */
+export const countShare = (total: number, { at, of }: Share): number => Math.max(0, Math.ceil((total - at) / of))
 
 /**
  * Returns the program that a preset implies. Most presets of Vault's Go client imply none, as other programs use it.
@@ -42,18 +60,34 @@ function canBehave(program: ProgramName, { program: stated, name, mitigation }: 
   return stated === undefined && (owner === undefined ? isBuiltOnGo : owner === program)
 }
 
-/** Splits a client's jobs equally among programs. Each keeps the file's mitigation only if that program supports it. */
-function shareFlow(client: ClientLoad, programs: readonly ProgramName[]): readonly ClientLoad[] {
+/**
+ * Splits a client's jobs equally among programs. Each keeps the file's mitigation only if that program supports it.
+ * `taken` has the names of the file's clients.
+ */
+function shareFlow(
+  client: ClientLoad,
+  programs: readonly ProgramName[],
+  taken: ReadonlySet<string>,
+): readonly ClientLoad[] {
   if (programs.length === 0) return [client]
-  const { name, arrival, mitigation } = client
+  const { name, mitigation } = client
+  const findFreeName = (wanted: string): string => (taken.has(wanted) ? findFreeName(`${wanted}_`) : wanted)
   return programs.map((program, at) => ({
-    ...client,
-    name: at === 0 ? name : `${name}-${program}`,
+    ...(programs.length === 1 ? client : takeShare(client, { at, of: programs.length })),
+    name: at === 0 ? name : findFreeName(`${name}-${program}`),
     sessionName: name,
     program,
     mitigation: mitigation !== 'none' && canBehave(program, client) ? mitigation : PROGRAMS[program].preset,
-    arrival: 'count' in arrival ? { ...arrival, count: arrival.count / programs.length } : arrival,
   }))
+}
+
+function takeShare(client: ClientLoad, share: Share): ClientLoad {
+  const { arrival, flowsMax } = client
+  return {
+    ...client,
+    arrival: 'count' in arrival ? { ...arrival, count: arrival.count / share.of, share } : { ...arrival, share },
+    flowsMax: flowsMax === null ? null : countShare(flowsMax, share),
+  }
 }
 
 function balance(client: ClientLoad, balancing: Situation['balancing']): ClientLoad {

@@ -2,10 +2,11 @@
 
 import { isJsonObject, upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { checkReferences } from './check-references.ts'
+import { extendDefaultLag } from './cluster-links.ts'
 import { findUnusedTokens } from './unused-tokens.ts'
 import { validateText } from './validate-text.ts'
 import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
-import type { PlaceOf, Problem } from '../problems/problem.ts'
+import type { Finding, PlaceOf, Problem } from '../problems/problem.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { schemaFor } from '../schema/scenario-schemas.ts'
 import { isMapping } from '../schema/strict-object.ts'
@@ -23,7 +24,14 @@ export interface ParseOptions {
   readonly set?: readonly Setting[]
   /** Gets a line for each deprecated key that does not work as it did, and for each likely mistake. */
   readonly warn?: ((warning: string) => void) | undefined
+  /** Whether the last `lag` in `set` comes from the flag `--lag`, which also reaches the links between clusters. */
+  readonly hasLagFlag?: boolean | undefined
+  /** Further searches for likely mistakes, which only some commands need. */
+  readonly findWarnings?: readonly FindWarnings[] | undefined
 }
+
+/** `written` is the file as plain data, with the values of `--set`. */
+export type FindWarnings = (scenario: Scenario, written: JsonValue) => readonly Finding[]
 
 export function parseScenario(
   text: string,
@@ -37,7 +45,9 @@ export function parseScenario(
     warn: options.warn,
     schema: (value, placeOf) => schemaFor(contextOf(value, options, placeOf)),
     check: checkReferences,
-    findWarnings: findUnusedTokens,
+    adjust: options.hasLagFlag === true ? extendDefaultLag : undefined,
+    findWarnings: (scenario, written) =>
+      [findUnusedTokens, ...(options.findWarnings ?? [])].flatMap((find) => find(scenario, written)),
   })
   if ('problems' in read) return read
   // A lag from the command line does not come from the probe whose samples the file counts.

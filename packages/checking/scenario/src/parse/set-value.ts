@@ -39,6 +39,7 @@ export function applySettings(
   const problems: SettingProblem[] = []
   let current = upgradeNames(value, legacy)
   for (const setting of settings) {
+    if (setting[0].startsWith('lag.links.')) current = openLag(current)
     const paths = pathsOf(current, upgradePath(current, setting[0].split('.'), legacy).join('.'), shortNames)
     const given = settingValue(setting[1])
     if ('error' in paths) {
@@ -54,6 +55,12 @@ export function applySettings(
     }
   }
   return { value: current, applied, problems }
+}
+
+/** Rewrites a lag such as `400ms` as `{ default: 400ms }`, so that a link can be added to it. */
+function openLag(file: JsonValue): JsonValue {
+  const written = isJsonObject(file) ? file['lag'] : undefined
+  return typeof written === 'string' ? replaceAt(file, ['lag'], { default: written }) : file
 }
 
 /** Removes the lag of a link such as `n0->n3` if the new number of standbys leaves no such node. */

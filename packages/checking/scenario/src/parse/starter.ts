@@ -111,14 +111,15 @@ steps:
 #      - { get: secret/data/app, token: mine }
 #      - { get: secret/data/app, token: mine, node: n2 }
 
-# These keys describe your situation to \`fourtwelve compare\`: your programs, what you may change, your load balancer,
-# and other traffic.
+# Your programs, and whether your load balancer picks a node for each request or each connection.
 #client: [hvac, terraform]
+#balancing: request
+
+# These keys describe your situation to \`fourtwelve compare\`: what you may change, your platform, and other traffic.
 #can_change: [servers, balancer, role, jobs, sidecar]
 #platform: kubernetes
 #active_address: https://vault-active.vault.svc:8200
 #guessed: [edition, storage]
-#balancing: request
 #active_busy: 20%
 #cores: 4 # in place of server.service_time
 #observed: { requests: 50000, http_412: 120 }

@@ -12,7 +12,8 @@ import { namesUsedBy } from '../schema/placeholders.ts'
 
 const savesToken = (save: Save): boolean => save.from === 'body' && save.path.join('.') === 'auth.client_token'
 
-const listAt = (value: JsonValue | undefined, key: string): readonly JsonValue[] => {
+/** Returns the list that a mapping has under `key`, or an empty list. */
+export const listAt = (value: JsonValue | undefined, key: string): readonly JsonValue[] => {
   const list = asObject(value)[key]
   return Array.isArray(list) ? list : []
 }

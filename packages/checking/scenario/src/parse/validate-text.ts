@@ -23,6 +23,8 @@ export interface ValidateOptions<T> {
   readonly schema: (value: JsonValue, placeOf: PlaceOf) => z.ZodType<T>
   /** Runs further checks, which the schema cannot express, on a value that has passed the schema. */
   readonly check: (value: T) => readonly Finding[]
+  /** Changes a valid value before `findWarnings` gets it. */
+  readonly adjust?: ((value: T, written: JsonValue) => T) | undefined
   /** Finds the likely mistakes in a valid file, which are passed to `warn`. */
   readonly findWarnings?: (value: T, written: JsonValue) => readonly Finding[]
 }
@@ -32,7 +34,7 @@ const PROBLEMS_MAX = 50
 
 export function validateText<T>(
   text: string,
-  { file, set, shortNames, legacy, warn, schema, check, findWarnings }: ValidateOptions<T>,
+  { file, set, shortNames, legacy, warn, schema, check, adjust, findWarnings }: ValidateOptions<T>,
 ): { readonly value: T } | { readonly problems: readonly Problem[] } {
   const source = readYaml(text)
   if ('problems' in source) return { problems: source.problems.map((problem) => ({ file, path: '', ...problem })) }
@@ -56,9 +58,10 @@ export function validateText<T>(
   const parsed = schema(value, (path) => formatPlace(place(path, 'value'))).safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)
   if (parsed.success && findings.length === 0) {
-    for (const { path, at, message } of findWarnings?.(parsed.data, value).slice(0, PROBLEMS_MAX) ?? [])
+    const valid = adjust?.(parsed.data, value) ?? parsed.data
+    for (const { path, at, message } of findWarnings?.(valid, value).slice(0, PROBLEMS_MAX) ?? [])
       warn?.(`${formatPlace(place(path, at))}: warning: ${message}`)
-    return { value: parsed.data }
+    return { value: valid }
   }
   const problems = findings.map(({ path, at, message, suggestion }): Problem => ({
     ...place(path, at),

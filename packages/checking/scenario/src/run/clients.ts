@@ -9,7 +9,8 @@ import { dialectOf, micros, type Micros } from '@fourtwelve/protocol'
 import type { FinishedJob } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { findAwaited, findFirstWriter, listReaders, listWriters, measureLead } from '../model/hand-overs.ts'
-import type { ClientLoad, Scenario } from '../model/scenario.ts'
+import type { ClientLoad, Scenario, Share } from '../model/scenario.ts'
+import { getWrittenName } from '../model/situation.ts'
 import { createMemory, type RunCounters } from '../requests/operation.ts'
 import { initialValues } from '../requests/request.ts'
 import { HandOver, type Reader } from './hand-overs.ts'
@@ -21,6 +22,11 @@ import { createSessions, usesProxy, type Sessions } from './sessions.ts'
  * otherwise never let simulated time advance.
  */
 const THINK_MIN: Micros = micros(1)
+
+/** A client that is not split among programs runs all of its jobs. */
+const WHOLE: Share = { at: 0, of: 1 }
+/** A count is rounded to this many digits, to remove the floating-point error of its division among programs. */
+const COUNT_DIGITS = 12
 
 interface ClientDeps {
   readonly counters: RunCounters
@@ -64,6 +70,11 @@ function createRunner(
   const { arrival, flow } = load
   const duration = scenario.duration ?? micros(0)
   const flowsMax = load.flowsMax ?? Infinity
+  const { at: first, of: copies } = arrival.share ?? WHOLE
+  /** Returns the number that a job of this copy has among the jobs of all copies of the client. */
+  const numberInWhole = (nth: number): number => nth * copies + first
+  const countInWhole = (count: number): number =>
+    copies === 1 ? count : Number((count * copies).toPrecision(COUNT_DIGITS))
   const ownReaders = listReaders(load, clients)
   const lead = measureLead(load, clients)
   const hasLists = 'ahead' in arrival || flow.some(({ longerPauses }) => longerPauses !== undefined)
@@ -86,8 +97,10 @@ function createRunner(
   }
 
   const runFlow = (nth: number, ended: () => void, paired?: { takes: HandOver; writerBeginsIn: number }): void => {
-    const routed = sessions.forFlow(nth)
-    const name = paired?.takes.session ?? (load.sessionName ?? load.name) + routed.session.name.slice(load.name.length)
+    // New sessions are numbered within the copy, so that the sessions of each program start on all nodes in turn.
+    const routed = sessions.forFlow(load.sessions === null ? nth : numberInWhole(nth))
+    const suffix = load.sessions === null ? `-${numberInWhole(nth) + 1}` : routed.session.name.slice(load.name.length)
+    const name = paired?.takes.session ?? getWrittenName(load) + suffix
     const draw = draws?.unit() ?? 0
     const ahead = 'ahead' in arrival ? pickTime(arrival.ahead, draw) : 0
     const beginsIn = paired === undefined ? lead : paired.writerBeginsIn - ahead
@@ -127,16 +140,20 @@ function createRunner(
 
   /**
    * Schedules a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. It stops at
-   * the scenario's duration or the client's `flows_max`.
+   * the scenario's duration or the client's `flows_max`. Of the copies of a split client, only the first starts now.
    */
   const arrive = (nextTime: () => Micros): void => {
-    const next = (nth: number): void => {
-      runFlow(nth, () => undefined)
+    const schedule = (): void => {
       const at = nextTime()
-      if (at < duration && started < flowsMax) cluster.after(micros(at - cluster.now()), () => next(nth + 1))
+      if (at < duration && started < flowsMax) cluster.after(micros(at - cluster.now()), next)
       else stop()
     }
-    next(0)
+    const next = (): void => {
+      runFlow(started, () => undefined)
+      schedule()
+    }
+    if (first === 0) next()
+    else schedule()
   }
 
   const start = (): void => {
@@ -144,7 +161,7 @@ function createRunner(
       case 'per-hand-over':
         return
       case 'once':
-        for (let nth = 0; nth < Math.min(sessions.count, flowsMax); nth += 1) runFlow(nth, () => undefined)
+        for (let nth = 0; numberInWhole(nth) < sessions.count && nth < flowsMax; nth += 1) runFlow(nth, () => undefined)
         return stop()
       case 'closed': {
         const loop = (nth: number): void => {
@@ -153,12 +170,14 @@ function createRunner(
             if (cluster.now() < duration) cluster.after(micros(Math.max(arrival.think, THINK_MIN)), () => loop(nth))
           })
         }
-        for (let nth = 0; nth < sessions.count; nth += 1) loop(nth)
+        for (let nth = 0; numberInWhole(nth) < sessions.count; nth += 1) loop(nth)
         return cluster.after(duration, stop)
       }
       case 'constant-rate': {
         const { count, per, burst = 1 } = arrival
-        return arrive(() => micros(Math.round(((started - (started % burst)) * per) / count)))
+        const whole = countInWhole(count)
+        const findTime = (nth: number): Micros => micros(Math.round(((nth - (nth % burst)) * per) / whole))
+        return arrive(() => findTime(numberInWhole(started)))
       }
       case 'poisson': {
         const { count, per, burst = 1 } = arrival
@@ -175,8 +194,9 @@ function createRunner(
     start,
     pair(takes, writerBeginsIn) {
       handOvers += 1
-      const due = arrival.kind === 'per-hand-over' ? Math.min(flowsMax, handOvers * arrival.count) : 0
-      for (let nth = started; nth < due; nth += 1) runFlow(nth, () => undefined, { takes, writerBeginsIn })
+      const due = arrival.kind === 'per-hand-over' ? handOvers * countInWhole(arrival.count) : 0
+      for (let nth = started; numberInWhole(nth) < due && nth < flowsMax; nth += 1)
+        runFlow(nth, () => undefined, { takes, writerBeginsIn })
     },
     loseWriter() {
       writers -= 1

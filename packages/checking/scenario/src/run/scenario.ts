@@ -33,8 +33,8 @@ export interface ScenarioRun {
 export interface RunObserver {
   /** The caller must pass every history record to this method. Records before `start` are ignored. */
   observe(record: HistoryRecord): void
-  /** Starts the scenario. `over` is called once. */
-  start(cluster: Cluster, over: (run: ScenarioRun) => void): void
+  /** Starts the scenario, and returns the measurements that it will fill. `over` is called once. */
+  start(cluster: Cluster, over: (run: ScenarioRun) => void): Measurements
 }
 
 /** Gets a request of a client with its result. `id` is that of its `call` in the history. */
@@ -51,13 +51,14 @@ export function prepareRun(
   return {
     observe: (record) => measurements?.observe(record),
     start(cluster, over) {
-      measurements = new Measurements(activeNodes(cluster))
+      measurements = new Measurements(activeNodes(cluster), scenario.clients)
       start(
         scenario,
         onExchange === undefined ? cluster : tapRequests(cluster, onExchange),
         { measurements, onJob },
         over,
       )
+      return measurements
     },
   }
 }

@@ -63,11 +63,11 @@ function checkThreshold(
   { text, metric, aggregate, comparator, limit }: Threshold,
   measurements: Measurements,
 ): ConditionResult {
-  const value = measurements.value(metric, aggregate)
+  const value = measurements.valueOfWhole(metric, aggregate)
   return { text, value, holds: isWithinLimit(value, comparator, limit) }
 }
 
 function checkCount({ text, metric, comparator, limit }: CountCondition, measurements: Measurements): ConditionResult {
-  const value = measurements.value(metric, { kind: 'count' })
+  const value = measurements.valueOfWhole(metric, { kind: 'count' })
   return { text, value, holds: isWithinLimit(value, comparator, limit) }
 }

@@ -88,7 +88,8 @@ export function linkName(context: SchemaContext): z.ZodType<LinkId> {
 export const clusterLinks = (topology: Topology): readonly LinkId[] =>
   topology.flatMap((from) => topology.flatMap((to) => (from === to ? [] : clusterLink(from.name, to.name))))
 
-function linksAtStart(topology: Topology): readonly LinkId[] {
+/** Returns the links that replicate at the start: from each `n0` to its standbys, and from the primary. */
+export function linksAtStart(topology: Topology): readonly LinkId[] {
   const [primary, ...secondaries] = topology
   const inside = topology.flatMap((cluster) => {
     const [active, ...standbys] = nodesOfCluster(cluster)

@@ -1,4 +1,4 @@
-/** The keys of a workload file that describe the user's situation to `compare` and `sweep`. */
+/** The keys of a workload file that describe the user's programs, platform and constraints. */
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { DialectName } from '@fourtwelve/protocol'
@@ -51,9 +51,7 @@ interface WrittenSituation {
 export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.ZodType<WrittenSituation[Key]> } = {
   client: listNames(PROGRAM_NAMES)
     .optional()
-    .describe(
-      'For compare and sweep: the client programs or libraries that your jobs use, such as `hvac` or `terraform`.',
-    ),
+    .describe('The client programs or libraries that your jobs use, such as `hvac` or `terraform`.'),
   can_change: listNames(PARTS)
     .optional()
     .describe(
@@ -63,7 +61,7 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     .enum(['request', 'connection'])
     .optional()
     .describe(
-      'For compare and sweep: whether the load balancer picks a node for each request or each connection. Default: as `routing` says.',
+      'Whether the load balancer picks a node for each request or each connection. Default: as `routing` says.',
     ),
   active_busy: share
     .optional()

@@ -3,3 +3,4 @@
 export { checkGivenReplies, GivenError, givenRequests } from './given-requests.ts'
 export { explainJwtDate } from './jwt-date.ts'
 export { runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
+export { checkRange } from './check-range.ts'

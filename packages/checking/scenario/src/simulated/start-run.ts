@@ -11,6 +11,7 @@ import {
   type SimulationOptions,
 } from '@fourtwelve/simulation'
 import type { FinishedJob } from '../evaluate/jobs.ts'
+import type { Measurements } from '../evaluate/measurements.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { prepareRun, type OnExchange, type ScenarioRun } from '../run/scenario.ts'
 import { checkGivenReplies, givenRequests } from './given-requests.ts'
@@ -41,6 +42,8 @@ export interface StartedRun {
   readonly simulation: Simulation
   /** Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. */
   runToEnd(max: Micros): ScenarioRun | null
+  /** Runs the scenario to its end, but for at most this many events. Returns what was measured until then. */
+  runAtMost(events: number): { readonly measurements: Measurements; readonly hasEnded: boolean }
 }
 
 const PROGRESS_EVENTS = 4_096
@@ -59,7 +62,7 @@ export function startRun(
   for (const warning of checkGivenReplies(givenRequests(scenario.given), simulation.given, explainJwtDate))
     warn?.(warning)
   let ended: ScenarioRun | null = null
-  prepared.start({ ...simulation, isLean }, (run) => {
+  const measurements = prepared.start({ ...simulation, isLean }, (run) => {
     ended = run
   })
   return {
@@ -70,6 +73,10 @@ export function startRun(
         return ended !== null
       })
       return ended
+    },
+    runAtMost(events) {
+      simulation.run(WORKLOAD_MAX, () => ended !== null || simulation.events() >= events)
+      return { measurements, hasEnded: ended !== null }
     },
   }
 }

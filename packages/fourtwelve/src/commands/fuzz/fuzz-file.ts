@@ -4,7 +4,15 @@ import { strandsClients } from '@fourtwelve/comparison'
 import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
-import { describeFault, findJobRate, type Scenario, type Setting, type TimeRange } from '@fourtwelve/scenario'
+import {
+  applyStatedSituation,
+  describeFault,
+  findJobRate,
+  statesClients,
+  type Scenario,
+  type Setting,
+  type TimeRange,
+} from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { digestOf, digestScenario } from '../../shards/digest.ts'
@@ -13,12 +21,19 @@ import { openSavedPart } from '../../shards/saved-part.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
+import { say } from '../../terminal/say.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
 import { runInOrder } from './run-in-order.ts'
 import type { Seeds } from './seed-range.ts'
 import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
 import { loadFile } from './load-file.ts'
-import { addSeeds, FILE_RESULT_FORMAT, type FileFinding, type FileResult } from '../../fuzzing/file-result.ts'
+import {
+  addSeeds,
+  FILE_RESULT_FORMAT,
+  FILE_RESULT_VERSION,
+  type FileFinding,
+  type FileResult,
+} from '../../fuzzing/file-result.ts'
 import { printFileResult, type PrintOptions } from '../../fuzzing/file-text.ts'
 import {
   createSimulator,
@@ -60,10 +75,10 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const { name, file } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
-  const mitigated = mitigate(scenario)
+  const mitigated = mitigate(applyStatedSituation(scenario))
   const head = {
     kind: 'fuzz-file',
-    version: mitigation === undefined ? 2 : 3,
+    version: FILE_RESULT_VERSION,
     command: writeCommand(path, options),
     digest: digestScenario(file, scenario, SEEDS_SINCE),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
@@ -87,11 +102,12 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     finding: null,
   }
   const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
-  let result = saved.earlier ?? start
+  let result = resume(saved.earlier, start, scenario, (warning) =>
+    say(io.stderr, `warning: ${options.save} ${warning}`),
+  )
   const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario), ...listPlatformWarnings(mitigated)]
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
-  if (result.version === 1) result = { ...result, ...head }
   const task = { file, bounds, mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
@@ -134,6 +150,30 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   }
   saved.finish(result)
   return print()
+}
+
+/** Returns the result from which a search continues. `earlier` is the saved result, and `start` an empty one. */
+function resume(
+  earlier: FileResult | null,
+  start: FileResult,
+  scenario: Scenario,
+  warn: (warning: string) => void,
+): FileResult {
+  if (earlier === null || earlier.version === FILE_RESULT_VERSION) return earlier ?? start
+  const hasOtherMeaning = statesClients(scenario)
+  const ignored = "is from an earlier release, which ignored the file's `client` and `balancing`"
+  if (earlier.finished) {
+    if (hasOtherMeaning) warn(`${ignored}: name a new file to search again`)
+    else if (earlier.finding !== null) warn('has the finding of an earlier release: name a new file to shrink it again')
+    return earlier
+  }
+  if (hasOtherMeaning) {
+    warn(`${ignored}, so its seeds are run again`)
+    return start
+  }
+  // Without those keys, a seed gives the same runs in every format, and nothing has been shrunk yet.
+  const { version, digest, earlier_digests = [] } = start
+  return { ...earlier, version, digest, earlier_digests }
 }
 
 function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {

@@ -5,7 +5,7 @@ import { joinWords, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
-import { FILE_RESULT_FORMAT, joinFileResults } from '../../fuzzing/file-result.ts'
+import { FILE_RESULT_FORMAT, FILE_RESULT_VERSION, joinFileResults, type FileResult } from '../../fuzzing/file-result.ts'
 import { printFileResult } from '../../fuzzing/file-text.ts'
 import { outOption } from '../../fuzzing/finding-file.ts'
 import { joinSeedRanges, SEED_RANGE_FORMAT } from '../../fuzzing/seed-range-json.ts'
@@ -13,12 +13,11 @@ import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
 import { sweepData } from '../../page/comparison-data.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import { printSweep } from '../../curves/print-sweep.ts'
-import { joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
+import { isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../../curves/sweep-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import { say } from '../../terminal/say.ts'
-import { VERSION } from '../../terminal/version.ts'
-import { kindOf, parseAllParts } from '../../shards/part.ts'
+import { kindOf, parseAllParts, type Part } from '../../shards/part.ts'
 
 const EXAMPLES = `
 Examples:
@@ -84,8 +83,11 @@ function mergeParts(
       )
       return printSweep(sweep, options, io)
     }
-    case 'fuzz-file':
-      return printFileResult(joinFileResults(parseAllParts(files, FILE_RESULT_FORMAT)), options, io)
+    case 'fuzz-file': {
+      const parts = parseAllParts(files, FILE_RESULT_FORMAT)
+      warnOfOlderSearches(parts, io)
+      return printFileResult(joinFileResults(parts), options, io)
+    }
     case 'fuzz':
       return printSeedRange(joinSeedRanges(parseAllParts(files, SEED_RANGE_FORMAT)), options, io)
   }
@@ -94,12 +96,26 @@ function mergeParts(
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   // Before format 5, the digest covers the release, so `parseAllParts` has already compared the releases.
   if (parts.every(({ version }) => version < 5)) return
-  // Only 1.4.0 has written format 5, so parts of that format are comparable if 1.4.0 has also begun them.
+  // Only one release has written each of the formats 5 and 6, so its parts are comparable if it has also begun them.
   if (parts.every(({ version, release }) => version === 5 && release === '1.4.0')) return
-  const names = parts.filter(({ release }) => release !== VERSION).map(({ shard }) => `part ${shard?.place ?? 1}`)
+  if (parts.every(({ version, release }) => version === 6 && release === '1.5.0')) return
+  warnOfParts(
+    parts.filter((part) => isOfOtherRelease(part, part.points)),
+    'curves',
+    io,
+  )
+}
+
+function warnOfOlderSearches(parts: readonly FileResult[], io: Io): void {
+  const older = parts.filter(({ version }) => version < FILE_RESULT_VERSION)
+  if (older.length < parts.length) warnOfParts(older, 'results', io)
+}
+
+function warnOfParts(parts: readonly Part[], content: 'curves' | 'results', io: Io): void {
+  const names = parts.map(({ shard }) => `part ${shard?.place ?? 1}`)
   if (names.length === 0) return
   say(
     io.stderr,
-    `warning: another release began ${joinWords(names)}, so the curves may not be comparable. To get this release's figures, run each such part again with a new file for --save.`,
+    `warning: another release began ${joinWords(names)}, so the ${content} may not be comparable. To get this release's figures, run each such part again with a new file for --save.`,
   )
 }

@@ -71,9 +71,9 @@ async function playground(scenario: string | undefined, options: PlaygroundOptio
 async function packWorkload(
   file: string | undefined,
   options: PlaygroundOptions,
-  { readText }: Io,
+  { readText, stderr }: Io,
 ): Promise<Pick<PlaygroundData, 'hash' | 'file'>> {
-  const { name, scenario, written } = loadWorkload(file, options, readText)
+  const { name, scenario, written } = loadWorkload(file, options, readText, (warning) => stderr.write(`${warning}\n`))
   checkGiven(scenario)
   const read = file === undefined ? { text: name } : readScenario(file, readText)
   if ('error' in read) throw new UserError(`${name}: ${read.error}`)

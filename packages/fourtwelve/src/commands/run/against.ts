@@ -17,11 +17,18 @@ import {
 } from '@fourtwelve/real-run'
 import { checkLagErrors, totalsOf, type LagErrorCheck, type Mitigation } from '@fourtwelve/comparison'
 import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
-import { createUncheckedCase, junitXml, reproCommand, type JunitSuite, type RunReport } from '@fourtwelve/report'
+import {
+  createUncheckedCase,
+  junitXml,
+  needsLagFlag,
+  reproCommand,
+  type JunitSuite,
+  type RunReport,
+} from '@fourtwelve/report'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 import { type Scenario, type Setting } from '@fourtwelve/scenario'
 import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
-import { loadScenario } from '../../inputs/load-scenario.ts'
+import { loadRun } from '../../inputs/load-run.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -61,7 +68,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
       io.stderr.write(`${wrapLines(text, textWidth(io.stderr))}\n${command === undefined ? '' : `  ${command}\n`}\n`)
     const checked: CheckedFile[] = []
     for (const source of sources) {
-      const one = await inFile(source.file, io, () => prepareFile(source, opened, interruption.signal, io))
+      const one = await inFile(source.file, io, () => prepareFile(source, options, opened, interruption.signal, io))
       if (one === null) return EXIT.badInput
       checked.push(one)
     }
@@ -108,8 +115,8 @@ async function inFile<Result>(file: string, io: Io, act: () => Result | Promise<
 }
 
 function loadFile(file: string, mitigation: Mitigation | null, options: RunOptions, io: Io): TwinSource | null {
-  const load = (set: readonly Setting[], warn?: (warning: string) => void): ReturnType<typeof loadScenario> =>
-    loadScenario(file, { set, seed: options.seed ?? null, readText: io.readText, warn })
+  const load = (set: readonly Setting[], warn?: (warning: string) => void): ReturnType<typeof loadRun> =>
+    loadRun(file, { ...options, set }, io.readText, warn)
   const loaded = load(options.set, (warning) => io.stderr.write(`${warning}\n`))
   if ('problems' in loaded) {
     io.stderr.write(`${loaded.problems.join('\n')}\n`)
@@ -125,6 +132,7 @@ function loadFile(file: string, mitigation: Mitigation | null, options: RunOptio
 
 async function prepareFile(
   source: TwinSource & { readonly file: string },
+  { lag }: RunOptions,
   connection: Connection,
   signal: AbortSignal,
   { env }: Io,
@@ -132,7 +140,12 @@ async function prepareFile(
   const { scenario, set, notes } = createTwin(source, connection.server)
   const simulated = simulateScenario(scenario, { realCrypto: await realCryptoFor(scenario) })
   const mitigation = source.mitigation?.name ?? null
-  const simulateCommand = reproCommand({ file: source.file, seed: scenario.seed, set })
+  const simulateCommand = reproCommand({
+    file: source.file,
+    seed: scenario.seed,
+    set,
+    usesLagFlag: needsLagFlag(lag, scenario),
+  })
   const addresses = connection.nodes.map(({ endpoint }) => endpoint.address).join(',')
   const repro =
     mitigation === null

@@ -6,8 +6,10 @@
 import {
   collectWrongJobs,
   compareCommand,
+  findRangeWarning,
   fuzzCommand,
   isUnchecked,
+  needsLagFlag,
   reproCommand,
   runJsonLine,
   runLine,
@@ -18,12 +20,13 @@ import {
 } from '@fourtwelve/report'
 import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
 import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { FinishedJob, Scenario } from '@fourtwelve/scenario'
+import type { FinishedJob, Scenario, Setting } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
-import { loadScenario } from '../../inputs/load-scenario.ts'
+import { loadRun } from '../../inputs/load-run.ts'
+import { addRangeCheck } from './add-range-check.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
@@ -55,33 +58,25 @@ export interface RunDeps {
 
 export async function runFile(file: string, deps: RunDeps): Promise<FileResult> {
   const { io, options } = deps
-  const loaded = loadScenario(file, {
-    set: options.set,
-    seed: options.seed ?? null,
-    readText: io.readText,
-    warn: (warning) => io.stderr.write(`${warning}\n`),
-  })
-  if ('problems' in loaded) {
-    const problems =
-      options.lag === undefined
-        ? loaded.problems
-        : loaded.problems.map((text) => text.replace(/^--set lag=(.*?): lag\S*: /, '--lag $1: '))
-    return notRun(file, EXIT.badInput, problems.join('\n'), io)
-  }
+  const loaded = loadRun(file, options, io.readText, (warning) => io.stderr.write(`${warning}\n`))
+  if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
   if (options.live === true && loaded.scenario.runtime === 'simulation') {
     return notRun(file, EXIT.badInput, `${file}: the scenario has \`runtime: simulation\`: remove --live`, io)
   }
-  const { set, mitigation } = options
-  const command = reproCommand({ file, seed: loaded.scenario.seed, set, mitigation, live: options.live === true })
   const isStrict = options.strict === true
-  const repro = [
-    command,
-    ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
-    ...(isStrict ? ['--strict'] : []),
-  ].join(' ')
+  const writeCommand = (set: readonly Setting[], seed: number, usesLagFlag = false): string =>
+    [
+      reproCommand({ file, seed, set, usesLagFlag, mitigation: options.mitigation, live: options.live === true }),
+      ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
+      ...(isStrict ? ['--strict'] : []),
+    ].join(' ')
+  const repro = writeCommand(options.set, loaded.scenario.seed, needsLagFlag(options.lag, loaded.scenario))
   try {
     const scenario = deps.mitigate(loaded.scenario)
-    const first = await showUntilOutput(`running ${file}`, io, (shown) => runOnce(scenario, { ...deps, io: shown }))
+    const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
+      const once = await runOnce(scenario, { ...deps, io: shown })
+      return { ...once, report: addRangeCheck(once.report, options.set, writeCommand) }
+    })
     const { report } = first
     const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
     print(first, { file, repro }, difference === null, deps)
@@ -207,12 +202,20 @@ function print(
   { io, options, label }: RunDeps,
 ): void {
   const { stdout, env } = io
-  if (options.json === true) return stdout.write(`${runJsonLine(report, repro)}\n`)
+  if (options.json === true) {
+    const warning = findRangeWarning(report)
+    if (warning !== null) io.stderr.write(`${file}: warning: ${warning}\n`)
+    return stdout.write(`${runJsonLine(report, repro)}\n`)
+  }
   const { set, mitigation } = options
   const text = {
     style: textStyle(stdout, env),
     repro,
-    compare: compareCommand({ file, set }),
+    compare: compareCommand({
+      file,
+      set,
+      usesLagFlag: options.lag !== undefined || report.scenario.topology.length === 1,
+    }),
     fuzz: fuzzCommand({ file, set, mitigation }),
     mitigation,
     wrongJobs,

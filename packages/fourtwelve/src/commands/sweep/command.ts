@@ -39,7 +39,7 @@ import { VERSION } from '../../terminal/version.ts'
 import { digestWorkload } from './digest-workload.ts'
 import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
 import { printSweep } from '../../curves/print-sweep.ts'
-import { SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
+import { isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
 import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from '../../curves/sweep.ts'
 
@@ -118,14 +118,16 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   for (const { name } of over)
     if (options[name] !== undefined)
       throw new UserError(`--${name} and --over ${name}=... exclude each other: remove one`)
-  const load = (at: Coordinates) => loadWorkload(file, { ...options, ...flagsOf(at) }, io.readText)
+  const load = (at: Coordinates, warn?: (warning: string) => void) =>
+    loadWorkload(file, { ...options, ...flagsOf(at) }, io.readText, warn)
   const scenarioAt = (at: Coordinates) => load(at).scenario
   const others = combinations(
     over.flatMap(({ name, values }) => (name !== axis.name && isList(values) ? [{ name, values }] : [])),
   )
   const first = isList(axis.values) ? axis.values[0] : axis.values.from
+  const fileWarnings: string[] = []
   const origin = { ...others[0], [axis.name]: first }
-  const { name: workload, scenario, written } = load(origin)
+  const { name: workload, scenario, written } = load(origin, (warning) => fileWarnings.push(warning))
   checkGiven(scenario)
   // The highest values are loaded first, so that an invalid one is refused before any point is simulated.
   for (const { name, values } of over) load({ ...origin, [name]: isList(values) ? Math.max(...values) : values.to })
@@ -146,7 +148,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   checkLength(mine.length * countPoints(axis), options, io)
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 6,
+    version: 7,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',
@@ -167,7 +169,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const work = { name: workload, scenario, written }
   const saved = openSavedPart(save, fresh, SWEEP_FORMAT, (earlier) => isSameLegacyWork(earlier, work))
   const head = continueHead(fresh, saved.earlier)
-  if (head.release !== VERSION)
+  if (isOfOtherRelease(head, saved.earlier?.points ?? []))
     io.stderr.write(
       `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,
     )
@@ -215,7 +217,10 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   saved.finish(part)
   writeReport(page, () => sweepData(result, runs))
   for (const sentence of advice) io.stderr.write(`${wrapLines(sentence, textWidth(io.stderr))}\n`)
-  return printSweep(part, options, io)
+  const code = printSweep(part, options, io)
+  // The warnings follow the result, which is long enough to scroll them off the screen.
+  for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)
+  return code
 }
 
 /** A point of the default workload takes about this long on one core. */

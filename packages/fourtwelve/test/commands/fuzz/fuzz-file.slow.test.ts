@@ -226,7 +226,7 @@ describe('--mitigation', () => {
 
   it.each(['active-only', 'new-token-forwarding'])('passes with %s, which cures the jobs', async (mitigation) => {
     const result = await fuzzJson(text, '--seeds', '1..3', '--mitigation', mitigation)
-    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 3, mitigation })
+    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 4, mitigation })
   })
 
   it.each([

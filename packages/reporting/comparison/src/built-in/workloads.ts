@@ -184,8 +184,13 @@ type Prepared = { readonly scenario: Workload } | { readonly problems: readonly 
 /**
  * Loads a built-in workload with `--set` values. Unless they set `duration`, it gets as many jobs as a sample needs.
  */
-export function builtInWorkload(name: WorkloadName, settings: readonly Setting[], stalls?: Spikes): Prepared {
-  const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings })
+export function builtInWorkload(
+  name: WorkloadName,
+  settings: readonly Setting[],
+  stalls?: Spikes,
+  hasLagFlag?: boolean,
+): Prepared {
+  const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings, hasLagFlag })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }

@@ -4,6 +4,7 @@
  */
 
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
+import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { createCountReader, describeUnchecked, listUncheckedJobs } from './unchecked-jobs.ts'
 import type { RunReport } from './run-report.ts'
@@ -48,7 +49,7 @@ function suiteOf(suite: JunitSuite): Suite {
     return { name: suite.file, seconds: 0, cases, hint: '' }
   }
   const { report, repro } = suite
-  const cases = [...stepCases(report), ...invariantCases(report), ...conditionCases(report)]
+  const cases = [...stepCases(report), ...invariantCases(report), ...conditionCases(report), ...rangeCases(report)]
   if (report.evaluation.verdict === 'inconclusive' && cases.every(({ outcome }) => outcome !== 'failed')) {
     cases.push({ name: 'the run is conclusive', outcome: 'failed', seconds: 0, message: verdictReason(report) })
   }
@@ -64,7 +65,7 @@ function suiteOf(suite: JunitSuite): Suite {
     name: report.scenario.name,
     seconds: report.run.ended / MICROS_PER_SECOND,
     cases,
-    hint: `Repeat with: ${repro}`,
+    hint: `Repeat with: ${report.range?.repro ?? repro}`,
   }
 }
 
@@ -109,6 +110,15 @@ function conditionCases({ scenario, evaluation }: RunReport): Case[] {
       message: `measured ${formatCondition(scenario, item)}`,
     }))
   return [...cases('threshold', evaluation.thresholds), ...cases('must happen', evaluation.mustHappen)]
+}
+
+function rangeCases(report: RunReport): Case[] {
+  const { range } = report
+  if (range === undefined) return []
+  const named = { name: 'the rest of the range of lags', seconds: 0 }
+  if (range.failure !== null) return [{ ...named, outcome: 'failed', message: describeRangeFailure(range.failure) }]
+  const warning = findRangeWarning(report)
+  return [{ ...named, outcome: warning === null ? 'passed' : 'skipped', message: warning ?? '' }]
 }
 
 function suiteLines({ name, seconds, cases, hint }: Suite): string[] {

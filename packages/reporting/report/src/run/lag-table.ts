@@ -118,4 +118,4 @@ function remarksOn(model: LagModel, ended: Micros): readonly string[] {
 }
 
 const DIGITS = 3
-const shortTime = (time: number): string => formatDuration(micros(Number(time.toPrecision(DIGITS))))
+export const shortTime = (time: number): string => formatDuration(micros(Number(time.toPrecision(DIGITS))))

@@ -19,8 +19,9 @@ import {
   type StepResult,
 } from '@fourtwelve/scenario'
 import { lagsOf, LAG_PERCENTILES, type NodeLag } from './lag-table.ts'
+import { describeTrialLag, findRangeWarning } from './range-text.ts'
 import { conditionValue } from './verdict-text.ts'
-import type { RunReport } from './run-report.ts'
+import type { ReportedRange, RunReport } from './run-report.ts'
 import { LEGACY_RUN_JSON } from './legacy-json.ts'
 
 export interface RunJson {
@@ -37,6 +38,8 @@ export interface RunJson {
   readonly invariants: readonly InvariantJson[]
   readonly thresholds: readonly ConditionJson[]
   readonly must_happen: readonly ConditionJson[]
+  /** The field is present if the run has passed its thresholds with only a part of its range of lags. */
+  readonly lag_range?: LagRangeJson
   /** METRICS describes each counter. */
   readonly counters: Readonly<Record<CountName, number>>
   /** The results of the scenario's `clients`, without the clients that only send steps. */
@@ -120,6 +123,7 @@ export function runJson(report: RunReport, repro: string): RunJson {
     invariants: evaluation.invariants.map(invariantJson),
     thresholds: evaluation.thresholds.map(conditionJson),
     must_happen: evaluation.mustHappen.map(conditionJson),
+    ...(report.range === undefined ? {} : { lag_range: lagRangeJson(report, report.range) }),
     counters: { ...run.measurements.counts() },
     clients: scenario.clients.map(({ name, mitigation }) => clientJson(report, name, mitigation)),
     latency_ms: latencies(report),
@@ -185,6 +189,28 @@ function latencies({ run }: RunReport): RunJson['latency_ms'] {
     max: of({ kind: 'max' }),
   }
 }
+
+interface LagRangeJson {
+  /** The highest lag at which further runs have confirmed the thresholds that a single job can violate, or null. */
+  readonly checked_up_to_ms: number | null
+  /** The further run that has missed a threshold, or null. */
+  readonly failure: {
+    readonly lag: string
+    readonly thresholds: readonly string[]
+    readonly repro: string | null
+  } | null
+  /** Says which lags the run has seen, if a threshold was judged at no others. */
+  readonly warning: string | null
+}
+
+const lagRangeJson = (report: RunReport, { checkedUpTo, failure, repro }: ReportedRange): LagRangeJson => ({
+  checked_up_to_ms: checkedUpTo === null ? null : inMs(checkedUpTo),
+  failure:
+    failure === null
+      ? null
+      : { lag: describeTrialLag(failure.trial), thresholds: failure.thresholds.map(({ text }) => text), repro },
+  warning: findRangeWarning(report),
+})
 
 interface LagJson {
   readonly node?: string

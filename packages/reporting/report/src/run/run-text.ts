@@ -170,7 +170,7 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
     [status === 'pass' && countExpectations(report) === 0, `to check the jobs, add ${CHECK_ALL_JOBS}`],
     [status === 'pass' && hasClients && counts.wrong_jobs === 0 && fuzz !== undefined, `try other lags: ${fuzz}`],
     [needsFix && hasClients && compare !== undefined && (hasCause || jobs.length === 0), `find a fix: ${compare}`],
-    [status === 'fail' || status === 'unknown', `repeat it: ${repro}`],
+    [status === 'fail' || status === 'unknown', `repeat it: ${report.range?.repro ?? repro}`],
     [true, `--report run.html draws each request${isVerbose ? '' : '; --verbose shows all figures'}`],
   ]
   return hints.flatMap(([applies, text]) => (applies ? [text] : []))
@@ -213,7 +213,10 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
     ...listRunWarnings(report).flatMap((warning) => formatWarning(warning, inner)),
     ...(verdict.status === 'pass'
       ? []
-      : [formatHint(`repeat it: ${repro}`, inner), ...formatVerdict(verdict.status, verdict.text, inner)]),
+      : [
+          formatHint(`repeat it: ${report.range?.repro ?? repro}`, inner),
+          ...formatVerdict(verdict.status, verdict.text, inner),
+        ]),
   ]
   const checks = verdict.status === 'pass' ? wrapText(describeChecks(report), textWidth(style, indent.length)) : []
   return [

@@ -4,6 +4,7 @@ import { strandsClients } from '@fourtwelve/comparison'
 import { sumBy } from '@fourtwelve/protocol'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
+import { describeCheckedRange, describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { explainRejectedJwts } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import {
@@ -36,7 +37,8 @@ const nameSome = (names: readonly string[]): string =>
   joinWords([...names.slice(0, NAMED_MAX), ...(names.length > NAMED_MAX ? [`${names.length - NAMED_MAX} more`] : [])])
 
 export function judgeRun(report: RunReport): RunVerdict {
-  const { scenario, run, evaluation } = report
+  const { scenario, run, evaluation, range } = report
+  if (range?.failure != null) return { status: 'fail', text: describeRangeFailure(range.failure), jobs: [] }
   const read = createCountReader(report)
   const wrong = listWrongJobs(scenario, read)
   switch (evaluation.verdict) {
@@ -88,7 +90,7 @@ function describePass(report: RunReport, wrong: readonly JobGroup[]): string {
     expectations === 0
       ? 'No invariant was violated.'
       : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
-  return [...describePassingJobs(report, wrong), met].join(' ')
+  return [...describePassingJobs(report, wrong), met, ...describeCheckedRange(report)].join(' ')
 }
 
 /** Returns a sentence about the jobs of a passing run, or nothing if the run has no jobs. */
@@ -110,7 +112,7 @@ export function describeChecks(report: RunReport): string {
     count(invariants, 'invariant'),
   ]
   const jobs = describePassingJobs(report, listWrongJobs(scenario, createCountReader(report)))
-  return [...jobs, `Checked ${joinWords(checks)}.`].join(' ')
+  return [...jobs, `Checked ${joinWords(checks)}.`, ...describeCheckedRange(report)].join(' ')
 }
 
 export function listRunWarnings(report: RunReport): readonly string[] {
@@ -122,8 +124,10 @@ export function listRunWarnings(report: RunReport): readonly string[] {
   const logged = sumBy(scenario.clients, ({ observed }) =>
     observed === undefined ? 0 : observed.oldReads + observed.missingReads,
   )
+  const rangeWarning = findRangeWarning(report)
   return [
     ...notes,
+    ...(rangeWarning === null ? [] : [rangeWarning]),
     ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
       ? [`All simulated jobs succeeded, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
       : []),

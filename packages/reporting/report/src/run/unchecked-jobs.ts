@@ -4,7 +4,7 @@
  */
 
 import { sumBy } from '@fourtwelve/protocol'
-import type { CountName, JobOutcome, MetricName, Scenario } from '@fourtwelve/scenario'
+import { getWrittenName, type CountName, type JobOutcome, type MetricName, type Scenario } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 
@@ -60,16 +60,17 @@ export const listWrongJobs = ({ clients }: Scenario, read: ReadCount): readonly 
 export function isCountedBy(
   conditions: readonly { readonly text: string }[],
   { client, outcome, jobs }: JobGroup,
-  { expect }: Scenario,
+  { expect, clients }: Scenario,
   read: ReadCount,
 ): boolean {
+  const [written = client] = clients.filter(({ name }) => name === client).map(getWrittenName)
   const counting: readonly MetricName[] = WRONG_OUTCOMES.filter((facts) => facts.outcome === outcome)
     .flatMap(({ metric, alsoIn }) => [metric, ...alsoIn])
     .filter((name) => read(name, client) >= jobs)
   return [...expect.thresholds, ...(expect.liveThresholds ?? []), ...expect.mustHappen].some(
     ({ text, metric }) =>
       conditions.some((condition) => condition.text === text) &&
-      (metric.client ?? client) === client &&
+      (metric.client ?? written) === written &&
       counting.includes(metric.name),
   )
 }

@@ -15,6 +15,7 @@ import {
 } from '@fourtwelve/report'
 import { count, joinWords } from '@fourtwelve/text'
 import {
+  getWrittenName,
   evaluateRun,
   hasHandOver,
   type ConditionResult,
@@ -225,9 +226,10 @@ const FAILURE_METRIC = /^(?:failed_|wrong_|unexpected|lost|http_[45])/
 function findEmptyPass({ scenario, run, evaluation }: RunReport, { unjudgedReads }: Plan): string | null {
   if (evaluation.verdict !== 'pass') return null
   const metrics = [...scenario.expect.thresholds, ...scenario.expect.mustHappen].map(({ metric }) => metric)
-  for (const { name: client } of scenario.clients) {
+  for (const load of scenario.clients) {
+    const [client, written] = [load.name, getWrittenName(load)]
     const read = (name: MetricName): number => run.measurements.value({ name, client }, { kind: 'count' })
-    const checked = metrics.filter((metric) => (metric.client ?? client) === client).map(({ name }) => name)
+    const checked = metrics.filter((metric) => (metric.client ?? written) === written).map(({ name }) => name)
     const expectsFailures = checked.some((name) => FAILURE_METRIC.test(name) && read(name) > 0)
     if (read('jobs') > 0 && read('failed_jobs') === read('jobs') && !expectsFailures)
       return `every job of ${client} failed, and no check counts that: add a threshold on failed_jobs`

@@ -1,0 +1,49 @@
+/** Handles the links between clusters that a file lists in neither direction. The file's `lag` leaves them at 0s. */
+
+import { asObject, clusterLink, clusterOf, type ClusterName, type JsonValue, type LinkId } from '@fourtwelve/protocol'
+import { lagOfLink } from '@fourtwelve/runtime-contract'
+import { joinWords } from '@fourtwelve/text'
+import type { ClientLoad, Scenario } from '../model/scenario.ts'
+import type { Finding } from '../problems/problem.ts'
+import { clusterLinks } from '../schema/names.ts'
+
+function listUnlistedLinks({ topology }: Scenario, written: JsonValue): readonly LinkId[] {
+  const listed = asObject(asObject(asObject(written)['lag'])['links'])
+  return clusterLinks(topology).filter(
+    (link) => !Object.hasOwn(listed, link) && !Object.hasOwn(listed, link.split('->').toReversed().join('->')),
+  )
+}
+
+/** Gives the default lag to the unlisted links, as the flag `--lag` does. `written` is the file as plain data. */
+export function extendDefaultLag(scenario: Scenario, written: JsonValue): Scenario {
+  const { lag } = scenario
+  const unlisted = listUnlistedLinks(scenario, written)
+  const links = lag.links.map((row) => (unlisted.includes(row.link) ? { ...row, lag: lag.default } : row))
+  return { ...scenario, lag: { ...lag, links } }
+}
+
+/** The kinds of faults that give a link a lag. */
+const DELAYS: readonly string[] = ['lag', 'spike', 'hold']
+
+/** Finds the secondaries that jobs use, and whose link has no lag although the file does not ask for that. */
+export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly Finding[] {
+  const { topology, clients, lag, faults, steps } = scenario
+  const [primary, ...secondaries] = topology
+  const unlisted = listUnlistedLinks(scenario, written)
+  const delayed = [...faults, ...steps]
+    .flatMap((row) => ('faults' in row ? row.faults : 'fault' in row ? [row.fault] : []))
+    .flatMap((fault) => (DELAYS.includes(fault.kind) && 'link' in fault ? [fault.link] : []))
+  return secondaries.flatMap(({ name }): readonly Finding[] => {
+    const link = clusterLink(primary.name, name)
+    const model = lagOfLink(lag, link)
+    const isInstant =
+      model.kind === 'sampled' && model.distribution.dist === 'constant' && model.distribution.value === 0
+    const users = clients.filter((client) => listClusters(client).includes(name)).map((client) => client.name)
+    if (!isInstant || !unlisted.includes(link) || delayed.includes(link) || users.length === 0) return []
+    const message = `jobs of ${joinWords(users)} use the cluster ${name}, but the link ${link} has no lag. List it under \`lag.links\`, as in \`${link}: 500ms\`, or with 0s if that is intended`
+    return [{ path: ['topology', 'clusters', name], at: 'key', message, suggestion: null }]
+  })
+}
+
+const listClusters = ({ flow, cluster: usual }: ClientLoad): readonly ClusterName[] =>
+  flow.map(({ node, cluster }) => (node === null ? (cluster ?? usual) : clusterOf(node)))

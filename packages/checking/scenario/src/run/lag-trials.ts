@@ -1,0 +1,120 @@
+/** Plans the constant lags at which `run` repeats a scenario that has seen only a part of its range of lags. */
+
+import { formatDuration, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
+import {
+  constantLag,
+  formatLag,
+  lagOfLink,
+  statedLag,
+  type LagModel,
+  type LagPlan,
+  type StatedLag,
+} from '@fourtwelve/runtime-contract'
+import type { Scenario } from '../model/scenario.ts'
+import type { Setting } from '../parse/set-value.ts'
+import { unlistedClusterLinks } from '../schema/lag.ts'
+import { clusterLinks, linksAtStart } from '../schema/names.ts'
+
+/** The constant lags that replace the ranges and distributions of a scenario. */
+export interface LagTrial {
+  /** The default lag, or null if the scenario's default does not vary and therefore stays. */
+  readonly default: Micros | null
+  /** The lag of each standby and secondary whose lag varies in the scenario. */
+  readonly links: ReadonlyMap<LinkId, Micros>
+  readonly seed: number
+}
+
+interface VaryingLag {
+  readonly link: LinkId
+  readonly model: LagModel
+  readonly stated: StatedLag
+}
+
+/** Returns the statistics of a range or a distribution, or null for a constant lag, a trace and `raft`. */
+const readVarying = (model: LagModel): StatedLag | null =>
+  model.kind === 'raft' || ['constant', 'trace'].includes(model.distribution.dist) ? null : statedLag(model)
+
+/** Lists the links to the standbys and secondaries whose lag is a range or a distribution. */
+export const listVaryingLags = ({ topology, lag }: Scenario): readonly VaryingLag[] =>
+  linksAtStart(topology).flatMap((link) => {
+    const model = lagOfLink(lag, link)
+    const stated = readVarying(model)
+    return stated === null ? [] : [{ link, model, stated }]
+  })
+
+/** This share of a distribution is left out at each end. A range is tried from its minimum to its maximum. */
+const TAIL = 0.025
+const LAG_DIGITS = 3
+
+/** Returns the lag at a level, which goes from 0 for the lowest lag that is tried to 1 for the highest. */
+function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Micros {
+  if (model.kind === 'sampled' && model.distribution.dist === 'uniform') return quantile(level)
+  const exact = quantile(TAIL + level * (1 - 2 * TAIL))
+  // The lag is rounded down, so that it is short to print and still within the distribution.
+  return micros(exact - (exact % 10 ** Math.max(0, String(exact).length - LAG_DIGITS)))
+}
+
+/**
+ * The levels below the highest, from coarse to fine. A job can fail at a middle lag alone, for example if a higher lag
+ * causes a 412 whose retry outlasts it.
+ */
+const LOWER_LEVELS = [4, 6, 2, 7, 5, 3, 1, 0].map((eighths) => eighths / 8)
+
+/**
+ * Lists the trials, the one with the highest lag on all links first. The next ones give some links the highest lag and
+ * the others the lowest, because a write through a slow standby waits for that standby, which hides an equal lag.
+ */
+export function listLagTrials(scenario: Scenario): readonly [LagTrial, ...LagTrial[]] {
+  const { lag, seed } = scenario
+  const varying = listVaryingLags(scenario)
+  const usual = readVarying(lag.default)
+  const plan = (level: number, isLowest: (at: number) => boolean = () => false): LagTrial => ({
+    default: usual === null ? null : findLagAt(lag.default, usual, level),
+    links: new Map(
+      varying.map(({ link, model, stated }, at) => [link, findLagAt(model, stated, isLowest(at) ? 0 : level)]),
+    ),
+    seed,
+  })
+  // The numbers of any two links differ in some bit, so each link is slow in a trial in which the other is fast.
+  const bits = Array.from({ length: Math.ceil(Math.log2(varying.length)) }, (_, bit) => bit)
+  const unequal = bits.flatMap((bit) => [0, 1].map((value) => plan(1, (at) => ((at >> bit) & 1) === value)))
+  return [plan(1), ...unequal, ...LOWER_LEVELS.map((level) => plan(level))]
+}
+
+/** Returns the scenario with the lags and the seed of a trial. Spikes stay. */
+export function applyTrial(scenario: Scenario, trial: LagTrial): Scenario {
+  const { lag, topology } = scenario
+  const fix = (model: LagModel, value: Micros | null): LagModel =>
+    value === null || model.kind === 'raft' ? model : { ...constantLag(value), spikes: model.spikes }
+  const rows = linksAtStart(topology).map((link) => ({
+    link,
+    lag: fix(lagOfLink(lag, link), trial.links.get(link) ?? null),
+  }))
+  const listed = Object.fromEntries(rows.map((row) => [row.link, row.lag]))
+  const plan: LagPlan = {
+    default: fix(lag.default, trial.default),
+    links: [...rows, ...unlistedClusterLinks(topology, listed)],
+  }
+  return { ...scenario, lag: plan, seed: trial.seed }
+}
+
+/** Returns the values of `--set` that give the scenario's file the lags of a trial, without the flag `--lag`. */
+export function writeLagSettings({ lag, topology }: Scenario, trial: LagTrial): readonly Setting[] {
+  const betweenClusters = clusterLinks(topology)
+  const writeLink = (link: LinkId): string | null => {
+    const value = trial.links.get(link)
+    const isListed = lag.links.some((row) => row.link === link)
+    if (value !== undefined) return isListed || value !== trial.default ? formatDuration(value) : null
+    // A link between clusters may have its constant lag from `--lag`, which `--set lag=` would not give it.
+    const model = lagOfLink(lag, link)
+    const written = formatLag(model.kind === 'raft' ? model : { ...model, spikes: null })
+    return betweenClusters.includes(link) && typeof written === 'string' && written !== '0s' ? written : null
+  }
+  return [
+    ...(trial.default === null ? [] : [['lag', formatDuration(trial.default)] as const]),
+    ...linksAtStart(topology).flatMap((link): readonly Setting[] => {
+      const written = writeLink(link)
+      return written === null ? [] : [[`lag.links.${link}`, written]]
+    }),
+  ]
+}

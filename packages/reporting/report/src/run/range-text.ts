@@ -1,0 +1,45 @@
+/** Words what is known about the lags that a passing run has not seen. */
+
+import { formatDuration, micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { listVaryingLags, type LagTrial, type RangeFailure } from '@fourtwelve/scenario'
+import { joinWords } from '@fourtwelve/text'
+import { lagsOf, shortTime } from './lag-table.ts'
+import type { RunReport } from './run-report.ts'
+import { WRONG_OUTCOMES } from './unchecked-jobs.ts'
+
+/** Returns a text such as `400ms`, or `400ms on n0->n1 and 50ms on n0->n2`. */
+export function describeTrialLag({ links }: LagTrial): string {
+  const lags = [...new Set(links.values())].toSorted((a, b) => b - a)
+  const listLinks = (lag: number): string => [...links.keys()].filter((link) => links.get(link) === lag).join(', ')
+  return joinWords(lags.map((lag) => formatDuration(lag) + (lags.length === 1 ? '' : ` on ${listLinks(lag)}`)))
+}
+
+export function describeRangeFailure({ trial, thresholds, job }: RangeFailure): string {
+  const verb = WRONG_OUTCOMES.find(({ outcome }) => outcome === job?.outcome)?.verb
+  const expected = joinWords(thresholds.map(({ text }) => text))
+  const start = `This run passed, but saw only some of the stated lags. At a lag of ${describeTrialLag(trial)},`
+  return job === null
+    ? `${start} the jobs missed ${expected}.`
+    : `${start} a job of ${job.client} ${verb}. The file expects ${expected}.`
+}
+
+/** Returns a sentence about the further runs that have confirmed a pass, or nothing if there were none. */
+export const describeCheckedRange = ({ range }: RunReport): readonly string[] =>
+  range?.checkedUpTo == null ? [] : [`Further runs checked lags up to ${formatDuration(range.checkedUpTo)}.`]
+
+/** Returns a warning if a threshold has passed only at the lags that the run happened to have. Otherwise returns null. */
+export function findRangeWarning(report: RunReport): string | null {
+  const { range, scenario } = report
+  if (range === undefined || range.failure !== null || range.unchecked.length === 0) return null
+  const varying = listVaryingLags(scenario)
+  const samples = lagsOf(report).flatMap(({ model, measured }) =>
+    varying.some((one) => one.model === model) ? [measured.lags] : [],
+  )
+  const ends = samples.flatMap((lags) => [lags.value({ kind: 'min' }), lags.value({ kind: 'max' })])
+  const seen =
+    ends.length === 0
+      ? 'measured no lag'
+      : `saw lags of ${shortTime(Math.min(...ends))} to ${shortTime(Math.max(...ends))}`
+  const needed = micros(Math.ceil(range.needed / MICROS_PER_SECOND) * MICROS_PER_SECOND)
+  return `This run ${seen}, and was too short to cover the stated lag. To judge ${joinWords(range.unchecked.map(({ text }) => text))} at all lags, let jobs run for longer: --set duration=${formatDuration(needed)}`
+}
