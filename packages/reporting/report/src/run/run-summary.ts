@@ -18,7 +18,9 @@ import { createCountReader } from './unchecked-jobs.ts'
 export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: string | undefined): string {
   const { lag, topology, server, duration, clients } = scenario
   const standbys = sumBy(topology, (cluster) => cluster.standbys)
-  const links = lag.links.map((row) => `${describeLag(row.lag)} on ${row.link}`)
+  const links = lag.links
+    .filter((row) => row.lag !== lag.default)
+    .map((row) => `${describeLag(row.lag)} on ${row.link}`)
   const others = links.length > 1 ? ` (other on ${links.length} links)` : links.map((text) => ` (${text})`).join('')
   return [
     ...(mitigation === undefined ? [] : [`with ${mitigation}`]),

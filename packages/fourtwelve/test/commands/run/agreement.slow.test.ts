@@ -1,0 +1,98 @@
+/** `run`, `fuzz`, `compare` and `sweep` agree about a file, and keep the saved results of its former meaning apart. */
+
+import * as fc from 'fast-check'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { createFolder } from '../../../../../test/kit/folders.ts'
+import { FIRST_SEED, runs } from '../../../../../test/random-runs.ts'
+import { command } from '../../memory-io.ts'
+import { NO_WRONG_JOBS, runJson, runOn, writeLogins, writeRotation } from './files.ts'
+
+const anyFile = fc
+  .record({
+    client: fc.subarray(['go', 'terraform', 'hvac', 'cli'], { minLength: 1, maxLength: 2 }),
+    balancing: fc.constantFrom('request', 'connection'),
+    min: fc.constantFrom(5, 50),
+    max: fc.constantFrom(150, 400, 900, 4_000),
+    isRotation: fc.boolean(),
+    seed: fc.integer({ min: 1, max: 1_000 }),
+  })
+  .map(({ client, balancing, min, max, isRotation, seed }) => {
+    const lag = `${min}ms..${max}ms`
+    const keys = `client: [${client.join()}]\nbalancing: ${balancing}\nlag: ${lag}\nduration: 6s\nseed: ${seed}\n${NO_WRONG_JOBS}`
+    return { lag, text: isRotation ? writeRotation(keys) : writeLogins(keys, 'arrival: { rate: 2/s }') }
+  })
+
+test('run and fuzz pass what compare calls safe, and a short run passes only what long runs pass', async () => {
+  const seen = new Set<string>()
+  await fc.assert(
+    fc.asyncProperty(anyFile, async ({ lag, text }) => {
+      const compared = await runOn(text, 'compare', '--only', 'none', '--json', '--jobs', '1')
+      const short = await runJson(text)
+      if (JSON.parse(compared.out).rows[0].verdict === 'safe') {
+        seen.add('safe')
+        const fuzzed = await runOn(text, 'fuzz', '--lag', lag, '--seeds', '1..3', '--jobs', '1', '--json')
+        expect([short.code, JSON.parse(fuzzed.out).seeds_failed]).toEqual([0, 0])
+      }
+      if (short.code !== 0) return void seen.add('failed')
+      const long = []
+      for (const seed of ['1', '2', '3'])
+        long.push((await runJson(text, '--set', 'duration=400s', '--seed', seed)).code)
+      expect(long.filter((code) => code !== 0).length).toBeLessThan(2)
+    }),
+    { seed: FIRST_SEED, numRuns: runs(8, 100) },
+  )
+  expect([...seen].toSorted()).toEqual(['failed', 'safe'])
+})
+
+test.each([
+  ['compare', '--only', 'none'],
+  ['sweep', '--only', 'none', '--over', 'lag=1ms'],
+  ['fuzz', '--seeds', '1..1', '--json'],
+])('%s warns of a replaced mitigation', async (name, ...flags) => {
+  const text = writeLogins('client: hvac\nduration: 1s', 'arrival: { rate: 2/s }, mitigation: fast-retry')
+  expect((await runOn(text, name, '--jobs', '1', ...flags)).err).toContain('fast-retry of ci with none')
+})
+
+test('the lag of compare and sweep reaches a secondary', async () => {
+  const text = writeRotation('topology: { clusters: { east: {}, west: {} } }\nduration: 2s', 'active-only').replace(
+    'n1',
+    'west/n0',
+  )
+  const flags = ['--only', 'none', '--json', '--jobs', '1']
+  const compared = await runOn(text, 'compare', '--lag', '5s', ...flags)
+  expect(JSON.parse(compared.out).rows[0].wrong_share).toBe(1)
+  const swept = await runOn(text, 'sweep', '--over', 'lag=5s', ...flags)
+  expect(JSON.parse(swept.out).points[0].rows[0].missed_hand_over_share).toBe(1)
+  expect(compared.err + swept.err).not.toContain('has no lag')
+})
+
+test('a live run warns of the lags that it has not seen', async () => {
+  const { code, lag_range } = await runJson(
+    writeLogins(`client: go\nlag: 1ms..9ms\nduration: 1s\n${NO_WRONG_JOBS}`),
+    '--live',
+  )
+  expect([code, lag_range.checked_up_to_ms, lag_range.warning]).toEqual([0, null, expect.stringContaining('This run')])
+})
+
+test('fuzz does not mix the seeds of format 2 with those that apply `client`', async () => {
+  const text = writeLogins('client: go\nduration: 1s')
+  const flags = ['--seeds', '1..2', '--lag', '0s..900ms', '--jobs', '1', '--json', '--shard']
+  const [first, second] = await Promise.all(
+    ['1/2', '2/2'].map(async (shard) => (await runOn(text, 'fuzz', ...flags, shard)).out),
+  )
+  const old = { ...JSON.parse(first), version: 2, verdict: 'fail', seeds_failed: 1, failing_seeds: [1] }
+  const merged = await command(['merge', 'old', 'new', '--json'], { files: { old: JSON.stringify(old), new: second } })
+  expect([JSON.parse(merged.out).version, merged.err]).toEqual([
+    2,
+    expect.stringContaining('another release began part 1'),
+  ])
+  const file = join(createFolder('fourtwelve-reading-'), 'part.json')
+  writeFileSync(file, JSON.stringify(old))
+  const opened = await runOn(text, 'fuzz', ...flags, '1/2', '--save', file)
+  expect([JSON.parse(opened.out), opened.err]).toEqual([old, expect.stringMatching(/earlier\s+release/)])
+  writeFileSync(file, JSON.stringify({ ...old, finished: false }))
+  expect((await runOn(text, 'fuzz', ...flags, '1/2', '--save', file)).err).toMatch(/run\s+again/)
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(JSON.parse(first))
+})

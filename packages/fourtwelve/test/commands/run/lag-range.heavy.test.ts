@@ -1,0 +1,73 @@
+/** A run that has seen only a part of its range of lags does not pass by luck. */
+
+import { expect, test } from 'vitest'
+import { command } from '../../memory-io.ts'
+import { NO_WRONG_JOBS, repeat, runJson, runOn, writeRotation } from './files.ts'
+
+const LUCKY = 'lag: 50ms..400ms\nduration: 4s\nseed: 2'
+
+test('a lucky run fails in its text, JSON and JUnit, and keeps its figures', async () => {
+  const text = writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`)
+  const { code, out, files } = await runOn(text, 'run', '--junit', 'a.xml')
+  expect([code, out.includes('PASS')]).toEqual([3, false])
+  expect(out).toContain('repeat it: npx fourtwelve run a.yaml --seed 2 --set lag=400ms')
+  expect(files.get('a.xml')).toMatch(/<failure [^>]*At a lag of 400ms, a job of billing.*--set lag=400ms/)
+  const { fingerprint, counters } = await runJson(writeRotation(LUCKY))
+  expect(await runJson(text)).toMatchObject({ verdict: 'threshold-missed', fingerprint, counters })
+})
+
+test.each([
+  ['a range', LUCKY, 'active-only', []],
+  ['the flag', 'duration: 4s\nseed: 2', 'active-only', ['--lag', '50ms..400ms']],
+  ['a distribution', 'lag: { dist: lognormal, median: 50ms, sigma: 1 }\nduration: 4s', 'active-only', []],
+  ['one link', 'lag: { default: 1ms, links: { n0->n1: 50ms..400ms } }\nduration: 4s\nseed: 2', 'active-only', []],
+  ['unequal lags', 'topology: { standbys: 2 }\nlag: 0s..350ms\nduration: 4s', 'n2', []],
+])('the printed command repeats a failure with %s', async (_, keys, writer, flags) => {
+  const check = 'expect: { thresholds: { wrong_jobs: [count==0] }, must_happen: [stale_reads == 0] }'
+  const text = writeRotation(`${keys}\n${check}`, writer)
+  const { code, counters, lag_range } = await runJson(text, ...flags)
+  expect([code, counters.wrong_jobs]).toEqual([3, 0])
+  expect(await repeat(text, lag_range.failure.repro)).toMatchObject({ code: 3, thresholds: [{ holds: false }] })
+})
+
+test.each([
+  ['50ms..300ms', 300],
+  // The 97.5th percentile is 284 ms, and the 99th is above the pause.
+  ['{ dist: lognormal, median: 40ms, sigma: 1 }', 283],
+])('a file that works at a lag of %s passes', async (lag, highest) => {
+  const result = await runJson(writeRotation(`lag: ${lag}\nduration: 4s\n${NO_WRONG_JOBS}`))
+  expect(result).toMatchObject({ code: 0, err: '', lag_range: { checked_up_to_ms: highest, warning: null } })
+})
+
+test('steps and must-happen conditions are not judged at other lags', async () => {
+  const text = `${writeRotation(LUCKY).replace('330ms', '500ms')}
+steps:
+  - { put: secret/data/own, body: { data: { v: 1 } }, save: { written: index } }
+  - { wait: 330ms }
+  - { get: secret/data/own, node: n1, index: written, expect: 200 }
+expect: { thresholds: { http_412: [count==0] }, must_happen: [unexpected == 0] }`
+  expect(await runJson(text)).toMatchObject({ code: 0, lag_range: { checked_up_to_ms: 400 } })
+  expect((await runJson(text, '--lag', '400ms')).code).toBe(1)
+})
+
+test.each([
+  [LUCKY, 'wrong_jobs: [rate<0.1]', true],
+  [LUCKY, 'latency: [p(99)<1s]', true],
+  [LUCKY, 'jobs: [count>=1], wrong_jobs: [rate<=1]', false],
+  ['lag: raft\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
+  ['lag: { default: 1ms, spikes: { every: 1m, add: 1s, for: 1s } }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
+  ['lag: { dist: uniform, min: 1ms, max: 9ms, changes_every: 100ms }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
+])('%j with %s warns of the lags that it saw: %s', async (keys, thresholds, warns) => {
+  const { code, out } = await runOn(writeRotation(`${keys}\nexpect: { thresholds: { ${thresholds} } }`), 'run')
+  expect([code, /warning: This run saw lags of \S+ms to \S+ms/.test(out), out.includes('warning')]).toEqual([
+    0,
+    warns,
+    warns,
+  ])
+})
+
+test('a lucky run writes no golden file', async () => {
+  const files = { 'a.yaml': writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`) }
+  const { err } = await command(['run', 'a.yaml', '--update-expected'], { files })
+  expect(err).toContain('not written, because the verdict is threshold-missed')
+})
