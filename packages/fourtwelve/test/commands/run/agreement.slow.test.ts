@@ -36,10 +36,11 @@ test('run and fuzz pass what compare calls safe, and a short run passes only wha
         expect([short.code, JSON.parse(fuzzed.out).seeds_failed]).toEqual([0, 0])
       }
       if (short.code !== 0) return void seen.add('failed')
-      const long = []
-      for (const seed of ['1', '2', '3'])
-        long.push((await runJson(text, '--set', 'duration=400s', '--seed', seed)).code)
-      expect(long.filter((code) => code !== 0).length).toBeLessThan(2)
+      const passesLong = async (seed: string) =>
+        (await runJson(text, '--set', 'duration=400s', '--seed', seed)).code === 0
+      // Two of three seeds must pass, so the third is needed only if the first two differ.
+      const [one, two] = [await passesLong('1'), await passesLong('2')]
+      expect(one === two ? one : await passesLong('3')).toBe(true)
     }),
     { seed: FIRST_SEED, numRuns: runs(8, 100) },
   )
@@ -61,10 +62,11 @@ test('the lag of compare and sweep reaches a secondary', async () => {
     'west/n0',
   )
   const flags = ['--only', 'none', '--json', '--jobs', '1']
+  // Half of the jobs are readers, and each of them misses its write.
   const compared = await runOn(text, 'compare', '--lag', '5s', ...flags)
-  expect(JSON.parse(compared.out).rows[0].wrong_share).toBe(1)
+  expect(JSON.parse(compared.out).rows[0].wrong_share).toBe(0.5)
   const swept = await runOn(text, 'sweep', '--over', 'lag=5s', ...flags)
-  expect(JSON.parse(swept.out).points[0].rows[0].missed_hand_over_share).toBe(1)
+  expect(JSON.parse(swept.out).points[0].rows[0].missed_hand_over_share).toBe(0.5)
   expect(compared.err + swept.err).not.toContain('has no lag')
 })
 

@@ -42,7 +42,7 @@ test.each([
 test('steps and must-happen conditions are not judged at other lags', async () => {
   const text = `${writeRotation(LUCKY).replace('330ms', '500ms')}
 steps:
-  - { put: secret/data/own, body: { data: { v: 1 } }, save: { written: index } }
+  - { put: secret/data/own, node: n0, body: { data: { v: 1 } }, save: { written: index } }
   - { wait: 330ms }
   - { get: secret/data/own, node: n1, index: written, expect: 200 }
 expect: { thresholds: { http_412: [count==0] }, must_happen: [unexpected == 0] }`
