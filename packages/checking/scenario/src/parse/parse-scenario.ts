@@ -31,7 +31,7 @@ export interface ParseOptions {
 }
 
 /** `written` is the file as plain data, with the values of `--set`. */
-export type FindWarnings = (scenario: Scenario, written: JsonValue) => readonly Finding[]
+type FindWarnings = (scenario: Scenario, written: JsonValue) => readonly Finding[]
 
 export function parseScenario(
   text: string,

@@ -2,7 +2,6 @@
 
 import { formatDuration, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
 import {
-  constantLag,
   formatLag,
   lagOfLink,
   statedLag,
@@ -85,7 +84,7 @@ export function listLagTrials(scenario: Scenario): readonly [LagTrial, ...LagTri
 export function applyTrial(scenario: Scenario, trial: LagTrial): Scenario {
   const { lag, topology } = scenario
   const fix = (model: LagModel, value: Micros | null): LagModel =>
-    value === null || model.kind === 'raft' ? model : { ...constantLag(value), spikes: model.spikes }
+    value === null || model.kind === 'raft' ? model : { ...model, distribution: { dist: 'constant', value } }
   const rows = linksAtStart(topology).map((link) => ({
     link,
     lag: fix(lagOfLink(lag, link), trial.links.get(link) ?? null),

@@ -1,6 +1,5 @@
 /** Scenario files for the tests of how commands read a file, and a way to run a printed command. */
 
-import { parse } from 'shell-quote'
 import { command } from '../../memory-io.ts'
 
 /** A job logs in, and uses its new token at once. */
@@ -39,5 +38,6 @@ export async function runJson(text: string, ...flags: string[]) {
   return { code, err, ...JSON.parse(out) }
 }
 
-/** Runs a printed `npx fourtwelve run a.yaml ...`. */
-export const repeat = (text: string, printed: string) => runJson(text, ...parse(printed).slice(4).map(String))
+/** Runs a printed `npx fourtwelve run a.yaml ...`, none of whose arguments has a space. */
+export const repeat = (text: string, printed: string) =>
+  runJson(text, ...printed.replaceAll("'", '').split(' ').slice(4))
