@@ -50,7 +50,8 @@ function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Mic
   if (model.kind === 'sampled' && model.distribution.dist === 'uniform') return quantile(level)
   const exact = quantile(TAIL + level * (1 - 2 * TAIL))
   // The lag is rounded down, so that it is short to print and still within the distribution.
-  return micros(exact - (exact % 10 ** Math.max(0, String(exact).length - LAG_DIGITS)))
+  const digits = String(exact)
+  return micros(Number(digits.slice(0, LAG_DIGITS).padEnd(digits.length, '0')))
 }
 
 /**
@@ -75,7 +76,7 @@ export function listLagTrials(scenario: Scenario): readonly [LagTrial, ...LagTri
     seed,
   })
   // The numbers of any two links differ in some bit, so each link is slow in a trial in which the other is fast.
-  const bits = Array.from({ length: Math.ceil(Math.log2(varying.length)) }, (_, bit) => bit)
+  const bits = Array.from({ length: 32 - Math.clz32(varying.length - 1) }, (_, bit) => bit)
   const unequal = bits.flatMap((bit) => [0, 1].map((value) => plan(1, (at) => ((at >> bit) & 1) === value)))
   return [plan(1), ...unequal, ...LOWER_LEVELS.map((level) => plan(level))]
 }

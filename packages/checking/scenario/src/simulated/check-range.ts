@@ -17,9 +17,9 @@ import type { RangeCheck, RangeFailure } from '../run/range-check.ts'
 import { startRun } from './start-run.ts'
 
 /**
- * All trials together simulate at most EVENTS_FACTOR times the events of the first run, plus SPARE_EVENTS. Trials record
- * no history and check no invariant, so the whole command takes about twice as long. The limit is not a time, so that
- * every machine gets the same verdict.
+ * All trials together simulate at most EVENTS_FACTOR times the events of the first run, plus SPARE_EVENTS. Trials
+ * record no history and check no invariant, so the whole command takes about twice as long. The limit is not a time, so
+ * that every machine gets the same verdict.
  */
 const EVENTS_FACTOR = 2
 /** These events take less time than the start of the process, and give a small scenario all its trials in full. */

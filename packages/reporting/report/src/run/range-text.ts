@@ -27,7 +27,7 @@ export function describeRangeFailure({ trial, thresholds, job }: RangeFailure): 
 export const describeCheckedRange = ({ range }: RunReport): readonly string[] =>
   range?.checkedUpTo == null ? [] : [`Further runs checked lags up to ${formatDuration(range.checkedUpTo)}.`]
 
-/** Returns a warning if a threshold has passed only at the lags that the run happened to have. Otherwise returns null. */
+/** Returns a warning if a threshold has passed only at the lags that the run happened to have, or else null. */
 export function findRangeWarning(report: RunReport): string | null {
   const { range, scenario } = report
   if (range === undefined || range.failure !== null || range.unchecked.length === 0) return null
