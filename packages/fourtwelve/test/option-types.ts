@@ -2,15 +2,20 @@
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import type {
+  Bounds,
   ClusterStatus,
   GivenOption,
   HistoryRecord,
   NodeStatus,
+  PlannedFault,
   SimulatedCluster,
   StartOptions,
   TestCluster,
   TestControl,
 } from 'fourtwelve'
+
+export const killBounds: Bounds = { faults: ['kill', 'crash'] }
+export const plannedKill: PlannedFault = { fault: 'kill', request: 2 }
 
 export const misspelled: readonly StartOptions[] = [
   // @ts-expect-error: median

@@ -85,6 +85,7 @@ export {
 } from './model/hand-overs.ts'
 export {
   DEFAULT_RANGE,
+  normalizeFaultName,
   parseTimeRange,
   PLANNED_FAULTS,
   type PlannedFaultName,

@@ -247,3 +247,25 @@ describe('a fault as a step', () => {
     expect(others).toEqual([])
   })
 })
+
+describe('`crash` is another name for `kill`', () => {
+  test.each([
+    '{ at: 1s, do: kill, target: n0, loses: nothing, for: 3s }',
+    '{ at: 1s, do: kill, target: standby, for: forever }',
+    '{ every: 3s, for: 1s, do: kill }',
+    '{ every: 3s, for: 1s, do: [cut, kill], loses: nothing }',
+  ])('in the row %s', (row) => {
+    expect(rowsOf(row.replace('kill', 'crash'))).toEqual(rowsOf(row))
+  })
+
+  test.each(['{ kill: n0 }', '{ kill: active, loses: nothing, for: 3s, note: a }'])('in the step %s', (step) => {
+    expect(stepsOf(step.replace('kill', 'crash'))).toEqual(stepsOf(step))
+  })
+
+  test.each([
+    ['{ crash: activ }', 'steps.0.crash: '],
+    ['{ crash: n1, kill: n2 }', 'unknown key "kill"'],
+  ])('but %s is refused', (step, words) => {
+    expect(problemLines(`question: q\ntopology: { standbys: 2 }\nsteps: [${step}]`).join()).toContain(words)
+  })
+})

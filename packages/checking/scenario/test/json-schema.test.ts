@@ -17,6 +17,9 @@ faults:
   - { at: 3s, for: 2s, do: spike, target: random->active, add: 1s }
   - { at: 3s, do: cut, target: random, one_way: true }
   - { at: 3s, do: kill, target: active, loses: nothing }
+  - { at: 3s, do: crash, target: n1, for: forever }
+  - { every: 3s, for: 1s, do: crash }
+  - { every: 3s, for: 1s, do: [crash, cut] }
   - { at: 3s, do: forwarding, target: n1, delay: 1s, fails: true }
   - { at: 3s, do: clock-skew, target: standby, by: -5s }
   - { at: 3s, do: shipper-buffer, target: n0, entries: 5 }
@@ -30,6 +33,7 @@ steps:
   - { spike: n0->n1, add: 1s, for: 1s }
   - { cut: n0->n1, one_way: true }
   - { kill: random, loses: unflushed }
+  - { crash: n2, for: 1s }
   - { slow_disk: { node: n1, by: 20ms }, for: 1s }
   - { forwarding: { node: n1, fails: true } }
   - { shipper_buffer: { node: n1, entries: 4 } }

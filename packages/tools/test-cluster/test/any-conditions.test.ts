@@ -63,3 +63,8 @@ test.each<[unknown, string]>([
 ])('rejects the bounds %j', (bounds, message) => {
   expect(() => anyConditions(bounds as Bounds)).toThrow(message)
 })
+
+test('accepts kill, and generates the same conditions as for crash', () => {
+  const draw = (faults: Bounds['faults']) => fc.sample(anyConditions({ faults }), { seed: 1, numRuns: 20 })
+  expect(draw(['kill', 'pause'])).toEqual(draw(['crash', 'pause']))
+})

@@ -15,6 +15,7 @@ test.each<[SimulateOptions, (number | null)[]]>([
   [{ faults: [{ fault: 'redirect', request: 1 }] }, [307, 307, 200]],
   [{ faults: [{ fault: 'lost-response', request: 1 }] }, [null, 200]],
   [{ route: ['n1'], healthCheck: '300ms', faults: [{ fault: 'crash', node: 'n1', request: 1 }] }, [502, 502, 200]],
+  [{ route: ['n1'], healthCheck: '300ms', faults: [{ fault: 'kill', node: 'n1', request: 1 }] }, [502, 502, 200]],
 ])('%j gives a write the statuses %j', async (options, statuses) => {
   await simulate({ lag: '0s', route: [], given, ...options }, async ({ url, token, requests }) => {
     await createClient(url, 5).write(token, 1)

@@ -9,6 +9,10 @@ import { explainRange, RANGE } from './lag-range.ts'
 export const PLANNED_FAULTS = ['step-down', 'crash', 'pause', 'partition'] as const
 export type PlannedFaultName = (typeof PLANNED_FAULTS)[number]
 
+/** Replaces `kill`, as scenario files call that fault, with `crash`. Returns any other name unchanged. */
+export const normalizeFaultName = <Name extends string>(name: Name | 'kill'): Name | 'crash' =>
+  name === 'kill' ? 'crash' : name
+
 export const DEFAULT_RANGE = '0s..5s'
 
 /** A range of durations. Both ends are given in microseconds, but are whole milliseconds. */

@@ -6,6 +6,8 @@
  *            { every: 3s, for: 1s, do: [kill, cut], target: random }
  *   steps:   { kill: active, loses: nothing, for: 1s }
  *            { slow_disk: { node: n1, by: 20ms } }
+ *
+ * A file may write `crash` for `kill`, because `fuzz` and `anyConditions` use that name.
  */
 
 import { FAULT_NAMES, faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
@@ -39,6 +41,14 @@ export interface FaultFields {
 }
 
 const FOREVER = z.literal('forever')
+const CRASH = 'crash'
+
+/** Returns the fields of `kill`, as a fault that is written `crash`. */
+function findCrash(all: readonly FaultFields[]): FaultFields {
+  const kill = all.find(({ name }) => name === 'kill')
+  if (kill === undefined) throw new Error('the fault catalog has no kill')
+  return { ...kill, help: 'another name for kill' }
+}
 
 /** Creates the schemas of all faults. Call this only once for a file, because the schema of a lag is large. */
 export function faultFields(context: SchemaContext): readonly FaultFields[] {
@@ -105,8 +115,10 @@ const faultIn = ({ name }: FaultFields, parsed: Parsed): PlannedFault =>
 export function faultRow(fields: readonly FaultFields[]): z.ZodType<FaultRow> {
   const timed = unionByTag<FaultRow>('do', Object.fromEntries(fields.map((each) => [each.name, timedRow(each)])))
   const repeated = repeatedRow(fields)
-  return union<FaultRow>([timed, repeated], (value) => {
+  const crash = timedRow(findCrash(fields), CRASH)
+  return union<FaultRow>([timed, crash, repeated], (value) => {
     if (isMapping(value) && Object.hasOwn(value, 'every')) return repeated
+    if (isMapping(value) && value['do'] === CRASH) return crash
     const refusal =
       isMapping(value) && Object.hasOwn(value, 'for') ? refuseLength(value['do'], (name) => `do: ${name}`) : null
     if (refusal !== null) return refusal
@@ -115,12 +127,12 @@ export function faultRow(fields: readonly FaultFields[]): z.ZodType<FaultRow> {
   })
 }
 
-const timedRow = (fields: FaultFields): z.ZodType<FaultRow> =>
+const timedRow = (fields: FaultFields, word: string = fields.name): z.ZodType<FaultRow> =>
   mapping(
     {
       at: duration.describe('When, from the start of the run.'),
       ...fields.lasting,
-      do: z.literal(fields.name).describe(fields.help),
+      do: z.literal(word).describe(fields.help),
       ...bodyOf(fields),
     },
     (parsed) => ({ kind: 'once', at: parsed.at, fault: faultIn(fields, parsed), ...lastingIn(parsed) }),
@@ -141,7 +153,7 @@ function repeatedRow(all: readonly FaultFields[]): z.ZodType<FaultRow> {
     from: duration.optional().describe('The first fault comes one interval after this time. Default 0s.'),
     until: positiveDuration.optional().describe('No fault begins after this time. Default: the duration of the run.'),
     for: durationRange.optional().describe('How long each lasts: 1s, or {min: 500ms, max: 3s}.'),
-    do: oneOrMore(z.enum(FAULT_NAMES)).describe('One of these is chosen each time.'),
+    do: oneOrMore(faultName).describe('One of these is chosen each time.'),
     target: z.string().optional().describe('As for a single fault. Default random.'),
     keep_quorum: z
       .boolean()
@@ -206,6 +218,12 @@ const durationRange: z.ZodType<NonNullable<RepeatedFault['for']>> = (() => {
   return union<NonNullable<RepeatedFault['for']>>([one, range], (value) => (isMapping(value) ? range : one))
 })()
 
+const faultName: z.ZodType<FaultName> = (() => {
+  const name = z.enum(FAULT_NAMES)
+  const crash = z.literal(CRASH).transform((): FaultName => 'kill')
+  return union<FaultName>([name, crash], (value) => (value === CRASH ? crash : name))
+})()
+
 function oneOrMore(name: z.ZodType<FaultName>): z.ZodType<readonly FaultName[]> {
   const one = name.transform((found): readonly FaultName[] => [found])
   const many: z.ZodType<readonly FaultName[]> = z.array(name).min(1)
@@ -227,6 +245,12 @@ export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string,
       return [stepKey(fields.name), checked]
     }),
   )
+
+/** Returns the schema `others` of a step, extended by steps such as `crash: n1`. */
+export function allowCrashStep(others: z.ZodType<Step>, all: readonly FaultFields[]): z.ZodType<Step> {
+  const crash = faultStep(findCrash(all), CRASH)
+  return union([others, crash], (value) => (isMapping(value) && Object.hasOwn(value, CRASH) ? crash : others))
+}
 
 const stepKey = (name: FaultName): string => name.replaceAll('-', '_')
 
@@ -256,9 +280,8 @@ export function faultStepRow(name: FaultName, target: string, parameters: JsonOb
   }
 }
 
-function faultStep(fields: FaultFields): z.ZodType<Step> {
+function faultStep(fields: FaultFields, key: string = stepKey(fields.name)): z.ZodType<Step> {
   const { name, help, target, parameters, lasting } = fields
-  const key = stepKey(name)
   const common = { ...lasting, note: z.string().optional().describe('Explains the step.') }
   const step = (shape: z.ZodRawShape, read: (parsed: Parsed) => PlannedFault): z.ZodType<Step> =>
     mapping({ ...shape, ...common }, (parsed) => ({

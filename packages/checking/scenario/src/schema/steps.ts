@@ -9,7 +9,7 @@ import { duration } from './durations.ts'
 import { nodeName, identifier } from './names.ts'
 import type { SchemaContext } from './context.ts'
 import type { Step } from '../model/scenario.ts'
-import { faultSteps, type FaultFields } from './faults.ts'
+import { allowCrashStep, faultSteps, type FaultFields } from './faults.ts'
 import { ONE_VERB, requestShape, requestTemplate } from './request.ts'
 import { nodeOrLeader } from './targets.ts'
 import { union, unionByKey } from './union.ts'
@@ -47,7 +47,7 @@ export function step(context: SchemaContext, faults: readonly FaultFields[]): z.
   const active = strictObject({ wait_until: z.literal('active'), node: nodeName(context).optional(), note })
     .describe('active: wait until this node, or any node, is active.')
     .transform((raw): Step => ({ kind: 'wait-until-active', node: raw.node ?? null, note: raw.note ?? null }))
-  return unionByKey<Step>({
+  const byKey = unionByKey<Step>({
     get: request,
     list: request,
     post: request,
@@ -64,4 +64,5 @@ export function step(context: SchemaContext, faults: readonly FaultFields[]): z.
     ),
     ...faultSteps(faults),
   })
+  return allowCrashStep(byKey, faults)
 }

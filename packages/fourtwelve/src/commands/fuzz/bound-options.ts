@@ -6,6 +6,7 @@
 import type { Bounds } from '@fourtwelve/fuzzer'
 import {
   DEFAULT_RANGE,
+  normalizeFaultName,
   parseTimeRange,
   PLANNED_FAULTS,
   type PlannedFaultName,
@@ -53,7 +54,7 @@ function readRange(text: string): TimeRange {
 }
 
 function readFaults(text: string, before: readonly PlannedFaultName[] = []): readonly PlannedFaultName[] {
-  const names = [...before, ...text.split(',').map((name) => name.trim())]
+  const names = [...before, ...text.split(',').map((name) => normalizeFaultName(name.trim()))]
   const unknown = names.find((name) => !PLANNED_FAULTS.some((known) => known === name))
   if (unknown === undefined) return PLANNED_FAULTS.filter((name) => names.includes(name))
   throw new InvalidArgumentError(`There is no fault "${unknown}". Use some of ${PLANNED_FAULTS.join(',')}.`)

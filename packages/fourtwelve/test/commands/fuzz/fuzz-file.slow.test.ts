@@ -133,6 +133,13 @@ clients:
     expect([await run(finding.scenario), await run(finding.scenario, '--set', 'faults=[]')]).toEqual([3, 0])
   })
 
+  it('is the same for --faults kill as for --faults crash', async () => {
+    const text = writeJobs('routing: active-only', 'server: { election_timeout: 500ms }')
+    const result = await fuzzJson(text, '--seeds', '1..2', '--faults', 'kill')
+    expect(result).toMatchObject({ faults: ['crash'], finding: { faults: ['crash'] } })
+    expect(await fuzzJson(text, '--seeds', '1..2', '--faults', 'crash,kill')).toEqual(result)
+  })
+
   it('says so if a script fails without lag', () => {
     const finding = search('steps: [{ node: n1, get: secret/data/none, expect: 200 }, { node: n1, get: sys/mounts }]')
     expect(finding.sentence).toMatch(/^It takes no lag and no fault to make GET secret\/data\/none fail: .*404/)
@@ -278,7 +285,7 @@ it.each([
   [['--mitigation', 'batch'], '--mitigation is for a scenario'],
   [['a.yaml', '--lag', '2s'], "write '0s..2s'"],
   [['a.yaml', '--lag', '5s..1s'], 'write 1s..5s'],
-  [['a.yaml', '--faults', 'crash,kill'], 'There is no fault "kill"'],
+  [['a.yaml', '--faults', 'crash,cut'], 'There is no fault "cut"'],
   [['a.yaml', '--outage', '0s..1s'], '--outage is for faults that last'],
   [['a.yaml', '--set', 'lag=1s'], 'use --lag'],
   [['a.yaml', '--wide'], '--wide is for random scenarios'],

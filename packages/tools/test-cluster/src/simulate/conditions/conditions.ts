@@ -33,9 +33,9 @@ export const WORST_CASE = 'worst-case'
 export interface PlannedFault {
   /**
    * The kind of fault. After a `crash`, the node restarts when the time in `for` has passed. A `partition` cuts a node
-   * off from the other nodes, but not from clients.
+   * off from the other nodes, but not from clients. `kill` is another name for `crash`.
    */
-  readonly fault: PlannedFaultName
+  readonly fault: PlannedFaultName | 'kill'
   /** The number of the request that triggers the fault. The program's first request is 1. */
   readonly request: number
   /**
@@ -75,8 +75,11 @@ export interface Conditions {
 export interface Bounds {
   /** The range of each standby's lag. Default: `0s..5s`. */
   readonly lag?: string
-  /** The kinds of fault that may be injected. Each run gets up to three faults. Default: none. */
-  readonly faults?: readonly PlannedFaultName[]
+  /**
+   * The kinds of fault that may be injected. Each run gets up to three faults. `kill` is another name for `crash`.
+   * Default: none.
+   */
+  readonly faults?: readonly (PlannedFaultName | 'kill')[]
   /** The range of a fault's duration. Default: `0s..5s`. */
   readonly outage?: string
   /** The range of the time until the load balancer notices a crash. Default: `0s..2s`. */

@@ -2,7 +2,7 @@
 
 import { micros, parseDuration, seconds, type Micros } from '@fourtwelve/protocol'
 import { nodesOfCluster, nodesOfTopology } from '@fourtwelve/runtime-contract'
-import { createLagParser, type ParsedLag, type ServeConfig } from '@fourtwelve/scenario'
+import { createLagParser, normalizeFaultName, type ParsedLag, type ServeConfig } from '@fourtwelve/scenario'
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
 import { readClusterOptions, validateOptions, writeConfig } from '../../fixture/read-cluster-options.ts'
 import type { ClusterOptions } from '../../fixture/cluster-options.ts'
@@ -88,7 +88,7 @@ export function readOptions(options: SimulateOptions): Settings {
     if (typeof name === 'string' || !readObject(place, planned, FAULT_KEYS)) return []
     return [
       {
-        fault: readWord(`${place}.fault`, planned.fault, PLANNED_FAULTS),
+        fault: readWord(`${place}.fault`, normalizeFaultName(planned.fault), PLANNED_FAULTS),
         request: readCount(`${place}.request`, planned.request, 1),
         after: readTime(`${place}.after`, planned.after),
         node: readWord(`${place}.node`, planned.node ?? 'active', ['active', 'standby', ...nodes]),
