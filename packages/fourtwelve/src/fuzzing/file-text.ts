@@ -1,5 +1,6 @@
 /** Prints the result of `fuzz FILE`, and writes the counterexample, if there is one, to a scenario file. */
 
+import { bypassesStandbys } from '@fourtwelve/comparison'
 import { applyCurrentWording } from '@fourtwelve/report'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import {
@@ -104,18 +105,18 @@ function describeRuns(result: FileResult): readonly string[] {
   return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}${applied}, under ${drawn}.${failed}`]
 }
 
-const listWarnings = ({ finding, verdict, on_standbys, mitigation }: FileResult): readonly string[] => [
+const listWarnings = ({ finding, verdict, on_standbys, mitigation = '' }: FileResult): readonly string[] => [
   ...explainJwtDate(finding === null ? [] : [finding.sentence]),
   ...(finding !== null && finding.lag_ms > 0
     ? ['A shorter lag is not proven safe: another job or route may fail much sooner.']
     : []),
-  ...(verdict === 'pass' && on_standbys === 0
+  ...(verdict === 'pass' && on_standbys === 0 && !bypassesStandbys(mitigation)
     ? [`The active node handled every request, so no response could be stale. ${suggestStandby(mitigation)}`]
     : []),
 ]
 
 /** The first session of a sticky client stays on the active node. A fixed route takes the place of that mitigation. */
-const suggestStandby = (mitigation: string = ''): string =>
+const suggestStandby = (mitigation: string): string =>
   mitigation.split('+').includes('sticky')
     ? 'To test a client that sticks to a standby, give it `routing: n1` in the file instead of the mitigation sticky.'
     : 'If that is not intended, give a client that reads `routing: n1`.'

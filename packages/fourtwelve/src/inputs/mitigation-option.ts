@@ -1,8 +1,8 @@
 /** Reads the `--mitigation` of `run` and `fuzz`, which takes the names that `compare` prints. */
 
-import { listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
+import { listNamedNodes, listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
-import { UserError } from '@fourtwelve/text'
+import { count, joinWords, UserError } from '@fourtwelve/text'
 
 export function readMitigation(name: string): Mitigation {
   const parsed = parseMitigation(name)
@@ -22,4 +22,21 @@ export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scena
       : tryMitigation(mitigation, scenario)
   if ('reason' in changed) throw new UserError(`--mitigation ${mitigation.name} does not apply: ${changed.reason}`)
   return changed
+}
+
+/** Returns a warning for each client that names a node, if the mitigation changes the load balancer. */
+export function listUnaffectedClients(mitigation: Mitigation, { clients }: Scenario): readonly string[] {
+  const change = mitigation.name.split('+').find((_, at) => mitigation.changes[at]?.parts.includes('balancer'))
+  if (change === undefined) return []
+  return clients.flatMap((client) => {
+    const { name, routing, flow } = client
+    const nodes = listNamedNodes(client)
+    if (nodes.length === 0) return []
+    const subject = nodes.length === flow.length ? name : `${count(nodes.length, 'request')} of ${name}`
+    const keys = [
+      ...(routing.kind === 'node' ? ['`routing`'] : []),
+      ...(flow.some(({ node }) => node !== null) ? ['`node`'] : []),
+    ]
+    return `--mitigation ${change} cannot affect ${subject}, which the file sends straight to ${joinWords([...new Set(nodes)])}. To use the load balancer, remove ${joinWords(keys)} there.`
+  })
 }

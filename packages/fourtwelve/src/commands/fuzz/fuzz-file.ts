@@ -14,7 +14,7 @@ import {
   type TimeRange,
 } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
-import { loadMitigation } from '../../inputs/load-mitigation.ts'
+import { createFileWarner, loadMitigation } from '../../inputs/load-mitigation.ts'
 import { digestOf, digestScenario } from '../../shards/digest.ts'
 import { listWordings } from '../../shards/legacy-scenarios.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
@@ -75,7 +75,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const { name, file } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
-  const mitigated = mitigate(applyStatedSituation(scenario))
+  const mitigated = mitigate(applyStatedSituation(scenario), createFileWarner(path, io))
   const head = {
     kind: 'fuzz-file',
     version: FILE_RESULT_VERSION,

@@ -34,7 +34,8 @@ import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from '../../terminal/e
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { formatFilesVerdict, type FileEnding } from './files-verdict.ts'
-import { readMitigation } from '../../inputs/mitigation-option.ts'
+import { createFileWarner } from '../../inputs/load-mitigation.ts'
+import { listUnaffectedClients, readMitigation } from '../../inputs/mitigation-option.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { simulateScenario } from '../../runners/simulate-scenario.ts'
 
@@ -123,6 +124,7 @@ function loadFile(file: string, mitigation: Mitigation | null, options: RunOptio
     return null
   }
   checkScenario(loaded.scenario)
+  if (mitigation !== null) listUnaffectedClients(mitigation, loaded.scenario).forEach(createFileWarner(file, io))
   const loadAgain: TwinSource['load'] = (set) => {
     const again = load(set)
     return 'scenario' in again ? again.scenario : null

@@ -25,6 +25,7 @@ import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
+import { createFileWarner, type Mitigate } from '../../inputs/load-mitigation.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import { addRangeCheck } from './add-range-check.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
@@ -47,8 +48,7 @@ export interface FileResult extends FileEnding {
 export interface RunDeps {
   readonly io: Io
   readonly options: RunOptions
-  /** Applies `--mitigation`, and throws UserError if it does not fit the scenario. */
-  readonly mitigate: (scenario: Scenario) => Scenario
+  readonly mitigate: Mitigate
   readonly history: HistoryWriter | null
   /** Writes the page of --report. */
   readonly page: ((data: PageData) => void) | null
@@ -72,7 +72,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
     ].join(' ')
   const repro = writeCommand(options.set, loaded.scenario.seed, needsLagFlag(options.lag, loaded.scenario))
   try {
-    const scenario = deps.mitigate(loaded.scenario)
+    const scenario = deps.mitigate(loaded.scenario, createFileWarner(file, io))
     const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
       const once = await runOnce(scenario, { ...deps, io: shown })
       return { ...once, report: addRangeCheck(once.report, options.set, writeCommand) }

@@ -252,6 +252,21 @@ describe('--mitigation', () => {
     expect(out.replaceAll(/\s+/g, ' ')).toContain('give it `routing: n1` in the file instead of the mitigation sticky')
   })
 
+  it.each(['active-only', 'go+active-only', 'disable-performance-standby'])(
+    'does not warn that the active node handled every request with %s',
+    async (mitigation) => {
+      const { code, out, err } = await fuzz(text, '--seeds', '1..3', '--mitigation', mitigation)
+      expect(code).toBe(0)
+      expect(out + err).not.toContain('warning')
+    },
+  )
+
+  it('names a client that it cannot affect', async () => {
+    const fixed = '  - { name: fixed, arrival: once, routing: n1, flow: [{ get: sys/mounts }] }'
+    const { err } = await fuzz(writeJobs('', fixed), '--seeds', '1..1', '--mitigation', 'active-only')
+    expect(err).toContain('a.yaml: warning: --mitigation active-only cannot affect fixed')
+  })
+
   it('warns that a pass of active-only leaves out the connections that Kubernetes keeps', async () => {
     const { out } = await fuzz(`${text}platform: kubernetes`, '--seeds', '1..3', '--mitigation', 'active-only')
     expect(out).toContain('warning: On this platform, open connections')

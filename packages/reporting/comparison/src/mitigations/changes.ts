@@ -11,6 +11,7 @@ import { CLIENT_CHANGES } from './client-changes.ts'
 import { SNIPPETS, writeChildBatchSnippet, writeWalWaitSnippet } from '../snippets/index.ts'
 import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchSnippets } from './login-changes.ts'
 import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change, type NotApplicable } from './mitigation.ts'
+import { listNamedNodes } from './named-nodes.ts'
 import { OPENBAO_CHANGES, type OpenBaoChangeName } from './openbao-changes.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { routeBySource, routeToActive, warnOfHealthCheck } from './platforms.ts'
@@ -159,9 +160,7 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
 }
 
 function withRouting(scenario: Scenario, kind: 'sticky' | 'active-only'): Scenario | NotApplicable {
-  const isFixed = scenario.clients.every(
-    ({ routing, flow }) => routing.kind === 'node' || flow.every(({ node }) => node !== null),
-  )
+  const isFixed = scenario.clients.every((client) => listNamedNodes(client).length === client.flow.length)
   if (isFixed) return { reason: 'the requests name their nodes, and pass no load balancer' }
   return eachClient(scenario, (client) => (client.routing.kind === 'node' ? client : { ...client, routing: { kind } }))
 }

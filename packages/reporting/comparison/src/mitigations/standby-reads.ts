@@ -5,8 +5,19 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
+import type { ChangeName } from './changes.ts'
 import { applyMitigation, type Mitigation } from './mitigation.ts'
 import type { Workload } from '../workloads/workload.ts'
+
+const BYPASSING: readonly ChangeName[] = [
+  'active-only',
+  'disable-performance-standby',
+  'disable-standby-reads',
+  'unconditional-forward',
+]
+
+/** Returns whether the mitigation with this name is meant to let the active node handle every request. */
+export const bypassesStandbys = (name: string): boolean => BYPASSING.some((one) => name.split('+').includes(one))
 
 export function readsOnStandbys({ routing, mitigation }: ClientLoad, { server, topology }: Scenario): boolean {
   const { forward, index } = CLIENT_PRESETS[mitigation]

@@ -73,7 +73,7 @@ function formatClients(report: RunReport, clients: RunReport['scenario']['client
   const read = createCountReader(report)
   const columns: readonly Column[] = [
     { title: 'client', align: 'left' },
-    { title: 'mitigation', align: 'left', importance: 3 },
+    { title: 'preset', align: 'left', importance: 3 },
     { title: 'jobs', align: 'right' },
     { title: 'failed', align: 'right' },
     { title: 'stale', align: 'right' },
