@@ -19,7 +19,11 @@ const LOGIN =
   '{ post: auth/userpass/login/ci, node: n0, token: none, body: { password: pw }, save: { t: auth.client_token } }'
 const jobs = (flow: string): string => `clients: [{ name: app, arrival: { rate: 5/s }, flow: [${flow}] }]\n`
 const useToken = (name: string): string => `${LOGIN}, { get: secret/data/${name}, node: n2, token: t }`
-const WRITER = jobs('{ post: secret/data/app, body: { data: { a: c } } }')
+const PATIENT = `${LOGIN}, { get: secret/data/app, node: n2, token: t, pause: 400ms }`
+const addRareClient = (clients: string, flow: string): string =>
+  clients.replace(/]\n$/, `, { name: rare, arrival: once, flow: [${flow}] }]\n`)
+const WRITE = '{ post: secret/data/app, body: { data: { a: c } } }'
+const WRITER = jobs(WRITE)
 const READER = jobs('{ get: secret/data/app, node: n1 }')
 const kill = (node: string, at: number): string => `{ at: ${at}s, for: 500ms, do: kill, target: ${node} }`
 const STEP_DOWN = 'faults: [{ at: 2s, do: step-down }]\n'
@@ -49,7 +53,37 @@ it.each([
     `${jobs('{ get: secret/data/absent }')}faults: [{ at: 0s, do: hold, target: n0->n1, for: 4s }]`,
     /^GET secret\/data\/absent got 404\. 20 of/,
   ],
-  ['no lag if jobs also fail without it', jobs(useToken('app')) + STEP_DOWN, /^n0 stepped down\. GET \S+ got 412/],
+  [
+    'the lag before a step-down that explains less',
+    jobs(useToken('app')) + STEP_DOWN,
+    /^Standbys were 300 ms behind\. n0 stepped down\. \d/,
+  ],
+  [
+    'the lag before a short kill',
+    `${jobs(useToken('app'))}faults: [${kill('n2', 2)}]`,
+    /^Standbys were 300 ms behind\. n2 was down for 500 ms\. 20 of 20/,
+  ],
+  [
+    'a kill before a lag that explains less',
+    `${addRareClient(READER, useToken('app'))}faults: [{ at: 1s, for: 2s, do: kill, target: n1 }]`,
+    /^n1 was down for 2 s\. Standbys were 300 ms behind\. \d/,
+  ],
+  [
+    'the lag before an error that explains less',
+    addRareClient(jobs(useToken('app')), '{ get: secret/data/absent }'),
+    /^Standbys were 300 ms behind\. GET secret\/data\/absent got 404\. 21 of 21/,
+  ],
+  [
+    'a lag and a fault that do harm only together',
+    `${jobs(PATIENT)}faults: [{ at: 0s, do: spike, target: n0->n2, add: 300ms }]`,
+    /^n2 had the fault “spike”\. Standbys were 300 ms behind\. \d/,
+  ],
+  [
+    'no lag that only delays a job into a fault',
+    `clients: [{ name: app, arrival: once, routing: n1, flow: [${WRITE}, ${WRITE}, { get: sys/mounts, node: n2 }] }]
+faults: [{ at: 400ms, for: 1s, do: kill, target: n2 }]`,
+    /^n2 was down for 1 s\. \S+ [^S]*$/,
+  ],
   ['the one of two kills that matters', `${READER}faults: [${kill('n2', 0)}, ${kill('n1', 2)}]`, /^n1 was down for/],
   [
     'two of three kills',
@@ -64,6 +98,12 @@ it.each([
   ],
 ])('names %s', (_, text, heading) => {
   expect(readHeading(run(text))).toMatch(heading)
+})
+
+it('offers less lag, and not a faster restart, if the lag explains most', () => {
+  const state = createRunState(run(`${jobs(useToken('app'))}faults: [${kill('n2', 2)}]`), null)
+  expect(state.stall).not.toBeNull()
+  expect(state.causeHandle).toBe(state.lag)
 })
 
 it('finds the lag between two clusters', () => {

@@ -6,8 +6,10 @@ import { isWrong } from './worst-job.ts'
 
 /** The reasons why jobs failed or read stale data. */
 export interface Cause {
-  /** Whether the problems go away in a simulation without lag. */
+  /** Whether problems go away in a simulation without lag. */
   readonly isLag: boolean
+  /** Whether the lag is a cause, and explains more problems than the faults do. */
+  readonly isLagFirst: boolean
   /** The faults without which problems go away in a simulation, as `identifyFaults` names them. */
   readonly faults: readonly string[]
   /** A sentence about an error that neither the lag nor a fault is known to explain. */
@@ -69,4 +71,4 @@ export function describeCommonError(recording: Recording): string | null {
 export const createUntestedCause = (recording: Recording): Cause | null =>
   measureProblems(recording) === 0
     ? null
-    : { isLag: false, faults: [], error: describeCommonError(recording), tests: [] }
+    : { isLag: false, isLagFirst: false, faults: [], error: describeCommonError(recording), tests: [] }

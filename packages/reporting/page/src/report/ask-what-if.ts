@@ -42,7 +42,7 @@ export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
 /**
  * Finds by bisection the longest lag or fault at which all jobs succeed, with everything else as in the original run.
  */
-function findLimit({ fault, times, limit, taskOf }: RunState, cause: Handle, simulator: SimulatorClient): void {
+function findLimit({ lag, times, limit, taskOf }: RunState, cause: Handle, simulator: SimulatorClient): void {
   const own = times.peek()
   const { lags } = cause.scale.peek()
   const next = (right: number, wrong: number): void => {
@@ -52,7 +52,7 @@ function findLimit({ fault, times, limit, taskOf }: RunState, cause: Handle, sim
     }
     const middle = (right + wrong) >> 1
     const changed = lags[middle]
-    const changes = fault === null ? { lag: changed, stall: undefined } : { lag: undefined, stall: changed }
+    const changes = cause === lag ? { lag: changed, stall: undefined } : { lag: undefined, stall: changed }
     const task = taskOf({ ...changes, answer: null })
     if (task === null) return
     simulator.runLater(task, (result) => {

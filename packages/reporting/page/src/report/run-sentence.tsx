@@ -29,17 +29,23 @@ export function RunSentence({ state }: { readonly state: RunState }): JSX.Elemen
   )
 }
 
-/** Names the tested causes. If nothing went wrong, it names the fault or the lag that the jobs have survived. */
+/**
+ * Names the tested causes, beginning with the one that explains most. If nothing went wrong, it names the fault or the
+ * lag that the jobs have survived.
+ */
 function Causes({ state }: { readonly state: RunState }): JSX.Element {
   const cause = state.cause.value
   const faults = listCausingFaults(state.recording.value, cause)
   const hasHandle = faults.every((each) => each.fault === state.fault?.fault && nodeOf(each) === state.fault.node)
   const isStall = cause === null ? state.fault !== null : faults.length === 1 && hasHandle
+  const lag = (cause?.isLag ?? !isStall) ? <Lag state={state} /> : null
+  const isLagFirst = cause?.isLagFirst ?? true
   return (
     <>
-      {(cause?.isLag ?? !isStall) ? <Lag state={state} /> : null}
+      {isLagFirst ? lag : null}
       {isStall ? <Stall state={state} /> : null}
       {isStall || faults.length === 0 ? null : `${describeFaults(faults)} `}
+      {isLagFirst ? null : lag}
       {cause === null || cause.error === null ? null : `${cause.error} `}
     </>
   )

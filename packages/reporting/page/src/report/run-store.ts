@@ -70,7 +70,7 @@ export interface RunState {
   readonly error: ReadonlySignal<string | null>
   readonly whatIf: Signal<readonly WhatIf[]>
   /**
-   * The control for the cause of the problems, which is `stall` or `lag`. It is null if the cause cannot be changed.
+   * The control for the main cause of the problems, which is `stall` or `lag`. It is null if the cause cannot be changed.
    */
   readonly causeHandle: Handle | null
   /** The highest value of `causeHandle` at which all jobs succeed: negative if there is none, and null if unknown. */
@@ -151,7 +151,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
     fault,
     stall,
     cause: computed(() => (latest.value !== null && 'cause' in latest.value ? latest.value.cause : cause)),
-    causeHandle: cause?.isLag === true && fault === null ? lag : stall,
+    causeHandle: cause !== null && (fault === null ? cause.isLag : cause.isLagFirst) ? lag : stall,
     times,
     answer,
     isAsItRan,

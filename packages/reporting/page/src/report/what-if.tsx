@@ -82,7 +82,7 @@ function Limit({ state }: { readonly state: RunState }): JSX.Element | null {
     <tr class={state.answer.value === null && causeHandle.lag.value === limit ? 'chosen' : ''}>
       <td>
         <button type="button" disabled={!isEnough} onClick={choose}>
-          {fault === null ? 'Less lag' : (SHORTER[fault.fault] ?? 'A shorter fault')}
+          {fault === null || causeHandle === state.lag ? 'Less lag' : (SHORTER[fault.fault] ?? 'A shorter fault')}
         </button>
       </td>
       <td class={isEnough ? 'ok' : 'zero'}>

@@ -39,33 +39,43 @@ function tryTests(recording: Recording, test: () => Cause | null): Cause | null 
   }
 }
 
+/** Returns whether most problems of the run `before` are gone in its variant `after`. */
+const curesMost = (before: Recording, after: Recording): boolean =>
+  measureProblems(before) > 0 && measureProblems(after) <= measureProblems(before) * REMAINING_SHARE_MAX
+
+/**
+ * Names the lag or the faults if their removal cures most problems of the run, or most of those that remain after the
+ * other cause has been removed.
+ */
 function testCause(scenario: Scenario, recording: Recording): Cause {
-  const problems = measureProblems(recording)
   const suspects = listSuspects(scenario)
-  const withoutFaults = suspects.length === 0 ? recording : record(removeFaults(scenario, suspects))
-  // Faults are tested first, because another lag also shifts the jobs, which can then miss a short fault by chance.
-  if (measureProblems(withoutFaults) === 0)
-    return {
-      isLag: false,
-      faults: narrowFaults(scenario, recording, withoutFaults),
-      error: null,
-      tests: [describeTest('faults', withoutFaults)],
-    }
+  const hasFaults = suspects.length > 0
+  const withoutFaults = hasFaults ? record(removeFaults(scenario, suspects)) : recording
   const [instant, withoutLag] = recordWithoutLag(scenario)
-  const remaining = measureProblems(withoutLag)
-  const tests = [describeTest('lag', withoutLag)]
-  if (remaining === 0) return { isLag: true, faults: [], error: null, tests }
-  const withoutBoth = suspects.length === 0 ? withoutLag : record(removeFaults(instant, suspects))
-  const inherent = measureProblems(withoutBoth)
-  // The error that remains without lag would misrepresent a run in which most jobs had another problem.
-  const typical = remaining <= problems * REMAINING_SHARE_MAX ? withoutFaults : withoutBoth
+  const withoutBoth = hasFaults ? record(removeFaults(instant, suspects)) : withoutLag
+  // Another lag also shifts the jobs, which can then miss a short fault by chance. A lag that does no harm without the
+  // faults therefore counts only if the jobs have failed in the way that lag makes them fail.
+  const isLag = curesMost(withoutFaults, withoutBoth) || (curesMost(recording, withoutLag) && endsInLag(recording))
+  const findFaults = (): Cause['faults'] => {
+    if (curesMost(recording, withoutFaults)) return narrowFaults(scenario, recording, withoutFaults)
+    return curesMost(withoutLag, withoutBoth) ? narrowFaults(instant, withoutLag, withoutBoth) : []
+  }
+  const faults = findFaults()
+  const isLagFirst = isLag && (faults.length === 0 || measureProblems(withoutLag) < measureProblems(withoutFaults))
+  const tests = [...(hasFaults ? [describeTest('faults', withoutFaults)] : []), describeTest('lag', withoutLag)]
   return {
-    isLag: false,
-    faults: inherent <= remaining * REMAINING_SHARE_MAX ? narrowFaults(instant, withoutLag, withoutBoth) : [],
-    error: describeCommonError(typical),
-    tests: suspects.length === 0 ? tests : [...tests, describeTest('faults', withoutFaults)],
+    isLag,
+    isLagFirst,
+    faults,
+    error: describeCommonError(withoutBoth),
+    tests: isLagFirst ? tests.toReversed() : tests,
   }
 }
+
+/** Returns whether a job has read stale data, or has failed on a standby that was behind. */
+const endsInLag = (recording: Recording): boolean =>
+  recording.jobs.some((job) => isWrong(job) && job.outcome !== 'failed') ||
+  listErrors(recording).some((request) => isRefused(request) || isOutdated(request))
 
 /**
  * Finds the cause for a run that a simulation does not repeat exactly, such as a live run. The simulation's cause
