@@ -101,15 +101,12 @@ function describeRuns(result: FileResult): readonly string[] {
   const failed =
     finding === null
       ? ''
-      : ` ${countOutOf(seeds_failed, seeds_run, 'seed')} failed. The first was seed ${finding.seed}, which broke ${finding.expectation}.`
+      : ` ${countOutOf(seeds_failed, seeds_run, 'seed')} failed. The first was seed ${finding.seed}. The finding breaks ${finding.expectation}.`
   return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}${applied}, under ${drawn}.${failed}`]
 }
 
 const listWarnings = ({ finding, verdict, on_standbys, mitigation = '' }: FileResult): readonly string[] => [
   ...explainJwtDate(finding === null ? [] : [finding.sentence]),
-  ...(finding !== null && finding.lag_ms > 0
-    ? ['A shorter lag is not proven safe: another job or route may fail much sooner.']
-    : []),
   ...(verdict === 'pass' && on_standbys === 0 && !bypassesStandbys(mitigation)
     ? [`The active node handled every request, so no response could be stale. ${suggestStandby(mitigation)}`]
     : []),

@@ -14,7 +14,7 @@ import {
   type SeedPlan,
   type Subject,
 } from '@fourtwelve/fuzzer'
-import { MICROS_PER_MS, type JsonObject } from '@fourtwelve/protocol'
+import { MICROS_PER_MS, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { applyStatedSituation, formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
@@ -25,6 +25,8 @@ import type { FileFinding, SeedCounts } from './file-result.ts'
 
 export interface FileTask extends SeedPlan {
   readonly file: JsonObject
+  /** The value of `lag` in the user's file, if it has one. `file` lacks that key. */
+  readonly ownLag: JsonValue | undefined
   readonly bounds: Bounds
   readonly mutant: string | null
   readonly mitigation: string | undefined
@@ -95,11 +97,11 @@ export function fuzzFileSeeds(
     const failing = broken === undefined ? [] : [seed]
     post({ kind: 'ran', seed, ...totals, seeds_run: 1, seeds_failed: failing.length, failing_seeds: failing })
     if (broken === undefined || !task.shrinks) continue
-    const shrunk = shrinkFile(subject, last, broken)
+    const shrunk = shrinkFile(subject, last, broken, task.ownLag ?? '0s')
     return post({
       kind: 'found',
       seed,
-      expectation: broken.name,
+      expectation: shrunk.expectation,
       sentence: shrunk.sentence,
       lag_ms: shrunk.lag / MICROS_PER_MS,
       faults: shrunk.faults.map(({ name }) => name),

@@ -75,6 +75,7 @@ export {
   type SampledLag,
   type StatedLag,
 } from './lag/lag-model.ts'
+export { findHighLag, RAFT_LAG_MAX } from './lag/high-lag.ts'
 export { lagOfLink, type LagPlan } from './lag/lag-plan.ts'
 export { medianLag, withMedianLag } from './lag/median-lag.ts'
 export type { Spikes } from './lag/spikes.ts'

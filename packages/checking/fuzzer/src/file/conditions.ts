@@ -3,8 +3,8 @@
  * the scenario file.
  */
 
-import { clusterOf, formatDuration, isJsonObject, micros, nodeId } from '@fourtwelve/protocol'
-import type { JsonObject, JsonValue, Micros, NodeId } from '@fourtwelve/protocol'
+import { clusterLink, clusterOf, formatDuration, isJsonObject, linkId, micros, nodeId } from '@fourtwelve/protocol'
+import type { JsonObject, JsonValue, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
 import type { PlannedFaultName, Scenario, TimeRange } from '@fourtwelve/scenario'
 import { without } from '../reductions.ts'
 
@@ -34,6 +34,11 @@ export interface Conditions {
    */
   readonly changes: { readonly every: Micros; readonly min: Micros } | null
   /**
+   * The value of `lag` in the user's file, if the run has that lag instead of a generated one. `lags` then has the
+   * upper end of each lag.
+   */
+  readonly ownLag?: JsonValue
+  /**
    * The fixed routes, keyed by client name. A route names the node for each request of the client's flow, and retries
    * go to the same node. A client without an entry keeps its own routing.
    */
@@ -46,17 +51,21 @@ export const listNodes = ({ topology }: Pick<Scenario, 'topology'>): readonly No
 
 export const findFirstNode = (node: NodeId): NodeId => nodeId(0, clusterOf(node))
 
-/**
- * Lists everything that can lag: each standby, and the link to each secondary cluster. These are the keys of
- * `Conditions.lags`.
- */
-export function listFollowers(scenario: Scenario): readonly string[] {
+/** Lists everything that can lag, which is each standby and each secondary cluster, with the link that leads to it. */
+export function listLinks(scenario: Scenario): readonly (readonly [follower: string, link: LinkId])[] {
   const [primary, ...secondaries] = scenario.topology
   const standbys = listNodes(scenario).filter((node) => node !== findFirstNode(node))
-  return [...standbys, ...secondaries.map(({ name }) => `${primary.name}->${name}`)]
+  return [
+    ...standbys.map((node) => [node, linkId(findFirstNode(node), node)] as const),
+    ...secondaries.map(({ name }) => clusterLink(primary.name, name)).map((link) => [link, link] as const),
+  ]
 }
 
-export const setLags = (conditions: Conditions, change: (lag: Micros) => number): Conditions => ({
+/** Lists the keys of `Conditions.lags`. */
+export const listFollowers = (scenario: Scenario): readonly string[] => listLinks(scenario).map(([name]) => name)
+
+/** Changes each lag. The result has generated lags, even if the conditions have the file's own lag. */
+export const setLags = ({ ownLag: _, ...conditions }: Conditions, change: (lag: Micros) => number): Conditions => ({
   ...conditions,
   lags: Object.fromEntries(Object.entries(conditions.lags).map(([name, lag]) => [name, micros(change(lag))])),
 })
@@ -87,7 +96,7 @@ export function addConditions(file: JsonObject, scenario: Scenario, conditions: 
     2 * findHighestLag(conditions) + (faults.length === 0 ? 0 : RECOVERY_TIMEOUTS * scenario.server.election_timeout)
   return {
     ...file,
-    lag: writeLag(conditions, scenario),
+    lag: conditions.ownLag ?? writeLag(conditions, scenario),
     ...(scenario.cooldown === 0 ? {} : { cooldown: formatDuration(micros(scenario.cooldown + recovery)) }),
     ...(clients.length === 0 ? {} : { clients }),
     ...(rows.length === 0 ? {} : { faults: rows }),
@@ -147,13 +156,13 @@ function writeFault({ name, node, at, lasts }: DrawnFault, scenario: Scenario): 
  * an empty list if there is no lag and no fault.
  */
 export function describeConditions(conditions: Conditions): readonly string[] {
-  const { changes, faults } = conditions
+  const { changes, ownLag, faults } = conditions
   const highest = findHighestLag(conditions)
   const lags = Object.entries(conditions.lags)
   const amount = lags.every(([, lag]) => lag === highest)
     ? formatDuration(highest)
     : lags.flatMap(([name, lag]) => (lag === 0 ? [] : `${formatDuration(lag)} on ${name}`)).join(', ')
-  const lag = changes === null ? `a lag of ${amount}` : `a changing lag of up to ${amount}`
+  const lag = changes === null && ownLag === undefined ? `a lag of ${amount}` : `a changing lag of up to ${amount}`
   return [
     ...(highest === 0 ? [] : [lag]),
     ...faults.map(({ name, node, at, lasts }) => {

@@ -25,9 +25,10 @@ export class Search {
   best: SimulatedTrial
   broken: Broken
   tries = 0
-  /** Whether shrinking ran out of budget, so that at least one candidate was not run. */
-  isCutShort = false
+  #isSpent = false
+  #wasCutShort = false
   #events = 0
+  #eventsMax = EVENTS_MAX
   /**
    * Caches the broken expectations of each trial that was run, or null if its file was invalid. The runs themselves are
    * not kept, because they take a lot of memory.
@@ -65,7 +66,7 @@ export class Search {
     if (this.#known.has(key) && !this.shows(trial, isSame)) return false
     const simulated = this.#simulate(trial)
     const broken = simulated?.broken.find(isSame)
-    if (simulated === null || broken === undefined || !isFair(trial) || this.isCutShort) return false
+    if (simulated === null || broken === undefined || !isFair(trial) || this.#isSpent) return false
     this.best = simulated
     this.broken = broken
     return true
@@ -90,9 +91,23 @@ export class Search {
     }
   }
 
+  /** Calls `shrink` with only a share of the budget of events, so that some of it is left for later steps. */
+  spendAtMost(share: number, shrink: () => void): void {
+    this.#eventsMax = Math.min(EVENTS_MAX, this.#events + share * EVENTS_MAX)
+    shrink()
+    this.#eventsMax = EVENTS_MAX
+    this.#wasCutShort ||= this.#isSpent
+    this.#isSpent = false
+  }
+
+  /** Whether shrinking ran out of budget, so that at least one candidate was not run. */
+  get isCutShort(): boolean {
+    return this.#wasCutShort || this.#isSpent
+  }
+
   #simulate(trial: Trial): SimulatedTrial | null {
-    this.isCutShort ||= this.tries >= TRIES_MAX || this.#events >= EVENTS_MAX
-    if (this.isCutShort) return null
+    this.#isSpent ||= this.tries >= TRIES_MAX || this.#events >= this.#eventsMax
+    if (this.#isSpent) return null
     const result = simulateTrial(this.subject, trial)
     const simulated = typeof result === 'string' ? null : result
     this.tries += 1

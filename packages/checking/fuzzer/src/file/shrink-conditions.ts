@@ -40,13 +40,14 @@ export function shrinkLags(search: Search): void {
   const { min } = search.subject.bounds.lag
   const current = (): Conditions => search.best.conditions
   const level = (lag: number): Partial<Trial> => ({ conditions: { ...setLags(current(), () => lag), changes: null } })
+  if (current().ownLag !== undefined) search.attempt({ conditions: setLags(current(), (lag) => lag) })
   const distinct = [...new Set([min, ...Object.values(current().lags)])].toSorted((a, b) => a - b)
   const isLevel = (): boolean => new Set(Object.values(current().lags)).size === 1
   if (!isLevel() || current().changes !== null) search.attemptAny(distinct.map(level))
   search.bisect(min, findHighestLag(current()), MICROS_PER_MS, (most) => ({
     conditions: setLags(current(), (lag) => Math.min(lag, most)),
   }))
-  if (isLevel()) return
+  if (isLevel() || current().ownLag !== undefined) return
   for (const [name, lag] of Object.entries(current().lags))
     search.bisect(min, lag, MICROS_PER_MS, (less) =>
       change(search, { lags: { ...current().lags, [name]: micros(less) } }),

@@ -9,6 +9,7 @@ import { without } from '../reductions.ts'
 import { addConditions, describeConditions, findHighestLag, listRows, type DrawnFault } from './conditions.ts'
 import type { SimulatedTrial, Subject } from './fuzz-file.ts'
 import type { Broken } from './simulate-once.ts'
+import { lowerLag } from './lower-lag.ts'
 import { Search } from './search.ts'
 import { shrinkFaults, shrinkLags } from './shrink-conditions.ts'
 import { shrinkJobs } from './shrink-jobs.ts'
@@ -16,6 +17,8 @@ import { trimFile } from './trim-file.ts'
 
 export interface ShrunkFile {
   readonly file: JsonObject
+  /** The name of the expectation that the file breaks, as in the user's file. */
+  readonly expectation: string
   readonly sentence: string
   /** The highest lag of any standby or secondary cluster in the shrunk scenario, in microseconds. */
   readonly lag: number
@@ -30,15 +33,19 @@ export interface ShrunkFile {
  */
 const ROUNDS_MAX = 4
 
-export function shrinkFile(subject: Subject, first: SimulatedTrial, broken: Broken): ShrunkFile {
+/** `ownLag` is the value of `lag` in the user's file. If the file fails at that lag, the result has no higher one. */
+export function shrinkFile(subject: Subject, first: SimulatedTrial, broken: Broken, ownLag: JsonValue): ShrunkFile {
   const search = new Search(subject, first, broken)
-  const threshold = first.scenario.expect.thresholds.find(({ text }) => text === broken.name)
-  const expect = keepExpectation(first.file['expect'], threshold)
+  lowerLag(search, ownLag)
+  const whole = search.best
+  const expectation = search.broken.name
+  const threshold = whole.scenario.expect.thresholds.find(({ text }) => text === expectation)
+  const expect = keepExpectation(whole.file['expect'], threshold)
   search.attempt({
     file: {
-      ...first.file,
+      ...whole.file,
       expect,
-      clients: listRows(first.file['clients']).map((client) => without(client, 'observed')),
+      clients: listRows(whole.file['clients']).map((client) => without(client, 'observed')),
     },
   })
   // Keep all jobs for a threshold such as `rate<0.05`. With only one job left, its failure would break that threshold.
@@ -65,6 +72,7 @@ export function shrinkFile(subject: Subject, first: SimulatedTrial, broken: Brok
   })
   return {
     file: Object.fromEntries(filled.filter(([, value]) => !isEmpty(value))),
+    expectation,
     sentence,
     lag: findHighestLag(conditions),
     faults: conditions.faults,

@@ -72,7 +72,7 @@ const QUICK_JOBS_MAX = 20_000
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
   const { bounds, mutant, mitigation, seeds, shard } = options
   const mitigate = await loadMitigation(mitigation)
-  const { name, file } = loadFile(path, options.set, io)
+  const { name, file, ownLag } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
   const mitigated = mitigate(applyStatedSituation(scenario), createFileWarner(path, io))
@@ -108,7 +108,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario), ...listPlatformWarnings(mitigated)]
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
-  const task = { file, bounds, mutant, mitigation }
+  const task = { file, ownLag, bounds, mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
   const [began, line] = [io.now(), startProgressLine(io, `fuzzing ${path}`)]
@@ -189,7 +189,7 @@ const describeTimeUp = ({ time, seed }: FileOptions): string =>
 
 async function shrinkSeed(
   seed: number,
-  task: Pick<FileTask, 'file' | 'bounds' | 'mutant' | 'mitigation'>,
+  task: Pick<FileTask, 'file' | 'ownLag' | 'bounds' | 'mutant' | 'mitigation'>,
 ): Promise<FileFinding> {
   const plan = { first: seed, step: 1, count: 1, milliseconds: null }
   const found = await runFuzzThread<FileSeedRun, FileFound>({ ...task, ...plan, shrinks: true }, () => undefined)

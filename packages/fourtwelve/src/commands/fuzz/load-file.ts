@@ -11,14 +11,14 @@ import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import type { Io } from '../../terminal/io.ts'
 
 /**
- * Returns the scenario's content without its `lag`, which the fuzzer chooses, and its name in a form that is safe in a
- * file name. Throws UserError if the file cannot be read or is invalid.
+ * Returns the scenario's content, its `lag` apart from that because the fuzzer chooses other lags, and its name in a
+ * form that is safe in a file name. Throws UserError if the file cannot be read or is invalid.
  */
 export function loadFile(
   path: string,
   set: readonly Setting[],
   io: Io,
-): { readonly name: string; readonly file: JsonObject } {
+): { readonly name: string; readonly file: JsonObject; readonly ownLag: JsonValue | undefined } {
   // Read the file once and reuse its text, because the path may be a pipe.
   const read = readScenario(path, io.readText)
   const readText: ReadText = (other, limit) => (other === path ? read : io.readText(other, limit))
@@ -33,9 +33,9 @@ export function loadFile(
   } catch (error) {
     throw error instanceof GivenError ? new UserError(error.message) : error
   }
-  const { lag: _, ...value } = readScenarioValue('text' in read ? read.text : '', set)
-  const file = resolveTraces(prepareFile(value, scenario), dirname(path))
-  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file }
+  const value = readScenarioValue('text' in read ? read.text : '', set)
+  const { lag: ownLag, ...file } = resolveTraces(prepareFile(value, scenario), dirname(path))
+  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag }
 }
 
 /**

@@ -22,11 +22,11 @@ async function fuzzJson(text: string, ...flags: string[]) {
 }
 
 /** Returns the last message of a thread: the first finding, or else the result of the last seed. */
-function search(text: string, { faults = [], set = [], count = 30 } = {}) {
-  const { file } = loadFile('a.yaml', set, memoryIo({ files: { 'a.yaml': text } }))
+function search(text: string, { faults = [], set = [], count = 30, lag } = {}) {
+  const { file, ownLag } = loadFile('a.yaml', set, memoryIo({ files: { 'a.yaml': text } }))
   const plan = { first: 1, step: 1, count, milliseconds: null, mutant: null, shrinks: true }
   const messages = []
-  fuzzFileSeeds({ ...plan, file, bounds: readBounds({ faults }) }, (message) => messages.push(message))
+  fuzzFileSeeds({ ...plan, file, ownLag, bounds: readBounds({ faults, lag }) }, (message) => messages.push(message))
   return messages.at(-1)
 }
 
@@ -149,6 +149,67 @@ clients:
     const flags = ['--mutant', 'index-before-write', '--seeds', '1..3']
     const { finding } = await fuzzJson(writeJobs('mitigation: fast-retry'), ...flags)
     expect(finding.sentence).toContain('to violate token-index-covers-write: ')
+  })
+})
+
+describe('the lag of a finding', () => {
+  // The retries of `patient` end at a lag of 3 s or more, and its jobs come first.
+  const writeTwoClients = (top: string, thresholds: string) => `${top}
+topology: { standbys: 2 }
+duration: 2s
+given: { secrets: { secret/data/api: { key: old } } }
+clients:
+  - name: patient
+    client: terraform
+    arrival: { rate: 1/s }
+    flow:
+      - { put: secret/data/api, node: n0, body: { data: { key: new } }, hand_over: rotated }
+      - { get: secret/data/api, node: n1 }
+  - { name: hasty, arrival: { per_hand_over: 1 }, routing: n2, flow: [{ get: secret/data/api, after: rotated, pause: 100ms }] }
+expect: { thresholds: { ${thresholds} } }`
+  const EACH = "'failed_jobs{client:patient}': [count==0], 'wrong_jobs{client:hasty}': [count==0]"
+
+  it('is that of the client that fails soonest', async () => {
+    const finding = search(writeTwoClients('', 'wrong_jobs: [count==0]'))
+    expect(finding.lag_ms).toBe(101)
+    expect([await run(finding.scenario), await run(finding.scenario, '--lag', '100ms')]).toEqual([3, 0])
+  })
+
+  it.each([
+    'lag: 300ms',
+    'lag: 150ms..300ms\nseed: 7',
+    'lag: { links: { n0->n2: 300ms } }',
+    'lag: { dist: lognormal, median: 200ms, sigma: 0.1 }',
+  ])("is not above the file's own %j, at which another threshold breaks", async (lag) => {
+    const text = writeTwoClients(lag, EACH)
+    const finding = search(text)
+    expect(finding).toMatchObject({ lag_ms: 101, expectation: 'wrong_jobs{client:hasty} count==0' })
+    expect([await run(text), await run(finding.scenario)]).toEqual([3, 3])
+  })
+
+  it("stays within --lag, if the file's own lag is below that range", () => {
+    const finding = search(writeTwoClients('lag: 300ms', EACH), { lag: { min: 1_000_000, max: 5_000_000 } })
+    expect(finding.lag_ms).toBe(1000)
+  })
+
+  it("is not above the file's own range, although no constant lag in that range does harm", async () => {
+    // At a constant lag, the standbys apply each write at the same time, so the second read cannot miss the secret.
+    const text = `
+lag: { dist: uniform, min: 0s, max: 200ms, changes_every: 200ms }
+topology: { standbys: 2 }
+duration: 3s
+clients:
+  - name: ci
+    arrival: { rate: 5/s }
+    flow:
+      - { put: 'secret/data/\${session}', node: n0, body: { data: { a: b } }, save: { at: index } }
+      - { get: 'secret/data/\${session}', node: n1, index: at }
+      - { get: 'secret/data/\${session}', node: n2 }
+    mitigation: go
+    retry: { max: 20, min: 20ms, max_wait: 20ms }`
+    const finding = search(text)
+    expect(finding.lag_ms).toBeLessThanOrEqual(200)
+    expect(await run(finding.scenario)).toBe(3)
   })
 })
 

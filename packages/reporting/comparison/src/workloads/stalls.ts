@@ -1,8 +1,13 @@
 /** Adds the stalls of `--stalls` to the lag of a workload. */
 
-import { DEFAULT_CHANGES_EVERY, type LagModel, type LagPlan, type Spikes } from '@fourtwelve/runtime-contract'
+import {
+  DEFAULT_CHANGES_EVERY,
+  type LagModel,
+  type LagPlan,
+  type Spikes,
+  RAFT_LAG_MAX,
+} from '@fourtwelve/runtime-contract'
 import { micros } from '@fourtwelve/protocol'
-import { RAFT_LAG_MAX } from './worst-lag.ts'
 
 /**
  * Returns the lag plan with the given stalls on every link, in place of any stalls that the link had. The lag model

@@ -1,26 +1,10 @@
 /** Finds the worst lag of a scenario, which a mitigation must survive with a margin to be called safe. */
 
-import { statedLag, TAIL_END, type LagModel } from '@fourtwelve/runtime-contract'
-import { micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import { findHighLag, TAIL_END } from '@fourtwelve/runtime-contract'
+import { micros, nodeId, type Micros } from '@fourtwelve/protocol'
 import type { TimedFault } from '@fourtwelve/scenario'
 import { findHeldTimes } from './held-times.ts'
 import { getStatedLag, listLags, type Workload } from './workload.ts'
-
-/**
- * The longest lag with `lag: raft`, which models a healthy cluster. A follower learns of a commit within two of Raft's
- * commit timeouts.
- */
-export const RAFT_LAG_MAX: Micros = milliseconds(100)
-
-/**
- * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum if the distribution has
- * one, plus the length of a stall if the model has stalls.
- */
-function findHighLag(model: LagModel, share: number): Micros {
-  if (model.kind === 'raft') return RAFT_LAG_MAX
-  const isBounded = 'max' in model.distribution || model.distribution.dist === 'trace'
-  return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
-}
 
 /** A fault, with the period of the run in which it can be in effect. */
 interface FaultPeriod {

@@ -52,7 +52,8 @@ function testCause(scenario: Scenario, recording: Recording): Cause {
   const hasFaults = suspects.length > 0
   const withoutFaults = hasFaults ? record(removeFaults(scenario, suspects)) : recording
   const [instant, withoutLag] = recordWithoutLag(scenario)
-  const withoutBoth = hasFaults ? record(removeFaults(instant, suspects)) : withoutLag
+  const cured = [withoutFaults, withoutLag].find((variant) => measureProblems(variant) === 0)
+  const withoutBoth = cured ?? (hasFaults ? record(removeFaults(instant, suspects)) : withoutLag)
   // Another lag also shifts the jobs, which can then miss a short fault by chance. A lag that does no harm without the
   // faults therefore counts only if the jobs have failed in the way that lag makes them fail.
   const isLag = curesMost(withoutFaults, withoutBoth) || (curesMost(recording, withoutLag) && endsInLag(recording))

@@ -57,7 +57,7 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
   )
   const columns: Column[] = [
     { title: 'client', align: 'left' },
-    { title: 'preset', align: 'left' },
+    { title: 'mitigation', align: 'left' },
     ...figures.map(({ title }): Column => ({ title, align: 'right' })),
   ]
   const rows = scenario.clients.map(({ name, mitigation }) => ({

@@ -2,7 +2,14 @@
 
 import { nodesOfCluster } from '@fourtwelve/runtime-contract'
 import { clusterLink, linkId, MICROS_PER_MS, nodeId } from '@fourtwelve/protocol'
-import { DEFAULT_RANGE, normalizeFaultName, parseTimeRange, SERVE_CLUSTERS_MAX, serveTopology, STANDBYS_MAX } from '@fourtwelve/scenario'
+import {
+  DEFAULT_RANGE,
+  normalizeFaultName,
+  parseTimeRange,
+  SERVE_CLUSTERS_MAX,
+  serveTopology,
+  STANDBYS_MAX,
+} from '@fourtwelve/scenario'
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
 import { PLANNED_FAULTS, type Bounds, type PlannedFaultName } from './conditions.ts'
 
@@ -60,7 +67,8 @@ export function readBounds(bounds: Bounds): Space {
   if (!Array.isArray(bounds.faults ?? [])) problems.push(`faults: must be a list, such as ['step-down', 'crash']`)
   else
     for (const fault of faults)
-      if (!PLANNED_FAULTS.includes(normalizeFaultName(fault))) problems.push(`faults: "${fault}" ${oneOfText(fault, PLANNED_FAULTS)}`)
+      if (!PLANNED_FAULTS.includes(normalizeFaultName(fault)))
+        problems.push(`faults: "${fault}" ${oneOfText(fault, PLANNED_FAULTS)}`)
   if (problems.length > 0) throw new Error(problems.map((problem) => `anyConditions: ${problem}`).join('\n'))
 
   const topology = serveTopology(clusters, standbys)

@@ -1,0 +1,20 @@
+/** Finds the upper end of a lag. */
+
+import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
+import { statedLag, type LagModel } from './lag-model.ts'
+
+/**
+ * The longest lag with `lag: raft`, which models a healthy cluster. A follower learns of a commit within two of Raft's
+ * commit timeouts.
+ */
+export const RAFT_LAG_MAX: Micros = milliseconds(100)
+
+/**
+ * Returns a high lag of the model: the quantile `share` of its distribution, or the maximum if the distribution has
+ * one, plus the length of a stall if the model has stalls.
+ */
+export function findHighLag(model: LagModel, share: number): Micros {
+  if (model.kind === 'raft') return RAFT_LAG_MAX
+  const isBounded = 'max' in model.distribution || model.distribution.dist === 'trace'
+  return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
+}
