@@ -297,13 +297,17 @@ describe('--mitigation', () => {
     expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 4, mitigation })
   })
 
-  it.each([
-    ['sticky', 2000],
-    ['child-batch', 1],
-  ])('refutes %s with a scenario that `run` confirms', async (mitigation, lagMin) => {
-    const flags = ['--mitigation', mitigation]
+  it('refutes child-batch without lag, because the second request of its login can overtake the first', async () => {
+    const flags = ['--mitigation', 'child-batch']
     const { finding } = await fuzzJson(text, '--seeds', '1..3', ...flags)
-    expect(finding.lag_ms).toBeGreaterThanOrEqual(lagMin)
+    expect(finding).toMatchObject({ lag_ms: 0, sentence: expect.stringContaining('POST auth/token/create gets 412') })
+    expect([await run(finding.scenario, ...flags), await run(finding.scenario)]).toEqual([3, 0])
+  })
+
+  it('refutes sticky with a scenario that `run` confirms', async () => {
+    const flags = ['--mitigation', 'sticky']
+    const { finding } = await fuzzJson(text, '--seeds', '1..3', ...flags)
+    expect(finding.lag_ms).toBeGreaterThanOrEqual(2000)
     expect(await run(finding.scenario, ...flags)).toBe(3)
     expect(await run(finding.scenario, ...flags, '--lag', `${finding.lag_ms - 1}ms`)).toBe(0)
   })
