@@ -65,10 +65,11 @@ export function listLinks(scenario: Scenario): readonly (readonly [follower: str
 export const listFollowers = (scenario: Scenario): readonly string[] => listLinks(scenario).map(([name]) => name)
 
 /** Changes each lag. The result has generated lags, even if the conditions have the file's own lag. */
-export const setLags = ({ ownLag: _, ...conditions }: Conditions, change: (lag: Micros) => number): Conditions => ({
-  ...conditions,
-  lags: Object.fromEntries(Object.entries(conditions.lags).map(([name, lag]) => [name, micros(change(lag))])),
-})
+export function setLags(conditions: Conditions, change: (lag: Micros) => number): Conditions {
+  const { ownLag: _, ...generated } = conditions
+  const lags = Object.entries(conditions.lags).map(([name, lag]) => [name, micros(change(lag))] as const)
+  return { ...generated, lags: Object.fromEntries(lags) }
+}
 
 export const findHighestLag = ({ lags }: Conditions): Micros => micros(Math.max(0, ...Object.values(lags)))
 
