@@ -9,6 +9,7 @@ import { findHighestLag, listLinks, setLags, type Conditions } from './condition
 import type { Subject } from './fuzz-file.ts'
 import type { Search } from './search.ts'
 import { shrinkLags } from './shrink-conditions.ts'
+import type { Broken } from './simulate-once.ts'
 
 /** Runs of the whole file are the longest, so each attempt to lower its lag gets only this share of the budget. */
 const BUDGET_SHARE = 0.25
@@ -19,12 +20,11 @@ export function lowerLag(search: Search, ownLag: JsonValue): void {
   lower()
   const own = findOwnConditions(search.subject, ownLag)
   if (own === null || findHighestLag(own) >= findHighestLag(search.best.conditions)) return
-  // This is the run that `run` makes, with the file's own seed. That run may break another expectation, but only a
-  // violated invariant may replace a violated invariant, which would otherwise go unreported.
-  const trial = { file: search.subject.file, conditions: own }
-  const mayReplace = search.broken.kind !== 'invariant'
-  if (search.attempt(trial) || search.attempt(trial, undefined, ({ kind }) => mayReplace || kind === 'invariant'))
-    lower()
+  // These runs have the file's own seed. As `run` does, they try the lag as it is written, and then its upper end.
+  const trials = [own, setLags(own, (lag) => lag)].map((conditions) => ({ file: search.subject.file, conditions }))
+  // Another expectation may break there, but a violated invariant must not go unreported in favor of a threshold.
+  const mayReplace = ({ kind }: Broken): boolean => search.broken.kind !== 'invariant' || kind === 'invariant'
+  if (search.attemptAny(trials) || search.attemptAny(trials, undefined, mayReplace)) lower()
 }
 
 /** A fixed route can keep other jobs from failing, so the clients' own routing is tried too. */

@@ -178,6 +178,7 @@ expect: { thresholds: { ${thresholds} } }`
   it.each([
     'lag: 300ms',
     'lag: 150ms..300ms\nseed: 7',
+    'lag: 0s..110ms',
     'lag: { links: { n0->n2: 300ms } }',
     'lag: { dist: lognormal, median: 200ms, sigma: 0.1 }',
   ])("is not above the file's own %j, at which another threshold breaks", async (lag) => {
