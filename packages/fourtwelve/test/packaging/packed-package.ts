@@ -48,7 +48,7 @@ export async function must(line: string, cwd?: string, path: readonly string[] =
 }
 
 /** Copies the repository with the changes that are not committed yet, and without anything that is built. */
-export async function copyRepository(to: string): Promise<void> {
+async function copyRepository(to: string): Promise<void> {
   const files = (await must('git ls-files -z --cached --others --exclude-standard', ROOT)).split('\0')
   for (const file of files) if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(to, file))
 }
