@@ -26,9 +26,9 @@ test.each(listSince('d0990ee'))('a continued sweep of %s merges with old parts a
   expect(continued).toBe(once)
   const fresh = (await runOnFiles(release, `${SWEEP} --shard 2/2 --jobs 1 --json`)).out
   const other = readReleased(release, 'sweep-2.part').replace('"digest":"', '$&0')
-  const today = JSON.parse(fresh)
-  const current = JSON.stringify({ ...JSON.parse(continued), release: today.release }, (key, value) =>
-    key === 'model' ? today.points[0].rows[0].model : value,
+  // A part of today's release has no row that names an older model.
+  const current = JSON.stringify({ ...JSON.parse(continued), release: JSON.parse(fresh).release }, (key, value) =>
+    key === 'model' ? undefined : value,
   )
   const later = JSON.stringify({ ...JSON.parse(fresh), release: '99.0.0' })
   const merge = (names: string) =>

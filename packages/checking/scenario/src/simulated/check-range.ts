@@ -17,12 +17,12 @@ import type { RangeCheck, RangeFailure } from '../run/range-check.ts'
 import { startRun } from './start-run.ts'
 
 /**
- * All trials together simulate at most EVENTS_FACTOR times the events of the first run, plus SPARE_EVENTS. Trials
- * record no history and check no invariant, so the whole command takes about twice as long. The limit is not a time, so
- * that every machine gets the same verdict.
+ * The trial with the highest lag, and all other trials together, may simulate these multiples of the first run's
+ * events. Trials record no history and check no invariant, so the whole command takes about twice as long. The limits
+ * are not times, so that every machine gets the same verdict.
  */
-const EVENTS_FACTOR = 2
-/** These events take less time than the start of the process, and give a small scenario all its trials in full. */
+const EVENTS_FACTORS = { highest: 1.5, others: 0.3 }
+/** Each limit has this many further events, which cost a small scenario less time than the start of the process. */
 const SPARE_EVENTS = 20_000
 /** A scenario with few jobs gets further seeds, because none of its jobs may take the route that fails. */
 const JOBS_MIN = 100
@@ -32,15 +32,9 @@ const SEEDS_MAX = 20
 export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
   const thresholds = open.unchecked.filter(isAbsolute)
   if (thresholds.length === 0) return open
-  const bootstrapCache: BootstrapCache = new Map()
-  let left = EVENTS_FACTOR * firstEvents + SPARE_EVENTS
-  const simulate = (trial: LagTrial, events: number): TrialResult => {
-    const result = simulateTrial({ scenario, thresholds, bootstrapCache }, trial, events)
-    left -= result.events
-    return result
-  }
+  const subject: Subject = { scenario, thresholds, bootstrapCache: new Map() }
   const [highest, ...others] = listLagTrials(scenario)
-  const first = simulate(highest, left)
+  const first = simulateTrial(subject, highest, EVENTS_FACTORS.highest * firstEvents + SPARE_EVENTS)
   if (first.failure !== null) return { ...open, failure: first.failure }
   if (!first.isComplete) return open
   const seeds = Math.min(SEEDS_MAX, Math.ceil(JOBS_MIN / Math.max(1, first.jobs)))
@@ -49,8 +43,10 @@ export function checkRange(scenario: Scenario, firstEvents: number, open: RangeC
     seed: (scenario.seed % (Number.MAX_SAFE_INTEGER - SEEDS_MAX)) + nth + 1,
   }))
   const rest = [...others, ...reseeded]
+  let left = EVENTS_FACTORS.others * firstEvents + SPARE_EVENTS
   for (const [at, trial] of rest.entries()) {
-    const { failure } = simulate(trial, left / (rest.length - at))
+    const { failure, events } = simulateTrial(subject, trial, left / (rest.length - at))
+    left -= events
     if (failure !== null) return { ...open, failure }
   }
   return {
