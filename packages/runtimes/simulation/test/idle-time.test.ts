@@ -55,7 +55,7 @@ test('a month costs little more than its first minute, and a token is revoked wh
 test('after a skip, the canary is as old as the lag makes it, and a standby lags behind the next write', () => {
   const steps = [{ wait: '100h' }, { wait: '250ms' }, HEALTH, CREATE, LOOK_UP, { wait: '3s' }, LOOK_UP]
   const [health, , early, late] = runFile({ lag: '3s', server: CANARY, steps }, true).responses
-  expect(health?.body.replication_primary_canary_age_ms).toBe(3_250)
+  expect(health?.body?.['replication_primary_canary_age_ms']).toBe(3_250)
   expect([early?.status, late?.status]).toEqual([412, 200])
 })
 

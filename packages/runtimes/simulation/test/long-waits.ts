@@ -2,7 +2,7 @@
 
 import { createHistoryChecker } from '@fourtwelve/checker'
 import { clustersOf, generateScenario, readScenarioFile, withFailover, type ScenarioFile } from '@fourtwelve/fuzzer'
-import { seconds, type HistoryRecord, type JsonObject } from '@fourtwelve/protocol'
+import { seconds, type HistoryRecord, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { prepareRun } from '@fourtwelve/scenario'
 import { givenRequests } from '@fourtwelve/scenario/simulated'
 import { createFakeCrypto, createRandomStreams, createSimulation } from '@fourtwelve/simulation'
@@ -17,7 +17,7 @@ export function runFile(file: Partial<ScenarioFile>, skipsIdleTime: boolean, unt
   const prepared = prepareRun(scenario)
   const checker = createHistoryChecker()
   const history: HistoryRecord[] = []
-  const responses: { status: number; body: any }[] = []
+  const responses: VaultReply[] = []
   const simulation = createSimulation({
     ...scenario,
     scenario: scenario.name,
