@@ -10,7 +10,7 @@ import { measureForwarding } from '../dist/index.js'
 vi.hoisted(() => Object.assign(process.env, { VAULT: 'no-vault', BAO: 'no-bao' }))
 
 const OPTIONS = { lags: [0], standbys: 1, rate: 50, jobs: 5, tokenStandbys: [1], rounds: 1, reads: 1, cores: 1 }
-/** The stall is longer than the 2.5 s after which an active node with the default election timeout steps down. */
+/** The stall is longer than the 2.5 s after which the active node would step down, if a stall counted as silence. */
 const STALL_MS = 4000
 
 function listen(channel, listener) {

@@ -17,7 +17,7 @@ import { UserError } from '@fourtwelve/text'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ClusterProcess } from '../servers/cluster-process.ts'
+import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { Latencies } from '../measuring/latencies.ts'
 import { CONNECTIONS, forMs, type Server } from '../measuring/load.ts'
@@ -36,7 +36,6 @@ import {
 } from './mitigations.ts'
 import { findThread } from './node-threads.ts'
 import type { LiveFigures } from './result.ts'
-import { startSteadyCluster } from './steady-cluster.ts'
 
 const [ACTIVE, STANDBY] = [nodeId(0), nodeId(1)]
 /** The lag during the warm-up. It is above 0, so that the warm-up also runs the code for 412s and for forwarding. */
@@ -81,7 +80,7 @@ export async function startJobCluster(
 ): Promise<JobCluster> {
   const config = join(newFolder(), 'cluster.yaml')
   writeFileSync(config, JSON.stringify({ given: GIVEN, replication: describeReplication(forwardsNewTokens) }))
-  const process = await startSteadyCluster({
+  const process = await startClusterProcess({
     bin,
     standbys,
     lag: WARM_UP_LAG,

@@ -3,6 +3,7 @@
  * with real three-node clusters of Vault and OpenBao, if they are installed.
  */
 
+import { startClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { hasVault } from '../servers/dev-vault.ts'
 import { Latencies } from '../measuring/latencies.ts'
@@ -14,7 +15,6 @@ import { takeTurns } from '../measuring/turns.ts'
 import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { RequestRow } from './result.ts'
-import { startSteadyCluster } from './steady-cluster.ts'
 
 const ONE_CONNECTION_MS = 250
 const MANY_CONNECTIONS_MS = 400
@@ -42,8 +42,8 @@ async function enter(server: string, way: RequestRow['way'], active: Server, to:
 }
 
 async function startOwn(bin: string): Promise<readonly Contestant[]> {
-  const reading = await startSteadyCluster({ bin, standbys: 2 })
-  const forwarding = await startSteadyCluster({
+  const reading = await startClusterProcess({ bin, standbys: 2 })
+  const forwarding = await startClusterProcess({
     bin,
     standbys: 2,
     flags: ['--set', 'disable_performance_standby=true'],

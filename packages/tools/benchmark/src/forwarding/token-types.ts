@@ -4,14 +4,13 @@
  */
 
 import { count } from '@fourtwelve/text'
-import type { ClusterProcess } from '../servers/cluster-process.ts'
+import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { forRequests, runRound, type Server } from '../measuring/load.ts'
 import { BATCH, SERVICE } from '../measuring/requests.ts'
 import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { TokenRow } from './result.ts'
-import { startSteadyCluster } from './steady-cluster.ts'
 
 /** The approximate number of tokens that each node processes per round of the measurement. */
 const TOKENS_EACH_ROUND = 1200
@@ -30,7 +29,7 @@ export async function measureTokenTypes(
   for (const standbys of sizes) {
     onStage(`token types: ${count(standbys, 'standby')}`)
     // Use no lag, because a standby would otherwise delay each response until it has applied the token.
-    const cluster = await startSteadyCluster({ bin, standbys, lag: '0s' })
+    const cluster = await startClusterProcess({ bin, standbys, lag: '0s' })
     const nodes: Server[] = []
     for (const node of cluster.nodes) nodes.push(await findThread(node))
     for (const type of ['service', 'batch'] as const) {

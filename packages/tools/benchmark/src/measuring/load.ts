@@ -25,7 +25,7 @@ export interface Request {
 }
 
 export const CONNECTIONS = 64
-export const RESPONSE_MS_MAX = 60_000
+const RESPONSE_MS_MAX = 60_000
 
 /** This error means that a server in a benchmark returned an error, or did not answer. */
 export class RequestError extends Error {
