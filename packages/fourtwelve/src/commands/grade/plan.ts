@@ -1,6 +1,6 @@
 /** The flags of `grade`, the cluster that they ask for, and the command that repeats a trial. */
 
-import { formatDuration, milliseconds, seconds } from '@fourtwelve/protocol'
+import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import type { GradedClient, TrialName } from '@fourtwelve/report'
 import { shellQuote } from '@fourtwelve/text'
 import { tmpdir } from 'node:os'
@@ -43,11 +43,6 @@ export const TIMEOUT_MS_DEFAULT = 60_000
 export const TIMEOUT_DEFAULT: string = `${TIMEOUT_MS_DEFAULT / 1000}s`
 
 /**
- * This long timeout keeps a busy machine from causing an election during a trial. Quick failovers do not wait for it.
- */
-const QUIET_ELECTION_TIMEOUT = seconds(60)
-
-/**
  * A restore must start a new epoch. A reset restores a backup with a shorter log, so the tokens from `--setup` would
  * otherwise get a 412.
  */
@@ -59,7 +54,7 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
   for (const name of ['lag', 'balancer'] as const)
     if (flags[name] !== undefined)
       io.stderr.write(`fourtwelve: --${name} has no effect: each trial sets the lag and the routing\n`)
-  const plan = await planServe(
+  return planServe(
     {
       ...(dialect === undefined ? {} : { dialect }),
       ...(standbys === undefined ? {} : { standbys }),
@@ -80,9 +75,6 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
     },
     io,
   )
-  const { served } = plan
-  if (served.config.switches.failover === 'real') return plan
-  return { ...plan, served: { ...served, config: { ...served.config, election_timeout: QUIET_ELECTION_TIMEOUT } } }
 }
 
 export const joinWords = (words: readonly string[]): string => words.map(shellQuote).join(' ')
