@@ -139,8 +139,6 @@ test.each([false, true])(
         // By default, a standby on hold would delay each forwarded response for 2 s.
         best_effort_wal_wait_duration: '1ms',
       },
-      // With this timeout, a busy machine causes no failover.
-      config: { election_timeout: '30s' },
     })
     const property = fc.asyncProperty(fc.commands([anyCommand], { maxCommands: 50, size: 'max' }), async (commands) => {
       await cluster.release('all')
