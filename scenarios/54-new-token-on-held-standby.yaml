@@ -1,9 +1,8 @@
 # `npm start` runs this file on a live cluster. So that it passes on a slow machine, a hold takes the place of a lag, the
-# server's timeouts are long, and the client (go-no-retry) has no deadline.
+# server's time limit for a request is long, and the client (go-no-retry) has no deadline.
 question: Does a new token work on a standby that is behind?
 answer: No. The standby returns 412 until it has applied the log entries of the token, and then 200.
 server:
-  election_timeout: 10m
   max_request_duration: 10m
 steps:
   - { hold: n0->n1, note: the standby n1 stops applying the log of n0 }

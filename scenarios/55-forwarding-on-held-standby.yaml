@@ -1,9 +1,8 @@
 # `npm start` runs this file on a live cluster. So that it passes on a slow machine, a hold takes the place of a lag, the
-# server's timeouts are long, and the client (go-no-retry) has no deadline.
+# server's time limit for a request is long, and the client (go-no-retry) has no deadline.
 question: What does allow_forwarding_via_token change on a standby that is behind?
 answer: The standby forwards the request to the active node instead of returning 412.
 server:
-  election_timeout: 10m
   max_request_duration: 10m
   replication:
     allow_forwarding_via_token: new_token

@@ -1,9 +1,8 @@
 # `npm start` runs this file on a live cluster. So that it passes on a slow machine, a hold takes the place of a lag, the
-# server's timeouts are long, and the client (go-no-retry) has no deadline.
+# server's time limit for a request is long, and the client (go-no-retry) has no deadline.
 question: Does a new batch token need a retry or forwarding?
 answer: No. A batch token is not stored, so a standby that is behind accepts it if it has the token's parent and policies.
 server:
-  election_timeout: 10m
   max_request_duration: 10m
 steps:
   - { hold: n0->n1 }
