@@ -23,7 +23,7 @@ import { startRun } from './start-run.ts'
  */
 const EVENTS_FACTORS = { highest: 1.5, others: 0.3 }
 /** Each limit has this many further events, which cost a small scenario less time than the start of the process. */
-const SPARE_EVENTS = 20_000
+const SPARE_EVENTS = 3_000
 /** A scenario with few jobs gets further seeds, because none of its jobs may take the route that fails. */
 const JOBS_MIN = 100
 const SEEDS_MAX = 20
