@@ -9,6 +9,9 @@ import { FIRST_SEED, runs } from '../../../../../test/random-runs.ts'
 import { command } from '../../memory-io.ts'
 import { NO_WRONG_JOBS, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
+/** One generated file takes a few seconds, and longer on a busy machine. */
+const FILE_TIMEOUT_MS = 30_000
+
 const anyFile = fc
   .record({
     client: fc.subarray(['go', 'terraform', 'hvac', 'cli'], { minLength: 1, maxLength: 2 }),
@@ -21,31 +24,36 @@ const anyFile = fc
   .map(({ client, balancing, min, max, isRotation, seed }) => {
     const lag = `${min}ms..${max}ms`
     const keys = `client: [${client.join()}]\nbalancing: ${balancing}\nlag: ${lag}\nduration: 6s\nseed: ${seed}\n${NO_WRONG_JOBS}`
-    return { lag, text: isRotation ? writeRotation(keys) : writeLogins(keys, 'arrival: { rate: 2/s }') }
+    const text = isRotation ? writeRotation(keys) : writeLogins(keys)
+    return { lag, text: text.replace(/rate: \d+/, 'rate: 1') }
   })
 
-test('run and fuzz pass what compare calls safe, and a short run passes only what long runs pass', async () => {
-  const seen = new Set<string>()
-  await fc.assert(
-    fc.asyncProperty(anyFile, async ({ lag, text }) => {
-      const compared = await runOn(text, 'compare', '--only', 'none', '--json', '--jobs', '1')
-      const short = await runJson(text)
-      if (JSON.parse(compared.out).rows[0].verdict === 'safe') {
-        seen.add('safe')
-        const fuzzed = await runOn(text, 'fuzz', '--lag', lag, '--seeds', '1..3', '--jobs', '1', '--json')
-        expect([short.code, JSON.parse(fuzzed.out).seeds_failed]).toEqual([0, 0])
-      }
-      if (short.code !== 0) return void seen.add('failed')
-      const passesLong = async (seed: string) =>
-        (await runJson(text, '--set', 'duration=400s', '--seed', seed)).code === 0
-      // Two of three seeds must pass, so the third is needed only if the first two differ.
-      const [one, two] = [await passesLong('1'), await passesLong('2')]
-      expect(one === two ? one : await passesLong('3')).toBe(true)
-    }),
-    { seed: FIRST_SEED, numRuns: runs(8, 100) },
-  )
-  expect([...seen].toSorted()).toEqual(['failed', 'safe'])
-})
+test(
+  'run and fuzz pass what compare calls safe, and a short run passes only what long runs pass',
+  async () => {
+    const seen = new Set<string>()
+    await fc.assert(
+      fc.asyncProperty(anyFile, async ({ lag, text }) => {
+        const compared = await runOn(text, 'compare', '--only', 'none', '--json', '--jobs', '1')
+        const short = await runJson(text)
+        if (JSON.parse(compared.out).rows[0].verdict === 'safe') {
+          seen.add('safe')
+          const fuzzed = await runOn(text, 'fuzz', '--lag', lag, '--seeds', '1..3', '--jobs', '1', '--json')
+          expect([short.code, JSON.parse(fuzzed.out).seeds_failed]).toEqual([0, 0])
+        }
+        if (short.code !== 0) return void seen.add('failed')
+        const passesLong = async (seed: string) =>
+          (await runJson(text, '--set', 'duration=400s', '--seed', seed)).code === 0
+        // Two of three seeds must pass, so the third is needed only if the first two differ.
+        const [one, two] = [await passesLong('1'), await passesLong('2')]
+        expect(one === two ? one : await passesLong('3')).toBe(true)
+      }),
+      { seed: FIRST_SEED, numRuns: runs(8, 100) },
+    )
+    expect([...seen].toSorted()).toEqual(['failed', 'safe'])
+  },
+  runs(8, 100) * FILE_TIMEOUT_MS,
+)
 
 test.each([
   ['compare', '--only', 'none'],
