@@ -89,6 +89,26 @@ const onlyAscii: Plugin = {
   },
 }
 
+const MSGPACKR_DECODER = 'new TextDecoder()'
+
+/**
+ * Puts msgpackr into every bundle, without its optional native part, so that stored text is decoded in the same way in
+ * every thread and every installation. Its `TextDecoder` would drop a byte order mark at the start of a long string,
+ * and msgpackr has no option for that.
+ */
+const withMsgpackr: Plugin = {
+  name: 'with-msgpackr',
+  resolveId: (id) => (id === 'msgpackr' ? join(ROOT, 'node_modules/msgpackr/index.js') : null),
+  transform: {
+    filter: { id: /node_modules.msgpackr.unpack\.js$/ },
+    handler(code, id) {
+      if (!code.includes(MSGPACKR_DECODER))
+        throw new Error(`${id} lacks "${MSGPACKR_DECODER}": check that it keeps byte order marks, and update this step`)
+      return code.replaceAll(MSGPACKR_DECODER, "new TextDecoder('utf-8', { ignoreBOM: true })")
+    },
+  },
+}
+
 const LOCATES_ITSELF = /node_modules.(lmdb|tinypool)[/\\]/
 
 /**
@@ -99,8 +119,6 @@ const withDependencies: Plugin = {
   name: 'with-dependencies',
   options: (options) => ({ ...options, external: [] }),
   resolveId(id) {
-    // This entry point of msgpackr does not load its optional native part.
-    if (id === 'msgpackr') return join(ROOT, 'node_modules/msgpackr/index.js')
     if (id !== 'ordered-binary') return null
     // ordered-binary is copied instead of bundled. It calls `eval`, so its variables must keep their names.
     cpSync(createRequire(import.meta.url).resolve(id), join(TO, 'dist/ordered-binary.cjs'))
@@ -125,13 +143,14 @@ async function bundle(
   output: OutputOptions,
   plugins: Plugin[],
 ): Promise<string[]> {
-  // The root package is installed with the same bundle, so its dependencies are what the bundle leaves out.
+  // The root package is installed with the same bundle, so the bundle leaves out its dependencies, except msgpackr.
   const { dependencies = {} } = readManifest(ROOT)
+  const external = Object.keys(dependencies).filter((name) => name !== 'msgpackr')
   const build = await rolldown({
     input,
     platform: 'node',
-    external: new RegExp(`^(${Object.keys(dependencies).join('|')})(/|$)`),
-    plugins: [withoutPageBuild, ...plugins],
+    external: new RegExp(`^(${external.join('|')})(/|$)`),
+    plugins: [withoutPageBuild, withMsgpackr, ...plugins],
     checks: { circularDependency: false },
   })
   const written = await build.write({ dir: join(TO, 'dist'), comments: { legal: true, jsdoc: false }, ...output })

@@ -8,10 +8,20 @@ export interface JsonObject {
 export const isJsonObject = (value: JsonValue | undefined): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Returns undefined for a text that is not JSON. */
+/** Matches an escape in JSON: a surrogate pair, a lone surrogate (captured), or the start of any other escape. */
+const ESCAPE = /\\(?:u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(u[dD][89a-fA-F][\da-fA-F]{2})|.)/g
+
+/**
+ * Replaces escaped lone surrogates with U+FFFD, as Go does. UTF-8 cannot encode them, so the disk and the standbys
+ * would otherwise get different text than the client.
+ */
+const withoutLoneSurrogates = (json: string): string =>
+  json.includes('\\u') ? json.replace(ESCAPE, (escape, lone) => (lone === undefined ? escape : '\ufffd')) : json
+
+/** Parses JSON as Go does. Returns undefined for a text that is not JSON. */
 export function parseJson(text: string): JsonValue | undefined {
   try {
-    return JSON.parse(text) as JsonValue
+    return JSON.parse(withoutLoneSurrogates(text)) as JsonValue
   } catch {
     return undefined
   }

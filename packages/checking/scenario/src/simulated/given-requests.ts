@@ -1,6 +1,7 @@
 /** Turns the `given` data of a scenario or a configuration into write requests, and checks their replies. */
 
 import {
+  parseJsonObject,
   textsOf,
   vaultRequest,
   WARNING_HEADER,
@@ -19,7 +20,8 @@ export interface GivenRequest extends VaultRequest {
 
 export function givenRequests({ policies, users, secrets, requests }: Given): readonly GivenRequest[] {
   const write = (method: Method, place: string, path: string, value: JsonObject): GivenRequest => ({
-    ...vaultRequest(method, path, { body: { kind: 'json', value } }),
+    // The value is parsed like a body that came over HTTP, which replaces the lone surrogates that no disk can store.
+    ...vaultRequest(method, path, { body: { kind: 'json', value: parseJsonObject(JSON.stringify(value)) ?? value } }),
     place,
   })
   const post = (place: string, path: string, value: JsonObject): GivenRequest => write('POST', place, path, value)

@@ -17,9 +17,8 @@ export function readBody(bytes: Buffer, contentType: string): RequestBody | 'bad
 
 export function readJson(text: string): RequestBody {
   if (!/[^ \t\r\n]/.test(text)) return NO_BODY
-  const clean = withoutLoneSurrogates(text)
-  let value = parseJson(clean)
-  if (value === undefined) value = parseJson(cutFirstObject(clean))
+  let value = parseJson(text)
+  if (value === undefined) value = parseJson(cutFirstObject(text))
   if (value === undefined) return { kind: 'bad' }
   if (value === null) return NO_BODY
   if (!isJsonObject(value) || exceedsLimits(JSON_DEPTH_MAX, value)) return { kind: 'bad' }
@@ -42,16 +41,6 @@ function cutFirstObject(text: string): string {
   }
   return ''
 }
-
-/** Matches an escape in JSON: a surrogate pair, a lone surrogate (captured), or the start of any other escape. */
-const ESCAPE = /\\(?:u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(u[dD][89a-fA-F][\da-fA-F]{2})|.)/g
-
-/**
- * Replaces escaped lone surrogates with U+FFFD, as Go does. UTF-8 cannot encode them, so the disk and the standbys
- * would otherwise get different text than the client.
- */
-const withoutLoneSurrogates = (json: string): string =>
-  json.includes('\\u') ? json.replace(ESCAPE, (escape, lone) => (lone === undefined ? escape : '\ufffd')) : json
 
 /** A body that looks like JSON is not treated as a form, because curl sends the form content type by default. */
 const isForm = (text: string, contentType: string): boolean =>

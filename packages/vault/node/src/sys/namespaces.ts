@@ -98,7 +98,7 @@ function create(context: RequestContext, path: string): Outcome {
   if ('error' in metadata) return errorOutcome(400, metadata.error)
   const customMetadata = metadata.value
   const existing = namespaceAt(node, path)
-  if (existing !== undefined) return store(context, { ...existing, customMetadata })
+  if (existing !== undefined) return store(context, { ...existing, customMetadata: Object.fromEntries(customMetadata) })
   const conflict = allMounts(node).find((mount) => path.startsWith(mount.path) || mount.path.startsWith(path))
   if (conflict !== undefined) return errorOutcome(400, `new namespace conflicts with existing mount: ${conflict.path}`)
   const namespace: Namespace = { id: newId(context), path, customMetadata }
@@ -126,10 +126,11 @@ function patch(context: RequestContext, path: string): Outcome {
   const existing = namespaceAt(context.turn.node, path)
   if (existing === undefined) return { kind: 'missing' }
   const given = fieldsOf(context.data, FIELDS)
-  const customMetadata: Record<string, string> = { ...existing.customMetadata }
+  // A map allows any name, even `__proto__`.
+  const customMetadata = new Map(Object.entries(existing.customMetadata))
   for (const [key, value] of Object.entries(given.custom_metadata ?? {})) {
-    if (value === null) delete customMetadata[key]
-    else if (typeof value === 'string') customMetadata[key] = value
+    if (value === null) customMetadata.delete(key)
+    else if (typeof value === 'string') customMetadata.set(key, value)
     else return errorOutcome(400, 'custom_metadata values must be strings')
   }
   return store(context, { ...existing, customMetadata })

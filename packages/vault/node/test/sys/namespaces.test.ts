@@ -33,6 +33,11 @@ describe('sys/namespaces', () => {
     expect(node.ask('GET', 'sys/namespaces/none').status).toBe(404)
   })
 
+  it('patches metadata with any name', () => {
+    node.ask('PATCH', 'sys/namespaces/team', { custom_metadata: { ['__proto__']: 'kept' } })
+    expect(JSON.stringify(dataOf('sys/namespaces/team'))).toContain('{"__proto__":"kept"}')
+  })
+
   it('rejects names that a namespace cannot have', () => {
     expect(node.ask('POST', 'sys/namespaces/a/b')).toMatchObject(refusal('"/" is not allowed in namespace names'))
     expect(node.ask('POST', 'sys/namespaces/auth').status).toBe(400)

@@ -35,14 +35,15 @@ function isOneOf(expected: readonly JsonValue[], actual: readonly JsonValue[], c
 
 /** The metadata of a login, by the mappings of its role. */
 export function metadataOf(claims: JsonObject, { claimMappings }: JwtRole): Result<Record<string, string>> {
-  const metadata: Record<string, string> = {}
+  // A map allows any name, even `__proto__`.
+  const metadata = new Map<string, string>()
   for (const [source, target] of Object.entries(claimMappings ?? {})) {
     const value = claimAt(claims, source)
     if (value === undefined) continue
     if (typeof value !== 'string') return { error: `error converting claim '${source}' to string` }
-    metadata[target] = value
+    metadata.set(target, value)
   }
-  return { value: metadata }
+  return { value: Object.fromEntries(metadata) }
 }
 
 /** Names of the external groups of a user; none if the role does not say where they are. */

@@ -45,6 +45,12 @@ test('a login gives a token for the user in the claims', () => {
   expect(part(found, 'data.display_name')).toBe('jwt-job-7')
 })
 
+test('a claim is mapped to any name, and its lone surrogates become U+FFFD, which every node can store', () => {
+  node.ask('POST', 'auth/jwt/role/ci', { ...ROLE, claim_mappings: { project: '__proto__' } })
+  const metadata = objectAt(logInWith({ project: 'group/\ud800' }), 'auth.metadata')
+  expect(Object.entries(metadata)).toContainEqual(['__proto__', 'group/\ufffd'])
+})
+
 test.each<[string, JsonObject]>([
   ['error validating token: invalid audience (aud) claim', { aud: 'other' }],
   ['error validating token: invalid expiration time (exp) claim: token is expired', { exp: 1 }],
