@@ -207,6 +207,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
   'Vault defines how requests and stored values are parsed, and the HTTP server has limits for them': [
     'vault/',
     'runtimes/http/',
+    'checking/scenario/src/simulated/given-requests.ts',
     'tools/grader/src/gateway/exchanges.ts',
   ],
   'the responses of a server': [

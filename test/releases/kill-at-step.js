@@ -1,9 +1,10 @@
-// Migrates a data directory, or promotes its cluster, and kills this process just before its nth change of a file.
-// Arguments: `migrate` or `promote`, the directory, n. It exits with 0 if there are fewer changes.
+// Migrates a data directory, promotes its cluster or restores a foreign snapshot, and kills this process just before
+// its nth change of a file. It exits with 0 if there are fewer changes.
+// Arguments: `migrate`, `promote` or `restore`, the directory, n, and for `restore` the snapshot.
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 
-const [work, dataDir, step] = process.argv.slice(2)
+const [work, dataDir, step, snapshot] = process.argv.slice(2)
 
 function killAtStep() {
   let left = Number(step)
@@ -25,8 +26,13 @@ if (work === 'migrate') {
   await openClusterDir(dataDir, ['n0', 'n1', 'n2'], 1)
 } else {
   const { startCluster } = await import('../../packages/fourtwelve/dist/index.js')
-  const cluster = await startCluster({ dataDir, standbys: 2 })
+  const cluster = await startCluster({ dataDir, standbys: 2, switches: { failover: 'quick' } })
   killAtStep()
-  await cluster.promote()
+  if (work === 'promote') await cluster.promote()
+  else {
+    const request = { method: 'POST', headers: { 'X-Vault-Token': 'root' }, body: fs.readFileSync(snapshot) }
+    const { status } = await fetch(`${cluster.url}/v1/sys/storage/raft/snapshot-force`, request)
+    if (status !== 204) throw new Error(`the restore returned ${status}`)
+  }
   await cluster.stop()
 }

@@ -45,11 +45,11 @@ test('a snapshot may be larger and deeper than other bodies, and its token is ch
   for (const name of 'abc') await send(`cubbyhole/${name}`, JSON.stringify({ a: randomBytes(1900).toString('hex') }))
   const path = 'sys/storage/raft/snapshot'
   const archive = await (await send(path)).arrayBuffer()
-  expect(readSnapshot(new Uint8Array(archive))).toMatchObject({ format: 2 })
+  expect(readSnapshot(new Uint8Array(archive))).toMatchObject({ format: 3 })
   expect((await send(path, archive)).status).toBe(204)
   expect((await send('secret/data/a', archive)).status).toBe(413)
   expect((await send(path, 'no archive', '')).status).toBe(403)
   expect((await send(path, 'no archive')).status).toBe(400)
-  const later = new Uint8Array(await packSnapshot('{"format":3}')).buffer
-  expect(await (await send(path, later)).text()).toContain('has format 3')
+  const later = new Uint8Array(await packSnapshot('{"format":4}')).buffer
+  expect(await (await send(path, later)).text()).toContain('has format 4')
 })

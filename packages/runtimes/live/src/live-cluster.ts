@@ -11,7 +11,16 @@
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { createPauseTimes } from './node/snapshot-pause.ts'
-import { clusterOf, dialectOf, epoch, term, type HistoryRecord, type LinkId, type NodeId } from '@fourtwelve/protocol'
+import {
+  clusterOf,
+  dialectOf,
+  epoch,
+  micros,
+  term,
+  type HistoryRecord,
+  type LinkId,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import {
   databaseFile,
   clearClusterDir,
@@ -24,10 +33,11 @@ import { checkDiskForRestart } from './setup/disk-check.ts'
 import { snapshotEpoch, renumber, NOT_STORED } from './create-cluster.ts'
 import type { LiveCluster } from './live-operations.ts'
 import type { LiveOptions } from './live-options.ts'
+import type { Adoption } from './node/adoptions.ts'
 import type { NodeCommand } from './node/node-commands.ts'
 import type { NodeSetup } from './setup/node-setup.ts'
 import { openClusterDir, requireRoom } from './setup/open-cluster-dir.ts'
-import { createGroups, groupSetup, openGroups, type RaftGroup } from './raft-group.ts'
+import { adoptGroup, createGroups, groupSetup, openGroups, type RaftGroup } from './raft-group.ts'
 import { discardStagedDisks, stageDisks } from './setup/staged-disks.ts'
 import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
@@ -98,7 +108,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
    */
   const stageGroup = async (group: RaftGroup): Promise<void> => {
     if (folder === null || options.isTemporary === true) return
-    const identities = groups.map(({ identity }) => identity)
+    const identities = groups.map((each) => (each.name === group.name ? group : each).identity)
     await stageDisks(folder, nodes, identities, (staging) =>
       writeDisks(
         options.entry,
@@ -122,6 +132,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
 
   let onRelease: ((link: LinkId) => void) | null = null
+  let onAdopt: (adoption: Adoption) => Promise<void> = () => Promise.reject(new Error('the cluster is still starting'))
   const start = async (id: NodeId): Promise<void> => {
     requireRunning()
     await threads.start(id, (onExit) =>
@@ -130,6 +141,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         { setup: setupOf(id), extra: options.extra(id) },
         options.observe,
         (link) => onRelease?.(link),
+        (adoption) => onAdopt(adoption),
         onExit,
         options.onLagNote,
       ),
@@ -192,6 +204,18 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     await threads.broadcast(own, { kind: 'start', at: readRunningTime(runningTime) })
   }
 
+  /**
+   * Pauses all nodes, so that a new cluster's records are later than the last record of the old cluster. The nodes
+   * resume if `prepare` fails.
+   */
+  const pauseFor = async <Result>(prepare: () => Promise<Result>): Promise<Result> => {
+    await threads.broadcast(nodes, { kind: 'pause' })
+    return prepare().catch(async (error: unknown) => {
+      await threads.broadcast(nodes, { kind: 'resume' })
+      throw error
+    })
+  }
+
   const snapshot = async (): Promise<Uint8Array> => {
     const { node } = await threads.mostCommitted(primary().nodes)
     const { copy: pairs } = await threads.of(node).send({ kind: 'copy' })
@@ -247,9 +271,8 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     detailsOf: (id) => threads.of(id).details,
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),
-    watchReleases(listener) {
-      onRelease = listener
-    },
+    watchReleases: (listener) => void (onRelease = listener),
+    watchAdoptions: (listener) => void (onAdopt = listener),
     collectRecords: () => threads.broadcast(nodes, { kind: 'history' }),
     async cut(link, oneWay) {
       if (!oneWay) return sendToBoth(link, 'cut')
@@ -267,19 +290,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         await threads.kill(id)
       }),
     restart: (id, faults = []) => runOperation(() => restart(id, faults)),
-    reset: () =>
-      runOperation(async () => {
-        // Pause first, so that the new cluster's records are later than the last record of the old cluster.
-        await threads.broadcast(nodes, { kind: 'pause' })
-        let fresh: readonly RaftGroup[]
-        try {
-          fresh = createGroups(options, clock)
-        } catch (error) {
-          await threads.broadcast(nodes, { kind: 'resume' })
-          throw error
-        }
-        await replaceGroups(fresh)
-      }),
+    reset: () => runOperation(async () => replaceGroups(await pauseFor(async () => createGroups(options, clock)))),
     snapshot: () => threads.untilCommitted(primary().nodes).then(snapshot),
     renumber: (backup, reason) =>
       runOperation(async () => {
@@ -294,7 +305,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         const previous = { ...(group.created ?? NOT_STORED), identity: group.identity }
         const newEpoch = isIncremented ? epoch(oldEpoch + 1) : null
         const fresh = renumber(group, options, previous, firstTerm, state, newEpoch, clock)
-        const next = { ...group, created: fresh, firstTerm }
+        const next = { ...group, created: fresh, firstTerm, startsSealed: false }
         await stageGroup(next).catch(async (error: unknown) => {
           await threads.broadcast(group.nodes, { kind: 'resume' })
           throw error
@@ -302,6 +313,19 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         const [{ t } = { t: clock() }] = fresh.records
         const renumbered: HistoryRecord = { kind: 'renumber', t, reason, epoch: newEpoch ?? snapshotEpoch(state) }
         options.observe([renumbered, ...fresh.records], false)
+        await replaceGroups([next])
+      }),
+    adopt: (adoption) =>
+      runOperation(async () => {
+        const next = await pauseFor(async () => {
+          // This record is earlier than the new log, so the history of the new cluster does not have it.
+          const renumbered = { kind: 'renumber', t: micros(clock() - 1), reason: 'restore' } as const
+          const group = adoptGroup(primary(), adoption, options, clock)
+          await stageGroup(group)
+          // Those who watch the records must forget the indexes of the old log.
+          options.observe([{ ...renumbered, epoch: snapshotEpoch(adoption.pairs) }], false)
+          return group
+        })
         await replaceGroups([next])
       }),
     stop,

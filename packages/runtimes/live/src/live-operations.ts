@@ -1,6 +1,7 @@
 /** Defines the operations of a running live cluster. */
 
 import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster } from '@fourtwelve/protocol'
+import type { Adoption } from './node/adoptions.ts'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
@@ -33,6 +34,11 @@ export interface LiveCluster {
   command(node: NodeId, command: NodeCommand): Promise<LiveStatus>
   /** Sets the function that is called when a hold ends because it has reached its `rejections` limit. */
   watchReleases(listener: (link: LinkId) => void): void
+  /**
+   * Sets the function that is called when a node has accepted a foreign snapshot. It must call `adopt`, and the node
+   * responds to its client when the returned promise settles.
+   */
+  watchAdoptions(listener: (adoption: Adoption) => Promise<void>): void
   /** Makes the nodes send their buffered history records to `observe`. */
   collectRecords(): Promise<void>
   /** Returns the active node of each cluster. Waits for elections, and throws if one does not succeed. */
@@ -56,6 +62,11 @@ export interface LiveCluster {
    * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`.
    */
   renumber(backup: Uint8Array | null, reason: 'promote' | 'restore'): Promise<void>
+  /**
+   * Gives all nodes and `cluster.json` the id, keys and data of a foreign snapshot. A crash leaves either the old
+   * cluster or the new one. All nodes start sealed, including those that were stopped.
+   */
+  adopt(adoption: Adoption): Promise<void>
   /** Waits for running operations, and rejects later ones. */
   stop(): Promise<void>
 }

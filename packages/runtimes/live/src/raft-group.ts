@@ -6,8 +6,10 @@
 import { nodesOfCluster, nodesOfTopology, type Topology } from '@fourtwelve/runtime-contract'
 import type { NodeId, Term } from '@fourtwelve/protocol'
 import { nodeDir } from './setup/cluster-dir.ts'
-import { createClusters, FIRST_TERM, type Members, type NewCluster } from './create-cluster.ts'
+import { createClusters, FIRST_TERM, NOT_STORED, renumber, type Members, type NewCluster } from './create-cluster.ts'
 import type { LiveOptions } from './live-options.ts'
+import { decodeKeys } from './machine/real-crypto.ts'
+import type { Adoption } from './node/adoptions.ts'
 import type { ClusterIdentity, NodeSetup } from './setup/node-setup.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
@@ -17,6 +19,8 @@ export interface RaftGroup extends Members {
   readonly created: NewCluster | null
   /** The first term of the log in `created`. */
   readonly firstTerm: Term
+  /** Whether the nodes start the log in `created` sealed, and without a leader. */
+  readonly startsSealed?: boolean
 }
 
 function membersOf(topology: Topology): readonly [Members, ...Members[]] {
@@ -42,18 +46,27 @@ export function createGroups(options: LiveOptions, clock: Clock): readonly RaftG
   })
 }
 
+/** Returns the group with the identity of a foreign snapshot, and a new log that holds the snapshot's data. */
+export function adoptGroup(group: RaftGroup, adoption: Adoption, options: LiveOptions, clock: Clock): RaftGroup {
+  const { cluster, clusterName, keys, pairs } = adoption
+  const identity = { ...group.identity, cluster, clusterName, keys: decodeKeys(keys) }
+  const previous = { ...(group.created ?? NOT_STORED), identity }
+  const created = renumber(group, options, previous, FIRST_TERM, pairs, null, clock)
+  return { ...group, identity, created, firstTerm: FIRST_TERM, startsSealed: true }
+}
+
 /** Returns the part of a node's setup that follows from its group and the options. */
 export function groupSetup(
   id: NodeId,
-  { nodes, others, identity, created, firstTerm }: RaftGroup,
+  { nodes, others, identity, created, firstTerm, startsSealed }: RaftGroup,
   options: LiveOptions,
 ): Omit<NodeSetup, 'startedAt' | 'awaitsStart' | 'isClusterStart' | 'sharedClock' | 'runningTime' | 'pauseTimes'> {
-  const [active = id] = nodes
+  const [first = id] = nodes
   return {
     id,
     nodes,
     others,
-    active,
+    active: startsSealed === true ? null : first,
     firstRequest: (nodesOfTopology(options.topology).indexOf(id) + 1) * REQUESTS_PER_NODE,
     term: firstTerm,
     config: options.config,

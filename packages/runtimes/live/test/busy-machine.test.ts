@@ -21,7 +21,7 @@ const ignore = () => undefined
 function startThread(code: string) {
   const entry = new URL(`data:text/javascript,import { parentPort } from 'node:worker_threads'; ${code}`)
   const setup = { id: 'n1', runningTime: { numbers: createRunningTime(1), thread: 0 } }
-  return startNodeThread(entry, { setup, extra: null }, ignore, ignore, ignore)
+  return startNodeThread(entry, { setup, extra: null }, ignore, ignore, ignore, ignore)
 }
 
 test('a node may take a minute to start', async () => {

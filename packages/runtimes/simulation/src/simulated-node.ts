@@ -165,6 +165,8 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
       case 'audit':
         // A simulation writes no files.
         return
+      case 'adopt':
+        throw new Error(`${state.id} cannot adopt keys: a simulated node must be created without the option "keys"`)
       case 'notify':
         return deps.notify?.(effect)
       case 'wake':

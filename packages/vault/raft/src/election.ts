@@ -46,7 +46,13 @@ export function campaignIfTimedOut(turn: RaftTurn): void {
   raft.electionDeadline = micros(monotonicNow + retryIn)
   if (!isQuick && monotonicNow - raft.lastContactAt < electionTimeout) return
   loseLeader(turn)
-  if (!raft.canCampaign || !canReachQuorum(raft)) return
+  campaignAtOnce(turn)
+}
+
+/** Starts an election without waiting for a timeout, unless the node has a leader or cannot win. */
+export function campaignAtOnce(turn: RaftTurn): void {
+  const { raft } = turn
+  if (raft.leader !== null || !raft.canCampaign || !canReachQuorum(raft)) return
   if (raft.voters.length === 1) return campaign(turn, false)
   becomeCandidate(raft, 'pre-candidate')
   requestVotes(turn, asTerm(raft.term + 1), false)

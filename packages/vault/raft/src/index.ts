@@ -1,6 +1,7 @@
 /** Raft as a synchronous function, which knows nothing of Vault. Pure. */
 
 export { release } from './apply.ts'
+export { campaignAtOnce } from './election.ts'
 export { nextTick, postponeTimeouts } from './election-timer.ts'
 export { checkQuorum, heartbeatInterval, transferLeadership } from './leader.ts'
 export {

@@ -6,7 +6,8 @@
 import { hmac } from '@noble/hashes/hmac.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { randomFillSync, randomUUID } from 'node:crypto'
-import { SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
+import { hex, SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
+import type { SavedKeys } from '@fourtwelve/vault-node'
 import { openLegacy } from './legacy-cipher.ts'
 import { useCiphers } from './token-ciphers.ts'
 
@@ -27,6 +28,18 @@ export const generateKeys = (): ClusterKeys => ({
   indexKey: randomUUID(),
   sealKey: pooledRandom(KEY_BYTES),
   saltKey: pooledRandom(KEY_BYTES),
+})
+
+export const encodeKeys = ({ indexKey, sealKey, saltKey }: ClusterKeys): SavedKeys => ({
+  indexKey,
+  sealKey: hex(sealKey),
+  saltKey: hex(saltKey),
+})
+
+export const decodeKeys = ({ indexKey, sealKey, saltKey }: SavedKeys): ClusterKeys => ({
+  indexKey,
+  sealKey: Uint8Array.from(Buffer.from(sealKey, 'hex')),
+  saltKey: Uint8Array.from(Buffer.from(saltKey, 'hex')),
 })
 
 /**

@@ -17,6 +17,7 @@ import {
   type Effect,
   type NodeEvent,
 } from '@fourtwelve/vault-node'
+import { holdUntilAdopted } from './adoptions.ts'
 import { createAuditWriter } from './audit-writer.ts'
 import { createKeyFetcher } from './key-fetcher.ts'
 import { openLagNotes } from './lag-notes.ts'
@@ -178,6 +179,12 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       case 'applied': {
         const { from, through: index, chain } = effect
         return record?.({ kind: 'apply', t: lastStep.now, node: state.id, from, index, chain })
+      }
+      case 'adopt': {
+        const request = pending.get(effect.id)
+        if (request?.onResult != null)
+          request.onResult = holdUntilAdopted(deps.adoptions, effect.foreign, request.onResult)
+        return
       }
       case 'audit':
         return auditLog.append(effect)

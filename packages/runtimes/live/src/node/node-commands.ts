@@ -5,6 +5,7 @@ import type { NodeStatus } from '@fourtwelve/runtime-contract'
 import type { Epoch, HistoryRecord, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
 import type { NodeState, ReplicationRole } from '@fourtwelve/vault-node'
 import type { LagNote } from './lag-notes.ts'
+import type { AdoptionRequest } from './adoptions.ts'
 import type { NodeFault } from './node-faults.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 
@@ -26,6 +27,8 @@ export type NodeCommand =
   | { readonly kind: 'history' }
   /** Returns the committed state. */
   | { readonly kind: 'copy' }
+  /** Answers the report `adopt`. `error` is null if the cluster was replaced. */
+  | { readonly kind: 'adopted'; readonly error: string | null }
   /** Replaces the state of the node by that of a new cluster. */
   | { readonly kind: 'reset'; readonly setup: NodeSetup }
 
@@ -52,5 +55,7 @@ export type NodeReport =
   /** A hold has ended because it has reached its `rejections` limit. */
   | { readonly kind: 'released'; readonly link: LinkId }
   | { readonly kind: 'lag-note'; readonly note: LagNote }
+  /** The node has accepted a foreign snapshot, and holds back its response until the command `adopted`. */
+  | ({ readonly kind: 'adopt' } & AdoptionRequest)
   /** `isCut` is true if the node has dropped earlier records to limit its memory. */
   | { readonly kind: 'records'; readonly records: readonly HistoryRecord[]; readonly isCut: boolean }

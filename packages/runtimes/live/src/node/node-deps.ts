@@ -7,6 +7,7 @@ import type { Clock } from '../machine/wall-clock.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
 import type { LagNote } from './lag-notes.ts'
+import type { Adoptions } from './adoptions.ts'
 import type { NodeLinks } from './node-links.ts'
 import type { Recorder } from './recorder.ts'
 
@@ -33,6 +34,7 @@ export interface LiveNodeDeps extends Pick<
   readonly loadedAt: Moment
   readonly record: Recorder['record']
   readonly recordEntries: Recorder['recordEntries']
+  readonly adoptions: Adoptions
   /** Is called when a hold ends because it has reached its `rejections` limit. */
   readonly onRelease: (link: LinkId) => void
   /** This callback runs after each step, before the step's effects let anybody else see its result. */

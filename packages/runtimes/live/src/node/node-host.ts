@@ -14,6 +14,7 @@ import {
   reportedRole,
   type NodeState,
 } from '@fourtwelve/vault-node'
+import { createAdoptions } from './adoptions.ts'
 import { createLiveNode } from './live-node.ts'
 import type { LiveNode } from './node-operations.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
@@ -84,6 +85,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     stalls.stop()
   }
   process.on('exit', withdraw)
+  const adoptions = createAdoptions((request) => report({ kind: 'adopt', ...request }))
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
     const crypto = createRealCrypto(own.identity.keys)
@@ -104,6 +106,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       loadedAt,
       record: recorder.record,
       recordEntries: recorder.recordEntries,
+      adoptions,
       onRelease(link) {
         publisher?.publish()
         report({ kind: 'released', link })
@@ -125,6 +128,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   let hooks: StopHooks | null = null
   const stop = async (): Promise<void> => {
     current().stop('the cluster stops')
+    adoptions.finish('the cluster stops')
     withdraw()
     links.leaveAll()
     await Promise.all([storage.close(), hooks?.close()])
@@ -170,6 +174,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       case 'status':
       case 'copy':
         return
+      case 'adopted':
+        return adoptions.finish(command.error)
       case 'history':
         return recorder.send()
       case 'reset':

@@ -13,7 +13,9 @@ import { readJson } from '@fourtwelve/text'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import zlib from 'node:zlib'
-import { clusterOf, type ClusterId, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, type ClusterId, type JsonValue, type NodeId } from '@fourtwelve/protocol'
+import { readSavedKeys, type SavedKeys } from '@fourtwelve/vault-node'
+import { decodeKeys, encodeKeys } from '../machine/real-crypto.ts'
 import { flushDirectory, removeClosed, renameClosed } from '../storage/file-system.ts'
 import type { ClusterIdentity } from './node-setup.ts'
 
@@ -31,7 +33,7 @@ interface ClusterFile extends ClusterNames {
   readonly format: number
   /** The nodes of all clusters, cluster by cluster. */
   readonly nodes: readonly NodeId[]
-  readonly keys: { readonly indexKey: string; readonly sealKey: string; readonly saltKey: string }
+  readonly keys: SavedKeys
   /** The clusters after the first, which share its keys. The field is omitted if there is only one cluster. */
   readonly others?: readonly ClusterNames[]
 }
@@ -80,7 +82,7 @@ export function readClusterDir(folder: string, nodes: readonly NodeId[]): Stored
   if (file.nodes.join() !== nodes.join())
     throw new DataDirError(`${folder} has ${describeNodes(file.nodes, clustersOf(nodes))}`)
   const { cluster, clusterName, keys, dialect, others = [] } = file
-  const own = { indexKey: keys.indexKey, sealKey: bytes(keys.sealKey), saltKey: bytes(keys.saltKey) }
+  const own = decodeKeys(keys)
   return {
     format,
     identities: [{ cluster, clusterName, ...dialectField(dialect) }, ...others].map((names) => ({
@@ -127,14 +129,13 @@ export function writeClusterDir(
   if (first === undefined) throw new Error('a data directory must have a cluster')
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const { cluster, clusterName, keys, dialect } = first
-  const hex = (key: Uint8Array): string => Buffer.from(key).toString('hex')
   const file: ClusterFile = {
     format: FORMAT,
     ...dialectField(dialect),
     cluster,
     clusterName,
     nodes,
-    keys: { indexKey: keys.indexKey, sealKey: hex(keys.sealKey), saltKey: hex(keys.saltKey) },
+    keys: encodeKeys(keys),
     ...(rest.length === 0
       ? {}
       : { others: rest.map((each) => ({ cluster: each.cluster, clusterName: each.clusterName })) }),
@@ -209,14 +210,11 @@ export function clearClusterDir(folder: string, nodes: readonly NodeId[]): void 
 const DISK_FILE = 'data.mdb'
 const NODE_FILES = [DISK_FILE, `${DISK_FILE}-lock`]
 
-const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'))
-
 function clusterIn(file: Readonly<Record<string, unknown>>, format: number): ClusterFile | null {
-  const { nodes, keys, others = [] } = file
+  const { nodes, others = [] } = file
+  const keys = readSavedKeys(file['keys'] as JsonValue | undefined)
   const first = namesIn(file)
-  if (first === null || !isObject(keys) || !isTexts(nodes) || !Array.isArray(others)) return null
-  const { indexKey, sealKey, saltKey } = keys
-  if (!isUuid(indexKey) || !isKey(sealKey) || !isKey(saltKey)) return null
+  if (first === null || keys === null || !isTexts(nodes) || !Array.isArray(others)) return null
   const rest = others.map(namesIn).filter((names) => names !== null)
   if (rest.length < others.length || clustersOf(nodes as readonly NodeId[]) !== 1 + rest.length) return null
   return {
@@ -224,7 +222,7 @@ function clusterIn(file: Readonly<Record<string, unknown>>, format: number): Clu
     ...dialectField(file['dialect']),
     ...first,
     nodes: nodes as readonly NodeId[],
-    keys: { indexKey, sealKey, saltKey },
+    keys,
     others: rest,
   }
 }
@@ -240,7 +238,3 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 const isTexts = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'string')
-const isUuid = (value: unknown): value is string =>
-  typeof value === 'string' && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value)
-/** A key is 32 bytes in hexadecimal. */
-const isKey = (value: unknown): value is string => typeof value === 'string' && /^[0-9a-f]{64}$/.test(value)

@@ -1,14 +1,21 @@
 /** Loads the state of a node from its disk, or initializes both. */
 
 import type { CryptoPort } from '@fourtwelve/protocol'
-import { appliedPosition, bootstrapNode, recoverNode, type NodeOptions, type NodeState } from '@fourtwelve/vault-node'
+import {
+  appliedPosition,
+  bootstrapNode,
+  recoverNode,
+  startSealed,
+  type NodeOptions,
+  type NodeState,
+} from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { randomBytes } from 'node:crypto'
 import { statfsSync } from 'node:fs'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { NodeSetup } from './node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
-import { createRealCrypto } from '../machine/real-crypto.ts'
+import { createRealCrypto, encodeKeys } from '../machine/real-crypto.ts'
 import { unpackRow } from '../storage/rows.ts'
 import type { Clock } from '../machine/wall-clock.ts'
 
@@ -40,6 +47,7 @@ export async function loadNode(
     electionSeed: randomBytes(4).readUInt32BE(),
     cluster: identity.cluster,
     clusterName: identity.clusterName,
+    keys: encodeKeys(identity.keys),
     catalog: CATALOG,
   }
   const loaded = storage.load()
@@ -57,6 +65,7 @@ export async function loadNode(
   }
   if (bootstrapRow === null) throw new Error(`${id} has an empty disk: start it with a bootstrap row`)
   const state = bootstrapNode(options, unpackRow(bootstrapRow), clock(), crypto)
+  if (active === null) startSealed(state)
   await storage.install(appliedPosition(state.raft.log), state.store.entries())
   return { state, isRecovered: false }
 }

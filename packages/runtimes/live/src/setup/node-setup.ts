@@ -13,8 +13,8 @@ export interface NodeSetup {
   /** The nodes of this node's own cluster. */
   readonly nodes: readonly NodeId[]
   readonly others: readonly OtherCluster[]
-  /** The active node of a new cluster. */
-  readonly active: NodeId
+  /** The active node of a new cluster, or null if all of its nodes start sealed. */
+  readonly active: NodeId | null
   /** The first id that the node assigns to requests that have none. Every node has its own range. */
   readonly firstRequest: number
   readonly term: Term

@@ -7,6 +7,7 @@ import { realTime } from '../machine/real-time.ts'
 import { removeDeadline } from '../machine/running-time.ts'
 import { markStopped } from '../machine/shared-state.ts'
 import type { LagNote } from '../node/lag-notes.ts'
+import { claimRequest, type Adoption } from '../node/adoptions.ts'
 import type { LiveStatus, NodeCommand, NodeReport } from '../node/node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { returnThread, takeThread } from './spare-threads.ts'
@@ -44,6 +45,7 @@ export async function startNodeThread(
   data: NodeThreadData,
   observe: (records: readonly HistoryRecord[], isCut: boolean) => void,
   onRelease: (link: LinkId) => void,
+  onAdopt: (adoption: Adoption) => Promise<void>,
   onExit: (reason: string) => void,
   onLagNote?: (note: LagNote) => void,
 ): Promise<NodeThread> {
@@ -93,6 +95,8 @@ export async function startNodeThread(
           return onRelease(report.link)
         case 'lag-note':
           return onLagNote?.(report.note)
+        case 'adopt':
+          return claimRequest(report.claim) ? void adopt(report.adoption) : undefined
         case 'done':
           pending.get(report.order)?.resolve(report.status)
           return void pending.delete(report.order)
@@ -118,6 +122,15 @@ export async function startNodeThread(
       pending.set(order, { resolve, reject })
       worker.postMessage({ order, what: command }, [...transfer])
     })
+
+  async function adopt(adoption: Adoption): Promise<void> {
+    const error = await onAdopt(adoption).then(
+      () => null,
+      (cause: unknown) => (cause instanceof Error ? cause.message : String(cause)),
+    )
+    // If the node has exited meanwhile, its client has lost the connection, and waits for nothing.
+    await send({ kind: 'adopted', error }).catch(() => undefined)
+  }
 
   async function kill(): Promise<void> {
     isKilled = true

@@ -69,6 +69,7 @@ export interface RealCluster extends AsyncDisposable {
   /** All nodes, each with the root token. The first is active at the start. */
   readonly nodes: readonly RealNode[]
   readonly addresses: readonly string[]
+  readonly unsealKey: string
   readonly active: RealNode
   /** The first standby. Throws if there is none. */
   readonly standby: RealNode
@@ -110,6 +111,7 @@ export async function startRealCluster(binary: string, options: RealClusterOptio
     return {
       nodes,
       addresses: nodes.map(({ address }) => address),
+      unsealKey: key,
       active,
       get standby() {
         return node(1)

@@ -212,6 +212,17 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   }
 
   let queue: Promise<unknown> = Promise.resolve()
+  cluster.watchAdoptions((adoption) => {
+    const adopted = queue.then(async () => {
+      await endFaults()
+      await cluster.adopt(adoption)
+      // The new keys cannot open the tokens and logins of the backup.
+      backup = null
+      history.begin(cluster)
+    })
+    queue = adopted.catch(() => undefined)
+    return adopted
+  })
   return {
     nodes: cluster.nodes,
     clock: cluster.clock,

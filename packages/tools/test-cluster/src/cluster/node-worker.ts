@@ -12,7 +12,7 @@ import type { DiskOrder, NodeThreadData } from '@fourtwelve/live'
 import { toReply } from '@fourtwelve/live/borrowed-thread'
 import { hostNode, initDisks, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
-import { callRecord, replyDraft, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import { callRecord, replyDraft, WARNING_HEADER, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
 import { openTokenLog } from './token-log.ts'
 
 /** What the thread needs in addition to the setup of the node. */
@@ -87,13 +87,23 @@ type Serve = (request: VaultRequest, done: (result: SendResult) => void, subscri
 
 const REAL_SERVER_HINT = 'grade --real-server PATH tests a client against your own vault or bao instead'
 
-/** Logs what is not simulated, once for each kind, because clients may take the errors for Vault's. */
+/** The `vault` command does not show the warning of a response to this path. */
+const FORCED_RESTORE_PATH = 'sys/storage/raft/snapshot-force'
+
+/**
+ * Logs the warning of a forced restore. Also logs what is not simulated, once for each kind, because clients may take
+ * the errors for Vault's.
+ */
 function withLog(node: NodeId, serve: Serve): Serve {
   const logged = new Set<string>()
   return (request, done, subscriber) =>
     serve(
       request,
       (result) => {
+        if (request.path === FORCED_RESTORE_PATH && result.kind === 'reply') {
+          const warning = result.value.reply.headers?.[WARNING_HEADER]
+          if (warning !== undefined) process.stderr.write(`fourtwelve: ${node}: warning: ${warning}\n`)
+        }
         const name = result.kind === 'reply' ? result.value.served.unsupported : undefined
         if (name !== undefined && !logged.has(name)) {
           logged.add(name)

@@ -23,6 +23,7 @@ import { createEchoState, type EchoState } from '../messages/gauges.ts'
 import type { Mount } from '../mounts/mount.ts'
 import type { Namespace } from '../namespaces/namespace.ts'
 import { createAclCache, type AclCache } from '../policy/acl-cache.ts'
+import type { SavedKeys } from '../records/cluster-keys.ts'
 import type { TokenCache } from '../records/consistent-token.ts'
 import type { GroupIndex } from '../records/group.ts'
 import type { LoginFailures } from '../records/locked-user.ts'
@@ -50,6 +51,7 @@ export class NodeState {
   readonly id: NodeId
   readonly cluster: ClusterId
   readonly clusterName: string
+  readonly keys: SavedKeys | null
   readonly config: ServerConfig
   readonly catalog: Catalog
   /** The other clusters in this cluster's performance replication. */
@@ -73,6 +75,8 @@ export class NodeState {
    */
   isLocalIndexUnknown = false
   condition: NodeCondition = 'normal'
+  /** Whether the node has started sealed in a cluster without a leader, and has not been unsealed since. */
+  awaitsFirstUnseal = false
   /** How far this node's clock is ahead of its monotonic time. */
   clockSkew: Micros = micros(0)
   readonly waiting: Waiting = createWaiting()
@@ -111,6 +115,7 @@ export class NodeState {
     this.id = id
     this.cluster = cluster
     this.clusterName = clusterName
+    this.keys = options.keys ?? null
     this.config = config
     this.catalog = options.catalog
     this.others = options.others ?? []
@@ -187,6 +192,11 @@ export interface NodeOptions {
   readonly id: NodeId
   readonly cluster: ClusterId
   readonly clusterName: string
+  /**
+   * The keys behind the node's `CryptoPort`, which snapshots then hold. A runtime that passes them must perform the
+   * effect `adopt`.
+   */
+  readonly keys?: SavedKeys
   readonly nodes: readonly NodeId[]
   /** Who is active at the start; null for none. */
   readonly active: NodeId | null

@@ -17,6 +17,7 @@ import { propose, type KeyChange, type RaftEffect, type RaftTurn } from '@fourtw
 import type { EventMessage, SubscriberNotice } from '../messages/event-notification.ts'
 import type { CallMessage, ReplicationMessage } from '../messages/peer-message.ts'
 import { NO_REQUEST, type RequestId } from '../messages/resolved-request.ts'
+import type { ForeignCluster } from '../records/cluster-keys.ts'
 import { isSecondary, scopeOfChange } from '../records/replication-role.ts'
 import { LEADER_KEY } from '../storage/keys.ts'
 import { noteChange } from './accessed-keys.ts'
@@ -40,6 +41,11 @@ export type Effect =
       readonly startsAt: WalIndex | null
       readonly commits: readonly { readonly through: WalIndex; readonly at: Micros }[]
     }
+  /**
+   * If the reply to this request is a success, hold it back, and first replace the identity, keys and data of all nodes
+   * in one step. The nodes then start sealed.
+   */
+  | { readonly kind: 'adopt'; readonly id: RequestId; readonly foreign: ForeignCluster }
   /** Append a line to an audit log. `file` may be `stdout` or `discard`; `mode` is for a new file. */
   | { readonly kind: 'audit'; readonly file: string; readonly mode: number; readonly line: string }
   /** Send the event `timer` at this time, once. Replaces the last `wake`. */

@@ -76,7 +76,7 @@ export const CANARY_KEY = 'core/replication/canary'
 export const GENERATION_KEY = 'core/sscGenCounter'
 
 /** The prefix of a cluster's own state in performance replication. See `records/replication-role.ts`. */
-const REPLICATION_PREFIX = 'core/performance-replication/'
+export const REPLICATION_PREFIX = 'core/performance-replication/'
 export const REPLICATION_ROLE_KEY: string = `${REPLICATION_PREFIX}role`
 /** The term in which the log of this cluster was renumbered; absent for its first log. */
 export const LOG_START_KEY: string = `${REPLICATION_PREFIX}log-start`

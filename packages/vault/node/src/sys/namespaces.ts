@@ -98,7 +98,7 @@ function create(context: RequestContext, path: string): Outcome {
   if ('error' in metadata) return errorOutcome(400, metadata.error)
   const customMetadata = metadata.value
   const existing = namespaceAt(node, path)
-  if (existing !== undefined) return store(context, { ...existing, customMetadata: Object.fromEntries(customMetadata) })
+  if (existing !== undefined) return store(context, { ...existing, customMetadata })
   const conflict = allMounts(node).find((mount) => path.startsWith(mount.path) || mount.path.startsWith(path))
   if (conflict !== undefined) return errorOutcome(400, `new namespace conflicts with existing mount: ${conflict.path}`)
   const namespace: Namespace = { id: newId(context), path, customMetadata }
@@ -133,7 +133,7 @@ function patch(context: RequestContext, path: string): Outcome {
     else if (typeof value === 'string') customMetadata.set(key, value)
     else return errorOutcome(400, 'custom_metadata values must be strings')
   }
-  return store(context, { ...existing, customMetadata })
+  return store(context, { ...existing, customMetadata: Object.fromEntries(customMetadata) })
 }
 
 function store(context: RequestContext, namespace: Namespace): Outcome {

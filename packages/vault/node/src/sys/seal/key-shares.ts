@@ -10,7 +10,7 @@ import { SEAL_KEY } from '../../storage/keys.ts'
 import type { Store } from '../../storage/store.ts'
 
 /** A new cluster has a single key share, as in dev mode. */
-const FIRST_SEAL: SealConfig = { shares: 1, threshold: 1, nonce: '' }
+export const FIRST_SEAL: SealConfig = { shares: 1, threshold: 1, nonce: '' }
 
 export const sealOf = ({ store }: { readonly store: Store }): SealConfig =>
   store.get<SealConfig>(SEAL_KEY) ?? FIRST_SEAL

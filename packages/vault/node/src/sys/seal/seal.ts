@@ -6,6 +6,7 @@
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
+import { campaignAtOnce } from '@fourtwelve/raft'
 import { errorList } from '@fourtwelve/vault-sdk/formats'
 import {
   errorOutcome,
@@ -124,6 +125,13 @@ function seal({ turn, request, data }: RequestContext): Outcome {
   return { kind: 'done' }
 }
 
+/** Seals a node of a new cluster that has no leader. The first node that is unsealed becomes active. */
+export function startSealed(node: NodeState): void {
+  node.condition = 'sealed'
+  node.awaitsFirstUnseal = true
+  node.raft.canCampaign = false
+}
+
 const MISSING_KEY = "'key' must be specified in request body as JSON, or 'reset' set to true"
 
 function unseal({ turn, data }: RequestContext): Outcome {
@@ -146,6 +154,8 @@ function unseal({ turn, data }: RequestContext): Outcome {
     node.condition = 'normal'
     node.keyOperations = createKeyOperations()
     raft.canCampaign = true
+    if (node.awaitsFirstUnseal) campaignAtOnce(turn)
+    node.awaitsFirstUnseal = false
   }
   return sealStatus(node)
 }

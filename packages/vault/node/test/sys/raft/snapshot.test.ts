@@ -1,5 +1,6 @@
 import type { JsonObject, VaultReply } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
+import { firstUnsealKey } from '../../../dist/sys/seal/key-shares.js'
 import { NodeGroup, withConfig } from '../../node-group.ts'
 import { oneNode, type OneNode } from '../../one-node.ts'
 import { makeToken, writesOf } from '../../reply-parts.ts'
@@ -55,6 +56,57 @@ describe('a snapshot', () => {
       status: 400,
       body: { errors: ['raft storage is not in use'] },
     })
+  })
+})
+
+describe('a snapshot with keys', () => {
+  const KEYS = { indexKey: '0f8fad5b-d9cb-469f-a165-70867728950e', sealKey: 'a'.repeat(64), saltKey: 'b'.repeat(64) }
+  function nodeWith(fields: object, rootToken: string | null = null): OneNode {
+    const node = oneNode(undefined, rootToken)
+    Object.assign(node.state, fields)
+    return node
+  }
+
+  it('has format 3, and its digest covers the keys', () => {
+    const node = nodeWith({ keys: KEYS })
+    const snapshot = save(node)
+    expect(snapshot).toMatchObject({ format: 3, identity: { cluster: 'test-cluster', keys: KEYS } })
+    const identity = { ...(snapshot['identity'] as JsonObject), keys: { ...KEYS, sealKey: 'c'.repeat(64) } }
+    expect(restore(node, { ...snapshot, identity }, '-force').body).toMatchObject({
+      errors: [expect.stringContaining('does not match its digest')],
+    })
+    expect(restore(node, { ...snapshot, format: 4 }).body).toMatchObject({
+      errors: [expect.stringContaining('has format 4, and this version restores 1 to 3')],
+    })
+  })
+
+  it('is not foreign after a rekey, so a forced restore is one entry of the log', () => {
+    const node = nodeWith({ keys: KEYS })
+    const snapshot = save(node)
+    const { nonce = '' } = node.ask('PUT', 'sys/rekey/init', { secret_shares: 3, secret_threshold: 2 }).body ?? {}
+    expect(node.ask('PUT', 'sys/rekey/update', { key: firstUnsealKey(node.crypto), nonce }).status).toBe(200)
+    expect(restore(node, snapshot).status).toBe(400)
+    expect(writesOf(node, () => expect(restore(node, snapshot, '-force').status).toBe(204))).toBe(1)
+    expect(node.ask('GET', 'sys/seal-status').body).toMatchObject({ sealed: false, n: 1 })
+  })
+
+  it('leaves the root tokens and the seal to a node that cannot adopt the keys, and warns', () => {
+    const source = nodeWith({ keys: KEYS, cluster: 'other-cluster' }, 'other-root')
+    source.ask('PUT', 'secret/data/a', { data: { x: 1 } })
+    const node = oneNode(undefined, 'own-root')
+    const child = makeToken(node, { policies: ['root'], ttl: '1h' })
+    const plain = makeToken(node, { policies: ['default'] })
+    const { nonce = '' } = node.ask('PUT', 'sys/rekey/init', { secret_shares: 3, secret_threshold: 2 }).body ?? {}
+    node.ask('PUT', 'sys/rekey/update', { key: firstUnsealKey(node.crypto), nonce })
+    expect(restore(node, save(source), '-force')).toMatchObject({
+      status: 204,
+      headers: { 'X-Fourtwelve-Warning': expect.stringMatching(/a simulation cannot adopt.*logins are lost/) },
+    })
+    expect(node.ask('GET', 'sys/seal-status').body).toMatchObject({ sealed: false, n: 3 })
+    expect(node.ask('GET', 'secret/data/a', undefined, child).body).toMatchObject({ data: { data: { x: 1 } } })
+    expect(node.ask('GET', 'auth/token/lookup-self', undefined, plain).status).toBe(403)
+    expect(node.ask('POST', 'auth/token/revoke-self').status).toBe(204)
+    expect(node.ask('GET', 'auth/token/lookup-self', undefined, child).status).toBe(403)
   })
 })
 
