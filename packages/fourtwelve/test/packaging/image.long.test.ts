@@ -139,7 +139,8 @@ describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
     // The load balancer takes turns among three nodes, so each check runs three times.
     const check = (line: string) => run(`${PODMAN} exec ${id} sh -c ${shellQuote(`${line} && ${line} && ${line}`)}`)
     for (const line of checks(8200)) expect(await check(line), line).toMatchObject({ code: 0 })
-    for (const line of checks(8201)) expect(await check(line), line).toMatchObject({ code: 1 })
+    // The cluster listens on the ports from 8200 upward.
+    for (const line of checks(8199)) expect(await check(line), line).toMatchObject({ code: 1 })
     expect(await podman(`exec ${id} bao status`)).toMatch(/^Sealed +false$/m)
     const other = await run(`${RUN} --rm ${IMAGE} bao kv get secret/app`)
     expect(other).toEqual({ code: 127, out: expect.stringContaining("not OpenBao's CLI") })
