@@ -26,6 +26,7 @@ interface IdleDeps {
   readonly listNodes: () => readonly SimulatedNode[]
   /** Returns whether a client waits for a response, or a fault is in effect. */
   readonly isDisturbed: () => boolean
+  readonly onSkippedCanaries: () => void
 }
 
 /** A random delay is assumed to stay below this quantile of its distribution. */
@@ -42,7 +43,10 @@ const findLongest = (delay: Distribution): number => Math.ceil(quantileOf(delay)
 const onNodeClock = (time: number): Micros => micros(RUN_START + time)
 const onKernelClock = (time: Micros | null): number => (time === null ? Infinity : time - RUN_START)
 
-export function createIdleCluster(options: SimulationOptions, { listNodes, isDisturbed }: IdleDeps): IdleCluster {
+export function createIdleCluster(
+  options: SimulationOptions,
+  { listNodes, isDisturbed, onSkippedCanaries }: IdleDeps,
+): IdleCluster {
   const interval = heartbeatInterval({ electionTimeout: options.config.election_timeout })
   let longest: { readonly heartbeat: number; readonly canary: number } | undefined
 
@@ -83,7 +87,7 @@ export function createIdleCluster(options: SimulationOptions, { listNodes, isDis
         ),
       )
       const states = nodes.map(({ state }) => state)
-      for (const state of states) skipCanaries(state, onNodeClock(writtenAt))
+      for (const state of states) if (skipCanaries(state, onNodeClock(writtenAt))) onSkippedCanaries()
       skipPolls(states, onNodeClock(writtenAt))
     },
     skipHeartbeats(now, nextApply, end) {

@@ -42,6 +42,7 @@ import { EVENT_KINDS, NO_NODE } from './event-heap.ts'
 import { createClientRequests } from './client-requests.ts'
 import { createCommittedReader, type CommittedReader } from './committed-reader.ts'
 import { createClusters, type BootstrapCache, type InitialCluster } from './create-clusters.ts'
+import { watchUnwrittenIndexes } from './unwritten-indexes.ts'
 import type { GateTimer } from './gate-timer.ts'
 import { createIdleCluster } from './idle-cluster.ts'
 import { createKernel } from './kernel.ts'
@@ -70,10 +71,13 @@ export interface Simulation extends Cluster {
 
 export function createSimulation(options: SimulationOptions, cache?: BootstrapCache): Simulation {
   const { seed, config, observe } = options
+  const unwritten = watchUnwrittenIndexes(() => [...nodes.values()].map(({ state }) => state), options.onUncertainIndex)
   const idle = createIdleCluster(options, {
     listNodes: () => [...nodes.values()],
     // A changed lag is no obstacle, because the link's gate then acts as if it had been configured.
-    isDisturbed: () => requests.hasPending() || faults.all().some(({ kind }) => kind !== 'lag'),
+    isDisturbed: () =>
+      requests.hasPending() || faults.all().some(({ kind }) => kind !== 'lag') || unwritten.isCatchingUp(),
+    onSkippedCanaries: unwritten.noteSkippedCanaries,
   })
   const kernel = createKernel(options.skipsIdleTime === false ? null : idle)
   const random = createRandomStreams(seed)
@@ -123,6 +127,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
   /** Starts every node of a cluster with the same log. The first is active. */
   function begin(cluster: InitialCluster, entries: readonly WalEntry[], firstTerm: Term, now: Micros): void {
     const { first, nodes: members } = cluster
+    unwritten.noteReplacedLog(first)
     for (const id of members) recorder.commits.delete(id)
     recorder.written(first, entries)
     recorder.committed(first, entries.at(-1)?.index ?? NO_INDEX)
@@ -160,6 +165,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       send: (to, message) => links.send(id, to, message),
       reply(request, value) {
         requests.end(request, { kind: 'reply', value })
+        unwritten.checkReply(value)
         if (isOwnRejection(value)) countRejection(node)
       },
       rejectRequest: (request) => requests.end(request, { kind: 'lost', reason: `${id} is overloaded` }),

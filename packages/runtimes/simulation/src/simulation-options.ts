@@ -23,6 +23,8 @@ export interface SimulationOptions {
   readonly serviceTime: ServiceTimes
   /** Whether the simulation skips the heartbeats, echoes and canaries of an idle cluster. Default: true. */
   readonly skipsIdleTime?: boolean | undefined
+  /** Is called once if the duration of a 412 depends on canaries that were skipped. */
+  readonly onUncertainIndex?: (() => void) | undefined
   /** Requests that create the initial state: policies, users, secrets. */
   readonly given: readonly VaultRequest[]
   /** The root token to use, or null to generate a random one. */

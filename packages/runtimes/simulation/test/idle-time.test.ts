@@ -80,3 +80,23 @@ test.each([
   expect(skipping.responses[0]?.status).toBeLessThan(300)
   expect(skipping.responses).toEqual(full.responses)
 })
+
+const WRITE = { node: 'n0', put: 'secret/data/app', body: { data: { a: 'b' } }, save: { written: 'index' } }
+const READ = { node: 'n0', get: 'secret/data/app', index: 'written' }
+
+test('after a promotion, canaries end the 412 for an index of the former log, and then are skipped', () => {
+  const steps = [{ wait: '50s' }, WRITE, { wait: '50s' }, WRITE, { promote: true }, { wait: '100h' }, READ]
+  const { responses, warnings, events } = runFile({ server: CANARY, steps }, true)
+  expect([responses.at(-1)?.status, warnings]).toEqual([200, 0])
+  expect(events).toBeLessThan(50_000)
+})
+
+test('a 412 whose duration depends on skipped canaries gets one warning, and a 412 due to lag gets none', () => {
+  const promoted = [{ wait: '1h' }, WRITE, { promote: true }, { wait: '1s' }, READ, READ]
+  const lagging = [{ wait: '1h' }, CREATE, LOOK_UP]
+  const runs = [promoted, lagging].map((steps) => runFile({ lag: '1s', server: CANARY, steps }, true))
+  expect(runs.map(({ responses, warnings }) => [responses.at(-1)?.status, warnings])).toEqual([
+    [412, 1],
+    [412, 0],
+  ])
+})

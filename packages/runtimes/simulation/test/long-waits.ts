@@ -18,6 +18,7 @@ export function runFile(file: Partial<ScenarioFile>, skipsIdleTime: boolean, unt
   const checker = createHistoryChecker()
   const history: HistoryRecord[] = []
   const responses: VaultReply[] = []
+  let warnings = 0
   const simulation = createSimulation({
     ...scenario,
     scenario: scenario.name,
@@ -27,6 +28,7 @@ export function runFile(file: Partial<ScenarioFile>, skipsIdleTime: boolean, unt
     rootToken: null,
     crypto: (random) => createFakeCrypto('for tests', random),
     skipsIdleTime,
+    onUncertainIndex: () => (warnings += 1),
     observe(record) {
       history.push(record)
       checker.observe(record)
@@ -42,7 +44,7 @@ export function runFile(file: Partial<ScenarioFile>, skipsIdleTime: boolean, unt
   prepared.start({ ...simulation, send }, () => (hasEnded = true))
   simulation.run(until, () => hasEnded)
   const violated = checker.verdicts().filter(({ verdict }) => verdict === 'violated')
-  return { history, responses, violated, events: simulation.events(), fingerprint: simulation.fingerprint() }
+  return { history, responses, violated, warnings, events: simulation.events(), fingerprint: simulation.fingerprint() }
 }
 
 /** Returns the first of the fuzzer's scripts from this seed on that has this many clusters. */

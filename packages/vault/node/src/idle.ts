@@ -62,10 +62,17 @@ export function skipEchoes(node: NodeState, until: Micros): Micros | null {
   return node.echo.dueAt
 }
 
-/** Makes an idle active node skip its canaries, except for the last one that is due by `until`. */
-export function skipCanaries(node: NodeState, until: Micros): void {
-  if (node.role === 'active' && nextEcho(node) !== null)
-    node.echo.dueAt = findLastDue(node.echo.dueAt, canaryInterval(node), until)
+export const writesCanaries = (node: NodeState): boolean => node.role === 'active' && nextEcho(node) !== null
+
+/**
+ * Makes an idle active node skip its canaries, except for the last one that is due by `until`. Returns whether it has
+ * skipped any.
+ */
+export function skipCanaries(node: NodeState, until: Micros): boolean {
+  if (!writesCanaries(node)) return false
+  const next = node.echo.dueAt
+  node.echo.dueAt = findLastDue(next, canaryInterval(node), until)
+  return node.echo.dueAt > next
 }
 
 /**

@@ -25,7 +25,7 @@ export {
   type PrimarySource,
 } from './bootstrap.ts'
 export type { NodeEvent } from './event.ts'
-export { areIdle, skipCanaries, skipEchoes, skipPolls } from './idle.ts'
+export { areIdle, skipCanaries, skipEchoes, skipPolls, writesCanaries } from './idle.ts'
 export { isPermitted } from './is-permitted.ts'
 export { judgeDenial, type Denial, type DenialCause } from './judge-denial.ts'
 export { convertLegacyState } from './legacy-state.ts'

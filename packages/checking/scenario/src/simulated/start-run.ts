@@ -5,6 +5,7 @@ import {
   createFakeCrypto,
   createRandomStreams,
   createSimulation,
+  describeUncertainIndex,
   type BootstrapCache,
   type RandomStream,
   type Simulation,
@@ -58,7 +59,8 @@ export function startRun(
     prepared.observe(record)
     observe?.(record)
   })
-  const simulation = createSimulation(options, bootstrapCache)
+  const onUncertainIndex = (): void => warn?.(`warning: ${describeUncertainIndex('--set skip_idle_time=false')}`)
+  const simulation = createSimulation({ ...options, onUncertainIndex }, bootstrapCache)
   for (const warning of checkGivenReplies(givenRequests(scenario.given), simulation.given, explainJwtDate))
     warn?.(warning)
   let ended: ScenarioRun | null = null

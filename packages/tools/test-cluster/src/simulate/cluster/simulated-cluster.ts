@@ -17,6 +17,7 @@ import {
   createFakeCrypto,
   createRandomStreams,
   createSimulation,
+  describeUncertainIndex,
   type BootstrapCache,
   type Simulation,
   type SimulationOptions,
@@ -26,6 +27,7 @@ import { HISTORY_RECORDS_MAX } from '../../cluster/live-history.ts'
 import { warn } from '../../fixture/read-cluster-options.ts'
 import type { TestedControl } from '../../fixture/test-control.ts'
 import { DOMAIN } from '../process/sockets.ts'
+import { runOutside } from '../process/scope.ts'
 import type { Settings } from '../options/read-options.ts'
 
 export interface ClusterOfRun {
@@ -50,6 +52,13 @@ const BOOTSTRAPS: BootstrapCache = new Map()
 
 /** The `given` data whose warnings were printed last, so that the many runs of a property test print them only once. */
 let warned: Settings['given'] | null = null
+let hasWarnedOfIndex = false
+
+/** Warns only once, because a property test would repeat the warning in each run. */
+function warnOfUncertainIndex(): void {
+  if (!hasWarnedOfIndex) runOutside(() => warn(`simulate: ${describeUncertainIndex('skipIdleTime: false')}`))
+  hasWarnedOfIndex = true
+}
 
 /**
  * Creates a simulated cluster and writes the `given` data to it. Throws GivenError if the cluster rejects that data.
@@ -72,6 +81,7 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
     flush: constant(100),
     serviceTime: { read: NO_TIME, write: NO_TIME, login: NO_TIME },
     skipsIdleTime: settings.skipsIdleTime,
+    onUncertainIndex: warnOfUncertainIndex,
     given,
     rootToken,
     crypto: (random) => createFakeCrypto(key, random),
