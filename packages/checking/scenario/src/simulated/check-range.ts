@@ -2,11 +2,13 @@
  * Repeats a passing run at constant lags from all over its range, and judges the thresholds that a single job can
  * violate.
  *
- * Invariant: a trial that is stopped early is the beginning of the whole run at its lags, and no later job can undo the
- * violation of such a threshold. `run` with the trial's lags and seed therefore shows the same violation.
+ * Invariants:
+ * - A trial counts as passed only if its jobs have ended.
+ * - A failure comes from a trial with all jobs, or from its beginning, and no later job can undo the violation of such a
+ *   threshold. `run` with the trial's lags and seed therefore shows the same violation.
  */
 
-import { micros } from '@fourtwelve/protocol'
+import { micros, sum } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
 import type { FinishedJob } from '../evaluate/jobs.ts'
 import { isAbsolute, isWithinLimit, type Threshold } from '../model/metric-expression.ts'
@@ -21,9 +23,13 @@ import { startRun } from './start-run.ts'
  * events. Trials record no history and check no invariant, so the whole command takes about twice as long. The limits
  * are not times, so that every machine gets the same verdict.
  */
-const EVENTS_FACTORS = { highest: 1.5, others: 0.3 }
+const EVENTS_FACTORS = { highest: 1.5, others: 0.7 }
 /** Each limit has this many further events, which cost a small scenario less time than the start of the process. */
-const SPARE_EVENTS = 3_000
+const SPARE_EVENTS = 20_000
+/** The trials after the first share this part of each client's jobs. */
+const JOBS_SHARE = 0.3
+/** Each of those trials gives a client at least this many jobs, so that they take several routes. */
+const CLIENT_JOBS_MIN = 4
 /** A scenario with few jobs gets further seeds, because none of its jobs may take the route that fails. */
 const JOBS_MIN = 100
 const SEEDS_MAX = 20
@@ -34,20 +40,25 @@ export function checkRange(scenario: Scenario, firstEvents: number, open: RangeC
   if (thresholds.length === 0) return open
   const subject: Subject = { scenario, thresholds, bootstrapCache: new Map() }
   const [highest, ...others] = listLagTrials(scenario)
-  const first = simulateTrial(subject, highest, EVENTS_FACTORS.highest * firstEvents + SPARE_EVENTS)
+  const eventsMax = EVENTS_FACTORS.highest * firstEvents + SPARE_EVENTS
+  const first = simulateTrial(subject, highest, eventsMax)
   if (first.failure !== null) return { ...open, failure: first.failure }
   if (!first.isComplete) return open
-  const seeds = Math.min(SEEDS_MAX, Math.ceil(JOBS_MIN / Math.max(1, first.jobs)))
+  const seeds = Math.min(SEEDS_MAX, Math.ceil(JOBS_MIN / Math.max(1, sum([...first.jobs.values()]))))
   const reseeded = Array.from({ length: seeds - 1 }, (_, nth) => ({
     ...highest,
     seed: (scenario.seed % (Number.MAX_SAFE_INTEGER - SEEDS_MAX)) + nth + 1,
   }))
   const rest = [...others, ...reseeded]
   let left = EVENTS_FACTORS.others * firstEvents + SPARE_EVENTS
-  for (const [at, trial] of rest.entries()) {
-    const { failure, events } = simulateTrial(subject, trial, left / (rest.length - at))
+  const limitJobs = (jobs: number): number =>
+    Math.min(jobs, Math.max(CLIENT_JOBS_MIN, Math.ceil((jobs * JOBS_SHARE) / rest.length)))
+  const jobsMax = new Map([...first.jobs].map(([client, jobs]) => [client, limitJobs(jobs)]))
+  for (const trial of rest) {
+    const { failure, isComplete, events } = simulateTrial(subject, trial, left, jobsMax)
+    if (failure !== null) return { ...open, failure: simulateTrial(subject, trial, eventsMax).failure }
+    if (!isComplete) return open
     left -= events
-    if (failure !== null) return { ...open, failure }
   }
   return {
     ...open,
@@ -64,26 +75,37 @@ interface Subject {
 
 interface TrialResult {
   readonly failure: RangeFailure | null
-  /** Whether the run has reached its end, and needed nothing that is not simulated. */
+  /** Whether the jobs have ended, and needed nothing that is not simulated. */
   readonly isComplete: boolean
   readonly events: number
-  readonly jobs: number
+  /** The number of jobs that each client has ended. */
+  readonly jobs: ReadonlyMap<string, number>
 }
 
+/** With `jobsMax`, each client runs only its first jobs, and the trial stops when they have ended. */
 function simulateTrial(
   { scenario, thresholds, bootstrapCache }: Subject,
   trial: LagTrial,
   events: number,
+  jobsMax?: ReadonlyMap<string, number>,
 ): TrialResult {
+  const jobs = new Map<string, number>()
+  let hasAllJobs = false
   const wrongJobs = new Map<string, RangeFailure['job']>()
   const onJob = ({ client, outcome }: FinishedJob): void => {
     if (outcome !== 'right' && !wrongJobs.has(client)) wrongJobs.set(client, { client, outcome })
+    jobs.set(client, (jobs.get(client) ?? 0) + 1)
+    hasAllJobs = jobsMax !== undefined && [...jobsMax].every(([name, max]) => (jobs.get(name) ?? 0) >= max)
   }
+  const clients = scenario.clients.map((client) => ({
+    ...client,
+    flowsMax: jobsMax?.get(client.name) ?? client.flowsMax,
+  }))
   const started = startRun(
-    { ...applyTrial(scenario, trial), crypto: 'fake' },
+    { ...applyTrial(scenario, trial), clients, crypto: 'fake' },
     { onJob, isLean: true, bootstrapCache, realCrypto: null },
   )
-  const { measurements, hasEnded } = started.runAtMost(events)
+  const { measurements, hasEnded } = started.runAtMost(events, () => hasAllJobs)
   const isSimulated = measurements.unsupported().length === 0
   // Each client is judged by itself, because the figures of the whole run include the requests of steps.
   const violates = (client: ClientLoad, { metric, aggregate, comparator, limit }: Threshold): boolean =>
@@ -95,8 +117,8 @@ function simulateTrial(
   )
   return {
     failure: isSimulated && missed.length > 0 ? { trial, thresholds: missed, job } : null,
-    isComplete: isSimulated && hasEnded,
+    isComplete: isSimulated && (hasEnded || hasAllJobs),
     events: started.simulation.events(),
-    jobs: measurements.counts().jobs,
+    jobs,
   }
 }

@@ -43,8 +43,8 @@ export interface StartedRun {
   readonly simulation: Simulation
   /** Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. */
   runToEnd(max: Micros): ScenarioRun | null
-  /** Runs the scenario to its end, but for at most this many events. Returns what was measured until then. */
-  runAtMost(events: number): { readonly measurements: Measurements; readonly hasEnded: boolean }
+  /** Runs at most this many events, or until the scenario ends or `stop` returns true. Returns what was measured. */
+  runAtMost(events: number, stop: () => boolean): { readonly measurements: Measurements; readonly hasEnded: boolean }
 }
 
 const PROGRESS_EVENTS = 4_096
@@ -76,8 +76,8 @@ export function startRun(
       })
       return ended
     },
-    runAtMost(events) {
-      simulation.run(WORKLOAD_MAX, () => ended !== null || simulation.events() >= events)
+    runAtMost(events, stop) {
+      simulation.run(WORKLOAD_MAX, () => ended !== null || stop() || simulation.events() >= events)
       return { measurements, hasEnded: ended !== null }
     },
   }

@@ -39,6 +39,23 @@ test.each([
   expect(result).toMatchObject({ code: 0, err: '', lag_range: { checked_up_to_ms: highest, warning: null } })
 })
 
+test.each([
+  ['800ms', 3],
+  ['1100ms', 0],
+])('many jobs that pause for %s are checked at unequal lags to their end', async (pause, code) => {
+  const text = `topology: { standbys: 2 }
+lag: 0ms..1s
+duration: 3s
+clients:
+  - name: ci
+    arrival: { rate: 50/s }
+    flow:
+      - { post: "secret/data/\${session}", body: { data: { a: b } }, node: n1 }
+      - { get: "secret/data/\${session}", node: n2, pause: ${pause} }
+${NO_WRONG_JOBS}`
+  expect(await runJson(text)).toMatchObject({ code, counters: { wrong_jobs: 0 }, lag_range: { warning: null } })
+})
+
 test('steps and must-happen conditions are not judged at other lags', async () => {
   const text = `${writeRotation(LUCKY).replace('330ms', '500ms')}
 steps:
