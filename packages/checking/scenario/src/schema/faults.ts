@@ -28,7 +28,7 @@ import { lagModel } from './lag.ts'
 import type { SchemaContext } from './context.ts'
 import { addIssue, isMapping, jsonValue, strictObject } from './strict-object.ts'
 import { linkTarget, nodeTarget } from './targets.ts'
-import { parseWith, union, unionByTag, type UnionError } from './union.ts'
+import { parseWith, union, unionByTag, type UnionError, unionMembers } from './union.ts'
 
 export interface FaultFields {
   readonly name: FaultName
@@ -249,7 +249,8 @@ export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string,
 /** Returns the schema `others` of a step, extended by steps such as `crash: n1`. */
 export function allowCrashStep(others: z.ZodType<Step>, all: readonly FaultFields[]): z.ZodType<Step> {
   const crash = faultStep(findCrash(all), CRASH)
-  return union([others, crash], (value) => (isMapping(value) && Object.hasOwn(value, CRASH) ? crash : others))
+  const members = (unionMembers(others) ?? []) as readonly z.ZodType<Step>[]
+  return union([...members, crash], (value) => (isMapping(value) && Object.hasOwn(value, CRASH) ? crash : others))
 }
 
 const stepKey = (name: FaultName): string => name.replaceAll('-', '_')
