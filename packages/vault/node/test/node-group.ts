@@ -507,6 +507,7 @@ export class NodeGroup {
         return void this.auditLines.push(effect.line)
       case 'notify':
         return void this.notices.push(effect)
+      case 'adopt':
       case 'follow':
       case 'primary-log':
         return
