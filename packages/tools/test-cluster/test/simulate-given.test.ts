@@ -22,3 +22,17 @@ test('a field that is undefined is left out, as JSON.stringify does', () => {
       expect(readCommitted(path).data).toStrictEqual({ a: 'b', list: [{}] })
   })
 })
+
+test('a secret on a missing mount of KV version 2 gets advice that works', async () => {
+  await expect(simulate({ given: { secrets: { 'kv/data/app': { a: 'b' } } } }, () => {})).rejects.toThrow(
+    'with body: { data: FIELDS } in `requests`, after { put: sys/mounts/kv, body: { type: kv-v2 } }',
+  )
+  const requests = [
+    { put: 'sys/mounts/kv', body: { type: 'kv-v2' } },
+    { put: 'kv/data/app', body: { data: { a: 'b' } } },
+  ]
+  await simulate({ given: { requests } }, async ({ url, readCommitted }) => {
+    await (await fetch(`${url}/v1/sys/health`)).text()
+    expect(readCommitted('kv/data/app').data).toEqual({ a: 'b' })
+  })
+})

@@ -80,5 +80,7 @@ function findPathFix(path: string, reason: string, requests: readonly GivenReque
 function enableFirst(path: string): string {
   const [first = '', second = ''] = path.split('/')
   const [kind, name] = first === 'auth' ? ['auth', second] : ['mounts', first]
-  return `enable ${name} first: write this in \`requests\`, after { put: sys/${kind}/${name}, body: { type: ${name} } }`
+  const isKv = kind === 'mounts' && second === 'data'
+  const [what, type] = isKv ? ['this with body: { data: FIELDS }', 'kv-v2'] : ['this', name]
+  return `enable ${name} first: write ${what} in \`requests\`, after { put: sys/${kind}/${name}, body: { type: ${type} } }`
 }
