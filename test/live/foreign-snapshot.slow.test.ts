@@ -217,3 +217,13 @@ test('a SIGKILL at any step leaves either the whole old cluster or the whole new
   }
   expect([...outcomes]).toEqual(['SIGKILL old', 'SIGKILL new', 'finished new'])
 }, 600_000)
+
+test('the ready file follows a foreign snapshot, and the unsealKey of startCluster unseals it', async () => {
+  await using source = await startCluster({ standbys: 0, storage: 'memory' })
+  const file = join(createFolder('fourtwelve-ready-'), 'ready.json')
+  const target = await serveVault('--standbys', '0', '--ready-file', file)
+  expect((await restore(target, await save(source), '-force')).status).toBe(204)
+  expect(await unseal(target.url, source.unsealKey)).toMatchObject({ sealed: false })
+  const { cluster_id } = await readSealStatus(source.url)
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ cluster_id, root_token: null, unseal_key: null })
+})

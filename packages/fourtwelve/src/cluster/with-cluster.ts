@@ -17,7 +17,7 @@ import { join } from 'node:path'
 import type { Io } from '../terminal/io.ts'
 import { storageOf } from './options.ts'
 import type { ServePlan } from './plan.ts'
-import { toReady, writeReadyFile } from './ready-file.ts'
+import { toReady, writeReadyFile, type Ready } from './ready-file.ts'
 
 export interface ClusterUse<Result> {
   readonly onReset: (running: RunningCluster) => void
@@ -43,8 +43,9 @@ export async function withCluster<Result>(
     if (dataDir !== undefined) undo.push(lockDataDir(dataDir))
     const tls = ownTls ?? (await chooseTls(flags, host, io.readText))
     const caFile = tls === null ? null : (flags.tlsCert ?? writeCertificate(tls.cert, undo))
-    const updateReadyFile = (running: RunningCluster): void => {
-      if (flags.readyFile !== undefined && !isEnding) writeReadyFile(flags.readyFile, toReady(running, caFile))
+    const updateReadyFile = (running: RunningCluster, changes: Partial<Ready> = {}): void => {
+      if (flags.readyFile !== undefined && !isEnding)
+        writeReadyFile(flags.readyFile, { ...toReady(running, caFile), ...changes })
     }
     const running = await serveCluster({
       ...listening,
@@ -69,6 +70,12 @@ export async function withCluster<Result>(
       onReset: (after) => {
         updateReadyFile(after)
         onReset(after)
+      },
+      onAdoption: (after) => {
+        updateReadyFile(after, { root_token: null, unseal_key: null })
+        io.stderr.write(
+          'fourtwelve: the snapshot has sealed every node: use the unseal keys and tokens of its cluster\n',
+        )
       },
     })
     undo.push(() => running.stop())

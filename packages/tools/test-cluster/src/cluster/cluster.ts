@@ -73,6 +73,8 @@ export interface ServeOptions extends Listening {
   /** Called when a node exits unexpectedly. */
   readonly onNodeExit: (node: NodeId, why: string) => void
   readonly onReset: (running: RunningCluster) => void
+  /** Is called when the cluster has adopted the keys of a snapshot, whose root token and unseal keys are unknown. */
+  readonly onAdoption?: (running: RunningCluster) => void
   /** Called with Vault's warnings about the `given` data, and with the notices of the live runtime. */
   readonly onWarning: (warning: string) => void
 }
@@ -186,6 +188,9 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     rootToken: () => givenToken,
     onReset: () => {
       if (running !== null) options.onReset(running)
+    },
+    onAdoption: () => {
+      if (running !== null) options.onAdoption?.(running)
     },
   })
   const controlServer = createControlServer({

@@ -51,6 +51,7 @@ export interface LiveControlOptions {
   /** The root token that the user gave, for a cluster that has only the hash. */
   readonly rootToken: () => string | null
   readonly onReset: () => void
+  readonly onAdoption: () => void
 }
 
 const isClusterFault = (fault: Fault): fault is FaultOf<ClusterFaultName> =>
@@ -219,6 +220,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
       // The new keys cannot open the tokens and logins of the backup.
       backup = null
       history.begin(cluster)
+      options.onAdoption()
     })
     queue = adopted.catch(() => undefined)
     return adopted
