@@ -46,10 +46,13 @@ test.each([
   for (const condition of ['sealed', 'uninitialized', 'plain-standby', 'normal', ...ofVault] as const) {
     await cluster.condition('n1', condition)
     const { status } = await call(cluster.address('n1'), 'GET', check)
-    const { header, body } = await call(cluster.url, 'GET', 'sys/mounts')
-    expect(header('X-Fourtwelve-Node') ?? body.errors, condition).toEqual(
-      status === 200 ? 'n1' : [`no healthy node: n0 returned 503, n1 returned ${status}`],
-    )
+    const route = async () => {
+      const { header, body } = await call(cluster.url, 'GET', 'sys/mounts')
+      return header('X-Fourtwelve-Node') ?? body.errors
+    }
+    await expect
+      .poll(route, { ...PATIENTLY, message: condition })
+      .toEqual(status === 200 ? 'n1' : [`no healthy node: n0 returned 503, n1 returned ${status}`])
   }
 })
 
@@ -60,7 +63,7 @@ test('a killed node is left out until it has restarted and is healthy', async ()
     return new Set(responses.map(({ header }) => header('X-Fourtwelve-Node')))
   }
   await cluster.kill('n1')
-  expect(await listNodes()).toEqual(new Set(['n0', 'n2']))
+  await expect.poll(listNodes, PATIENTLY).toEqual(new Set(['n0', 'n2']))
   await cluster.restart('n1')
   await expect.poll(listNodes, PATIENTLY).toEqual(new Set(['n0', 'n1', 'n2']))
 })

@@ -10,6 +10,9 @@ import { FAULTS, type NodeControlState, type NodeStatus } from '@fourtwelve/runt
 import { term, walIndex, type JsonObject, type Term, type WalIndex } from '@fourtwelve/protocol'
 import { createSharedNumbers, readShared, writeShared } from './shared-numbers.ts'
 
+/** Health checks are more frequent than in most load balancers (2 s or more), to keep tests fast. */
+export const CHECK_INTERVAL_MS = 250
+
 export interface SharedState {
   readonly numbers: BigInt64Array
   /** The query parameters of the load balancer's check of `sys/health`. */

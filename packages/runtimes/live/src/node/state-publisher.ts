@@ -7,12 +7,10 @@
 
 import { linkEnds, seconds, type ServerConfig } from '@fourtwelve/protocol'
 import { createHealthCheck, reportedRole } from '@fourtwelve/vault-node'
-import { markStopped, writeState, type SharedState } from '../machine/shared-state.ts'
+import { CHECK_INTERVAL_MS, markStopped, writeState, type SharedState } from '../machine/shared-state.ts'
 import type { LiveNode } from './node-operations.ts'
 import type { Moment } from '../machine/running-time.ts'
 
-/** The interval is shorter than in most load balancers (2 s or more), to keep tests fast. */
-const CHECK_INTERVAL_MS = 250
 /** A node that does not respond keeps its last status for this much running time. */
 const CHECK_TIMEOUT = seconds(1)
 

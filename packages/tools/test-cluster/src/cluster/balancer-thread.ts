@@ -6,7 +6,9 @@ import { BALANCER_ENTRY } from './worker-entry.ts'
 
 export interface BalancerThread {
   /** Resolves when the load balancer accepts requests. Rejects if its port cannot be bound. */
-  listen(setup: BalancerSetup): Promise<void>
+  listen(setup: Omit<BalancerSetup, 'resets'>): Promise<void>
+  /** Discards the results of the last health checks, when the cluster is replaced. */
+  forgetChecks(): void
   /** Closes the port and the connections, and keeps the thread for the next cluster. Later calls do nothing. */
   stop(): Promise<void>
 }
@@ -22,5 +24,10 @@ export function startBalancerThread(): BalancerThread {
     await thread.ask('close').catch(() => undefined)
     thread.giveBack()
   }
-  return { listen: (setup) => thread.ask(setup), stop: () => (stopped ??= stop()) }
+  const resets = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+  return {
+    listen: (setup) => thread.ask({ ...setup, resets }),
+    forgetChecks: () => void Atomics.add(resets, 0, 1),
+    stop: () => (stopped ??= stop()),
+  }
 }

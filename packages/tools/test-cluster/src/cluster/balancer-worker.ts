@@ -5,6 +5,7 @@ import { createBalancer, createWorstCaseBalancer, type Backend, type Balancer } 
 import { toReply } from '@fourtwelve/live/borrowed-thread'
 import { readState, type SharedState } from '@fourtwelve/live/shared-state'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
+import { startHealthChecks, type HealthChecks } from './health-checks.ts'
 import type { BalancerMode } from './validation.ts'
 
 export interface BalancerSetup {
@@ -16,20 +17,28 @@ export interface BalancerSetup {
   readonly nodes: readonly (Backend & { readonly shared: SharedState })[]
   /** The nodes that a request can choose by its path. */
   readonly nodePaths: readonly Backend[] | undefined
+  /** A number in shared memory, which rises whenever the cluster is replaced. */
+  readonly resets: Int32Array
 }
 
 export type BalancerCommand = BalancerSetup | 'close'
 
 let balancer: Balancer | null = null
+let checks: HealthChecks | null = null
 
 async function execute(command: BalancerCommand): Promise<void> {
   const previous = balancer
   balancer = null
+  checks?.stop()
   await previous?.close()
   if (command === 'close') return
-  const { mode, host, port, tls, nodes, nodePaths } = command
+  const { mode, host, port, tls, nodes, nodePaths, resets } = command
   const readNodes = () => nodes.map(({ node, address, shared }) => ({ node, address, ...readState(shared) }))
-  balancer = (mode === 'worst-case' ? createWorstCaseBalancer : createBalancer)({ readNodes, tls, nodePaths })
+  checks = mode === 'worst-case' ? null : startHealthChecks(readNodes, () => Atomics.load(resets, 0))
+  balancer =
+    checks === null
+      ? createWorstCaseBalancer({ readNodes, tls, nodePaths })
+      : createBalancer({ readNodes: checks.readNodes, tls, nodePaths })
   await balancer.listen(port, host)
 }
 

@@ -187,9 +187,11 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     keepsLogs: folder !== null,
     rootToken: () => givenToken,
     onReset: () => {
+      balancerThread?.forgetChecks()
       if (running !== null) options.onReset(running)
     },
     onAdoption: () => {
+      balancerThread?.forgetChecks()
       if (running !== null) options.onAdoption?.(running)
     },
   })

@@ -16,7 +16,7 @@ const OTHER_RUNTIMES = ['Bun', 'Deno']
 export async function simulate<Result>(options: SimulateOptions, program: Program<Result>): Promise<Result> {
   const runtime = OTHER_RUNTIMES.find((name) => name.toLowerCase() in process.versions)
   if (runtime !== undefined)
-    throw new Error(`simulate: it needs Node.js, but this is ${runtime}: run the test with node, or use startCluster`)
+    throw new Error(`simulate: it needs Node.js, but this is ${runtime}: run the test with node`)
   const { queueProgram } = await (loading ??= import('./run-program.ts'))
   return queueProgram(options, program)
 }
