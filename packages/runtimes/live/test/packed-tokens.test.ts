@@ -191,7 +191,12 @@ test.each([
   ['its last entries for another cluster', { nodes: [N0], others: [{ name: 'west', nodes: ['west/n0'] }] }, true],
 ])('a restarted node keeps %s', async (_, peers, isKept) => {
   const { storage, entries } = await writeTokenRows()
-  const { state } = await loadNode(storage, { ...NODE, ...peers, identity: CLUSTER }, () => NOW, crypto)
+  const { state } = await loadNode(
+    storage,
+    { ...NODE, ...peers, identity: { ...CLUSTER, keys: KEYS } },
+    () => NOW,
+    crypto,
+  )
   expect(state.raft.log).toMatchObject({ applied: entries.length, firstIndex: isKept ? 1 : entries.length + 1 })
 })
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { startHealthChecks } from '../src/cluster/health-checks.ts'
+import { startHealthChecks } from '../dist/cluster/health-checks.js'
 
 test('a failure counts from the next check or reset, and a recovery at once', () => {
   vi.useFakeTimers()

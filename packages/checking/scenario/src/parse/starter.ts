@@ -59,6 +59,9 @@ runtime: any
 # Fake cryptography is faster. Write "real" for the algorithms that Vault uses.
 crypto: fake
 
+# After a quiet minute, a simulation skips the heartbeats of an idle cluster.
+skip_idle_time: true
+
 # Data that every node has at the start.
 given:
   policies:
