@@ -142,6 +142,7 @@ test("exec's summary names the status and the variable of the dialect", () => {
     forwarded: 0,
     denied: 0,
     unjudged: 0,
+    unchecked: 0,
   }
   expect(summarizeRequests(none, true, true, DIALECTS.openbao)).toEqual([
     'fourtwelve: error: no request got a 429, which --require-412 demands.',

@@ -1,29 +1,53 @@
-/** Lists the first requests that lag affected, in the columns that `simulate` uses for a failed run. */
+/** Lists the first requests that lag affected or may have, in the columns that `simulate` uses for a failed run. */
 
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import type { AffectedRequest } from '@fourtwelve/test-cluster'
 import { showControlCharacters, wrapText } from '@fourtwelve/text'
 
-const EFFECTS = { rejected: 'node is behind', stale: 'stale read', denied: 'due to lag' } as const
+const EFFECTS = {
+  rejected: 'node is behind',
+  stale: 'stale read',
+  denied: 'due to lag',
+  'stale-token': 'stale token or policy',
+  unchecked: null,
+} as const
 /** A path is shortened to fit the terminal, but not to fewer characters than this. */
 const PATH_LENGTH_MIN = 24
 
 const ROOT_TOKEN_HINT =
   'hint: if the requests with the root token prepare your tests, move them into --setup COMMAND, or send them to $FOURTWELVE_ACTIVE'
 
-export function listAffectedRequests(requests: readonly AffectedRequest[], width: number): readonly string[] {
+/** Beside requests that lag is known to have affected, an unchecked request is listed only if its token was stale. */
+export function listAffectedRequests(
+  affected: readonly AffectedRequest[],
+  unchecked: readonly AffectedRequest[],
+  width: number,
+): readonly string[] {
+  const formatList = (heading: string, requests: readonly AffectedRequest[]): readonly string[] =>
+    requests.length === 0 ? [] : [...wrapText(`fourtwelve: ${heading}`, width), ...formatRows(requests, width)]
+  if (affected.length === 0)
+    return formatList('the command failed. The first requests that lag may have affected:', unchecked)
+  return [
+    ...formatList('the command failed. The first requests that lag affected:', affected),
+    ...(affected.some(({ hasRootToken }) => hasRootToken) ? wrapText(ROOT_TOKEN_HINT, width) : []),
+    ...formatList(
+      'lag may also have affected:',
+      unchecked.filter(({ effect }) => effect === 'stale-token'),
+    ),
+  ]
+}
+
+function formatRows(requests: readonly AffectedRequest[], width: number): readonly string[] {
   const last = requests.at(-1)
   if (last === undefined) return []
-  const rows = requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken }) => {
+  return requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken }) => {
     const time = formatTime(sentAt).padStart(formatTime(last.sentAt).length)
     const before = `  ${String(number).padStart(String(last.number).length)}  ${time}  ${node}  ${method} `
-    const remarks = [EFFECTS[effect], ...(hasRootToken ? ['root token'] : []), ...(times > 1 ? [`${times} times`] : [])]
-    const after = `  ${status} ${remarks.join(', ')}`
+    const remarks = [EFFECTS[effect], hasRootToken ? 'root token' : null, times > 1 ? `${times} times` : null]
+    const after = `  ${status} ${remarks.filter((remark) => remark !== null).join(', ')}`.trimEnd()
     const room = Math.max(PATH_LENGTH_MIN, width - before.length - after.length)
     return before + shortenMiddle(showControlCharacters(path), room) + after
   })
-  const hint = requests.some(({ hasRootToken }) => hasRootToken) ? wrapText(ROOT_TOKEN_HINT, width) : []
-  return [...wrapText('fourtwelve: the command failed. The first requests that lag affected:', width), ...rows, ...hint]
 }
 
 const formatTime = (time: number): string => `${(time / MICROS_PER_SECOND).toFixed(4)}s`

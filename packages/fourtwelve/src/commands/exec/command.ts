@@ -17,7 +17,7 @@ Examples:
   $ fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest
   $ fourtwelve exec --lag 1s --balancer worst-case -- go test ./...
 
-Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, how many reads were stale, and how many got a 403 that the active node would not have returned. If the command fails, exec lists the first of these requests. It warns if lag affected no request.
+Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, how many reads were stale, and how many got a 403 that the active node would not have returned. It also counts the other requests that reached a standby that was behind. If the command fails, exec lists the first requests.
 
 The command gets these environment variables:
   VAULT_ADDR             the address of n0, the active node; with --balancer, the load balancer's address

@@ -30,7 +30,7 @@ export function runWithCluster(
 ): Promise<number> {
   const signal = io.untilSignal()
   const dialect = dialectOf(plan.served.config)
-  let tally = createRequestTally(dialect)
+  const tally = createRequestTally(dialect)
   const files = protectFiles(protection, {
     restoresState: setupCommand !== undefined,
     env: io.env,
@@ -38,10 +38,14 @@ export function runWithCluster(
   })
   return withCluster(plan, io, {
     tokenLog: files.tokenLog,
-    onReset: () => tally.forgetWrites(),
+    onReset({ cluster }) {
+      tally.add(cluster.bootstrapRecords)
+      tally.forgetWrites()
+    },
     watchRecords: (records) => tally.add(records),
     onLagNote: (note) => tally.addNote(note),
     async use(running, caFile) {
+      tally.add(running.cluster.bootstrapRecords)
       const early = await Promise.race([signal, Promise.resolve(null)])
       if (early !== null) return codeOfSignal(early)
       const env = { ...files.env, ...listClientVariables(running, caFile, plan.flags.readyFile) }
@@ -60,7 +64,7 @@ export function runWithCluster(
           files.endSetup(setup?.variables)
           if (setup !== undefined) {
             await running.cluster.collectRecords()
-            tally = createRequestTally(dialect)
+            tally.forgetRequests()
           }
           code = await runCommand(words, { ...env, ...setup?.variables, ...files.wrapperVariables }, signal)
         } finally {
@@ -73,7 +77,7 @@ export function runWithCluster(
       const counts = tally.count()
       const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
       const width = textWidth(io.stderr)
-      const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), width)
+      const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), tally.listUnchecked(), width)
       const summary = summarizeRequests(counts, requires412, isHard, dialect, listed.length > 0)
       const lines = [...listed, ...summary.flatMap((line) => wrapText(line, width))]
       io.stderr.write(`${lines.join('\n')}\n`)

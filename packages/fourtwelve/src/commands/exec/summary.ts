@@ -23,7 +23,7 @@ export function summarizeRequests(
   hasListed = false,
 ): readonly string[] {
   const { status } = dialect.behind
-  const { requests, rejected, stale, forwarded, denied, unjudged } = counts
+  const { requests, rejected, stale, forwarded, denied, unjudged, unchecked } = counts
   const figures = [
     count(requests, 'request'),
     `${rejected.toLocaleString('en-US')} got a ${status}`,
@@ -32,14 +32,18 @@ export function summarizeRequests(
     ...(unjudged > 0 ? [`${unjudged.toLocaleString('en-US')} got a 403 that may be due to lag`] : []),
     ...(forwarded === 0 ? [] : [`${forwarded.toLocaleString('en-US')} forwarded for lag`]),
   ].join(', ')
+  const isLagSeen = rejected + stale + forwarded + denied + unjudged > 0
+  const uncheckedLine = `fourtwelve: ${count(unchecked, isLagSeen ? 'other request' : 'request')} reached a standby that was behind (effect unknown)`
+  const ending = [...(unchecked > 0 ? [uncheckedLine] : []), `fourtwelve: ${figures}`]
   if (!hasListed && rejected > 0 && counts.tokenWrites > 0 && counts.rejectedWrites === 0)
-    return [...noteOnlyReads(dialect), `fourtwelve: ${figures}`]
-  if (rejected > 0 || (!requires412 && stale + forwarded + denied + unjudged > 0)) return [`fourtwelve: ${figures}`]
+    return [...noteOnlyReads(dialect), ...ending]
+  if (rejected > 0 || (!requires412 && (isLagSeen || hasListed))) return ending
+  const finding = unchecked > 0 ? `no request got a ${status}` : 'lag affected no request'
   const problem = requires412
     ? `error: no request got a ${status}, which --require-412 demands.`
-    : `warning: lag affected no request, so this run does not test ${status}s.`
+    : `warning: ${finding}, so this run does not test ${status}s.`
   const hint = hasListed ? [] : [`hint: ${suggestFix(counts, isHard, dialect)}`]
-  return [`fourtwelve: ${problem}`, ...hint, `fourtwelve: ${figures}`]
+  return [`fourtwelve: ${problem}`, ...hint, ...ending]
 }
 
 function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean, dialect: Dialect): string {

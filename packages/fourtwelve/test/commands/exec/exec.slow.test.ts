@@ -9,6 +9,7 @@ const exec = (...argv: readonly string[]): ReturnType<ReturnType<typeof startIn>
 const script = (text: string): readonly string[] => ['--', process.execPath, '--input-type=module', '-e', text]
 
 const FAILED = 'fourtwelve: the command failed. The first requests that lag affected:'
+const BEHIND = 'reached a standby that was behind (effect unknown)'
 const maskTimes = (text: string): string => text.replaceAll(/ +\d+\.\d{4}s/g, '  TIME')
 
 test('runs a command with the address and token of a cluster, and ends with its code', () => {
@@ -107,7 +108,10 @@ test('counts stale reads of any path, also before a reset, but not what the rese
     await fetch(control + '/reset', { method: 'POST' })
     await send(standby, 'secret/data/a')`),
   )
-  expect([code, err]).toEqual([0, 'fourtwelve: 7 requests, 0 got a 412, 2 stale reads\n'])
+  expect([code, err]).toEqual([
+    0,
+    `fourtwelve: 1 other request ${BEHIND}\nfourtwelve: 7 requests, 0 got a 412, 2 stale reads\n`,
+  ])
 })
 
 test('says so if only reads got a 412', () => {
@@ -225,4 +229,108 @@ test('neither blames nor rules out lag if the active node has ended before the 4
   // A standby of OpenBao serves reads without an active node.
   const { err } = exec('--standbys', '1', '--lag', '1m', '--dialect', 'openbao', ...script(text))
   expect(err).toMatch(/^fourtwelve: 3 requests, 0 got a 429, 0 stale reads, 1 got a 403 that may be due\sto\slag\n$/)
+})
+
+const MAY_HAVE = 'fourtwelve: the command failed. The first requests that lag may have affected:'
+
+/** Runs a script whose TOKEN and BATCH token may read `secret/`. The standby lacks every write of the script. */
+function execWithTokens(text: string, ...flags: readonly string[]): ReturnType<typeof exec> {
+  const setup = `${SEND} ${POLICY}
+    await send(active, 'sys/policies/acl/app', { policy: 'path "*" { capabilities = ["read", "update"] }' })
+    await send(active, 'secret/data/a', { data: {} })
+    const token = await create({})
+    const { auth } = await (await send(active, 'auth/token/create', { type: 'batch' }, token)).json()
+    console.log('TOKEN=' + token + '\\nBATCH=' + auth.client_token)`
+  const quoted = `'${setup.replaceAll("'", String.raw`'\''`)}'`
+  return exec(
+    '--standbys',
+    '1',
+    ...flags,
+    '--setup',
+    `"${process.execPath}" --input-type=module -e ${quoted} >> "$FOURTWELVE_ENV"`,
+    ...script(`${SEND} const { TOKEN, BATCH } = process.env
+      await fetch(control + '/lag', { method: 'POST', body: '{"link": "n1", "lag": "1m"}' })
+      ${text}`),
+  )
+}
+
+test.each([
+  ['token', `await send(active, 'auth/token/revoke', { token: TOKEN })`, 'TOKEN'],
+  ["token's parent", `await send(active, 'auth/token/revoke', { token: TOKEN })`, 'BATCH'],
+  ['policy', `await send(active, 'sys/policies/acl/app', { policy: '# none' })`, 'TOKEN'],
+])('names a request that a standby allowed because it lacked a write to the %s', (_, revoke, token) => {
+  const { out, err } = execWithTokens(`${revoke}
+    await send(standby, 'sys/mounts')
+    for (const address of [standby, active]) console.log((await send(address, 'secret/data/a', undefined, ${token})).status)
+    process.exit(1)`)
+  expect(out).toBe('200\n403\n')
+  expect(maskTimes(err)).toBe(`${MAY_HAVE}
+  3  TIME  n1  GET secret/data/a  200 stale token or policy
+fourtwelve: 2 requests ${BEHIND}
+fourtwelve: 4 requests, 0 got a 412, 0 stale reads
+`)
+})
+
+test('names a stale token beside a stale read', () => {
+  const { err } = execWithTokens(`await send(active, 'secret/data/b', { data: {} })
+    await send(standby, 'secret/data/b', undefined, TOKEN)
+    await send(active, 'auth/token/revoke', { token: TOKEN })
+    await send(standby, 'secret/data/a', undefined, TOKEN)
+    process.exit(1)`)
+  expect(maskTimes(err)).toBe(`${FAILED}
+  2  TIME  n1  GET secret/data/b  404 stale read
+fourtwelve: lag may also have affected:
+  4  TIME  n1  GET secret/data/a  200 stale token or policy
+fourtwelve: 1 other request ${BEHIND}
+fourtwelve: 4 requests, 0 got a 412, 1 stale read
+`)
+})
+
+test('lists the error for a new wrapping token, and does not rule out lag', () => {
+  const text = `${SEND}
+    const headers = { 'X-Vault-Token': 'root', 'X-Vault-Wrap-TTL': '1m' }
+    const { wrap_info } = await (await fetch(active + '/v1/sys/wrapping/wrap', { method: 'POST', headers, body: '{"a":1}' })).json()
+    for (const address of [standby, active]) console.log((await send(address, 'sys/wrapping/lookup', { token: wrap_info.token })).status)
+    process.exit(1)`
+  const { out, err } = exec(...LAGGING, ...script(text))
+  expect(out).toBe('400\n200\n')
+  expect(maskTimes(err)).toBe(`${MAY_HAVE}
+  2  TIME  n1  POST sys/wrapping/lookup  400 root token
+fourtwelve: 1 request ${BEHIND}
+fourtwelve: 3 requests, 0 got a 412, 0 stale reads
+`)
+})
+
+test('an unrelated write names no stale token, and a run that passes is still warned that it got no 412', () => {
+  const text = `await send(active, 'secret/data/b', { data: {} })
+    await send(standby, 'secret/data/a', undefined, TOKEN)`
+  expect(maskTimes(execWithTokens(`${text}; process.exit(1)`).err)).toContain('  2  TIME  n1  GET secret/data/a  200\n')
+  expect(execWithTokens(text)).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(
+      /^fourtwelve: warning: no request got a 412, so .*\nfourtwelve: 1 request reached a standby/s,
+    ),
+  })
+})
+
+test('rules out lag if the standby lacks only replication canaries', () => {
+  const { err } = execWithTokens(
+    `await new Promise((done) => setTimeout(done, 1500))
+    await send(standby, 'secret/data/a', undefined, TOKEN)`,
+    '--set',
+    'replication.replication_canary_write_interval_seconds=1',
+  )
+  expect(err).toMatch(/^fourtwelve: warning: lag affected no request/)
+})
+
+test('counts a request to a secondary cluster only while that cluster lacks a write of the primary', () => {
+  const text = `${SEND}
+    const { readFileSync } = await import('node:fs')
+    const { clusters } = JSON.parse(readFileSync(process.env.FOURTWELVE_READY_FILE, 'utf8'))
+    const secondary = clusters[1].vault_addr
+    await send(secondary, 'sys/seal-status')
+    await fetch(control + '/lag', { method: 'POST', body: JSON.stringify({ link: clusters[0].cluster + '->' + clusters[1].cluster, lag: '1m' }) })
+    await send(active, 'secret/data/a', { data: {} })
+    await send(secondary, 'sys/seal-status')`
+  expect(exec('--clusters', '2', '--standbys', '0', ...script(text)).err).toContain(`: 1 request ${BEHIND}\n`)
 })

@@ -1,6 +1,6 @@
 /**
  * Reports what `exec` must know about a request, but a history does not store: whether the request had the root token,
- * and whether lag caused its 403.
+ * which keys a lagging node stores its token and policies under, and whether lag caused its 403.
  *
  * A standby posts each of its 403s to the active node before it responds, and the active node judges the posted 403s
  * before each of its steps. So no response is delayed, and what the client does next cannot change the verdict.
@@ -8,6 +8,8 @@
 
 import { BroadcastChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads'
 import {
+  isBehind,
+  micros,
   NO_BODY,
   type CryptoPort,
   type Micros,
@@ -15,12 +17,20 @@ import {
   type ServedReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
-import { isSecondary, judgeDenial, type Denial, type DenialCause, type NodeState } from '@fourtwelve/vault-node'
+import {
+  digestTokenKeys,
+  isSecondary,
+  judgeDenial,
+  type Denial,
+  type DenialCause,
+  type NodeState,
+} from '@fourtwelve/vault-node'
 import type { LagNotesSetup } from '../setup/node-setup.ts'
 
 /** `id` is that of the request. The cause of a 403 is first reported as `unknown`, and then by the active node. */
 export type LagNote =
   | { readonly kind: 'root-token'; readonly id: number }
+  | { readonly kind: 'token-keys'; readonly id: number; readonly keys: readonly number[] }
   | { readonly kind: 'denial'; readonly id: number; readonly cause: DenialCause }
 
 interface PostedDenial extends Denial {
@@ -63,9 +73,14 @@ export function openLagNotes(
 
   return {
     noteResponse(id, request, { reply, served }, at) {
-      if (request.token !== null && request.token === setup.rootToken) report({ kind: 'root-token', id })
+      const { token } = request
+      const isOwn = served.servedBy === node.id
+      const isOfStandby = isOwn && node.role !== 'active'
+      const mayLackWrite = (isOfStandby && served.applied < node.raft.log.lastIndex) || (isOwn && isSecondary(node))
+      if (token !== null && token === setup.rootToken) report({ kind: 'root-token', id })
+      else if (token !== null && mayLackWrite && !isBehind(reply))
+        report({ kind: 'token-keys', id, keys: digestTokenKeys(node, token, micros(at + node.clockSkew), crypto) })
       if (reply.status !== 403) return
-      const isOfStandby = served.servedBy === node.id && node.role !== 'active'
       if (isOfStandby || isSecondary(node)) report({ kind: 'denial', id, cause: 'unknown' })
       const { active, clockSkew } = node
       // The body of a snapshot has a function, which cannot be sent to another thread.

@@ -4,6 +4,7 @@ import type { LagNote } from '@fourtwelve/live'
 import {
   DIALECTS,
   isBehind,
+  NO_INDEX,
   readAccess,
   seconds,
   StaleReads,
@@ -13,6 +14,7 @@ import {
   type NodeId,
   type ReplyRecord,
 } from '@fourtwelve/protocol'
+import { NodeProgress } from './node-progress.ts'
 
 export interface RequestCounts {
   /** The number of requests, except those to `sys/health`, which a load balancer sends all the time. */
@@ -33,9 +35,11 @@ export interface RequestCounts {
   readonly denied: number
   /** The 403s that lag may have caused, but that no active node could judge. */
   readonly unjudged: number
+  /** The other requests that reached a node that lacked a committed write. Lag may or may not have affected them. */
+  readonly unchecked: number
 }
 
-/** A request that got another response because of lag. Requests that differ only in time and node are listed once. */
+/** A request that lag affected, or may have. Requests that differ only in time and node are listed once. */
 export interface AffectedRequest {
   /** The position among all requests, from 1. */
   readonly number: number
@@ -45,7 +49,8 @@ export interface AffectedRequest {
   readonly method: string
   readonly path: string
   readonly status: number
-  readonly effect: 'rejected' | 'stale' | 'denied'
+  /** `stale-token` is an unchecked request whose node lacked a write to its token or to one of its policies. */
+  readonly effect: 'rejected' | 'stale' | 'denied' | 'stale-token' | 'unchecked'
   readonly hasRootToken: boolean
   readonly times: number
 }
@@ -55,9 +60,13 @@ export interface RequestTally {
   addNote(note: LagNote): void
   /** Call this after a reset, because the new cluster has none of the earlier writes. */
   forgetWrites(): void
+  /** Starts to count from 0 again, but remembers which writes the standbys lack. */
+  forgetRequests(): void
   count(): RequestCounts
   /** Returns the first `AFFECTED_MAX` different requests, in the order in which they were sent. */
   listAffected(): readonly AffectedRequest[]
+  /** Like `listAffected`, for the unchecked requests. If some of them had a stale token, only those are returned. */
+  listUnchecked(): readonly AffectedRequest[]
 }
 
 /**
@@ -70,33 +79,63 @@ const REMEMBERED_MAX = 100_000
 const SORTED_AT_ONCE = 20_000
 const AFFECTED_MAX = 5
 
+const NO_REQUESTS = {
+  requests: 0,
+  rejected: 0,
+  tokenWrites: 0,
+  rejectedWrites: 0,
+  stale: 0,
+  forwarded: 0,
+  denied: 0,
+  unjudged: 0,
+  unchecked: 0,
+}
+
+interface OpenCall {
+  readonly call: CallRecord
+  readonly number: number
+  /** Whether the node lacked a committed write when the request arrived. */
+  readonly wasBehind: boolean
+}
+
 export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTally {
-  const counts = {
-    requests: 0,
-    rejected: 0,
-    tokenWrites: 0,
-    rejectedWrites: 0,
-    stale: 0,
-    forwarded: 0,
-    denied: 0,
-    unjudged: 0,
-  }
-  const calls = new Map<number, { readonly call: CallRecord; readonly number: number }>()
+  let counts = { ...NO_REQUESTS }
+  const calls = new Map<number, OpenCall>()
+  const tokenKeys = new Map<number, readonly number[]>()
   const withRootToken = new Map<number, true>()
   const denialCauses = new Map<number, Extract<LagNote, { kind: 'denial' }>['cause']>()
   const affected = new Map<string, AffectedRequest>()
+  const withStaleToken = new Map<string, AffectedRequest>()
+  const unchecked = new Map<string, AffectedRequest>()
+  const progress = new NodeProgress()
   let firstSentAt: number | null = null
   const staleReads = new StaleReads()
   let pending: HistoryRecord[] = []
   let sortAt = SORTED_AT_ONCE
 
-  const addAffected = (request: Omit<AffectedRequest, 'times'>): void => {
-    const key = [request.method, request.status, request.effect, request.hasRootToken, request.path].join(' ')
-    const first = affected.get(key)
-    if (first !== undefined) affected.set(key, { ...first, times: first.times + 1 })
-    else if (affected.size < AFFECTED_MAX) affected.set(key, { ...request, times: 1 })
+  const addTo = (
+    list: Map<string, AffectedRequest>,
+    { call, number }: OpenCall,
+    status: number,
+    effect: AffectedRequest['effect'],
+  ): void => {
+    const { id, node, method, path, t } = call
+    const hasRootToken = withRootToken.has(id)
+    const key = [method, status, effect, hasRootToken, path].join(' ')
+    const first = list.get(key)
+    const sentAt = t - (firstSentAt ?? t)
+    if (first !== undefined) list.set(key, { ...first, times: first.times + 1 })
+    else if (list.size < AFFECTED_MAX)
+      list.set(key, { number, sentAt, node, method, path, status, effect, hasRootToken, times: 1 })
   }
-  const findEffect = (call: CallRecord, reply: ReplyRecord): AffectedRequest['effect'] | null => {
+  const hasStaleToken = (call: CallRecord, reply: ReplyRecord): boolean => {
+    const keys = tokenKeys.get(call.id)
+    return (
+      keys !== undefined &&
+      staleReads.listMissed({ ...readAccess(call, reply), lastWritten: NO_INDEX, keys }, call.t).length > 0
+    )
+  }
+  const findEffect = (call: CallRecord, reply: ReplyRecord): 'rejected' | 'stale' | 'denied' | null => {
     if (isBehind(reply)) return 'rejected'
     // A 403 is not judged by the keys that it read, because the active node may deny the request, too.
     if (reply.status === 403) return denialCauses.get(reply.id) === 'lag' ? 'denied' : null
@@ -106,16 +145,22 @@ export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTa
     const { id, status } = reply
     const open = calls.get(id)
     if (open === undefined) return
-    const { call, number } = open
+    const { call, wasBehind } = open
     const effect = findEffect(call, reply)
     if (effect !== null) {
       counts[effect] += 1
-      const { node, method, path, t } = call
-      const sentAt = t - (firstSentAt ?? t)
-      addAffected({ number, sentAt, node, method, path, status, effect, hasRootToken: withRootToken.has(id) })
+      addTo(affected, open, status, effect)
+    }
+    // A request counts as unchecked from its arrival, because it may never get a response.
+    counts.unchecked -= Number(wasBehind)
+    const isExplained = effect !== null || denialCauses.has(id) || isForwardedForLag(reply)
+    if (!isExplained && (wasBehind || reply.waitTimedOut === true)) {
+      counts.unchecked += 1
+      if (hasStaleToken(call, reply)) addTo(withStaleToken, open, status, 'stale-token')
+      else if (status !== 0) addTo(unchecked, open, status, 'unchecked')
     }
     if (denialCauses.get(id) === 'unknown') counts.unjudged += 1
-    for (const byId of [calls, withRootToken, denialCauses]) byId.delete(id)
+    for (const byId of [calls, withRootToken, tokenKeys, denialCauses]) byId.delete(id)
     if (
       !isRead(call.method) &&
       (dialect.newToken === 'behind' ? call.token.type === 'service' : call.index.length > 0)
@@ -126,12 +171,15 @@ export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTa
     if (isForwardedForLag(reply)) counts.forwarded += 1
   }
   const countRecord = (record: HistoryRecord): void => {
+    progress.add(record)
     if (record.kind === 'renumber') staleReads.clear()
     if (record.kind === 'reply') countReply(record)
     if (record.kind !== 'call' || record.path === 'sys/health') return
     counts.requests += 1
     firstSentAt ??= record.t
-    remember(calls, record.id, { call: record, number: counts.requests })
+    const wasBehind = progress.isBehind(record.node)
+    counts.unchecked += Number(wasBehind)
+    remember(calls, record.id, { call: record, number: counts.requests, wasBehind })
   }
   const countSettled = (margin: number): void => {
     const sorted = pending.toSorted((a, b) => a.t - b.t)
@@ -148,6 +196,7 @@ export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTa
     },
     addNote(note) {
       if (note.kind === 'root-token') remember(withRootToken, note.id, true)
+      else if (note.kind === 'token-keys') remember(tokenKeys, note.id, note.keys)
       // The active node's verdict can arrive before the standby's note, because they come from different threads.
       else if (note.cause !== 'unknown' || !denialCauses.has(note.id)) remember(denialCauses, note.id, note.cause)
     },
@@ -155,16 +204,29 @@ export function createRequestTally(dialect: Dialect = DIALECTS.vault): RequestTa
       countSettled(0)
       staleReads.clear()
     },
+    forgetRequests() {
+      countSettled(0)
+      counts = { ...NO_REQUESTS }
+      firstSentAt = null
+      for (const map of [calls, affected, withStaleToken, unchecked]) map.clear()
+    },
     count() {
       countSettled(0)
       return { ...counts }
     },
     listAffected() {
       countSettled(0)
-      return [...affected.values()].toSorted((a, b) => a.number - b.number)
+      return sortBySending(affected)
+    },
+    listUnchecked() {
+      countSettled(0)
+      return sortBySending(withStaleToken.size > 0 ? withStaleToken : unchecked)
     },
   }
 }
+
+const sortBySending = (list: ReadonlyMap<string, AffectedRequest>): readonly AffectedRequest[] =>
+  [...list.values()].toSorted((a, b) => a.number - b.number)
 
 /** Whether lag caused a forward. An unknown token counts unless the active node also returned 403 for it. */
 const isForwardedForLag = ({ forwarded, status }: ReplyRecord): boolean =>

@@ -18,7 +18,7 @@ interface Noting {
  * digest of a key that is not replicated includes the cluster's name, because the same key holds different data in each
  * cluster.
  */
-function note(digests: number[], { others, cluster }: NodeState, key: string): void {
+export function noteKey(digests: number[], { others, cluster }: NodeState, key: string): void {
   if (digests.length >= ACCESSED_KEYS_MAX) return
   const digest = digestKey(others.length > 0 && scopeOf(key) === 'local' ? cluster + key : key)
   if (!digests.includes(digest)) digests.push(digest)
@@ -31,13 +31,13 @@ function note(digests: number[], { others, cluster }: NodeState, key: string): v
 export function noteChange({ node, changed }: Noting, { key, value }: KeyChange): void {
   if (changed.length >= ACCESSED_KEYS_MAX) return
   const { store } = node
-  note(changed, node, key)
-  for (const prefix of DERIVED_PREFIXES) if (key.startsWith(prefix)) note(changed, node, prefix)
+  noteKey(changed, node, key)
+  for (const prefix of DERIVED_PREFIXES) if (key.startsWith(prefix)) noteKey(changed, node, prefix)
   const item = itemOf(key, null)
   if ((store.getIn(item.prefix, item.name) === undefined) === (value === null)) return
   const namesIfFolderChanges = value === null ? 1 : 0
   for (let { prefix } = item; prefix !== ''; { prefix } = itemOf(prefix.slice(0, -1), null)) {
-    note(changed, node, prefix)
+    noteKey(changed, node, prefix)
     if (store.count(prefix) !== namesIfFolderChanges) return
   }
 }
@@ -54,7 +54,7 @@ const canLackWrite = (node: NodeState): boolean =>
  */
 export function noteReads<Result>({ node, consulted }: Noting, handle: () => Result): Result {
   if (!canLackWrite(node)) return handle()
-  node.store.onRead = (key) => note(consulted, node, key)
+  node.store.onRead = (key) => noteKey(consulted, node, key)
   try {
     return handle()
   } finally {
