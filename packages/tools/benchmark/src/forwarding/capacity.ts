@@ -46,8 +46,13 @@ function computeRow(
     clients: [{ name: 'job', arrival: { rate: `${RATE}/s` }, routing: 'round-robin', flow }],
   }
   const { totals, workload } = simulateLoad(file, mitigation)
-  if (totals.failed > 0)
-    return { mitigation, standbys, jobsPerSecond: null, fullFirst: null, p95Ms: null, failed: failedShare(totals) }
+  // At this low rate, round robin soon takes a retry to the active node, so random routing must not fail either.
+  const mixed = simulateLoad(
+    { ...file, clients: file.clients.map((one) => ({ ...one, routing: 'random' })) },
+    mitigation,
+  )
+  const failed = Math.max(failedShare(totals), failedShare(mixed.totals))
+  if (failed > 0) return { mitigation, standbys, jobsPerSecond: null, fullFirst: null, p95Ms: null, failed }
   const [capacity, time] = [estimateCapacity({ totals }, workload), jobTime(totals, TIME_PERCENT)]
   if (capacity === null || time === null) throw new Error(`no job has finished with ${mitigation}`)
   const loads = [totals.activeLoad, totals.standbyLoad]
