@@ -4,8 +4,8 @@
  *
  * Invariants:
  * - A trial counts as passed only if its jobs have ended.
- * - A failure comes from a trial with all jobs, or from its beginning, and no later job can undo the violation of such a
- *   threshold. `run` with the trial's lags and seed therefore shows the same violation.
+ * - A failure comes from a trial with all jobs, or from its beginning, and no later job can undo the violation of such
+ *   a threshold. `run` with the trial's lags and seed therefore shows the same violation.
  */
 
 import { micros, sum } from '@fourtwelve/protocol'

@@ -25,7 +25,9 @@ export function describeRangeFailure({ trial, thresholds, job }: RangeFailure): 
 
 /** Returns a sentence about the further runs that have confirmed a pass, or nothing if there were none. */
 export const describeCheckedRange = ({ range }: RunReport): readonly string[] =>
-  range?.checkedUpTo == null ? [] : [`Further runs checked lags up to ${formatDuration(range.checkedUpTo)}.`]
+  range?.checkedUpTo == null
+    ? []
+    : [`Further runs found no violation at lags up to ${formatDuration(range.checkedUpTo)}.`]
 
 /** Returns a warning if a threshold has passed only at the lags that the run happened to have, or else null. */
 export function findRangeWarning(report: RunReport): string | null {
