@@ -74,7 +74,7 @@ describe.each(
     const files = writeExamples(project)
     expect(files.length).toBeGreaterThanOrEqual(8)
     await must(
-      `${ROOT}node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext ${files.join(' ')}`,
+      `${ROOT}node_modules/.bin/tsc --noEmit --strict --skipLibCheck --module nodenext --typeRoots ${ROOT}node_modules/@types --types node ${files.join(' ')}`,
       project,
     )
   })
