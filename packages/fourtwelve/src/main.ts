@@ -75,10 +75,10 @@ Start here:
   $ fourtwelve explain job.log                   what does this error mean?
 
 Four commands show what lag costs. Choose by your question:
-  $ fourtwelve compare FILE     which mitigation suits my jobs, at my lag?
-  $ fourtwelve sweep FILE       at which lag or load does each one stop working?
-  $ fourtwelve fuzz FILE        which lag or fault breaks my jobs as they are?
-  $ fourtwelve bench            how fast are retries and forwarding in general?
+  $ fourtwelve compare FILE                 which mitigation suits my jobs?
+  $ fourtwelve sweep FILE --over lag=1s,5s  where does each one stop working?
+  $ fourtwelve fuzz FILE                    which lag or fault breaks my jobs?
+  $ fourtwelve bench                        what do retries and forwarding cost?
 
 Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.
 `

@@ -30,7 +30,7 @@ test.each(Object.entries(EVERYDAY))('%s -h shows its everyday options, and --hel
 
 test('the main help has a question for each command that shows what lag costs', async () => {
   const help = await readHelp('--help')
-  for (const name of ['compare FILE', 'sweep FILE', 'fuzz FILE', 'bench'])
+  for (const name of ['compare FILE', 'sweep FILE --over lag=1s,5s', 'fuzz FILE', 'bench'])
     expect(help).toMatch(new RegExp(`^ {2}\\$ fourtwelve ${name} .*\\?$`, 'm'))
 })
 
