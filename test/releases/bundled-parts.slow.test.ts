@@ -14,7 +14,8 @@ test.each([
   ['de84f95', ['fuzz scenarios/47']],
   ['f4222ad', []],
   ['e196a85', []],
-  ['f34be13', []],
+  // Scenarios 54 to 56 have had the default election timeout since 1.6.0.
+  ['f34be13', ['fuzz scenarios/54', 'fuzz scenarios/55', 'fuzz scenarios/56']],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
