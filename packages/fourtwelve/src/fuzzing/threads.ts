@@ -2,9 +2,8 @@
 
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import { UserError } from '@fourtwelve/text'
-import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
-import { COMPILE_SOONER, YOUNG_MB } from '../runners/v8-settings.ts'
+import { limitInlining, YOUNG_MB } from '../runners/v8-settings.ts'
 import type { FileTask } from './file-thread.ts'
 
 const ENTRY = new URL('./fuzz-worker.js', import.meta.url)
@@ -30,7 +29,7 @@ export function startFuzzThread<Run extends Ran = SeedRun, Finding extends Found
   onRun: (run: Run) => void,
   entry: URL = ENTRY,
 ): FuzzThread<Finding> {
-  setFlagsFromString(COMPILE_SOONER)
+  limitInlining()
   const worker = new Worker(entry, { workerData: task, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } })
   const found = new Promise<Finding | null>((resolve, reject) => {
     let result: Finding | null = null

@@ -4,9 +4,8 @@ import { countRunsInRound, type JobTotals } from '@fourtwelve/comparison'
 import { sumBy } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
-import { setFlagsFromString } from 'node:v8'
 import { Tinypool } from 'tinypool'
-import { COMPILE_SOONER, YOUNG_MB } from './v8-settings.ts'
+import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
 import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
 
 export interface WorkloadRunner {
@@ -20,7 +19,7 @@ const ENTRY = new URL('./workload-worker.js', import.meta.url)
 const QUEUED_RUNS_MAX = 20_000
 
 export function createWorkloadPool(threads: number): WorkloadRunner {
-  setFlagsFromString(COMPILE_SOONER)
+  limitInlining()
   const pool = new Tinypool({
     filename: ENTRY.href,
     name: 'simulateWorkload',
@@ -47,13 +46,8 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
   Math.max(runs, countRunsInRound(scenario)) * sumBy(scenario.clients, ({ flowsMax }) => flowsMax ?? Infinity) <=
   JOBS_IN_THIS_THREAD_MAX
 
-/**
- * This V8 flag optimizes functions sooner, on an idle core, which saves a sixth of the time. Only Node.js 20 has it.
- */
-const COMPILE_EAGERLY = '--interrupt-budget=5000'
-
 export function runInThisThread(): WorkloadRunner {
-  setFlagsFromString(COMPILE_SOONER)
-  if (process.versions.node.startsWith('20.')) setFlagsFromString(COMPILE_EAGERLY)
+  limitInlining()
+  compileEagerly()
   return { run: async (scenario) => unwrap(simulateWorkload(scenario)), stop: () => Promise.resolve() }
 }

@@ -1,10 +1,21 @@
 /** The settings of V8 for threads that simulate. */
 
+import { setFlagsFromString } from 'node:v8'
+
+const NODE_MAJOR = Number.parseInt(process.versions.node)
+
 /** A run creates much garbage. With V8's default of 48 MB, garbage collection takes a sixth of the time. */
 export const YOUNG_MB = 192
 
 /**
- * This V8 flag limits inlining, on which V8 otherwise spends a third of a short comparison. A sweep of several minutes
- * is no slower with it.
+ * Limits inlining, which saves a sixth of the time of a short comparison or search on Node.js 20. A sweep of several
+ * minutes is no slower with the limit. On Node.js 26, the limit saves no time.
  */
-export const COMPILE_SOONER = '--max-inlined-bytecode-size-cumulative=60'
+export function limitInlining(): void {
+  if (NODE_MAJOR < 26) setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')
+}
+
+/** Optimizes functions sooner, on an idle core, which saves a tenth of the time. Only Node.js 20 has this flag. */
+export function compileEagerly(): void {
+  if (NODE_MAJOR === 20) setFlagsFromString('--interrupt-budget=5000')
+}
