@@ -154,7 +154,10 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
 
       test('of the guide to property tests pass', async () => {
         const tests = readExamples(PROPERTY_GUIDE).filter((code) => /^test\(/m.test(code))
-        writeFileSync(join(directory, 'guide.test.ts'), tests.join('\n').replaceAll('numRuns: 300', 'numRuns: 30'))
+        writeFileSync(
+          join(directory, 'guide.test.ts'),
+          tests.join('\n').replaceAll('numRuns: 300', 'seed: 1, numRuns: 30'),
+        )
         expect(await must('npx vitest run guide.test.ts', directory, path)).toContain(` ${tests.length} passed (`)
         expect(tests.length).toBeGreaterThanOrEqual(3)
       })
