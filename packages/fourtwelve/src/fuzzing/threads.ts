@@ -29,7 +29,7 @@ export function startFuzzThread<Run extends Ran = SeedRun, Finding extends Found
   onRun: (run: Run) => void,
   entry: URL = ENTRY,
 ): FuzzThread<Finding> {
-  limitInlining()
+  limitInlining('search')
   const worker = new Worker(entry, { workerData: task, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } })
   const found = new Promise<Finding | null>((resolve, reject) => {
     let result: Finding | null = null

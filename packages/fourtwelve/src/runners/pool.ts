@@ -19,7 +19,7 @@ const ENTRY = new URL('./workload-worker.js', import.meta.url)
 const QUEUED_RUNS_MAX = 20_000
 
 export function createWorkloadPool(threads: number): WorkloadRunner {
-  limitInlining()
+  limitInlining('comparison')
   const pool = new Tinypool({
     filename: ENTRY.href,
     name: 'simulateWorkload',
@@ -47,7 +47,7 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
   JOBS_IN_THIS_THREAD_MAX
 
 export function runInThisThread(): WorkloadRunner {
-  limitInlining()
+  limitInlining('comparison')
   compileEagerly()
   return { run: async (scenario) => unwrap(simulateWorkload(scenario)), stop: () => Promise.resolve() }
 }

@@ -9,10 +9,10 @@ export const YOUNG_MB = 192
 
 /**
  * Limits inlining, which saves a sixth of the time of a short comparison or search on Node.js 20. A sweep of several
- * minutes is no slower with the limit. On Node.js 26, the limit saves no time.
+ * minutes is no slower with the limit. On Node.js 26, it saves a little CPU time, but only in a comparison.
  */
-export function limitInlining(): void {
-  if (NODE_MAJOR < 26) setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')
+export function limitInlining(work: 'comparison' | 'search'): void {
+  if (work === 'comparison' || NODE_MAJOR < 26) setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')
 }
 
 /** Optimizes functions sooner, on an idle core, which saves a tenth of the time. Only Node.js 20 has this flag. */
