@@ -90,6 +90,13 @@ export default defineConfig({
     // Tests import built files, so vitest cannot tell by itself which of them depend on a source.
     watchTriggerPatterns: [{ pattern: /\/(packages\/.*|bench)\/src\//, testsToRun: listAffectedTests }],
     reporters: resultsFile === undefined ? ['default'] : ['default', ['json', { outputFile: resultsFile }]],
+    coverage: {
+      provider: 'custom',
+      customProviderModule: 'test/coverage-provider.ts',
+      include: ['packages/**/src/**/*.{ts,tsx}'],
+      reporter: ['text-summary', 'html', 'json'],
+      reportOnFailure: true,
+    },
     projects: [
       // They share one module cache, which saves half a second of CPU a file.
       project('quick', TESTS, [HEAVY, SLOW, LONG, ...MOCKS], { isolate: false, external: BUILT }),
