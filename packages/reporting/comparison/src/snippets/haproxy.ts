@@ -50,3 +50,5 @@ export const HAPROXY_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   baoActiveOnly: configureHaproxy(BAO_ACTIVE_ONLY, TERMINATING, AND_OPENBAO),
   baoActiveOnlyPassthrough: configureHaproxy(BAO_ACTIVE_ONLY, PASSING_THROUGH, AND_OPENBAO),
 }
+
+export const isForHaproxy = (snippet: Snippet): boolean => Object.values(HAPROXY_SNIPPETS).includes(snippet)

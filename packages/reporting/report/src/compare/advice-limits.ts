@@ -68,10 +68,14 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     .join(' ')
 }
 
+function formatOutage(outage: number): string {
+  const time = outage / MICROS_PER_SECOND
+  return `${time < 1 ? time.toFixed(1) : Math.round(time)} s`
+}
+
 function describeOutage(outage: ReadOutage): string {
   if (outage === 'lasting') return 'stop until it is back'
-  const time = outage / MICROS_PER_SECOND
-  return time === 0 ? 'continue' : `stop for about ${time < 1 ? time.toFixed(1) : Math.round(time)} s`
+  return outage === 0 ? 'continue' : `stop for about ${formatOutage(outage)}`
 }
 
 /**
@@ -81,7 +85,10 @@ function describeOutage(outage: ReadOutage): string {
 export function summarizeFailover({ failover }: ComparisonReport): string {
   if (failover === null) return ''
   const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
-  const before = today.startsWith('stop for') ? `today: ${today.replace('stop for about ', '')}` : `today they ${today}`
+  const before =
+    failover.today === 'lasting' || failover.today === 0
+      ? `today they ${today}`
+      : `today: ${formatOutage(failover.today)}`
   return today === then ? '' : `If the active node crashes, reads ${then} (${before}).`
 }
 

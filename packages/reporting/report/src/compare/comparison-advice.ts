@@ -1,9 +1,7 @@
 /** Writes the advice of `compare` in sentences, which the terminal, Markdown, JSON and HTML outputs share. */
 
 import {
-  applyMitigation,
   BUSY_MAX,
-  countOutdated,
   failedShare,
   findMainError,
   findPlatform,
@@ -15,20 +13,20 @@ import {
   missedHandOverShare,
   oldValueShare,
   SEARCHED_LAG_MAX,
-  strandsClients,
   TIME_PERCENT,
   writeCode,
   type ComparedMitigation,
+  type Mitigation,
   type Recommendation,
   type RemainingRisk,
   type Snippet,
-  type Verdict,
   type Workload,
 } from '@fourtwelve/comparison'
-import { dialectOf, formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, joinWords } from '@fourtwelve/text'
+import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
 import { explainChoice, listAlternatives } from './advice-reasons.ts'
@@ -73,14 +71,6 @@ export interface Advice {
   readonly warnings: readonly string[]
 }
 
-const HEADLINES: Readonly<Record<Verdict, string>> = {
-  safe: 'Recommended',
-  'no-margin': 'Works without a safety margin',
-  unconfirmed: 'Not confirmed by the log, but the best here',
-  'by-luck': 'Not safe, but the best here',
-  'not-enough': 'Not safe, but the best here',
-}
-
 export function writeAdvice(report: ComparisonReport): Advice {
   const { scenario, recommendation } = report
   const doubt = describeDoubt(report)
@@ -113,7 +103,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const harmless = listHarmlessRisks(report)
   const checks = harmless.length === 0 && verdict === 'unconfirmed' ? listChecks(listOpenRisks(report, best)) : []
   const advice: Advice = {
-    headline: writeHeadline(report, recommendation),
+    headline: writeHeadline(conclude(report, recommendation), mitigation),
     action: isBaseline(mitigation) ? '' : action,
     reasons: listReasons(report, recommendation, checks),
     instructions,
@@ -121,7 +111,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
     text: [
       isStuck ? `${lag},` : `${lag}, ${action}${needs}. Then`,
       `${describeOutcome(best, scenario)}.`,
-      ...describeLimit(recommendation, scenario),
+      describeFinding(assessLimit(recommendation, scenario), best, scenario),
       explainChange(report, recommendation),
       checks.length === 0 ? '' : `Check what is unconfirmed. ${checks.join(' ')}`,
       instructions,
@@ -151,23 +141,26 @@ function leadWithNoHarm(advice: Advice, risks: readonly RemainingRisk[], { best,
   }
 }
 
-function writeHeadline({ results, scenario }: ComparisonReport, { best, verdict }: Recommendation): string {
-  const { mitigation } = best
-  const isAlone = results.length === 1
-  if (isBaseline(mitigation) && verdict === 'safe') return 'Recommended: no change'
-  if (isBaseline(mitigation)) {
-    const state = verdict === 'unconfirmed' && (best.openHarm ?? 0) === 0 ? 'confirmed' : 'safe'
-    const mayBeHelped = isAlone || results.some((result) => judge(result, scenario) === 'unconfirmed')
-    return `Not ${state} as it is${mayBeHelped ? '' : ', and nothing that you may change helps'}`
+const STANDINGS: Readonly<Record<Standing, string>> = {
+  overloaded: 'Overloaded',
+  'unknown-limit': 'Not confirmed',
+  unconfirmed: 'Not confirmed by the log',
+  unsafe: 'Not safe',
+}
+
+function writeHeadline(conclusion: Conclusion, { name }: Mitigation): string {
+  switch (conclusion.kind) {
+    case 'no-change':
+      return 'Recommended: no change'
+    case 'stuck':
+      return `Not ${conclusion.lacks === 'evidence' ? 'confirmed' : 'safe'} as it is${conclusion.mayBeHelped ? '' : ', and nothing that you may change helps'}`
+    case 'safe':
+      return `${conclusion.isAlone ? 'Safe for these jobs' : 'Recommended'}: ${name}`
+    case 'no-margin':
+      return `Works without a safety margin: ${name}`
+    case 'not-safe':
+      return `${STANDINGS[conclusion.standing]}${conclusion.isAlone ? '' : ', but the best here'}: ${name}`
   }
-  if (isAlone && verdict === 'safe') return `Safe for these jobs: ${mitigation.name}`
-  const headline =
-    verdict === 'no-margin' && isOverloaded(best, scenario)
-      ? 'Overloaded, but the best here'
-      : verdict === 'unconfirmed' && best.isLimitUnknown === true
-        ? 'Not confirmed, but the best here'
-        : HEADLINES[verdict]
-  return `${isAlone ? headline.replace(', but the best here', '') : headline}: ${mitigation.name}`
 }
 
 function listReasons(
@@ -179,7 +172,7 @@ function listReasons(
   const { best, verdict } = recommendation
   const { mitigation } = best
   const join = (...sentences: readonly string[]): string => sentences.filter((one) => one !== '').join(' ')
-  const caveats = describeLimit(recommendation, scenario).filter((sentence) => /^(But|Apart)/.test(sentence))
+  const finding = assessLimit(recommendation, scenario)
   const requirement = findRequirement(mitigation, scenario)
   const cost = join(
     requirement === null ? '' : `It needs ${requirement}.`,
@@ -197,7 +190,7 @@ function listReasons(
       join(
         explainChoice(report, recommendation),
         reliance,
-        ...caveats,
+        finding.isCaveat ? describeFinding(finding, best, scenario) : '',
         capacity,
         explainChange(report, recommendation),
       ),
@@ -233,34 +226,33 @@ function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload):
   return `${none}${hasHandOver(clients) ? ", misses another job's write" : ''} or reads a stale value${done}`
 }
 
-function describeLimit({ best, verdict }: Recommendation, workload: Workload): readonly string[] {
-  const { mitigation, limit, totals } = best
-  if (limit === null)
-    return Object.keys(totals.rejections).length === 0
-      ? []
-      : [
-          `Apart from any ${dialectOf(workload.server).behind.status}, the most frequent error is ${findMainError(totals)}.`,
-        ]
-  const isStranding = strandsClients(applyMitigation(mitigation, workload) ?? workload)
-  if (best.isLimitUnknown === true) return [`But ${explainUnknownLimit(best)}, so no lag is known to be safe.`]
-  if (best.isUnconfirmed === true && verdict !== 'by-luck')
-    return isStranding ? ['But after a step-down, a job that has kept its connection reads on a standby again.'] : []
-  if (best.weakness === 'step-down' && limit !== 'any')
-    return [
-      `But after a step-down, a job that has kept its connection can fail or read a stale value ${limit === 0 ? 'at any lag' : `above a lag of ${formatDuration(limit)}`}.`,
-    ]
-  if (verdict === 'by-luck' && limit !== 'any')
-    return [
-      `But ${describeCondition(best)}, a job can fail or read a stale value above a lag of ${formatDuration(limit)}.`,
-    ]
-  const lag =
-    limit === 'any'
-      ? 'at any lag'
-      : `up to a lag of ${limit === SEARCHED_LAG_MAX ? 'at least ' : ''}${formatDuration(limit)}`
-  if (countOutdated(totals) > 0) return [`No job fails ${lag}, but reads can still be stale.`]
-  if (isOverloaded(best, workload)) return [`These jobs overload a node. With enough capacity, they work ${lag}.`]
-  return [`These jobs work ${lag}.`]
+function describeFinding(finding: LimitFinding, best: ComparedMitigation, { server }: Workload): string {
+  switch (finding.kind) {
+    case 'nothing':
+      return ''
+    case 'other-errors':
+      return `Apart from any ${dialectOf(server).behind.status}, the most frequent error is ${findMainError(best.totals)}.`
+    case 'unknown-limit':
+      return `But ${explainUnknownLimit(best)}, so no lag is known to be safe.`
+    case 'stranded':
+      return 'But after a step-down, a job that has kept its connection reads on a standby again.'
+    case 'step-down':
+      return `But after a step-down, a job that has kept its connection can fail or read a stale value ${finding.limit === 0 ? 'at any lag' : `above a lag of ${formatDuration(finding.limit)}`}.`
+    case 'by-luck':
+      return `But ${describeCondition(best)}, a job can fail or read a stale value above a lag of ${formatDuration(finding.limit)}.`
+    case 'stale-reads':
+      return `No job fails ${describeLimit(finding.limit)}, but reads can still be stale.`
+    case 'overloaded':
+      return `These jobs overload a node. With enough capacity, they work ${describeLimit(finding.limit)}.`
+    case 'works':
+      return `These jobs work ${describeLimit(finding.limit)}.`
+  }
 }
+
+const describeLimit = (limit: Micros | 'any'): string =>
+  limit === 'any'
+    ? 'at any lag'
+    : `up to a lag of ${limit === SEARCHED_LAG_MAX ? 'at least ' : ''}${formatDuration(limit)}`
 
 /** Says why a change is recommended if the jobs work without it, but only by luck or without a margin. */
 function explainChange({ results, scenario }: ComparisonReport, { best }: Recommendation): string {

@@ -23,16 +23,12 @@ const MISSED: Figure = {
 }
 
 /** Leaves the limit empty if jobs failed or read a stale value, because it would read as an all-clear. */
-export function formatLimit({
-  wrong_share: wrong,
-  holds_at_any_lag: isAny,
-  holds_up_to_ms: ms,
-  verdict,
-}: ComparisonRow): string {
+export function formatLimit(row: ComparisonRow, orMore: string = ' or more'): string {
+  const { wrong_share: wrong, holds_at_any_lag: isAny, holds_up_to_ms: ms, verdict } = row
   if (wrong > 0) return ''
   if (verdict === 'unconfirmed') return 'unknown'
   if (ms === null) return isAny ? 'any lag' : ''
-  return `${formatLagMs(ms)}${ms * MICROS_PER_MS === SEARCHED_LAG_MAX ? ' or more' : ''}`
+  return `${formatLagMs(ms)}${ms * MICROS_PER_MS === SEARCHED_LAG_MAX ? orMore : ''}`
 }
 
 /** A failed job skips its later requests, so the rate of a row with failures is only an upper bound. */

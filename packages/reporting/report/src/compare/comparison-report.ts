@@ -99,10 +99,10 @@ export function describeWholeLag(workload: Workload, nameLink: typeof describeLi
 }
 
 /** What a job does: `workload` is a built-in one, or a file. */
-export const jobText = (workload: string): string =>
+export const jobText = (workload: string, subject: string = 'The jobs'): string =>
   Object.hasOwn(WORKLOADS, workload)
-    ? `The jobs ${WORKLOADS[workload as WorkloadName].help}.`
-    : `The jobs come from ${workload}.`
+    ? `${subject} ${WORKLOADS[workload as WorkloadName].help}.`
+    : `${subject} come from ${workload}.`
 
 const formatRate = (rate: number): string =>
   rate < 0.1 ? `${Number((rate * 3600).toPrecision(3))}/h` : `${Number(rate.toPrecision(3))}/s`
@@ -201,7 +201,7 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
     ...(findVersion(scenario) === null && dialect.name === 'vault' ? [] : [nameServers(scenario)]),
     describeClients(scenario.clients, dialect),
   ]
-  return `${jobText(workload).replace('The jobs', jobs)} ${facts.join(', ')}.`
+  return `${jobText(workload, jobs)} ${facts.join(', ')}.`
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   getSituation,
   isAlwaysShown,
   isBaseline,
+  isForHaproxy,
   judge,
   outdatedShare,
   parseMitigation,
@@ -104,7 +105,7 @@ function writeShortTable(
       `  ${nameRow(report, result)}`,
       formatShare(failedShare(result.totals)),
       formatShare(outdatedShare(result.totals)),
-      formatLimit(row).replace(' or more', '+') || '-',
+      formatLimit(row, '+') || '-',
       time.p95 === null ? '-' : formatJobTime(time.p95),
       ...(showsLoad ? [percent(row.active_busy), MAX_RATE.text(row)] : []),
       parts.map((part) => (parts.length === 1 ? (PART_NAMES[part] ?? part) : part)).join(', '),
@@ -155,13 +156,11 @@ function writeVerdict({ headline, action, reasons }: Advice, style: TextStyle): 
 }
 
 function listHints({ scenario, recommendation }: ComparisonReport, { rows, isVerbose }: ComparisonView): string[] {
-  const isForHaproxy =
+  const assumesHaproxy =
     getSituation(scenario).platform === undefined &&
-    recommendation?.best.mitigation.changes.some(({ code }) =>
-      code(scenario).some(({ where }) => /haproxy/.test(where)),
-    )
+    recommendation?.best.mitigation.changes.some(({ code }) => code(scenario).some(isForHaproxy))
   return [
-    isForHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
+    assumesHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
     rows === 'named' && recommendation?.verdict !== 'safe' ? 'remove --only to search for a safe mitigation' : '',
     isVerbose && rows !== 'main' ? '' : '--only NAME shows how to apply a row; --all and --verbose show more',
   ].filter((hint) => hint !== '')
