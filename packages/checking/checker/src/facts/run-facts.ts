@@ -32,6 +32,8 @@ import { TokenLedger } from '../tokens/ledger.ts'
 import { TokenOrigins } from '../tokens/origins.ts'
 import type { Unchecked } from '../skips/reasons.ts'
 
+const SNAPSHOT_PATH = 'sys/storage/raft/snapshot'
+
 export class RunFacts {
   /** The cluster that these facts describe. */
   readonly cluster: ClusterName
@@ -90,6 +92,8 @@ export class RunFacts {
         this.#wasRestored ||= record.reason === 'restore'
         break
       case 'entry':
+        if (this.callOf(record)?.path.startsWith(SNAPSHOT_PATH) === true) this.ledger.markRestore(record)
+        break
       case 'commit':
       case 'apply':
       case 'lead':

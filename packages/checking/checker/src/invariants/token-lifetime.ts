@@ -71,6 +71,8 @@ export const TOKEN_LIFETIME: Invariant = {
         const limit = lifecycle?.initialUses ?? (isUnchanged ? (origin.reply.grant?.uses ?? 0) : 0)
         // A 500 for a missing lease comes before the use is counted.
         if (limit === 0 || reply.status === 500 || typeof expiry === 'function') return expiry
+        // A restored snapshot undoes the uses that came before it.
+        if (lifecycle !== undefined && call.t < lifecycle.entry.t) return expiry
         return combine(expiry, checkUses(token, limit, call, reply))
       },
       fact(fact, entry, token) {

@@ -6,6 +6,7 @@
  *   discarded.
  * - If entries are missing, because the history starts in the middle of a log, `knows` returns false until the log is
  *   renumbered.
+ * - The entry that restores a snapshot replaces many tokens at once, so the order of its facts means nothing.
  */
 
 import type { EntryFact, EntryRecord, HistoryRecord } from '@fourtwelve/protocol'
@@ -40,6 +41,7 @@ export class TokenLedger {
   /** True until the first commit. Listeners do not get the bootstrap's entries, which belong to no request. */
   #isBootstrap = true
   #roundsBefore = 0
+  readonly #restores = new WeakSet<EntryRecord>()
   readonly #listeners: FactListener[] = []
 
   listen(listener: FactListener): void {
@@ -78,11 +80,16 @@ export class TokenLedger {
   }
 
   /**
-   * A counter that increases whenever tokens may have been evicted. A caller that caches a token must then look it up
-   * again.
+   * A counter that increases whenever tokens may have been evicted or replaced. A caller that caches a token must then
+   * look it up again.
    */
   get rounds(): number {
     return this.#roundsBefore + this.#tokens.rounds
+  }
+
+  /** Notes that an entry which is not committed yet restores a snapshot. */
+  markRestore(entry: EntryRecord): void {
+    this.#restores.add(entry)
   }
 
   observe(record: HistoryRecord): void {
@@ -135,7 +142,9 @@ export class TokenLedger {
       else {
         this.#taken++
         this.#committed = entry.index
-        if (entry.facts !== undefined) for (const fact of entry.facts) this.#apply(fact, entry)
+        if (entry.facts === undefined) continue
+        if (this.#restores.has(entry)) this.#restore(entry.facts, entry)
+        else for (const fact of entry.facts) this.#apply(fact, entry)
       }
     }
     this.#committed = through
@@ -171,6 +180,32 @@ export class TokenLedger {
     }
     const token = this.#tokens.get(fact.id)
     this.#notify(fact, entry, token)
+    this.#update(token, fact, entry)
+  }
+
+  /**
+   * Applies a restored snapshot, which may undo revocations and uses. Of the facts about tokens, listeners get only the
+   * deletions, and get them last, so that they can check that a deleted token leaves no lease and no child behind.
+   */
+  #restore(facts: readonly EntryFact[], entry: EntryRecord): void {
+    this.#roundsBefore++
+    for (const fact of facts) if (fact.what === 'token') this.#replace(fact, entry)
+    for (const fact of facts) {
+      if (fact.what === 'secret' || fact.what === 'secret-deleted') this.#apply(fact, entry)
+      else if (fact.what === 'token-deleted') this.#revoke(this.#tokens.get(fact.id), entry)
+      else if (fact.what !== 'token') this.#update(this.#tokens.get(fact.id), fact, entry)
+    }
+    for (const fact of facts) if (fact.what === 'token-deleted') this.#apply(fact, entry)
+  }
+
+  #replace(fact: TokenFact, entry: EntryRecord): void {
+    const replaced = this.#tokens.get(fact.id)
+    this.#revoke(replaced, entry)
+    this.#create(fact, entry)
+    if (replaced !== undefined) this.#tokens.get(fact.id)?.inherit(replaced)
+  }
+
+  #update(token: TokenLifecycle | undefined, fact: Exclude<EntryFact, SecretFact>, entry: EntryRecord): void {
     switch (fact.what) {
       case 'accessor':
         return
@@ -228,8 +263,8 @@ export class TokenLedger {
     if (fact.uses < 0) this.#revoke(token, entry)
   }
 
-  #revoke(token: TokenLifecycle, entry: EntryRecord): void {
-    if (token.revokedBy !== null) return
+  #revoke(token: TokenLifecycle | undefined, entry: EntryRecord): void {
+    if (token === undefined || token.revokedBy !== null) return
     token.revokedBy = entry
     this.#countChild(token.parent, -1)
   }

@@ -16,7 +16,7 @@ export interface Lease {
 export class TokenLifecycle {
   /** The token's salted id. */
   readonly id: string
-  /** The entry that created the token. */
+  /** The entry that created the token, or that restored it from a snapshot. */
   readonly entry: EntryRecord
   readonly createdAt: Micros
   /** When the token's explicit max TTL ends, or null if it has none. */
@@ -51,6 +51,14 @@ export class TokenLifecycle {
     this.hasLease = true
     if (this.#leases.length === LEASES_KEPT) this.#leases.shift()
     this.#leases.push({ entry, ends: ttl === null ? null : micros(entry.t + ttl) })
+  }
+
+  /** Takes over the children and the leases of the token that this one replaces when a snapshot is restored. */
+  inherit(replaced: TokenLifecycle): void {
+    this.liveChildren = replaced.liveChildren
+    this.secretLeases = replaced.secretLeases
+    this.hasLease = replaced.hasLease
+    if (this.hasLease) this.#leases = replaced.#leases.slice(-1).map(({ ends }) => ({ entry: this.entry, ends }))
   }
 
   /**
