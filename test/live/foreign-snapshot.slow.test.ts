@@ -116,12 +116,15 @@ test('fourtwelve does the same, and keeps the keys through the restart of a node
   const start = startIn(createFolder('fourtwelve-history-'))
   const control = (...words: readonly string[]) => start('ctl', ...words, '--address', target.ready.control)
   expect(control('backup').code).toBe(0)
-  const expectData = await drill(source, target, () => {
+  const checkHistory = (): void => {
     const history = join(from, 'history.ndjson')
     writeFileSync(history, control('history').out)
     const { code, out } = start('check', history)
     expect(code, out).toBe(0)
-  })
+  }
+  const expectData = await drill(source, target, checkHistory)
+  // The drill ends by restoring the cluster's own snapshot, which deletes the tokens of the logins since then.
+  checkHistory()
   expect(readClusterFile(to).keys).toEqual(readClusterFile(from).keys)
 
   expect(control('restore').err).toContain('there is no backup')
@@ -145,6 +148,9 @@ test('a rekeyed snapshot needs its own shares, a stopped node gets the keys, and
   expect((await restore(target, await save(source), '-force')).status).toBe(204)
   for (const address of target.addresses)
     expect(await readSealStatus(address)).toMatchObject({ sealed: true, t: 2, n: 3 })
+  await expect(target.waitUntilActive(0)).rejects.toThrow(
+    '(n0 is sealed, n1 is sealed, n2 is sealed): unseal the nodes',
+  )
   const last = target.addresses[2] ?? ''
   for (const key of keys.slice(1)) await unseal(last, key)
   await eventually(() => expectData(last))

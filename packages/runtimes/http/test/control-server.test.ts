@@ -261,6 +261,22 @@ describe('the control API', () => {
     ])
   })
 
+  test.each([
+    [
+      'sealed',
+      'is sealed',
+      'unseal the nodes (PUT sys/unseal; after a restore, with the key of the cluster that saved the snapshot)',
+    ],
+    ['uninitialized', 'is not initialized', 'initialize the cluster (PUT sys/init)'],
+  ] as const)('does not suggest waiting for an election if the nodes are %s', async (condition, is, remedy) => {
+    now = { ...leaderless, nodes: leaderless.nodes.map((node) => ({ ...node, condition })) }
+    await expectConflict(
+      'step-down',
+      {},
+      `/step-down: no active node (n0 ${is}, n1 ${is}, n2 is not running): ${remedy}`,
+    )
+  })
+
   test('reports that there is no active node, and still heals links', async () => {
     now = leaderless
     const doing = 'no active node (n0 still follows the last one, n1 is electing, n2 is not running)'

@@ -87,13 +87,22 @@ export function explainNoActiveNode({ nodes, links }: ClusterState, alternative:
   }
   const cut = links.filter((link) => link.cut).map(({ link }) => link)
   if (cut.length > 0) remedies.push(`heal the links that are cut (${cut.join(', ')})`)
-  remedies.push('wait for the election (`fourtwelve ctl status`, GET /status)')
+  const conditions = nodes.filter(({ running, paused }) => running && !paused).map(({ condition }) => condition)
+  if (conditions.includes('uninitialized')) remedies.push('initialize the cluster (PUT sys/init)')
+  if (conditions.includes('sealed'))
+    remedies.push(
+      'unseal the nodes (PUT sys/unseal; after a restore, with the key of the cluster that saved the snapshot)',
+    )
+  if (conditions.some((condition) => condition !== 'sealed' && condition !== 'uninitialized'))
+    remedies.push('wait for the election (`fourtwelve ctl status`, GET /status)')
   return `no active node (${activities}): ${remedies.join(', or ')}`
 }
 
-function describeActivity({ running, paused, role }: NodeControlState): string {
+function describeActivity({ running, paused, role, condition }: NodeControlState): string {
   if (!running || role === null) return 'is not running'
   if (paused) return 'is paused'
+  if (condition === 'sealed') return 'is sealed'
+  if (condition === 'uninitialized') return 'is not initialized'
   switch (role) {
     case 'performance-standby':
       return 'still follows the last one'
