@@ -144,7 +144,7 @@ test("exec's summary names the status and the variable of the dialect", () => {
     unjudged: 0,
     unchecked: 0,
   }
-  expect(summarizeRequests(none, true, true, DIALECTS.openbao)).toEqual([
+  expect(summarizeRequests(none, true, [], DIALECTS.openbao)).toEqual([
     'fourtwelve: error: no request got a 429, which --require-412 demands.',
     'hint: the command must send requests other than sys/health to BAO_ADDR',
     'fourtwelve: 0 requests, 0 got a 429, 0 stale reads',

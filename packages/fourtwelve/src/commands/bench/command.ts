@@ -15,6 +15,7 @@ import {
 } from '@fourtwelve/benchmark'
 import { count } from '@fourtwelve/benchmark/measuring/flag-values'
 import { formatResult } from '@fourtwelve/benchmark/measuring/result'
+import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { formatScreen, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import { join } from 'node:path'
@@ -27,6 +28,7 @@ import { VERSION } from '../../terminal/version.ts'
 
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
 const PROGRESS_MS = 250
+const EXAMPLE_LAG_MS = 1000
 
 const HELP = `
 Examples:
@@ -78,10 +80,11 @@ async function bench(flags: BenchFlags, io: Io): Promise<void> {
   const svg = drawChart(result)
   const chart = svg === null ? undefined : write('forwarding.svg', svg)
   const showsRivals = result.oneRequest !== undefined && (flags.verbose === true || result.firstRead === undefined)
+  const lag = milliseconds(flags.lags?.findLast((ms) => ms > 0) ?? EXAMPLE_LAG_MS)
   const hints = [
     ...(showsRivals ? listMissingRivals() : []),
     chart === undefined ? `the tables are in ${tables}` : `open the chart ${chart}; the .txt has all tables`,
-    'to choose a mitigation for your lag: npx fourtwelve compare --lag 1s',
+    `to choose a mitigation for your lag: npx fourtwelve compare --lag ${formatDuration(lag)}`,
   ]
   io.stdout.write(formatScreen({ ...screen, hints }, textStyle(io.stdout, io.env)))
 }

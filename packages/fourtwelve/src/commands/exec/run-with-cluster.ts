@@ -75,10 +75,13 @@ export function runWithCluster(
       }
       await running.cluster.collectRecords()
       const counts = tally.count()
-      const isHard = plan.flags.balancer === 'worst-case' && plan.flags.lag !== undefined
+      const missingFlags = [
+        ...(plan.flags.lag === undefined ? ['--lag 1s'] : []),
+        ...(plan.flags.balancer === 'worst-case' ? [] : ['--balancer worst-case']),
+      ]
       const width = textWidth(io.stderr)
       const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), tally.listUnchecked(), width)
-      const summary = summarizeRequests(counts, requires412, isHard, dialect, listed.length > 0)
+      const summary = summarizeRequests(counts, requires412, missingFlags, dialect, listed.length > 0)
       const lines = [...listed, ...summary.flatMap((line) => wrapText(line, width))]
       io.stderr.write(`${lines.join('\n')}\n`)
       return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code

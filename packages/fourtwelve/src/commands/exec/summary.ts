@@ -11,14 +11,14 @@ const noteOnlyReads = ({ behind, newToken }: Dialect): readonly string[] => [
 ]
 
 /**
- * The counts are the last line. `isHard` means that the flags already send every read to a standby that lags.
+ * The counts are the last line. `missingFlags` are the flags to add so that every read reaches a standby that lags.
  * `hasListed` means that the command failed and the affected requests are listed, so hints on how to get more 412s
  * would distract.
  */
 export function summarizeRequests(
   counts: RequestCounts,
   requires412: boolean,
-  isHard: boolean,
+  missingFlags: readonly string[],
   dialect: Dialect,
   hasListed = false,
 ): readonly string[] {
@@ -42,14 +42,14 @@ export function summarizeRequests(
   const problem = requires412
     ? `error: no request got a ${status}, which --require-412 demands.`
     : `warning: ${finding}, so this run does not test ${status}s.`
-  const hint = hasListed ? [] : [`hint: ${suggestFix(counts, isHard, dialect)}`]
+  const hint = hasListed ? [] : [`hint: ${suggestFix(counts, missingFlags, dialect)}`]
   return [`fourtwelve: ${problem}`, ...hint, ...ending]
 }
 
-function suggestFix({ requests, forwarded }: RequestCounts, isHard: boolean, dialect: Dialect): string {
+function suggestFix({ requests, forwarded }: RequestCounts, missingFlags: readonly string[], dialect: Dialect): string {
   if (requests === 0) return `the command must send requests other than sys/health to ${dialect.variablePrefix}_ADDR`
   if (forwarded > 0) return 'the standbys forwarded the requests that they could not serve yet'
-  if (!isHard) return 'add --lag 1s --balancer worst-case, or use fourtwelve grade'
+  if (missingFlags.length > 0) return `add ${missingFlags.join(' ')}, or use fourtwelve grade`
   return dialect.newToken === 'behind'
     ? 'the command must read with a token right after it creates it or logs in: writes go to the active node, and the root token never gets a 412'
     : 'the command must read right after a write, with the X-Vault-Index of that write: without it, a standby returns what it has'

@@ -11,7 +11,7 @@ export const MODEL_NOTE =
   'These figures come from a model: simulated jobs, with CPU times that were measured on real servers.'
 
 export const describeJob = ({ reads, cores, lagMs }: CapacityTable): string =>
-  `A job logs in through a load balancer, and reads ${count(reads, 'time')}. The lag is ${formatLag(lagMs)}, and each node has ${count(cores, 'core')}.`
+  `A job logs in through a load balancer, and reads ${reads === 1 ? 'once' : count(reads, 'time')}. The lag is ${formatLag(lagMs)}, and each node has ${count(cores, 'core')}.`
 
 export const formatRate = (row: CapacityRow): string =>
   row.jobsPerSecond === null ? `${formatShare(row.failed)} fail` : `${rounded(row.jobsPerSecond)}/s`
