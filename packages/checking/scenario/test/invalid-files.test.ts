@@ -24,6 +24,8 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   // Durations
   ['cooldown: 5', 'f.yaml:6:11: cooldown: missing unit: write 5s or 5ms'],
   ['cooldown: five', 'f.yaml:6:11: cooldown: must be a duration such as 250ms or 1m30s, not "five"'],
+  ['cooldown: 3w', 'f.yaml:6:11: cooldown: unknown unit "w": use ns, us, ms, s, m, h or d'],
+  ['lag: 1s..2 weeks', 'f.yaml:6:6: lag: unknown unit "weeks": use ns, us, ms, s, m, h or d'],
   ['cooldown: -5s', 'f.yaml:6:11: cooldown: must not be negative: -5s'],
   ['cooldown: [5s]', 'f.yaml:6:11: cooldown: must be a duration such as 250ms or 1m30s'],
   ['duration: 0s', 'f.yaml:6:11: duration: must be longer than 0s'],

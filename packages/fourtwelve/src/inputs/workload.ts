@@ -9,6 +9,7 @@ import {
   type Workload,
   type WorkloadName,
 } from '@fourtwelve/comparison'
+import { explainUnknownUnit } from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { findLinksWithoutLag, findProgramWarnings, type Scenario, type Setting } from '@fourtwelve/scenario'
@@ -82,8 +83,10 @@ export function loadWorkload(
   const settings = [...set, ...listFlags(options)]
   const { flow = DEFAULT_FLOWS[readDialect(settings)] } = options
   const stalls = options.stalls === undefined ? undefined : parseStalls(options.stalls)
-  if (stalls === null)
-    throw new UserError(`--stalls ${options.stalls}: write how long a stall lasts and how often one comes, as in 5s/1h`)
+  if (stalls === null) {
+    const usual = 'write how long a stall lasts and how often one comes, as in 5s/1h'
+    throw new UserError(`--stalls ${options.stalls}: ${explainUnknownUnit(options.stalls ?? '') ?? usual}`)
+  }
   if (file !== undefined && options.flow !== undefined)
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
   const hasLagFlag = options.lag !== undefined

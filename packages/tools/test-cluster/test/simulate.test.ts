@@ -348,6 +348,7 @@ Requests:
     [{ route: [], balancer: 'plain' }, 'balancer: would replace the route'],
     [Object.assign({}, anyConditions()), 'not anyConditions() itself'],
     [{ faults: ['crash'] }, "faults.0: write { fault: 'crash', request: 2 }"],
+    [{ limits: { time: '3w' } }, 'limits.time: unknown unit "w": use ns, us, ms, s, m, h or d'],
     [{ faults: [{ fault: 'crash', request: 0, for: 5 }] }, 'faults.0.for: must be a duration with a unit'],
     [{ limits: { request: 1 } }, 'limits: unknown option "request" (did you mean "requests"?)'],
     [{ given: { secrets: { 'kv/a': { b: 1 } } } }, 'enable kv first'],

@@ -85,7 +85,7 @@ export {
   type Micros,
 } from './micros.ts'
 export { decodeOpenBaoIndex, readOpenBaoHeader, readOpenBaoTokenIndex, type OpenBaoIndex } from './openbao-index.ts'
-export { parseTypedDuration } from './typed-duration.ts'
+export { explainUnknownUnit, parseTypedDuration } from './typed-duration.ts'
 export type { Uint64 } from './protobuf.ts'
 export { callRecord, hasBodyToken, completeReply, replyDraft, replyRecord, type ReplyDraft } from './request-records.ts'
 export {

@@ -21,3 +21,9 @@ export const parseTypedDuration = (text: string): Micros | null =>
       .toLowerCase()
       .replaceAll(/(?<=[\d.])\s*(\p{L}+)(?:\s+(?=\d))?/gu, (_, word: string) => shortenUnit(word)),
   )
+
+/** If a number in the text has a unit that does not exist, as in `3w`, returns a message that lists the units. */
+export function explainUnknownUnit(text: string): string | null {
+  const unit = text.match(/(?<=\d ?)\p{L}+/gu)?.find((word) => parseTypedDuration(`1${word}`) === null)
+  return unit === undefined ? null : `unknown unit "${unit}": use ns, us, ms, s, m, h or d`
+}

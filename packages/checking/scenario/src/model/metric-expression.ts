@@ -3,7 +3,7 @@
  * The limit has the unit of its metric: a count, a rate from 0 to 1, or Micros.
  */
 
-import { parseDuration } from '@fourtwelve/protocol'
+import { explainUnknownUnit, parseDuration } from '@fourtwelve/protocol'
 import { isMetricName, METRIC_NAMES, METRICS, type MetricKind, type MetricName } from './metrics.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 
@@ -167,7 +167,8 @@ function aggregateOf(word: string | undefined, percent: string | undefined): Agg
 function limitOf(kind: MetricKind, text: string): number | ExpressionError {
   const limit = isTime(kind) ? parseDuration(text) : Number(text)
   if (limit !== null && Number.isFinite(limit)) return limit
-  return fail(`invalid limit "${text}": use a ${isTime(kind) ? 'duration such as 2500ms' : 'number'}`)
+  const fix = isTime(kind) ? (explainUnknownUnit(text) ?? 'use a duration such as 2500ms') : 'use a number'
+  return fail(`invalid limit "${text}": ${fix}`)
 }
 
 const isTime = (kind: MetricKind): boolean => kind === 'latency' || kind === 'outage'

@@ -3,7 +3,13 @@
  */
 
 import { MAX_LAG } from '@fourtwelve/runtime-contract'
-import { formatDuration, MICROS_PER_MS, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
+import {
+  explainUnknownUnit,
+  formatDuration,
+  MICROS_PER_MS,
+  parseTypedDuration,
+  type Micros,
+} from '@fourtwelve/protocol'
 import { explainRange, RANGE } from './lag-range.ts'
 
 export const PLANNED_FAULTS = ['step-down', 'crash', 'pause', 'partition'] as const
@@ -28,7 +34,7 @@ export function parseTimeRange(text: unknown): TimeRange | string {
   const problem = explainRange(text)
   if (problem !== null) return problem
   const [min = null, max = null] = text.split(RANGE).map(parseTypedDuration)
-  if (min === null || min < 0) return usual
+  if (min === null || min < 0) return explainUnknownUnit(text) ?? usual
   if (max === null) return `must be a range: write '0s..${text}' for up to ${text}`
   if (max > MAX_LAG) return `must end at ${formatDuration(MAX_LAG)} at most`
   if (min % MICROS_PER_MS !== 0 || max % MICROS_PER_MS !== 0) return 'both ends must be whole milliseconds'

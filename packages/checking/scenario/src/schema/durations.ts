@@ -3,7 +3,7 @@
  * A number without a unit is an error, except 0.
  */
 
-import { micros, MICROS_PER_SECOND, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
+import { explainUnknownUnit, micros, MICROS_PER_SECOND, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { union, type UnionError } from './union.ts'
 import { addIssue } from './strict-object.ts'
@@ -25,7 +25,7 @@ const durationText: z.ZodType<Micros> = z
 export function explainDuration(text: string): string {
   const [decimal, whole] = [text.replace(',', '.'), text.replace(',', '')]
   if (parseTypedDuration(decimal) === null)
-    return `must be a duration such as 250ms or 1m30s, not ${JSON.stringify(text)}`
+    return explainUnknownUnit(text) ?? `must be a duration such as 250ms or 1m30s, not ${JSON.stringify(text)}`
   return `a duration has no comma: write ${/,\d{3}(?!\d)/.test(text) ? `${whole} or ${decimal}` : decimal}`
 }
 
@@ -54,7 +54,14 @@ function signedText(): z.ZodType<Micros> {
     .meta({ pattern: DURATION_PATTERN.replace('\\+?', '[+-]?') })
     .transform((text, context) => {
       const time = parseTypedDuration(text)
-      return time ?? addIssue(context, text, `must be a duration such as 5s or -5s, not ${JSON.stringify(text)}`)
+      return (
+        time ??
+        addIssue(
+          context,
+          text,
+          explainUnknownUnit(text) ?? `must be a duration such as 5s or -5s, not ${JSON.stringify(text)}`,
+        )
+      )
     })
 }
 

@@ -1,6 +1,6 @@
 /** `fourtwelve fuzz` */
 
-import { parseTypedDuration, SWITCHES, type Micros } from '@fourtwelve/protocol'
+import { explainUnknownUnit, parseTypedDuration, SWITCHES, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import type { Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
@@ -138,7 +138,7 @@ function readTime(text: string): Micros {
   const time = parseTypedDuration(text)
   if (time === 0) throw new InvalidArgumentError('Use a duration above 0s, such as 30s or 1h.')
   if (time !== null && time > 0) return time
-  throw new InvalidArgumentError('Use a duration, such as 30s or 1h.')
+  throw new InvalidArgumentError(explainUnknownUnit(text) ?? 'Use a duration, such as 30s or 1h.')
 }
 
 function readSeeds(text: string): Seeds {

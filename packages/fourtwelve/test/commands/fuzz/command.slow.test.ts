@@ -50,6 +50,7 @@ describe('fuzz', () => {
   it.each([
     [['--shard', '3/2'], 'from 1/n to n/n'],
     [['--for', 'soon'], '30s or 1h'],
+    [['--for', '3w'], 'unknown unit "w": use ns'],
     [['--for', '0s'], 'Use a duration above 0s'],
     [['--mutant', 'nothing'], 'unknown mutant "nothing"'],
     [['--mutant', 'of-by-one'], 'did you mean "off-by-one"?'],

@@ -1,6 +1,6 @@
 /** The axes of a sweep: `lag=10ms..5s`, `standbys=1,3,5`, `rate=8/s,20/s`. */
 
-import { formatDuration, micros, MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
+import { explainUnknownUnit, formatDuration, micros, MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import type { Range } from './curve.ts'
 
 export type AxisName = 'lag' | 'standbys' | 'rate'
@@ -71,7 +71,8 @@ export function parseAxis(text: string): Axis | { readonly error: string } {
     return {
       error: `It has ${words.length} values, but the limit is ${VALUES_MAX}. Use fewer, or a range such as lag=10ms..5s.`,
     }
-  if (parsed.length !== words.length) return { error: `Use ${name} as in ${example}.` }
+  if (parsed.length !== words.length)
+    return { error: (name === 'lag' ? explainUnknownUnit(values) : null) ?? `Use ${name} as in ${example}.` }
   if (!values.includes(RANGE)) return { name, values: [...new Set(parsed)] }
   const [from, to] = parsed
   if (from === undefined || to === undefined || parsed.length !== 2 || from >= to)

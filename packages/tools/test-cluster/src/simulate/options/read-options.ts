@@ -1,6 +1,6 @@
 /** Validates the options of `simulate`, and fills in the defaults. */
 
-import { micros, parseDuration, seconds, type Micros } from '@fourtwelve/protocol'
+import { explainUnknownUnit, micros, parseDuration, seconds, type Micros } from '@fourtwelve/protocol'
 import { nodesOfCluster, nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { createLagParser, normalizeFaultName, type ParsedLag, type ServeConfig } from '@fourtwelve/scenario'
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
@@ -77,7 +77,8 @@ export function readOptions(options: SimulateOptions): Settings {
   const readTime = (place: string, text: string | undefined): Micros | null => {
     if (text === undefined) return null
     const time = typeof text === 'string' ? parseDuration(text) : null
-    check(time !== null && time >= 0, place, `must be a duration with a unit, such as '300ms'`)
+    if (time === null || time < 0)
+      check(false, place, explainUnknownUnit(String(text)) ?? `must be a duration with a unit, such as '300ms'`)
     return time
   }
   const readFault = (planned: PlannedFault, at: number): readonly FaultPlan[] => {
