@@ -36,3 +36,10 @@ test('a secret on a missing mount of KV version 2 gets advice that works', async
     expect(readCommitted('kv/data/app').data).toEqual({ a: 'b' })
   })
 })
+
+test.each([
+  [{ policies: { app: 'path' } }, /^simulate: given\.policies\.app: POST sys\/policies\/acl\/app returned 400/],
+  [{ requests: [mount, mount] }, /^simulate: given\.requests\.1: PUT sys\/mounts\/team\/kv returned 400/],
+])('the error for %j starts with the key of the rejected data', async (given, message) => {
+  await expect(simulate({ given }, () => {})).rejects.toThrow(message)
+})

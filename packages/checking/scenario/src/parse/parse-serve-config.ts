@@ -39,6 +39,8 @@ export interface ServeConfigOptions {
   readonly set?: readonly Setting[]
   /** Receives a warning for each deprecated key whose behavior has changed. */
   readonly warn?: ((warning: string) => void) | undefined
+  /** If true, the text was made from the options of a function, so its lines and columns mean nothing to the user. */
+  readonly isGenerated?: boolean
   /** If true, failovers are quick unless the configuration has the switch `failover: real`. */
   readonly isForTests?: boolean
   /** `standbys` and `clusters` override the numbers in the file. */
@@ -49,7 +51,16 @@ export interface ServeConfigOptions {
 /** `{}` is valid: all keys are optional. */
 export function parseServeConfig(
   text: string,
-  { file, traces, warn, set = [], isForTests = false, standbys = null, clusters = null }: ServeConfigOptions,
+  {
+    file,
+    traces,
+    warn,
+    set = [],
+    isGenerated = false,
+    isForTests = false,
+    standbys = null,
+    clusters = null,
+  }: ServeConfigOptions,
 ): { readonly cluster: ServeConfig } | { readonly problems: readonly Problem[] } {
   const read = validateText(text, {
     file,
@@ -57,10 +68,15 @@ export function parseServeConfig(
     shortNames: SERVER_SHORT_NAMES,
     legacy: LEGACY_SERVE_CONFIG,
     warn,
-    schema: (value, placeOf) => serveConfigSchema({ ...contextFor(topologyIn(value), traces), placeOf }, isForTests),
+    schema: (value, placeOf) =>
+      serveConfigSchema(
+        { ...contextFor(topologyIn(value), traces), placeOf: isGenerated ? () => file : placeOf },
+        isForTests,
+      ),
     check: () => [],
   })
-  return 'problems' in read ? read : { cluster: read.value }
+  if ('value' in read) return { cluster: read.value }
+  return isGenerated ? { problems: read.problems.map((problem) => ({ ...problem, line: 0 })) } : read
 }
 
 const given = ([key, value]: readonly [string, number | null]): readonly Setting[] =>

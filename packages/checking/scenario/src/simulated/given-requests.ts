@@ -14,30 +14,42 @@ import { joinErrors } from '../evaluate/check-reply.ts'
 import type { Given } from '../model/scenario.ts'
 
 export interface GivenRequest extends VaultRequest {
-  /** Where the data was defined: `file:line:column`, or `--set a.b=c`. */
+  /** Where the data was defined: `file:line:column`, `--set a.b=c`, or the function that got it as an option. */
   readonly place: string
+  /** The key that holds the data, such as `given.users.ci`. */
+  readonly key: string
 }
 
 export function givenRequests({ policies, users, secrets, requests }: Given): readonly GivenRequest[] {
-  const write = (method: Method, place: string, path: string, value: JsonObject): GivenRequest => ({
+  const write = (
+    place: string,
+    key: string,
+    path: string,
+    value: JsonObject,
+    method: Method = 'POST',
+  ): GivenRequest => ({
     // The value is parsed like a body that came over HTTP, which replaces the lone surrogates that no disk can store.
     ...vaultRequest(method, path, { body: { kind: 'json', value: parseJsonObject(JSON.stringify(value)) ?? value } }),
     place,
+    key: `given.${key}`,
   })
-  const post = (place: string, path: string, value: JsonObject): GivenRequest => write('POST', place, path, value)
   return [
-    ...policies.map(({ place, name, hcl }) => post(place, `sys/policies/acl/${name}`, { policy: hcl })),
-    ...users.slice(0, 1).map(({ place }) => post(place, 'sys/auth/userpass', { type: 'userpass' })),
-    ...users.map(({ place, name, fields }) => post(place, `auth/userpass/users/${name}`, fields)),
-    ...secrets.map(({ place, path, fields }) => post(place, path, isVersionTwo(path) ? { data: fields } : fields)),
-    ...requests.map(({ place, path, body }) => write('PUT', place, path, body)),
+    ...policies.map(({ place, name, hcl }) =>
+      write(place, `policies.${name}`, `sys/policies/acl/${name}`, { policy: hcl }),
+    ),
+    ...users.slice(0, 1).map(({ place }) => write(place, 'users', 'sys/auth/userpass', { type: 'userpass' })),
+    ...users.map(({ place, name, fields }) => write(place, `users.${name}`, `auth/userpass/users/${name}`, fields)),
+    ...secrets.map(({ place, path, fields }) =>
+      write(place, `secrets.${path}`, path, isVersionTwo(path) ? { data: fields } : fields),
+    ),
+    ...requests.map(({ place, path, body }, at) => write(place, `requests.${at}`, path, body, 'PUT')),
   ]
 }
 
 /** A write to KV version 2 must wrap the secret's fields in `data`. */
 const isVersionTwo = (path: string): boolean => path.startsWith('secret/data/')
 
-/** Vault rejected a write of `given`. The message starts with its place in the file. */
+/** Vault rejected a write of `given`. The message starts with the place of that write. */
 export class GivenError extends Error {}
 
 /**
@@ -49,17 +61,17 @@ export function checkGivenReplies(
   replies: readonly Pick<ServedReply, 'reply'>[],
   explain: (errors: readonly string[]) => readonly string[] = () => [],
 ): readonly string[] {
-  return requests.flatMap(({ place, method, path }, at) => {
+  return requests.flatMap(({ place, key, method, path }, at) => {
     const reply = replies[at]?.reply
     if (reply === undefined) return []
     const warnings =
       reply.body === null ? [reply.headers?.[WARNING_HEADER] ?? []].flat() : textsOf(reply.body['warnings'])
-    if (reply.status < 300) return warnings.map((text) => `${place}: given: warning for ${method} ${path}: ${text}`)
+    if (reply.status < 300) return warnings.map((text) => `${place}: ${key}: warning for ${method} ${path}: ${text}`)
     const errors = textsOf(reply.body?.['errors'])
     const reason = joinErrors([...errors, ...warnings])
     const fix = findPathFix(path, reason, requests) ?? ['correct its data', ...explain(errors)].join('. ')
     const outcome = reason === '' ? reply.status : `${reply.status} (${reason})`
-    throw new GivenError(`${place}: given: ${method} ${path} returned ${outcome}: ${fix}`, { cause: reason })
+    throw new GivenError(`${place}: ${key}: ${method} ${path} returned ${outcome}: ${fix}`, { cause: reason })
   })
 }
 

@@ -251,7 +251,7 @@ describe('compare', () => {
     [['--json', '--csv'], "option '--json' cannot be used with option '--csv'"],
     [['missing.yaml'], 'missing.yaml: no such file or directory'],
     [['ci.yaml', '--flow', 'job'], '--flow selects a built-in workload: remove it, or the file'],
-    [['invalid.yaml'], 'given: POST sys/policies/acl/app returned 400'],
+    [['invalid.yaml'], 'given.policies.app: POST sys/policies/acl/app returned 400'],
   ])('rejects %s', async (argv, message) => {
     const files = { 'ci.yaml': WORKLOAD, 'invalid.yaml': WORKLOAD.replace('["read"]', '["fly"]') }
     const { code, out, err } = await command(['compare', ...argv], { files })

@@ -85,7 +85,7 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     const { code, err } = await run('given.yaml')
     expect(code).toBe(4)
     expect(err).toMatch(
-      /^given\.yaml:6:27: given: POST sys\/policies\/acl\/app returned 400 \(failed to parse policy: .*\): correct its data\n$/,
+      /^given\.yaml:6:27: given\.policies\.app: POST sys\/policies\/acl\/app returned 400 \(failed to parse policy: .*\): correct its data\n$/,
     )
   })
 
@@ -93,20 +93,20 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     const { code, err } = await run('warns.yaml')
     expect(code).toBe(0)
     expect(err).toBe(
-      'warns.yaml:9:7: given: warning for PUT auth/approle/role/app: Endpoint ignored these unrecognized parameters: [token_policy]\n',
+      'warns.yaml:9:7: given.requests.1: warning for PUT auth/approle/role/app: Endpoint ignored these unrecognized parameters: [token_policy]\n',
     )
   })
 
   it('prints that a field in `given` has no effect, although the response has no body', async () => {
     const given = 'given={ requests: [{ put: sys/rotate/config, body: { interval: 48h } }] }'
     const { err } = await run('warns.yaml', '--set', given)
-    expect(err).toContain('given: warning for PUT sys/rotate/config: not simulated: interval has no effect')
+    expect(err).toContain('given.requests.0: warning for PUT sys/rotate/config: not simulated: interval has no effect')
   })
 
   it('says how to enable a mount that `given` data needs', async () => {
     const { code, err } = await run('unmounted.yaml')
     expect(code).toBe(4)
-    expect(err).toContain('given: PUT auth/approle/role/app returned 404 (no handler for route')
+    expect(err).toContain('given.requests.0: PUT auth/approle/role/app returned 404 (no handler for route')
     expect(err).toContain('after { put: sys/auth/approle, body: { type: approle } }\n')
   })
 

@@ -57,7 +57,7 @@ describe('fourtwelve serve', () => {
     const { code, err } = await command(['serve', '--port', '0', '--standbys', '0', '--set', given])
     expect([code, err]).toEqual([
       0,
-      `fourtwelve: --set ${given}: given: warning for PUT secret/data/app: Endpoint ignored these unrecognized parameters: [colour]\n`,
+      `fourtwelve: --set ${given}: given.requests.0: warning for PUT secret/data/app: Endpoint ignored these unrecognized parameters: [colour]\n`,
     ])
   })
 
@@ -233,7 +233,7 @@ describe('invalid options of serve', () => {
     ],
     [['--uninitialized', '--root-token', 'root'], '--root-token: with --uninitialized, sys/init creates'],
     [['--uninitialized', '--set', 'given.policies={a: ""}'], 'given: with --uninitialized, the cluster starts without'],
-    [['--set', 'given.policies={a: "path"}', '--port', '0'], 'given: POST sys/policies/acl/a returned 400'],
+    [['--set', 'given.policies={a: "path"}', '--port', '0'], 'given.policies.a: POST sys/policies/acl/a returned 400'],
     [['--port', '0', '--data-dir', `${BIN}/x`], 'cannot be created: '],
     [['--port', '0', '--storage', 'memory', '--standbys', '0', '--ready-file', `${BIN}/x`], 'cannot be written'],
   ])('%j print one line and exit with 4', async (flags, line) => {

@@ -93,7 +93,11 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
   for (const request of givenRequests(scenario.given)) {
     const moved = moveRequest({ ...request, token: ROOT }, state, true)
     if (moved === null) continue
-    const answer = await writeMoved(`${request.place}: given: ${request.path}`, moved, senders[moved.sender ?? 'root'])
+    const answer = await writeMoved(
+      `${request.place}: ${request.key}: ${request.path}`,
+      moved,
+      senders[moved.sender ?? 'root'],
+    )
     restoreBody(moved, bodyOf(answer), state)
   }
   // A new mount of KV version 2 refuses requests for a moment, on each node.
