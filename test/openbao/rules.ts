@@ -781,6 +781,7 @@ const OPTIONS: readonly Rule[] = [
     rule('an index that is ahead', FORWARDED, readAhead()),
     rule('an unknown value', UNKNOWN_VALUE, readAhead('retry')),
     rule('a new token', BY_ACTIVE, newToken({}, SHARED)),
+    rule('a new token at sys/internal/ui/mounts/kv', BY_ACTIVE, newToken({}, 'GET sys/internal/ui/mounts/kv')),
     rule(
       'sys/health with an index that is ahead',
       { status: 429, by: 'standby', fields: HEALTH_FIELDS },

@@ -138,7 +138,7 @@ const OPENBAO_REMEDIES: Remedies = {
     'long-lag',
   ),
   'own-write': advise(
-    'Send the highest X-Vault-Index so far, with X-Vault-Inconsistent: forward-active-node. Goroutines must not share a Go client. A program that cannot send it needs the active node.',
+    'Send the highest X-Vault-Index so far, with X-Vault-Inconsistent: forward-active-node. Goroutines must not share a Go client.',
     'new-token',
   ),
   'step-down': advise(REMEDIES['step-down'].advice, 'outage'),
@@ -151,6 +151,11 @@ const OPENBAO_REMEDIES: Remedies = {
   'long-outage': advise(BACK_OFF.advice),
   redirect: REMEDIES.redirect,
 }
+
+/** The trials whose errors on OpenBao cannot occur if the standbys forward every request. */
+const CURED_BY_FORWARDING: ReadonlySet<TrialName> = new Set(['new-token', 'long-lag', 'own-write'])
+const DISABLE_STANDBY_READS =
+  'If you cannot change the program, set disable_standby_reads = true on the servers, so that lag does not affect it.'
 
 /** The causes that are bugs in the program's own logic, which neither more retries nor a Proxy can fix. */
 const LOGIC_BUGS: ReadonlySet<FailureCause> = new Set([
@@ -212,6 +217,10 @@ export function findFix(trial: TrialName, cause: FailureCause, sender: Sender, d
   if (trial === 'redirect' && client === 'hvac') return { ...heading, advice, lines: null }
   if (LOGIC_BUGS.has(cause)) return { ...heading, advice: `${heading.title}. ${heading.note}`, lines: null }
   const lines = findSnippet(trouble, sender, dialect)
+  if (dialect === 'openbao' && CURED_BY_FORWARDING.has(trial)) {
+    const note = heading.note === null ? DISABLE_STANDBY_READS : `${heading.note} ${DISABLE_STANDBY_READS}`
+    return { ...heading, note, advice: `${advice} ${DISABLE_STANDBY_READS}`, lines }
+  }
   if (lines !== null) return { ...heading, advice, lines, by_proxy: lines === CLI_PROXY }
   if (!isDoneByProxy) return { ...heading, advice, lines: null }
   if (hasCertificateLogin) {

@@ -41,6 +41,7 @@ describe.concurrent('on OpenBao, a client', { timeout: 600_000 }, () => {
     expect(results).toMatchObject({ 'new-token': 'fail', 'long-lag': 'not-exercised', 'own-write': 'fail' })
     expect(trials['new-token']?.reason).toContain('403 of GET sys/internal/ui/mounts/secret/app')
     expect(trials['own-write']?.fix?.lines?.text).toContain('forward-active-node')
+    expect(trials['new-token']?.fix?.advice).toContain('disable_standby_reads = true')
     expect(trials['own-write']?.repeat).toContain('--dialect openbao')
     const said = report.trials.map(({ reason, fix }) => `${reason} ${fix?.advice}`).join()
     expect(said).not.toMatch(/412|Proxy/)
