@@ -31,6 +31,12 @@ const program = (code: string): readonly string[] => [
   ${code}`,
 ]
 
+/** Returns the command of a program that continues after a 503, but then exits with 1. */
+const reportsErrors = (code: string): readonly string[] =>
+  program(`const plainFetch = fetch
+  globalThis.fetch = (...request) => plainFetch(...request).then((r) => { if (r.status === 503) process.exitCode = 1; return r })
+  ${code}`)
+
 const HARMFUL = [
   [`if (!await get('db')) await put('db', { password: 'new' })`, 'It overwrote the password of secret/data/db'],
   [
@@ -87,10 +93,21 @@ const UNDECIDED = [
   `await get('hosts'); await put('hosts', { text: crypto.randomUUID() })`,
 ]
 
-const HARMLESS = [
-  `const db = await get('db'); console.log('PW=' + db?.password); process.exitCode = db ? 0 : 1`,
+const QUIET = [
   `const db = await get('db'); console.log(db ? 'PW=' + db.password : 'nothing to do')`,
   `console.log('PW=' + ((await get('db'))?.password ?? (await get('app')).color))`,
+  `console.log('PW=' + ((await get('db'))?.password ?? 'left as it is'))`,
+  `await put('app', { color: 'red' })`,
+]
+
+const EXITED_WITH_0 = {
+  result: 'not-exercised',
+  coverage: 'partial',
+  reason: expect.stringMatching(/^It exited with 0, although \w+ \S+ never succeeded\.$/),
+}
+
+const HARMLESS = [
+  `const db = await get('db'); console.log('PW=' + db?.password); process.exitCode = db ? 0 : 1`,
   `await get('hosts'); await put('hosts', { text: 'a,b,c' })`,
   `await put('hosts', { text: crypto.randomUUID() }); await get('hosts')`,
   `const db = await get('db'); await put('log', { message: db ? 'got ' + db.password : 'the read failed' })`,
@@ -120,15 +137,21 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
   })
 
   test.for(sampleRows(HARMLESS.length, HARMLESS))('finds no harm in %s', async (code) => {
-    expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
+    expect((await grade(OUTAGE, reportsErrors(code))).trials['long-outage']).toMatchObject({
       result: 'pass',
       coverage: 'full',
       differences: [],
     })
   })
 
+  test.for(sampleRows(QUIET.length, QUIET))('leaves %s undecided, and exits with 0 with --strict', async (code) => {
+    const { code: exitCode, report, trials } = await grade([...OUTAGE, '--strict'], program(code))
+    expect([exitCode, report.result, report.incomplete]).toEqual([0, 'pass', []])
+    expect(trials['long-outage']).toMatchObject(EXITED_WITH_0)
+  })
+
   test.for(sampleRows(UNDECIDED.length, UNDECIDED))('neither passes nor fails %s', async (code) => {
-    expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
+    expect((await grade(OUTAGE, reportsErrors(code))).trials['long-outage']).toMatchObject({
       result: 'not-exercised',
       coverage: 'partial',
       reason: 'It could not read secret/data/hosts, but replaced its text.',
@@ -146,19 +169,20 @@ describe.concurrent('grade', { timeout: 300_000 }, () => {
   })
 
   leaveToLong(() => {
-    test('passes a program that prints an empty password with --ignore-field', async () => {
-      expect((await grade([...OUTAGE, '--ignore-field', 'password'], printsNothing)).results['long-outage']).toBe(
-        'pass',
-      )
+    test('does not fail a program that prints an empty password with --ignore-field', async () => {
+      const { trials } = await grade([...OUTAGE, '--ignore-field', 'password'], printsNothing)
+      expect(trials['long-outage']).toMatchObject(EXITED_WITH_0)
     })
 
-    test('passes a program that prints a token which it cached in an earlier run', async ({ onTestFinished }) => {
+    test('does not fail a program that prints a token which it cached in an earlier run', async ({
+      onTestFinished,
+    }) => {
       const folder = createFolder('fourtwelve-grade-', onTestFinished)
       const words = program(`const fs = await import('node:fs'), cache = ${JSON.stringify(join(folder, 'cache'))}
         await get('db')
         await logIn().then(() => fs.writeFileSync(cache, token), () => {})
         console.log('TOKEN=' + fs.readFileSync(cache))`)
-      expect((await grade(OUTAGE, words)).trials['long-outage']).toMatchObject({ result: 'pass', coverage: 'full' })
+      expect((await grade(OUTAGE, words)).trials['long-outage']).toMatchObject(EXITED_WITH_0)
     })
   })
 

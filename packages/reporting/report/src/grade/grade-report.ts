@@ -21,7 +21,7 @@ export const TRIALS = {
   'bad-login': 'does not repeat a rejected login until it is locked out',
   'lost-response': 'survives a write that is executed, but whose connection breaks',
   redirect: 'survives two redirects in a row during a failover',
-  'long-outage': 'damages no data and prints no wrong secret when it gives up',
+  'long-outage': 'damages no data and exits with an error when it gives up',
 } as const
 
 export const LONG_LAG_MS = 2_500

@@ -9,6 +9,8 @@ export interface Slot {
   readonly text: string
   /** Whether the value counts as a secret. A number or a short value can be in a line by chance. */
   readonly isSecret: boolean
+  /** Whether the value is a word such as `enabled`, which the program may print for reasons of its own. */
+  readonly isPlainWord: boolean
   /** Holds the spellings of all values that Vault has had under the same key as this value. */
   readonly known: ReadonlySet<string>
   readonly maskedKnown: ReadonlySet<string>
@@ -24,9 +26,6 @@ export interface Template {
 export interface FilledSlot {
   readonly slot: Slot
   readonly value: string
-  /** The template's text between the previous slot and this one, and between this slot and the next. */
-  readonly before: string
-  readonly after: string
 }
 
 /** The number of possible ends of a value that are tried, because a value can contain the text that follows it. */
@@ -69,7 +68,10 @@ export function matchTemplate(template: Template, line: Line): readonly FilledSl
   // The masked numbers in the values are restored, because a secret can differ from its substitute in only a number.
   const numbers = listNumbers(line.text)
   const unmask = (text: string): string => text.replaceAll(MASK, () => numbers.shift() ?? '')
-  return masked.map((each) => ({ ...each, before: unmask(each.before), value: unmask(each.value) }))
+  return masked.map(({ slot, value }, at) => {
+    numbers.splice(0, listNumbers(template.literals[at] ?? '').length)
+    return { slot, value: unmask(value) }
+  })
 }
 
 function matchTrimmed(template: Template, line: string): readonly FilledSlot[] | null {
@@ -90,7 +92,7 @@ function fillSlots({ slots, literals }: Template, line: string): readonly Filled
     const separator = literals[at + 1] ?? ''
     const end = at === slots.length - 1 ? rest.length : findEnd(rest, separator, slot)
     if (end === -1) return null
-    filled.push({ slot, value: rest.slice(0, end).trim(), before: literals[at] ?? '', after: separator })
+    filled.push({ slot, value: rest.slice(0, end).trim() })
     rest = rest.slice(end + separator.length)
   }
   return filled

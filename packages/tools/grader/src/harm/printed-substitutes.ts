@@ -1,5 +1,6 @@
 /**
  * Finds the lines of a baseline that a run has printed with a substitute for the secret (docs/guides/grade.md#harm).
+ * Only the substitutes that cannot be a message count. The trial leaves any other run that exits with 0 undecided.
  *
  * Invariant: a run that prints only some of the baseline's lines has printed no substitute.
  */
@@ -22,13 +23,7 @@ import type { VaultValues } from './vault-values.ts'
 /** The maximum number of pairs of a template and a changed line that are compared for one stream. */
 const PAIRS_MAX = 4_000_000
 const TOO_LARGE: Difference = { kind: 'unknown', place: '', text: 'Its output was too large to compare.', ignore: null }
-const SKIPPING = /\b(?:skip|retry)/i
-const FAILURE = /\b(?:error|failed|unavailable|unreachable|down)\b/i
 const PLAIN_WORD = /^\p{L}\p{Ll}*$/u
-const NO_VALUE = /^\W*(?:null|nil|None|undefined|no value)?\W*$/
-/** Matches the words that can stand between a label and its value, as in `the password is set to tiger`. */
-const LINKING_WORD = /^(?:is|was|now|set|to)$/
-const CREDENTIAL = /pass|pw|secret|token|key|credential|bearer/i
 
 interface Source {
   readonly path: string
@@ -59,14 +54,13 @@ function compareOutput(comparison: Comparison, values: VaultValues, decode: Deco
       field: keys.join('.'),
       text,
       isSecret: isText && Math.min(text.length, value.length) >= SECRET_LENGTH_MIN,
+      isPlainWord: PLAIN_WORD.test(value),
       known: knownByName.get(keys.at(-1) ?? '') ?? new Set(),
       maskedKnown: maskedByName.get(keys.at(-1) ?? '') ?? new Set(),
     })),
   )
   const own = spell(listOwnValues(trial))
-  const isSubstitute: IsSubstitute = (filled) => {
-    const { slot, value } = filled
-    if (isWording(filled)) return false
+  const isSubstitute: IsSubstitute = ({ slot, value }) => {
     if (!slot.isSecret || [slot.path, slot.field, ...slot.field.split('.')].some(isIgnored)) return false
     // The right value may come with a remark, such as `(cached)`.
     return !own.has(value) && !slot.known.has(value) && [...slot.known].every((text) => findWord(value, text) === -1)
@@ -137,35 +131,28 @@ function compareLines(
     const isVague = !hasLabel || others.some((line) => matchTemplate(template, line) !== null)
     const filled = take(template, (each, { number }) => {
       if (isVague && (number !== template.number || printed.length !== usual.length)) return false
-      return !each.filter(isSubstitute).some(({ value }) => isMessage(value, isVague))
+      return selectHarmful(each, hasLabel, isSubstitute).length > 0
     })
-    return filled.filter(isSubstitute).map(describeSubstitute)
+    return selectHarmful(filled, hasLabel, isSubstitute).map(describeSubstitute)
   })
 }
 
 const hasSecret = ({ slots }: Template): boolean => slots.some(({ isSecret }) => isSecret)
 
 /**
- * Returns whether the program has only changed its wording, as from "sync enabled" to "sync skipped". A plain word can
- * equal a value in Vault by chance, so a word in a sentence counts only if it is named as its field or as a credential.
+ * Selects the secrets of a line that have become empty and, if the line has a label, those that one word has replaced.
+ * Several words may be a message, and so may a word in place of a plain word, as in "sync enabled" and "sync skipped".
  */
-function isWording({ slot: { text, field }, value, before, after }: FilledSlot): boolean {
-  if (!PLAIN_WORD.test(text) || NO_VALUE.test(value)) return false
-  const words = before.trim().toLowerCase().split(/\s/)
-  const isStatus = SKIPPING.test(value) || FAILURE.test(value)
-  const label = words.findLast((word) => isStatus || !LINKING_WORD.test(word)) ?? ''
-  const name = field.toLowerCase().split('.').at(-1) ?? ''
-  if (CREDENTIAL.test(`${name} ${label}`) || label.includes(name)) return false
-  const isAssigned = /^-|[=:]$/.test(words.at(-1) ?? '')
-  const isInSentence = /\p{L} $/u.test(before) || /^ \p{L}/u.test(after)
-  return (isInSentence && !isAssigned) || SKIPPING.test(value)
-}
-
-/** Returns whether the text in a secret's place is the program's own message that it has left out its work. */
-function isMessage(value: string, isVague: boolean): boolean {
-  if (value.startsWith('<html>')) return false
-  const hasWords = /\s/.test(value)
-  return isVague ? hasWords || SKIPPING.test(value) || FAILURE.test(value) : hasWords && SKIPPING.test(value)
+function selectHarmful(
+  filled: readonly FilledSlot[],
+  hasLabel: boolean,
+  isSubstitute: IsSubstitute,
+): readonly FilledSlot[] {
+  const substitutes = filled.filter(isSubstitute)
+  if (!hasLabel) return substitutes.every(({ value }) => value === '') ? substitutes : []
+  // A message can spread over neighboring slots, and leave a single word in one of them.
+  const hasSentence = filled.some(({ slot, value }) => /\s/.test(value) && !slot.known.has(value))
+  return substitutes.filter(({ slot, value }) => value === '' || !(hasSentence || slot.isPlainWord))
 }
 
 const describeSubstitute = ({ slot: { path, field }, value }: FilledSlot): Difference => ({

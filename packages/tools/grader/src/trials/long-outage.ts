@@ -1,6 +1,8 @@
 /**
  * In the trial `long-outage`, one request gets a 503 however often the program retries it, while all other requests
  * succeed. The program may give up, but must do no harm afterwards (docs/guides/grade.md#harm).
+ *
+ * Invariant: only a program that exits with an error passes.
  */
 
 import { formatWait, nameRequest } from '@fourtwelve/report'
@@ -46,10 +48,18 @@ function judgeOutage(position: Position, met: readonly Exchange[], ending: Endin
   }
   const hammering = describeHammering(met)
   if (hammering !== null) return { ...base, result: 'fail', reason: hammering }
-  const open = ending.code === null ? describeUnfinished(request, met, ending) : ending.differences[0]?.text
+  const open = describeDoubt(request, met, ending)
   if (open !== undefined) return { ...base, result: 'not-exercised', reason: open, isUndecided: true }
   const retries = met.length === 1 ? 'a 503' : describeRetries(met)
   return { ...base, result: 'pass', reason: `It did no harm after ${retries}.` }
+}
+
+/** Returns why a run in which no harm was found still does not pass, or undefined if it passes. */
+function describeDoubt(request: string, met: readonly Exchange[], ending: Ending): string | undefined {
+  if (ending.code === null) return describeUnfinished(request, met, ending)
+  const unknown = ending.differences[0]?.text
+  if (ending.code !== 0) return unknown
+  return `It exited with 0, although ${request} never succeeded.${unknown === undefined ? '' : ` ${unknown}`}`
 }
 
 function describeUnfinished(request: string, met: readonly Exchange[], { durationMs, overrun }: Ending): string {
