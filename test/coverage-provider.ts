@@ -8,7 +8,7 @@ import type { Profiler } from 'node:inspector'
 import v8 from '@vitest/coverage-v8'
 
 const BUILT_FILE = /\/dist\/(.*)\.js$/
-/** This suffix marks a built file that vitest has transformed, because a test of the project `mocks` can load both forms. */
+/** This suffix marks a built file that vitest has transformed. A test of the project `mocks` can load both forms. */
 const TRANSFORMED = '?transformed'
 
 /** The offset is that of vitest's wrapper, and is set for both forms of a file if vitest has loaded the file. */
