@@ -1,4 +1,4 @@
-import { readProbeResult } from '@fourtwelve/probe'
+import { listCutOff, readProbeResult } from '@fourtwelve/probe'
 import { expect, test } from 'vitest'
 
 const SAVED = {
@@ -36,4 +36,12 @@ test('reads a file with a byte order mark, and refuses one that is cut', () => {
   const text = JSON.stringify(SAVED)
   expect(readProbeResult(`\uFEFF${text}\r\n`)).toEqual({ result: SAVED })
   expect(readProbeResult(text.slice(0, -9))).toEqual({ error: expect.stringContaining('not complete JSON') })
+})
+
+test('finds the standbys that a saved probe calls cut off', () => {
+  const addresses = [
+    { address: 'http://a', last_error: 'cut off from the active node (474)' },
+    { address: 'http://b', last_error: 'connection refused' },
+  ]
+  expect(listCutOff(read({ addresses }).result)).toEqual(['http://a'])
 })

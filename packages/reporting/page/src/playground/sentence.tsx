@@ -91,14 +91,15 @@ function Result({ figures, isEstimate }: Pick<WordsProps, 'figures' | 'isEstimat
       </>
     )
   const about = isEstimate ? 'about ' : ''
-  const outdated = joinWords(listOutdated(figures, 'present').map((words) => about + words))
+  const kinds = listOutdated(figures, 'present')
+  const outdated = joinWords(kinds.map((words) => about + words))
   const [fails, misses] = [<b class="bad">{about + failText(figures)}</b>, <b class="old">{outdated}</b>]
   if (outdated === '') return <>{fails}.</>
   if (failed > 0)
     return (
       <>
         {fails}
-        {outdated.includes(' and ') ? ', ' : ' and '}
+        {kinds.length > 1 ? ', ' : ' and '}
         {misses}.
       </>
     )

@@ -124,10 +124,10 @@ function quoteLongestLag({ rows }: FirstRead): string {
   const longest = Math.max(...rows.map(({ lagMs }) => lagMs))
   const quotes = rows
     .filter(({ lagMs, mitigation }) => lagMs === longest && mitigation in QUOTED)
-    .map(({ mitigation, p50Ms, failed }) => {
-      const figure = failed > 0 ? `${formatShare(failed)} of jobs fail` : `a job takes ${formatJobTime(p50Ms)} ms`
+    .map(({ mitigation, p50Ms, failed }, at, quoted) => {
+      const subject = quoted[at - 1]?.failed === 0 ? '' : 'a job takes '
+      const figure = failed > 0 ? `${formatShare(failed)} of jobs fail` : `${subject}${formatJobTime(p50Ms)} ms`
       return `${figure} with ${QUOTED[mitigation]}`
     })
-  const text = quotes.join(', ').replaceAll(/(?<=ms with [^,]+, )a job takes /g, '')
-  return `At a lag of ${formatLag(longest)}, ${text}.`
+  return `At a lag of ${formatLag(longest)}, ${quotes.join(', ')}.`
 }

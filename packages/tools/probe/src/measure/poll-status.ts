@@ -2,7 +2,8 @@
 
 import { checkCutOff, readStatus } from '@fourtwelve/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CUT_OFF, hasReader, noteFailure, noteStatus, type Watch, type Watched } from './watch.ts'
+import { CUT_OFF_CODE } from '../saved/saved-probe.ts'
+import { hasReader, noteFailure, noteStatus, type Watch, type Watched } from './watch.ts'
 
 /** A node that is polled only for its role is polled up to this many times less often. */
 const ROLE_ONLY_FACTOR = 12
@@ -42,5 +43,5 @@ export async function pollStatus(watch: Watch, node: Watched, signal: AbortSigna
 /** Notes whether a standby that serves no reads is cut off, which `sys/leader` does not show. */
 export async function noteCutOff(watch: Watch, node: Watched, signal: AbortSignal): Promise<void> {
   if (signal.aborted || node.role !== 'standby' || node.servesReads) return
-  if (await checkCutOff(node, watch.server, signal)) noteFailure(node, CUT_OFF)
+  if (await checkCutOff(node, watch.server, signal)) noteFailure(node, CUT_OFF_CODE)
 }

@@ -20,9 +20,6 @@ const CONFIRMATIONS_SHARED = 16
 const HANDOVER_MS = 500
 const FAILOVERS_LISTED_MAX = 100
 
-/** The `last_error` of a standby that was cut off at the end of the probe. */
-export const CUT_OFF = 'cut off from the active node (474)'
-
 /** `index` compares the positions in status paths. `write` writes a key, and reads it. */
 export type Method = 'index' | 'write'
 

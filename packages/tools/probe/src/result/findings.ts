@@ -3,7 +3,6 @@
 import { DIALECTS, formatDuration, seconds } from '@fourtwelve/protocol'
 import { describeQuotaStop } from '@fourtwelve/real-cluster'
 import { count } from '@fourtwelve/text'
-import { CUT_OFF } from '../measure/watch.ts'
 import { formatMs } from '../samples/fit-lag.ts'
 import { findWideMargin, listCutOff, type Measured, type StandbyResult } from './probe-result.ts'
 
@@ -78,7 +77,7 @@ export function listNotes(result: Measured): readonly string[] {
       `The active node changed ${failovers === 1 ? 'once' : `${failovers} times`}. Writes that were under way then are left out.`,
     describeLostActive(result),
     ...result.addresses.map(({ address, role, failures, last_error: error }) => {
-      if (error === CUT_OFF) return `${address} is ${CUT_OFF}.`
+      if (listCutOff(result).includes(address)) return `${address} is cut off from the active node (474).`
       if (role === 'unreachable' && (error !== null || result.quota_stop === null))
         return `${address} does not answer${error === null ? '' : `: ${error}`}.`
       return failures > 0 && `${count(failures, 'request')} to ${address} failed, the last with: ${error}.`

@@ -1,9 +1,8 @@
 /** Defines what `probe --json` prints and `--save` writes. docs/reference/json.md#probe explains the fields. */
 
 import type { QuotaStop } from '@fourtwelve/real-cluster'
-import { CUT_OFF } from '../measure/watch.ts'
 import type { TimelinePoint } from '../samples/timeline.ts'
-import type { SavedProbe, SavedStandby } from '../saved/saved-probe.ts'
+import { CUT_OFF_CODE, type SavedProbe, type SavedStandby } from '../saved/saved-probe.ts'
 
 export type Outcome =
   | 'lag'
@@ -81,7 +80,7 @@ export interface ProbeResult extends Measured {
 }
 
 export const listCutOff = ({ addresses = [] }: Pick<SavedProbe, 'addresses'>): readonly string[] =>
-  addresses.filter(({ last_error: error }) => error === CUT_OFF).map(({ address }) => address)
+  addresses.filter(({ last_error: error }) => error === CUT_OFF_CODE).map(({ address }) => address)
 
 const CONCLUSIVE: readonly Outcome[] = ['lag', 'never-catches-up', 'serves-no-reads']
 

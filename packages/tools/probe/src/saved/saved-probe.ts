@@ -11,6 +11,12 @@ export const PROBE_KIND = 'fourtwelve-probe'
 /** Format 2 adds `rough_lag`, the margins and the fields about quotas. */
 export const PROBE_FORMAT = 2
 
+/**
+ * The `last_error` of a standby that was cut off at the end of the probe. This value is part of the file format, so it
+ * must never be reworded.
+ */
+export const CUT_OFF_CODE = 'cut off from the active node (474)'
+
 interface Percentiles {
   readonly p50: number
   readonly p90: number
