@@ -6,7 +6,14 @@
 import { FAULT_NAMES, FAULTS } from '@fourtwelve/runtime-contract'
 import { createRandomStreams } from '@fourtwelve/simulation'
 
-FAULTS['new-fault'] = { help: 'a later fault', target: 'process', parameters: {}, endedBy: null, examples: [{}] }
+FAULTS['new-fault'] = {
+  help: 'a later fault',
+  target: 'process',
+  effect: { kind: 'delay' },
+  parameters: {},
+  endedBy: null,
+  examples: [{}],
+}
 // At the start of the catalog, it would shift the random numbers of every other fault.
 FAULT_NAMES.unshift('new-fault')
 

@@ -4,7 +4,8 @@
  *
  * To add a fault, add an entry. The compiler then asks for its two implementations:
  * `simulation/src/simulated-faults.ts`, and `live/src/node/node-faults.ts` or
- * `test-cluster/src/cluster/live-control.ts`.
+ * `test-cluster/src/cluster/live-control.ts`. For a delay, it also asks for its length in
+ * `comparison/src/workloads/worst-lag.ts`.
  */
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'
@@ -15,6 +16,7 @@ export const FAULTS = {
   lag: {
     help: 'set the replication lag',
     target: 'link',
+    effect: { kind: 'delay' },
     parameters: { lag: { type: 'lag', required: true, help: '400ms, raft (up to 100ms), or a distribution' } },
     endedBy: 'lag',
     examples: [{ lag: '400ms' }, { lag: 'raft' }, { lag: { dist: 'lognormal', median: '20ms', sigma: 0.8 } }],
@@ -22,6 +24,7 @@ export const FAULTS = {
   spike: {
     help: 'add a delay to the replication lag',
     target: 'link',
+    effect: { kind: 'delay' },
     parameters: { add: { type: 'duration', required: true, help: 'added to the lag' } },
     endedBy: 'spike',
     examples: [{ add: '2s' }, { add: '100ms' }],
@@ -29,6 +32,7 @@ export const FAULTS = {
   hold: {
     help: 'make a standby apply no writes until it is released',
     target: 'link',
+    effect: { kind: 'delay' },
     parameters: {
       after: { type: 'count', required: false, help: 'apply this many more entries first; default: none' },
       rejections: {
@@ -43,6 +47,7 @@ export const FAULTS = {
   release: {
     help: 'end a hold, so that the standby catches up',
     target: 'link',
+    effect: { kind: 'delay' },
     parameters: {},
     endedBy: null,
     examples: [{}],
@@ -50,6 +55,7 @@ export const FAULTS = {
   cut: {
     help: 'block all traffic between two nodes',
     target: 'link',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: { one_way: { type: 'boolean', required: false, help: 'block only what the first node sends' } },
     endedBy: 'heal',
     examples: [{}, { one_way: true }],
@@ -57,6 +63,7 @@ export const FAULTS = {
   heal: {
     help: 'restore all traffic between two nodes',
     target: 'link',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: {},
     endedBy: null,
     examples: [{}],
@@ -64,14 +71,23 @@ export const FAULTS = {
   pause: {
     help: 'freeze a node; it accepts connections but does not respond',
     target: 'process',
+    effect: { kind: 'outage', stopsNode: true, refusesClients: false },
     parameters: {},
     endedBy: 'resume',
     examples: [{}],
   },
-  resume: { help: 'unfreeze a node', target: 'process', parameters: {}, endedBy: null, examples: [{}] },
+  resume: {
+    help: 'unfreeze a node',
+    target: 'process',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
+    parameters: {},
+    endedBy: null,
+    examples: [{}],
+  },
   kill: {
     help: 'kill a node',
     target: 'node',
+    effect: { kind: 'outage', stopsNode: true, refusesClients: true },
     parameters: {
       loses: {
         type: 'choice',
@@ -86,6 +102,7 @@ export const FAULTS = {
   restart: {
     help: 'start a node from its disk; kill it first if it is running',
     target: 'node',
+    effect: { kind: 'outage', stopsNode: true, refusesClients: true },
     parameters: {},
     endedBy: null,
     examples: [{}],
@@ -93,6 +110,7 @@ export const FAULTS = {
   forwarding: {
     help: 'delay or fail the requests that a standby forwards',
     target: 'node',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: {
       delay: { type: 'duration', required: false, help: 'added to each forwarded request' },
       fails: { type: 'boolean', required: false, help: 'fail forwarded requests' },
@@ -103,6 +121,7 @@ export const FAULTS = {
   'slow-disk': {
     help: 'make a node slower to flush writes to its disk',
     target: 'process',
+    effect: { kind: 'delay' },
     parameters: { by: { type: 'duration', required: true, help: 'added to each flush' } },
     endedBy: 'slow-disk',
     examples: [{ by: '20ms' }, { by: '400ms' }],
@@ -110,6 +129,7 @@ export const FAULTS = {
   'slow-apply': {
     help: 'make a node apply every log entry later',
     target: 'process',
+    effect: { kind: 'delay' },
     parameters: { by: { type: 'duration', required: true, help: 'added to the lag of every entry' } },
     endedBy: 'slow-apply',
     examples: [{ by: '200ms' }, { by: '1s' }],
@@ -117,6 +137,7 @@ export const FAULTS = {
   'clock-skew': {
     help: "shift a node's clock",
     target: 'process',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: { by: { type: 'offset', required: true, help: '5s is ahead of the other nodes, -5s behind' } },
     endedBy: 'clock-skew',
     examples: [{ by: '5s' }, { by: '-5s' }],
@@ -124,6 +145,7 @@ export const FAULTS = {
   'shipper-buffer': {
     help: 'set how many log entries a node keeps for lagging standbys',
     target: 'process',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: { entries: { type: 'count', required: false, help: 'number of entries; default: as configured' } },
     endedBy: 'shipper-buffer',
     examples: [{ entries: 10 }, { entries: 1 }],
@@ -131,15 +153,31 @@ export const FAULTS = {
   'step-down': {
     help: 'make the active node step down',
     target: 'leader',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: {},
     endedBy: null,
     examples: [{}],
   },
-  promote: { help: 'fail over to the DR secondary', target: 'cluster', parameters: {}, endedBy: null, examples: [{}] },
-  backup: { help: 'save a snapshot', target: 'cluster', parameters: {}, endedBy: null, examples: [{}] },
+  promote: {
+    help: 'fail over to the DR secondary',
+    target: 'cluster',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
+    parameters: {},
+    endedBy: null,
+    examples: [{}],
+  },
+  backup: {
+    help: 'save a snapshot',
+    target: 'cluster',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
+    parameters: {},
+    endedBy: null,
+    examples: [{}],
+  },
   restore: {
     help: 'restore the last snapshot; later writes are lost',
     target: 'cluster',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: false },
     parameters: {},
     endedBy: null,
     examples: [{}],
@@ -147,6 +185,7 @@ export const FAULTS = {
   condition: {
     help: 'put a node into a state such as sealed or overloaded',
     target: 'process',
+    effect: { kind: 'outage', stopsNode: false, refusesClients: true },
     parameters: {
       condition: {
         type: 'choice',
@@ -166,6 +205,7 @@ export interface FaultSpec {
   /** A one-line description for help texts and documentation. */
   readonly help: string
   readonly target: FaultTarget
+  readonly effect: FaultEffect
   readonly parameters: Readonly<Record<string, Parameter>>
   /**
    * The fault that ends this fault, or null if this fault is a one-time action. If a fault names itself, it is ended by
@@ -176,6 +216,23 @@ export interface FaultSpec {
   readonly examples: readonly [Example, ...Example[]]
 }
 type Example = Readonly<Record<string, JsonValue>>
+
+/** What a fault does to jobs. A fault that ends another one has the same `kind`. */
+type FaultEffect =
+  /** A delay changes only the replication lag. `compare` adds it to the worst lag. */
+  | { readonly kind: 'delay' }
+  /** An outage can harm a job without any lag. `compare` sends jobs through it to test a limit. */
+  | {
+      readonly kind: 'outage'
+      /** Whether the target node stops running, so that it neither writes nor votes. */
+      readonly stopsNode: boolean
+      /** Whether the target node can refuse every request of a client at once. */
+      readonly refusesClients: boolean
+    }
+
+export type DelayName = {
+  [Name in FaultName]: (typeof FAULTS)[Name]['effect']['kind'] extends 'delay' ? Name : never
+}[FaultName]
 
 type FaultTarget =
   /** The target is the link from one node to another. */
@@ -215,6 +272,17 @@ export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[]
 
 /** Returns a fault's catalog entry without its literal types, for code that treats all faults alike. */
 export const faultSpec = (name: FaultName): FaultSpec => FAULTS[name]
+
+export const isDelay = <Given extends { readonly kind: FaultName }>(
+  fault: Given,
+): fault is Extract<Given, { readonly kind: DelayName }> => faultSpec(fault.kind).effect.kind === 'delay'
+
+/** Returns whether a fault is an outage with this trait. A history names its faults with plain strings. */
+export function isOutageThat(trait: 'stopsNode' | 'refusesClients', name: string): boolean {
+  const known = FAULT_NAMES.find((each) => each === name)
+  const effect = known && faultSpec(known).effect
+  return effect?.kind === 'outage' && effect[trait]
+}
 
 const TARGET_KEYS = { link: 'link', node: 'node', process: 'node', leader: 'node', cluster: null } as const
 

@@ -30,6 +30,8 @@ export {
   FAULT_NAMES,
   FAULTS,
   faultSpec,
+  isDelay,
+  isOutageThat,
   isTargetOptional,
   positionalKeys,
   targetKey,

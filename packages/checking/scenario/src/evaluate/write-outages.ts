@@ -18,9 +18,8 @@ import {
   type ReplyRecord,
   type WalIndex,
 } from '@fourtwelve/protocol'
+import { isOutageThat } from '@fourtwelve/runtime-contract'
 
-/** Faults after which the active node does not write. */
-const STOPS_WRITES: ReadonlySet<string> = new Set(['kill', 'pause', 'restart'])
 /** A leader writes this key until it has become active, and never afterward. */
 const LEADER_KEY = 'core/leader'
 
@@ -72,7 +71,9 @@ export class WriteOutages {
       case 'resign':
         return record.node === this.#active ? this.#loseActive(record.t) : undefined
       case 'fault':
-        return record.target === this.#active && STOPS_WRITES.has(record.fault) ? this.#loseActive(record.t) : undefined
+        return record.target === this.#active && isOutageThat('stopsNode', record.fault)
+          ? this.#loseActive(record.t)
+          : undefined
       case 'renumber':
         return this.#loseActive(record.t)
       case 'run':

@@ -1,7 +1,7 @@
 /** Handles the links between clusters that a file lists in neither direction. The file's `lag` leaves them at 0s. */
 
 import { asObject, clusterLink, clusterOf, type ClusterName, type JsonValue, type LinkId } from '@fourtwelve/protocol'
-import { lagOfLink } from '@fourtwelve/runtime-contract'
+import { faultSpec, isDelay, lagOfLink } from '@fourtwelve/runtime-contract'
 import { joinWords } from '@fourtwelve/text'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import type { Finding } from '../problems/problem.ts'
@@ -22,9 +22,6 @@ export function extendDefaultLag(scenario: Scenario, written: JsonValue): Scenar
   return { ...scenario, lag: { ...lag, links } }
 }
 
-/** The kinds of faults that give a link a lag. */
-const DELAYS: readonly string[] = ['lag', 'spike', 'hold']
-
 /** Finds the secondaries that jobs use, and whose link has no lag although the file does not ask for that. */
 export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly Finding[] {
   const { topology, clients, lag, faults, steps } = scenario
@@ -32,7 +29,9 @@ export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): rea
   const unlisted = listUnlistedLinks(scenario, written)
   const delayed = [...faults, ...steps]
     .flatMap((row) => ('faults' in row ? row.faults : 'fault' in row ? [row.fault] : []))
-    .flatMap((fault) => (DELAYS.includes(fault.kind) && 'link' in fault ? [fault.link] : []))
+    .flatMap((fault) =>
+      isDelay(fault) && faultSpec(fault.kind).endedBy !== null && 'link' in fault ? [fault.link] : [],
+    )
   return secondaries.flatMap(({ name }): readonly Finding[] => {
     const link = clusterLink(primary.name, name)
     const model = lagOfLink(lag, link)

@@ -8,9 +8,9 @@ import {
   endOfFault,
   faultSpec,
   hasNoEffect,
+  isOutageThat,
   type Cluster,
   type Fault,
-  type FaultName,
   type Random,
   lagOfLink,
 } from '@fourtwelve/runtime-contract'
@@ -39,9 +39,6 @@ export interface FaultRunner {
 
 /** The interval that is drawn between repeated faults differs from the mean by up to this share. */
 const JITTER = 0.5
-
-/** Faults after which a node cannot vote. */
-const STOPS_NODE: ReadonlySet<FaultName> = new Set(['kill', 'pause', 'restart'])
 
 export function createFaultRunner(
   cluster: Cluster,
@@ -117,7 +114,10 @@ export function createFaultRunner(
         const lasting = duration()
         const allowed = row.faults.filter(
           (planned) =>
-            !row.keepsQuorum || !STOPS_NODE.has(planned.kind) || !('node' in planned) || canStopNode(planned.node),
+            !row.keepsQuorum ||
+            !isOutageThat('stopsNode', planned.kind) ||
+            !('node' in planned) ||
+            canStopNode(planned.node),
         )
         const chosen = allowed[allowed.length === 0 ? 0 : random().below(allowed.length)]
         if (chosen === undefined) measurements.faultSkipped()

@@ -4,7 +4,7 @@
  */
 
 import { clusterOf, micros, milliseconds, sumBy, type Micros, type NodeId } from '@fourtwelve/protocol'
-import { nodesOfTopology } from '@fourtwelve/runtime-contract'
+import { isDelay, isOutageThat, nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { findFirstWriter, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest } from './limit-test.ts'
@@ -12,8 +12,6 @@ import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
 import { putOff } from './worst-case-jobs.ts'
 
-/** These faults only change the lag, and `findWorstLag` accounts for them. */
-const LAG_FAULTS: readonly string[] = ['lag', 'spike', 'hold', 'release', 'slow-apply', 'slow-disk']
 const JUST_AFTER: Micros = milliseconds(1)
 
 export function listOutageTests(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
@@ -55,7 +53,7 @@ export const mayRetryOnStoppedNode = (scenario: Scenario): boolean =>
   scenario.clients.some(({ routing }) => routing.kind !== 'active-only') &&
   listOutages(scenario)
     .flat()
-    .some(({ fault }) => ['kill', 'restart', 'condition'].includes(fault.kind))
+    .some(({ fault }) => isOutageThat('refusesClients', fault.kind))
 
 /** Returns when the last fault ends. The scenario's duration ends all faults, and a shorter run saves time. */
 function findEnd({ duration }: Scenario, faults: readonly TimedFault[]): Micros {
@@ -79,6 +77,7 @@ function sendTo(scenario: Scenario, client: ClientLoad, { from }: Route, node: N
 /**
  * Returns the sets of faults to test. The faults with a known time stay together, because one can end or worsen
  * another. Each repeated fault is tested alone, for its longest time, and on both roles if its target is random.
+ * Delays are left out, because `findWorstLag` accounts for them.
  */
 function listOutages(scenario: Scenario): readonly (readonly TimedFault[])[] {
   const timed = scenario.faults.filter((row) => row.kind === 'once')
@@ -96,7 +95,7 @@ function listOutages(scenario: Scenario): readonly (readonly TimedFault[])[] {
           .map((fault): TimedFault[] => [{ kind: 'once', at, fault, for: row.for?.max ?? null }]),
   )
   return [timed, ...repeated]
-    .map((faults) => faults.filter(({ fault }) => !LAG_FAULTS.includes(fault.kind)))
+    .map((faults) => faults.filter(({ fault }) => !isDelay(fault)))
     .filter((faults) => faults.length > 0)
 }
 

@@ -1,6 +1,6 @@
 /** Finds the worst lag of a scenario, which a mitigation must survive with a margin to be called safe. */
 
-import { findHighLag, TAIL_END } from '@fourtwelve/runtime-contract'
+import { findHighLag, isDelay, TAIL_END } from '@fourtwelve/runtime-contract'
 import { micros, nodeId, type Micros } from '@fourtwelve/protocol'
 import type { TimedFault } from '@fourtwelve/scenario'
 import { findHeldTimes } from './held-times.ts'
@@ -12,9 +12,6 @@ interface FaultPeriod {
   readonly from: number
   readonly until: number
 }
-
-/** The kinds of faults that add to the lag. */
-const DELAYS: readonly string[] = ['lag', 'spike', 'hold', 'slow-apply', 'slow-disk']
 
 /**
  * Returns the lag that a `slow-disk` fault adds, or 0 for any other fault. The delay counts twice, because a log entry
@@ -45,22 +42,33 @@ export function findWorstLag(workload: Workload): Micros {
   const periods = listFaultPeriods(workload)
   const heldTimes = findHeldTimes(workload)
   // A slow active node does not lag behind anything, unless another fault turns that node into a standby.
-  const keepsActiveNode = periods.every(({ fault }) => DELAYS.includes(fault.kind))
+  const keepsActiveNode = periods.every(({ fault }) => isDelay(fault))
   const neverLagging: readonly string[] = keepsActiveNode ? ['active', nodeId(0, workload.topology[0].name)] : []
 
   const findAddedLag = ({ fault }: FaultPeriod): number => {
-    if ('node' in fault && neverLagging.includes(fault.node)) return 0
-    if (fault.kind === 'lag') return findHighLag(fault.lag, TAIL_END) - usual
-    if (fault.kind === 'spike') return fault.add
-    if (fault.kind === 'hold') return heldTimes.get(fault) ?? 0
-    if (fault.kind === 'slow-apply') return fault.by
-    return findDiskDelay(fault)
+    if (!isDelay(fault) || ('node' in fault && neverLagging.includes(fault.node))) return 0
+    // The switch has no default, so that a new delay does not compile until it has a case.
+    switch (fault.kind) {
+      case 'lag':
+        return findHighLag(fault.lag, TAIL_END) - usual
+      case 'spike':
+        return fault.add
+      case 'hold':
+        return heldTimes.get(fault) ?? 0
+      case 'release':
+        return 0
+      case 'slow-apply':
+        return fault.by
+      case 'slow-disk':
+        return findDiskDelay(fault)
+    }
   }
+  const kinds = new Set(periods.map(({ fault }) => fault.kind))
   const delays = periods.map((period) => ({ ...period, lag: findAddedLag(period) }))
   const findLagAt = (time: number): number => {
     const current = delays.filter(({ from, until }) => from <= time && time < until)
     // A fault replaces an earlier fault of the same kind, so only the largest of each kind counts.
-    const added = DELAYS.map((kind) =>
+    const added = Array.from(kinds, (kind) =>
       Math.max(0, ...current.filter(({ fault }) => fault.kind === kind).map(({ lag }) => lag)),
     )
     return added.reduce((sum, lag) => sum + lag, usual)
