@@ -70,8 +70,8 @@ interface Program {
    */
   readonly needsServiceToken?: true
   /**
-   * When the program asks `sys/internal/ui/mounts` for the KV version: before each request for a secret (`always`), or
-   * before the first (`once`). `maybe` is for a group of programs of which only some ask.
+   * `kvPreflight` says when the program asks `sys/internal/ui/mounts` for the KV version: before each request for a
+   * secret (`always`), or before the first (`once`). `maybe` is for a group of programs of which only some ask.
    */
   readonly kvPreflight?: 'always' | 'once' | 'maybe'
   /** A sentence for the advice that says what the program needs in order to use batch tokens. */

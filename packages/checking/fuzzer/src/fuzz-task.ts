@@ -21,7 +21,7 @@ export interface FuzzTask extends SeedPlan {
   readonly wide?: true | undefined
   /** Whether a minority of the nodes stays down for good in every scenario. */
   readonly liveness?: true | undefined
-  /** If this is false, every scenario has `skip_idle_time: false`. */
+  /** If `skipIdleTime` is false, every scenario has `skip_idle_time: false`. */
   readonly skipIdleTime?: boolean | undefined
   /** The dialect of every scenario. The default is `vault`. */
   readonly dialect?: DialectName

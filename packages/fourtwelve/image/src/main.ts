@@ -1,6 +1,6 @@
 /**
- * The commands `vault` and `bao` of the container image. The first argument says which one runs. They implement only
- * `status`, the usual health check of a dev server, and import no package, because they start every few seconds.
+ * Runs the commands `vault` and `bao` of the container image. The first argument says which one runs. They implement
+ * only `status`, the usual health check of a dev server, and import no package, because they start every few seconds.
  */
 
 import { fetchStatus } from './fetch-status.ts'
@@ -8,7 +8,7 @@ import { FLAGS, readOptions } from './options.ts'
 import { BAO, VAULT, type Program } from './programs.ts'
 import { formatTable } from './status-table.ts'
 
-/** These are the exit codes of both CLIs. */
+/** `vault status` and `bao status` have the same exit codes. */
 const EXIT = { success: 0, error: 1, sealed: 2, unknownCommand: 127 } as const
 
 const explainUnknownCommand = ({ name, product }: Program): string =>

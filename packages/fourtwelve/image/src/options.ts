@@ -11,7 +11,7 @@ export interface StatusOptions {
   readonly verifiesCertificate: boolean
 }
 
-/** The variable of each flag, without its prefix. */
+/** `VARIABLES` maps each flag to its environment variable, without the prefix `VAULT_` or `BAO_`. */
 const VARIABLES = {
   address: 'ADDR',
   format: 'FORMAT',

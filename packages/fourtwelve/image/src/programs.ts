@@ -1,15 +1,15 @@
-/** The two CLIs whose command `status` the image imitates. */
+/** Describes the two CLIs whose command `status` the image imitates. */
 
 export interface Program {
   readonly name: string
   readonly product: string
-  /** The prefixes of the environment variables that the CLI reads. The first has precedence. */
+  /** The CLI reads the environment variables with these prefixes, and the first prefix has precedence. */
   readonly prefixes: readonly [string, ...string[]]
   /** The CLI prints these values in JSON if the server leaves the fields out. */
   readonly emptyFields: Readonly<Record<string, string>>
 }
 
-/** Go prints this for a time that is not set. */
+/** Go prints a time that is not set as `ZERO_TIME`. */
 const ZERO_TIME = '0001-01-01T00:00:00Z'
 
 export const VAULT: Program = {

@@ -25,7 +25,7 @@ import type { FileFinding, SeedCounts } from './file-result.ts'
 
 export interface FileTask extends SeedPlan {
   readonly file: JsonObject
-  /** The value of `lag` in the user's file, if it has one. `file` lacks that key. */
+  /** `ownLag` is the value of `lag` in the user's file, if it has one. `file` lacks that key. */
   readonly ownLag: JsonValue | undefined
   readonly bounds: Bounds
   readonly mutant: string | null

@@ -8,7 +8,7 @@ export interface ReproOptions {
   readonly seed: number
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
-  /** Whether the last `lag` in `set` is written as `--lag`. */
+  /** If `usesLagFlag` is true, the last `lag` in `set` is written as `--lag`. */
   readonly usesLagFlag?: boolean
   readonly live?: boolean
   readonly mitigation?: string | undefined

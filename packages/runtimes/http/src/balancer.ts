@@ -15,14 +15,14 @@ export type { Backend }
 export type Balancer = HttpServer
 
 export interface BalancedNode extends Backend, RankedNode {
-  /** The status of the node's health check, or null if the check gets no response. */
+  /** `health` is the status of the node's health check, or null if the check gets no response. */
   readonly health: number | null
 }
 
 export interface BalancerOptions extends Pick<ProxyOptions, 'tls'> {
   /** Returns the current state of the nodes of one cluster. It is called for each request. */
   readonly readNodes: () => readonly BalancedNode[]
-  /** The nodes that a request can choose by its path, as in `/n1/v1/sys/health`. */
+  /** A request can choose one of these nodes by its path, as in `/n1/v1/sys/health`. */
   readonly nodePaths?: readonly Backend[] | undefined
 }
 

@@ -113,7 +113,7 @@ function forward(
     path: target,
     headers: [
       ...passed,
-      // A request of HTTP/1.0 may lack this header, which HTTP/1.1 requires.
+      // A request of HTTP/1.0 may lack the header Host, which HTTP/1.1 requires.
       ...(passed.some((name, at) => at % 2 === 0 && name.toLowerCase() === 'host') ? [] : ['Host', host]),
       ...(isWebSocket ? UPGRADE_HEADERS : []),
       'Content-Length',

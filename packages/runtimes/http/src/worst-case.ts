@@ -10,12 +10,12 @@ import type { HttpRequest } from './server/request-reader.ts'
 /** Scripts wait until this path returns 200, which by default it does only on the active node. */
 const HEALTH_CHECK = /^\/v1\/sys\/health(?:\?|$)/
 
-/** The fields by which a node is chosen. */
+/** The worst-case load balancer chooses a node by these fields. */
 export interface RankedNode extends Pick<
   NodeControlState,
   'node' | 'running' | 'paused' | 'condition' | 'role' | 'term' | 'applied'
 > {
-  /** Whether a hold is in effect on a link to the node. */
+  /** A node is held if a hold is in effect on a link to it. */
   readonly held: boolean
 }
 

@@ -322,7 +322,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
           const renumbered = { kind: 'renumber', t: micros(clock() - 1), reason: 'restore' } as const
           const group = adoptGroup(primary(), adoption, options, clock)
           await stageGroup(group)
-          // Those who watch the records must forget the indexes of the old log.
+          // The observers of the records must forget the indexes of the old log.
           options.observe([{ ...renumbered, epoch: snapshotEpoch(adoption.pairs) }], false)
           return group
         })

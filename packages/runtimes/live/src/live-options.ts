@@ -36,7 +36,7 @@ export interface LiveOptions {
   readonly entry: URL
   /** Returns additional data that is sent to a node's thread together with its setup. */
   readonly extra: (node: NodeId) => unknown
-  /** The memory in which nodes publish their state for a load balancer. A node without an entry publishes nothing. */
+  /** Nodes publish their state for a load balancer in this shared memory. A node without an entry publishes nothing. */
   readonly sharedStates?: ReadonlyMap<NodeId, SharedState>
   readonly recording: NodeSetup['recording']
   /**
@@ -44,7 +44,7 @@ export interface LiveOptions {
    * records.
    */
   readonly observe: (records: readonly HistoryRecord[], isCut: boolean) => void
-  /** If this is set, the nodes find out which 403s are due to lag, and which requests have `rootToken`. */
+  /** If `onLagNote` is set, the nodes find out which 403s are due to lag, and which requests have `rootToken`. */
   readonly onLagNote?: ((note: LagNote) => void) | undefined
   /** Called with a line for the user before a data directory is migrated. */
   readonly onNotice?: (notice: string) => void

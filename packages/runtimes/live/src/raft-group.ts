@@ -19,7 +19,7 @@ export interface RaftGroup extends Members {
   readonly created: NewCluster | null
   /** The first term of the log in `created`. */
   readonly firstTerm: Term
-  /** Whether the nodes start the log in `created` sealed, and without a leader. */
+  /** If `startsSealed` is true, the nodes start the log in `created` sealed and without a leader. */
   readonly startsSealed?: boolean
 }
 

@@ -10,7 +10,7 @@ export interface SimEvent {
   readonly detail: number
   readonly run: () => void
   readonly postedAt: Micros
-  /** The number of events that were posted before this one, to any heap. */
+  /** `order` counts the events that were posted before this event, to any heap. */
   readonly order: number
 }
 

@@ -1,5 +1,6 @@
 /**
- * Simulated time: runs events in order, sets the clock to each, and mixes it into the fingerprint of the run.
+ * The kernel runs events in the order of simulated time, sets the clock to each, and mixes it into the fingerprint of
+ * the run.
  *
  * While the cluster is idle, the kernel suspends it, and runs only the timers of clients. The cluster catches up when
  * somebody uses it or its own next work is due. The length of the pause is known by then, so the nodes can skip the
@@ -53,13 +54,13 @@ export function createKernel(idle: IdleCluster | null = null): Kernel {
   // Two digests of 32 bits with different starts, for a fingerprint of 64 bits.
   let low = DIGEST_START
   let high = mixNumber(DIGEST_START, 1)
-  /** The time at which the event that ran last was posted. */
+  /** `lastPostedAt` is the time at which the most recently run event was posted. */
   let lastPostedAt = micros(0)
-  /** While the cluster is suspended, this holds the time that it has reached and the time of its next work. */
+  /** While the cluster is suspended, `pause` holds the time that it has reached and the time of its next work. */
   let pause: { readonly start: Micros; readonly end: number } | null = null
   const interval = idle?.heartbeatInterval ?? Infinity
   let quietPeriod: number = idle === null ? Infinity : FIRST_QUIET_PERIOD
-  /** The earliest time at which the kernel next asks whether the cluster is idle. */
+  /** The kernel does not ask again whether the cluster is idle before the time `askAt`. */
   let askAt = quietPeriod
 
   function runNext(heap: EventHeap, time: Micros): void {

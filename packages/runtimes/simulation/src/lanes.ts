@@ -17,8 +17,8 @@ interface LaneDeps {
 }
 
 /**
- * For each lane, the name of its random stream and the option that sets its delay. The streams are separate, so that
- * heartbeats do not change the delays of other messages.
+ * Each lane has a random stream, and an option that sets its delay. The streams are separate, so that heartbeats do not
+ * change the delays of other messages.
  */
 const LANE_DELAYS = {
   log: ['delivery', 'replication'],

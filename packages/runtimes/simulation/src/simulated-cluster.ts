@@ -74,7 +74,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
   const unwritten = watchUnwrittenIndexes(() => [...nodes.values()].map(({ state }) => state), options.onUncertainIndex)
   const idle = createIdleCluster(options, {
     listNodes: () => [...nodes.values()],
-    // A changed lag is no obstacle, because the link's gate then acts as if it had been configured.
+    // A lag fault does not prevent skipping, because the link's gate treats it like a configured lag.
     isDisturbed: () =>
       requests.hasPending() || faults.all().some(({ kind }) => kind !== 'lag') || unwritten.isCatchingUp(),
     onSkippedCanaries: unwritten.noteSkippedCanaries,

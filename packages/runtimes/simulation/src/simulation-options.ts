@@ -21,9 +21,9 @@ export interface SimulationOptions {
   readonly flush: Distribution
   /** How long a node is busy with one request. Others wait in a queue. */
   readonly serviceTime: ServiceTimes
-  /** Whether the simulation skips the heartbeats, echoes and canaries of an idle cluster. Default: true. */
+  /** Unless `skipsIdleTime` is false, the simulation skips the heartbeats, echoes and canaries of an idle cluster. */
   readonly skipsIdleTime?: boolean | undefined
-  /** Is called once if the duration of a 412 depends on canaries that were skipped. */
+  /** `onUncertainIndex` is called once if the duration of a 412 depends on canaries that were skipped. */
   readonly onUncertainIndex?: (() => void) | undefined
   /** Requests that create the initial state: policies, users, secrets. */
   readonly given: readonly VaultRequest[]

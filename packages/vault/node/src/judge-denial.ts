@@ -13,21 +13,21 @@ import { findNewRsaBits } from './router/new-rsa-bits.ts'
 import { NodeState } from './state/node-state.ts'
 import { beginTurn, step } from './step.ts'
 
-/** A request to which a standby has returned 403. */
+/** A denial is a request to which a standby has returned 403. */
 export interface Denial {
   readonly request: VaultRequest
-  /** The index that the standby had applied. */
+  /** The standby had applied the log up to this index. */
   readonly applied: WalIndex
-  /** The time of the 403, without the skew of any node's clock. */
+  /** `at` is the time of the 403, without the skew of any node's clock. */
   readonly at: Micros
-  /** How far the standby's clock was ahead. */
+  /** The standby's clock was ahead by this much. */
   readonly clockSkew: Micros
 }
 
-/** The cause is `unknown` if the node is not active, or may itself lack a write of its primary cluster. */
+/** The cause of a 403 is `unknown` if the node is not active, or may itself lack a write of its primary cluster. */
 export type DenialCause = 'lag' | 'other' | 'unknown'
 
-/** Call this on the active node, before it handles any event that came after the 403. */
+/** Finds the cause of a 403. Call this on the active node, before it handles any event that came after the 403. */
 export function judgeDenial(node: NodeState, denial: Denial, crypto: CryptoPort): DenialCause {
   if (node.role !== 'active') return 'unknown'
   // The request must pass by both clocks, because a token that has expired by either one is not denied for lag.
@@ -41,7 +41,7 @@ export function judgeDenial(node: NodeState, denial: Denial, crypto: CryptoPort)
 
 function wouldAllow(node: NodeState, request: VaultRequest, now: Micros, crypto: CryptoPort): boolean {
   const copy = copyAlone(node, now, crypto)
-  // Such a request is not served, because generating an RSA key takes seconds.
+  // A request that generates an RSA key is only authorized and not served, because that takes seconds.
   if (findNewRsaBits(copy, request, now) > 0) return isPermitted(copy, request, now, crypto)
   const effects = step(copy, { kind: 'request', id: NO_REQUEST, request }, now, crypto)
   const [served] = performAlone(copy, effects, now, crypto).replies

@@ -1,6 +1,7 @@
 /**
- * When a node has to wake. Its timers are of three kinds: Raft's, the routine that repeats while nothing happens, and
- * all other work. A simulation may skip the first two kinds (`idle.ts`), so a new timer belongs into `nextWork`.
+ * Computes when a node has to wake. Its timers are of three kinds: Raft's, the routine that repeats while nothing
+ * happens, and all other work. A simulation may skip the first two kinds (`idle.ts`), so a new timer belongs in
+ * `nextWork`.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'

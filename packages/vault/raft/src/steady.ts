@@ -1,6 +1,6 @@
 /**
- * The steady state, in which each round of heartbeats repeats the one before it, so that a simulation can skip rounds.
- * Both functions require that no message is in flight.
+ * In the steady state, each round of heartbeats repeats the one before it, so that a simulation can skip rounds. Both
+ * functions require that no message is in flight.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'

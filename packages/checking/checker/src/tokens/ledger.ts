@@ -80,8 +80,8 @@ export class TokenLedger {
   }
 
   /**
-   * A counter that increases whenever tokens may have been evicted or replaced. A caller that caches a token must then
-   * look it up again.
+   * Returns a counter that increases whenever tokens may have been evicted or replaced. A caller that caches a token
+   * must then look it up again.
    */
   get rounds(): number {
     return this.#roundsBefore + this.#tokens.rounds

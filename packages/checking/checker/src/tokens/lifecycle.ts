@@ -16,7 +16,7 @@ export interface Lease {
 export class TokenLifecycle {
   /** The token's salted id. */
   readonly id: string
-  /** The entry that created the token, or that restored it from a snapshot. */
+  /** `entry` has created the token, or has restored it from a snapshot. */
   readonly entry: EntryRecord
   readonly createdAt: Micros
   /** When the token's explicit max TTL ends, or null if it has none. */

@@ -34,8 +34,8 @@ export interface Conditions {
    */
   readonly changes: { readonly every: Micros; readonly min: Micros } | null
   /**
-   * The value of `lag` in the user's file, if the run has that lag instead of a generated one. `lags` then has the
-   * upper end of each lag.
+   * `ownLag` is the value of `lag` in the user's file, and is set if the run has that lag instead of a generated one.
+   * `lags` then has the upper end of each lag.
    */
   readonly ownLag?: JsonValue
   /**

@@ -22,12 +22,14 @@ export function lowerLag(search: Search, ownLag: JsonValue): void {
   if (own === null || findHighestLag(own) >= findHighestLag(search.best.conditions)) return
   // These runs have the file's own seed. As `run` does, they try the lag as it is written, and then its upper end.
   const trials = [own, setLags(own, (lag) => lag)].map((conditions) => ({ file: search.subject.file, conditions }))
-  // Another expectation may break there, but a violated invariant must not go unreported in favor of a threshold.
+  // Another expectation may break at the file's lag, but a threshold must not replace a violated invariant.
   const mayReplace = ({ kind }: Broken): boolean => search.broken.kind !== 'invariant' || kind === 'invariant'
   if (search.attemptAny(trials) || search.attemptAny(trials, undefined, mayReplace)) lower()
 }
 
-/** A fixed route can keep other jobs from failing, so the clients' own routing is tried too. */
+/**
+ * Shrinks the lags, and also tries the clients' own routing, because a fixed route can keep other jobs from failing.
+ */
 function shrinkLagsOnAnyRoute(search: Search): void {
   shrinkLags(search)
   const { conditions } = search.best

@@ -100,7 +100,7 @@ export class Search {
     this.#isSpent = false
   }
 
-  /** Whether shrinking ran out of budget, so that at least one candidate was not run. */
+  /** Returns whether shrinking ran out of budget, so that at least one candidate was not run. */
   get isCutShort(): boolean {
     return this.#wasCutShort || this.#isSpent
   }

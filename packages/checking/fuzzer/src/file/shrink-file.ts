@@ -17,7 +17,7 @@ import { trimFile } from './trim-file.ts'
 
 export interface ShrunkFile {
   readonly file: JsonObject
-  /** The name of the expectation that the file breaks, as in the user's file. */
+  /** `expectation` names what the shrunk file breaks, in the words of the user's file. */
   readonly expectation: string
   readonly sentence: string
   /** The highest lag of any standby or secondary cluster in the shrunk scenario, in microseconds. */

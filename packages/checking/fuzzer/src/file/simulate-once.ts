@@ -63,7 +63,7 @@ export interface Broken {
 }
 
 interface WrongJob {
-  /** The name that the job's client has in the file. */
+  /** `client` is the name in the scenario file, which all copies of a split client share. */
   readonly client: string
   /** The node that got the last attempt of each of the job's requests. */
   readonly route: readonly NodeId[]

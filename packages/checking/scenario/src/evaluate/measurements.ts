@@ -77,7 +77,7 @@ const STATUS_METRICS: Readonly<Record<number, keyof Counts>> = {
 export class Measurements {
   readonly #all: Tally = newTally()
   readonly #clients = new Map<string, Tally>()
-  /** The sum of all copies of a client that is split among programs, by the name of each copy. */
+  /** `#wholes` maps each copy of a client that is split among programs to the tally that all its copies share. */
   readonly #wholes = new Map<string, Tally>()
   /** The rejections by client, and then by status and reason. */
   readonly #rejections = new Map<string, Map<string, Rejection>>()

@@ -28,7 +28,7 @@ export interface Scenario {
   /** The value `simulation` means that the scenario depends on exact times, and so cannot run on a live cluster. */
   readonly runtime: 'any' | 'simulation'
   readonly crypto: 'fake' | 'real'
-  /** This field exists only if the file turns skipping off. */
+  /** A simulation skips idle time unless the file has `skip_idle_time: false`. */
   readonly skipsIdleTime?: false
   readonly given: Given
   /** Saved names that exist from the start, in the steps and in every flow. */

@@ -44,14 +44,17 @@ export function findOwner(preset: ClientPreset): ProgramName | undefined {
   return selectPrograms(({ snippets }) => preset in snippets)[0]
 }
 
-/** A guess never contradicts the programs that the user has named. */
+/**
+ * Guesses a client's program from its name or its mitigation, but never against the programs that the user has named.
+ */
 function guessProgram({ name, mitigation }: ClientLoad, stated: readonly ProgramName[]): ProgramName | undefined {
   const guess = PROGRAM_NAMES.find((program) => program === name) ?? findOwner(mitigation)
   return guess !== undefined && (stated.length === 0 || stated.includes(guess)) ? guess : undefined
 }
 
 /**
- * Whether a program can keep the client's mitigation: hvac must not get Go's retries, but a sidecar serves any program.
+ * Returns whether a program can keep the client's mitigation. For example, hvac must not get Go's retries, but a
+ * sidecar serves any program.
  */
 function canBehave(program: ProgramName, { program: stated, name, mitigation }: ClientLoad): boolean {
   if (stated === program || name === program || /^(agent|proxy)-/.test(mitigation)) return true

@@ -24,9 +24,12 @@ export interface ParseOptions {
   readonly set?: readonly Setting[]
   /** Gets a line for each deprecated key that does not work as it did, and for each likely mistake. */
   readonly warn?: ((warning: string) => void) | undefined
-  /** Whether the last `lag` in `set` comes from the flag `--lag`, which also reaches the links between clusters. */
+  /**
+   * `hasLagFlag` is true if the last `lag` in `set` comes from the flag `--lag`, which also reaches the links between
+   * clusters.
+   */
   readonly hasLagFlag?: boolean | undefined
-  /** Further searches for likely mistakes, which only some commands need. */
+  /** `findWarnings` adds the searches for likely mistakes that only some commands need. */
   readonly findWarnings?: readonly FindWarnings[] | undefined
 }
 

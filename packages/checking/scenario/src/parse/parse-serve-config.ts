@@ -39,7 +39,7 @@ export interface ServeConfigOptions {
   readonly set?: readonly Setting[]
   /** Receives a warning for each deprecated key whose behavior has changed. */
   readonly warn?: ((warning: string) => void) | undefined
-  /** If true, the text was made from the options of a function, so its lines and columns mean nothing to the user. */
+  /** `isGenerated` is true if the text was made from a function's options, so that errors give no line and column. */
   readonly isGenerated?: boolean
   /** If true, failovers are quick unless the configuration has the switch `failover: real`. */
   readonly isForTests?: boolean

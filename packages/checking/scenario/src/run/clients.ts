@@ -25,7 +25,9 @@ const THINK_MIN: Micros = micros(1)
 
 /** A client that is not split among programs runs all of its jobs. */
 const WHOLE: Share = { at: 0, of: 1 }
-/** A count is rounded to this many digits, to remove the floating-point error of its division among programs. */
+/**
+ * A client's rate is rounded to this many digits, to remove the floating-point error of its division among programs.
+ */
 const COUNT_DIGITS = 12
 
 interface ClientDeps {

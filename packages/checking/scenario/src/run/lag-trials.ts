@@ -14,11 +14,11 @@ import type { Setting } from '../parse/set-value.ts'
 import { unlistedClusterLinks } from '../schema/lag.ts'
 import { clusterLinks, linksAtStart } from '../schema/names.ts'
 
-/** The constant lags that replace the ranges and distributions of a scenario. */
+/** A trial replaces the ranges and distributions of a scenario with constant lags. */
 export interface LagTrial {
-  /** The default lag, or null if the scenario's default does not vary and therefore stays. */
+  /** The trial's default lag is null if the scenario's default does not vary, and therefore stays. */
   readonly default: Micros | null
-  /** The lag of each standby and secondary whose lag varies in the scenario. */
+  /** `links` has the trial's lag for each standby and secondary whose lag varies in the scenario. */
   readonly links: ReadonlyMap<LinkId, Micros>
   readonly seed: number
 }
@@ -41,7 +41,7 @@ export const listVaryingLags = ({ topology, lag }: Scenario): readonly VaryingLa
     return stated === null ? [] : [{ link, model, stated }]
   })
 
-/** This share of a distribution is left out at each end. A range is tried from its minimum to its maximum. */
+/** Trials leave out this share at each end of a distribution. They try a range from its minimum to its maximum. */
 const TAIL = 0.025
 const LAG_DIGITS = 3
 
@@ -55,8 +55,8 @@ function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Mic
 }
 
 /**
- * The levels below the highest, from coarse to fine. A job can fail at a middle lag alone, for example if a higher lag
- * causes a 412 whose retry outlasts it.
+ * The trials try these levels below the highest, from coarse to fine. A job can fail at a middle lag alone, for example
+ * if a higher lag causes a 412 whose retry outlasts it.
  */
 const LOWER_LEVELS = [4, 6, 2, 7, 5, 3, 1, 0].map((eighths) => eighths / 8)
 

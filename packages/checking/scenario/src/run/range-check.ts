@@ -10,11 +10,11 @@ import { listVaryingLags, type LagTrial } from './lag-trials.ts'
 import type { ScenarioRun } from './scenario.ts'
 
 export interface RangeCheck {
-  /** How long jobs must run until the lag has taken all its values. */
+  /** `needed` is how long jobs must run until the lag has taken all its values. */
   readonly needed: Micros
-  /** The thresholds that have been judged only at the lags of the first run. */
+  /** The `unchecked` thresholds have been judged only at the lags of the first run. */
   readonly unchecked: readonly Threshold[]
-  /** The highest lag of the further runs, or null unless they have confirmed the other thresholds. */
+  /** `checkedUpTo` is the highest lag of the further runs, or null unless they have confirmed their thresholds. */
   readonly checkedUpTo: Micros | null
   readonly failure: RangeFailure | null
 }
@@ -22,7 +22,7 @@ export interface RangeCheck {
 export interface RangeFailure {
   readonly trial: LagTrial
   readonly thresholds: readonly Threshold[]
-  /** The first job that failed or missed a write, among those of the clients that violated a threshold. */
+  /** `job` is the first job that failed or missed a write, among those of the clients that violated a threshold. */
   readonly job: Pick<FinishedJob, 'client' | 'outcome'> | null
 }
 

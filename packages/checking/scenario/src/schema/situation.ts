@@ -1,4 +1,4 @@
-/** The keys of a workload file that describe the user's programs, platform and constraints. */
+/** Defines the keys of a workload file that describe the user's programs, platform and constraints. */
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { DialectName } from '@fourtwelve/protocol'

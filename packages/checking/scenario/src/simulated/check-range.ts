@@ -24,17 +24,17 @@ import { startRun } from './start-run.ts'
  * are not times, so that every machine gets the same verdict.
  */
 const EVENTS_FACTORS = { highest: 1.5, others: 0.7 }
-/** Each limit has this many further events, which cost a small scenario less time than the start of the process. */
+/** Each limit on events is raised by this many, which cost a small scenario less time than the start of the process. */
 const SPARE_EVENTS = 20_000
 /** The trials after the first share this part of each client's jobs. */
 const JOBS_SHARE = 0.3
-/** Each of those trials gives a client at least this many jobs, so that they take several routes. */
+/** A trial after the first gives each client at least this many jobs, so that they take several routes. */
 const CLIENT_JOBS_MIN = 4
-/** A scenario with few jobs gets further seeds, because none of its jobs may take the route that fails. */
+/** A scenario with fewer jobs than this gets further seeds, because all its jobs may miss the route that fails. */
 const JOBS_MIN = 100
 const SEEDS_MAX = 20
 
-/** `firstEvents` is the number of events of the first run, and `open` what that run has left unchecked. */
+/** `firstEvents` is the number of events of the first run, and `open` is what that run has left unchecked. */
 export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
   const thresholds = open.unchecked.filter(isAbsolute)
   if (thresholds.length === 0) return open
@@ -75,10 +75,10 @@ interface Subject {
 
 interface TrialResult {
   readonly failure: RangeFailure | null
-  /** Whether the jobs have ended, and needed nothing that is not simulated. */
+  /** A trial is complete if its jobs have ended, and needed nothing that is not simulated. */
   readonly isComplete: boolean
   readonly events: number
-  /** The number of jobs that each client has ended. */
+  /** `jobs` counts the jobs that each client has ended. */
   readonly jobs: ReadonlyMap<string, number>
 }
 

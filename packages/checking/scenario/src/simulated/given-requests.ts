@@ -14,9 +14,9 @@ import { joinErrors } from '../evaluate/check-reply.ts'
 import type { Given } from '../model/scenario.ts'
 
 export interface GivenRequest extends VaultRequest {
-  /** Where the data was defined: `file:line:column`, `--set a.b=c`, or the function that got it as an option. */
+  /** `place` is `file:line:column`, `--set a.b=c`, or the name of the function that got the data as an option. */
   readonly place: string
-  /** The key that holds the data, such as `given.users.ci`. */
+  /** `key` is the path of the data in the user's configuration, such as `given.users.ci`. */
   readonly key: string
 }
 

@@ -11,9 +11,9 @@ const noteOnlyReads = ({ behind, newToken }: Dialect): readonly string[] => [
 ]
 
 /**
- * The counts are the last line. `missingFlags` are the flags to add so that every read reaches a standby that lags.
- * `hasListed` means that the command failed and the affected requests are listed, so hints on how to get more 412s
- * would distract.
+ * Returns the lines of the summary, of which the last has the counts. `missingFlags` are the flags to add so that every
+ * read reaches a standby that lags. `hasListed` means that the command failed and the affected requests are listed, so
+ * hints on how to get more 412s would distract.
  */
 export function summarizeRequests(
   counts: RequestCounts,

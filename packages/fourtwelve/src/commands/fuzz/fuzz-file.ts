@@ -171,7 +171,7 @@ function resume(
     warn(`${ignored}, so its seeds are run again`)
     return start
   }
-  // Without those keys, a seed gives the same runs in every format, and nothing has been shrunk yet.
+  // Without `client` and `balancing`, a seed gives the same runs in every format, and nothing has been shrunk yet.
   const { version, digest, earlier_digests = [] } = start
   return { ...earlier, version, digest, earlier_digests }
 }

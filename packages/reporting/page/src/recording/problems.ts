@@ -6,9 +6,9 @@ import { isWrong } from './worst-job.ts'
 
 /** The reasons why jobs failed or read stale data. */
 export interface Cause {
-  /** Whether problems go away in a simulation without lag. */
+  /** The lag is a cause if problems go away in a simulation without lag. */
   readonly isLag: boolean
-  /** Whether the lag is a cause, and explains more problems than the faults do. */
+  /** The lag is named first if it is a cause, and explains more problems than the faults do. */
   readonly isLagFirst: boolean
   /** The faults without which problems go away in a simulation, as `identifyFaults` names them. */
   readonly faults: readonly string[]

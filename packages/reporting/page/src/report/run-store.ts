@@ -69,7 +69,7 @@ export interface RunState {
   /** Why the page cannot simulate the run with the user's changes, or null. */
   readonly error: ReadonlySignal<string | null>
   readonly whatIf: Signal<readonly WhatIf[]>
-  /** The control for the main cause, which is `stall` or `lag`. It is null if that cause cannot be changed. */
+  /** `causeHandle` controls the main cause, and is `stall` or `lag`. It is null if that cause cannot be changed. */
   readonly causeHandle: Handle | null
   /** The highest value of `causeHandle` at which all jobs succeed: negative if there is none, and null if unknown. */
   readonly limit: Signal<number | null | 'calculating'>

@@ -11,9 +11,9 @@ import { textWidth } from './text-width.ts'
 const TICKS = 7
 /** The minimum distance, in pixels, between axis labels that have many digits. */
 const TICK_GAP_MIN = 80
-/** The minimum distance, in pixels, between axis labels that show days, hours and minutes. */
+/** Axis labels that show days, hours and minutes are at least this many pixels apart. */
 const CLOCK_GAP_MIN = 170
-/** A long window has its labels at round numbers of days, hours or minutes. These are their lengths in seconds. */
+/** A long window has its labels at round numbers of days, hours or minutes, which have these lengths in seconds. */
 const CLOCK_UNITS = [86_400, 3_600, 60]
 const PILL_WIDTH = 48
 /** In a window shorter than this many milliseconds, a cursor that shows seconds gets more decimals. */

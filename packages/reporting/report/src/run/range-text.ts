@@ -1,4 +1,4 @@
-/** Words what is known about the lags that a passing run has not seen. */
+/** Describes what is known about the lags that a passing run has not seen. */
 
 import { formatDuration, micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { listVaryingLags, type LagTrial, type RangeFailure } from '@fourtwelve/scenario'

@@ -38,7 +38,7 @@ export interface RunJson {
   readonly invariants: readonly InvariantJson[]
   readonly thresholds: readonly ConditionJson[]
   readonly must_happen: readonly ConditionJson[]
-  /** The field is present if the run has passed its thresholds with only a part of its range of lags. */
+  /** `lag_range` is present if the run has passed its thresholds with only a part of its range of lags. */
   readonly lag_range?: LagRangeJson
   /** METRICS describes each counter. */
   readonly counters: Readonly<Record<CountName, number>>
@@ -191,15 +191,15 @@ function latencies({ run }: RunReport): RunJson['latency_ms'] {
 }
 
 interface LagRangeJson {
-  /** The highest lag at which further runs have confirmed the thresholds that a single job can violate, or null. */
+  /** Further runs have confirmed the thresholds that a single job can violate up to this lag, unless it is null. */
   readonly checked_up_to_ms: number | null
-  /** The further run that has missed a threshold, or null. */
+  /** `failure` describes the further run that has missed a threshold, and is null if none has. */
   readonly failure: {
     readonly lag: string
     readonly thresholds: readonly string[]
     readonly repro: string | null
   } | null
-  /** Says which lags the run has seen, if a threshold was judged at no others. */
+  /** The warning says which lags the run has seen, if a threshold was judged at no others. */
   readonly warning: string | null
 }
 

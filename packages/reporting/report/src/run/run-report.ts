@@ -11,13 +11,13 @@ export interface RunReport {
   /** The number of simulated events, or of history records in a live run. */
   readonly events: number
   readonly run: ScenarioRun
-  /** The results are those of this run, but the verdict also covers `range`. */
+  /** `evaluation` has the results of the first run, but its verdict also covers the further runs in `range`. */
   readonly evaluation: RunEvaluation
-  /** What is known about the other lags, if the run has passed with only a part of its range of lags. */
+  /** `range` says what is known about the other lags, if the run has passed with only a part of its range of lags. */
   readonly range?: ReportedRange
 }
 
 export interface ReportedRange extends RangeCheck {
-  /** The command that shows the failure, or null if there is none. */
+  /** `repro` is the command that shows the failure, or null if no further run has failed. */
   readonly repro: string | null
 }

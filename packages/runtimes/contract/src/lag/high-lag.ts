@@ -4,7 +4,7 @@ import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import { statedLag, type LagModel } from './lag-model.ts'
 
 /**
- * The longest lag with `lag: raft`, which models a healthy cluster. A follower learns of a commit within two of Raft's
+ * `lag: raft` models a healthy cluster, and never exceeds this lag. A follower learns of a commit within two of Raft's
  * commit timeouts.
  */
 export const RAFT_LAG_MAX: Micros = milliseconds(100)

@@ -1,6 +1,6 @@
 /**
- * A clock and timers for the thread of a test, which may have installed fake timers even before it imported this file.
- * Test runners replace `setTimeout`, `node:timers`, `performance.now` and `process.hrtime`, but neither
+ * Provides a clock and timers for the thread of a test, which may have installed fake timers even before it imported
+ * this file. Test runners replace `setTimeout`, `node:timers`, `performance.now` and `process.hrtime`, but neither
  * `process.uptime` nor `Atomics.waitAsync`.
  */
 

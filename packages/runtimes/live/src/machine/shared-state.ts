@@ -1,5 +1,5 @@
 /**
- * The state that a node publishes in shared memory, so that a load balancer can read it without waiting for the node's
+ * A node publishes its state in shared memory, so that a load balancer can read it without waiting for the node's
  * thread.
  *
  * Invariant: only the node's thread writes its state, until that thread has ended. The fields are written one by one,
@@ -15,16 +15,16 @@ export const CHECK_INTERVAL_MS = 250
 
 export interface SharedState {
   readonly numbers: BigInt64Array
-  /** The query parameters of the load balancer's check of `sys/health`. */
+  /** The load balancer checks `sys/health` with these query parameters. */
   readonly healthQuery: JsonObject
 }
 
 export interface PublishedState {
   readonly running: boolean
   readonly paused: boolean
-  /** Whether a hold is in effect on a link to the node. */
+  /** A node is held if a hold is in effect on a link to it. */
   readonly held: boolean
-  /** The status of the health check, or null if the check gets no response. */
+  /** `health` is the status of the health check, or null if the check gets no response. */
   readonly health: number | null
   readonly role: NodeStatus['role']
   readonly condition: NodeControlState['condition']

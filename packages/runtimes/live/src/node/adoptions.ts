@@ -12,13 +12,13 @@ import type { ForeignCluster } from '@fourtwelve/vault-node'
 import { packPairs } from '../storage/rows.ts'
 
 export interface Adoption extends Omit<ForeignCluster, 'values'> {
-  /** The snapshot's data as encoded key-value pairs. */
+  /** `pairs` holds the snapshot's keys and values, as `packPairs` encodes them. */
   readonly pairs: Uint8Array
 }
 
 export interface AdoptionRequest {
   readonly adoption: Adoption
-  /** Shared memory for `claimRequest`. */
+  /** Both threads pass `claim` to `claimRequest`, which decides whether the request is taken or withdrawn. */
   readonly claim: Int32Array
 }
 

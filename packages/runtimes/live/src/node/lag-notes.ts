@@ -27,7 +27,10 @@ import {
 } from '@fourtwelve/vault-node'
 import type { LagNotesSetup } from '../setup/node-setup.ts'
 
-/** `id` is that of the request. The cause of a 403 is first reported as `unknown`, and then by the active node. */
+/**
+ * A note is about the request with its `id`. The node that returns a 403 reports the cause `unknown`, and the active
+ * node then reports the real cause.
+ */
 export type LagNote =
   | { readonly kind: 'root-token'; readonly id: number }
   | { readonly kind: 'token-keys'; readonly id: number; readonly keys: readonly number[] }
@@ -35,12 +38,15 @@ export type LagNote =
 
 interface PostedDenial extends Denial {
   readonly id: number
-  /** Only the node that the standby follows may judge, because a paused former leader still takes itself for active. */
+  /**
+   * Only the node that the standby follows may judge the 403, because a paused former leader still reports that it is
+   * active.
+   */
   readonly active: NodeId
 }
 
 export interface LagNotes {
-  /** Call this before the response is sent. */
+  /** Reports the notes about a request, and must be called before its response is sent. */
   noteResponse(id: number, request: VaultRequest, response: ServedReply, at: Micros): void
   /** Judges the 403s that standbys have posted until now. */
   judgePosted(): void

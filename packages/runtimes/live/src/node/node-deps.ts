@@ -30,14 +30,14 @@ export interface LiveNodeDeps extends Pick<
   readonly links: NodeLinks
   readonly clock: Clock
   readonly readMoment: () => Moment
-  /** A moment before `state` was loaded. Later stalls postpone its timeouts. */
+  /** `loadedAt` is read before `state` is loaded, so that stalls since then postpone the node's first timeouts. */
   readonly loadedAt: Moment
   readonly record: Recorder['record']
   readonly recordEntries: Recorder['recordEntries']
   readonly adoptions: Adoptions
-  /** Is called when a hold ends because it has reached its `rejections` limit. */
+  /** `onRelease` is called when a hold ends because it has reached its `rejections` limit. */
   readonly onRelease: (link: LinkId) => void
-  /** This callback runs after each step, before the step's effects let anybody else see its result. */
+  /** `onStep` runs after each step, before the step's effects let anybody else see its result. */
   readonly onStep?: (() => void) | undefined
   readonly onLagNote: (note: LagNote) => void
 }

@@ -13,7 +13,7 @@ export interface NodeSetup {
   /** The nodes of this node's own cluster. */
   readonly nodes: readonly NodeId[]
   readonly others: readonly OtherCluster[]
-  /** The active node of a new cluster, or null if all of its nodes start sealed. */
+  /** `active` is the active node of a new cluster, or null if all of its nodes start sealed. */
   readonly active: NodeId | null
   /** The first id that the node assigns to requests that have none. Every node has its own range. */
   readonly firstRequest: number
@@ -50,15 +50,15 @@ export interface NodeSetup {
    * (`snapshot-pause.ts`).
    */
   readonly pauseTimes: BigInt64Array
-  /** The memory in which the node publishes its state, if a load balancer reads it. */
+  /** If a load balancer is in use, the node publishes its state in this shared memory. */
   readonly sharedState?: SharedState | undefined
   readonly recording: Recording
-  /** If this is set, the node reports a `LagNote` for some requests. */
+  /** If `lagNotes` is set, the node reports a `LagNote` for some requests. */
   readonly lagNotes?: LagNotesSetup | undefined
 }
 
 export interface LagNotesSetup {
-  /** The name of the `BroadcastChannel` that the nodes share. */
+  /** The nodes share the `BroadcastChannel` with this name. */
   readonly channel: string
   readonly rootToken: string | null
 }

@@ -2,7 +2,7 @@
 
 import { returnThread, takeThread } from './spare-threads.ts'
 
-/** The reply of a borrowed thread: null if it has done what it was asked, and otherwise the error's message. */
+/** A borrowed thread replies with null if it has done its work, and otherwise with the error's message. */
 export type ThreadReply = string | null
 
 export interface BorrowedThread<Message> {

@@ -64,7 +64,7 @@ export async function startNodeThread(
   const end = (reason: string): void => {
     if (hasExited) return
     hasExited = true
-    // A thread that is terminated, or runs out of memory, cannot do this itself.
+    // A thread that is terminated, or runs out of memory, cannot withdraw its own deadline and shared state.
     removeDeadline(data.setup.runningTime)
     if (data.setup.sharedState !== undefined) markStopped(data.setup.sharedState)
     for (const { reject } of pending.values()) reject(new NodeExited(reason))

@@ -8,7 +8,7 @@ import { realTime } from '../machine/real-time.ts'
 
 export interface Thread {
   readonly worker: Worker
-  /** The URL of the thread's entry file. */
+  /** `entry` is the URL of the thread's entry file. */
   readonly entry: string
 }
 
@@ -58,7 +58,7 @@ export function takeThread(entry: URL): Thread {
 
 /** Takes back a thread that has finished its work, and waits for another setup. */
 export function returnThread(thread: Thread): void {
-  // Each return gets its own entry, so that the timer of an earlier return cannot dismiss the thread.
+  // Each return adds a new object to `spares`, so that the timer of an earlier return cannot dismiss the thread.
   const spare = { ...thread }
   const dismiss = (): void => {
     if (spares.delete(spare)) spare.worker.postMessage(NOT_NEEDED)

@@ -6,7 +6,7 @@
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { borrowThread } from './borrowed-thread.ts'
 
-/** The message that makes a thread initialize these disks, instead of starting a node. */
+/** A `DiskOrder` makes a thread initialize disks instead of starting a node. */
 export interface DiskOrder {
   readonly disks: readonly NodeSetup[]
 }

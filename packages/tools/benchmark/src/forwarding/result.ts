@@ -16,7 +16,7 @@ export interface LiveFigures extends JobFigures {
    * for another row.
    */
   readonly isOverloaded: boolean
-  /** The share of the jobs that failed, from 0 to 1. */
+  /** `failed` is the share of the jobs that failed, from 0 to 1. */
   readonly failed: number
   /** The share of the jobs whose read was forwarded to the active node, from 0 to 1. */
   readonly forwarded: number
@@ -95,7 +95,7 @@ interface FailingRow extends Pick<WorkingRow, 'mitigation' | 'standbys'> {
   readonly jobsPerSecond: null
   readonly fullFirst: null
   readonly p95Ms: null
-  /** The share of the jobs that failed, from 0 to 1. */
+  /** `failed` is the share of the jobs that failed, from 0 to 1. */
   readonly failed: number
 }
 

@@ -13,7 +13,9 @@ export interface BalancerThread {
   stop(): Promise<void>
 }
 
-/** The thread loads its code until `listen`. If the thread crashes, the process gets an uncaught error. */
+/**
+ * Starts the load balancer's thread, which loads its code at once. If it crashes, the process gets an uncaught error.
+ */
 export function startBalancerThread(): BalancerThread {
   const thread = borrowThread<BalancerCommand>(BALANCER_ENTRY, (error) => {
     throw new Error(`the load balancer stopped unexpectedly: ${error.message}`, { cause: error })

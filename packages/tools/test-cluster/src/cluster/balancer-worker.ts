@@ -1,4 +1,6 @@
-/** Entry of the load balancer's thread. It serves one cluster after the other, and reads their nodes' shared state. */
+/**
+ * The load balancer's thread starts here. It serves one cluster after the other, and reads their nodes' shared state.
+ */
 
 import { parentPort } from 'node:worker_threads'
 import { createBalancer, createWorstCaseBalancer, type Backend, type Balancer } from '@fourtwelve/http/balancer'
@@ -13,11 +15,11 @@ export interface BalancerSetup {
   readonly host: string
   readonly port: number
   readonly tls: { readonly key: string; readonly cert: string } | undefined
-  /** The nodes among which the load balancer chooses. */
+  /** The load balancer chooses among these nodes. */
   readonly nodes: readonly (Backend & { readonly shared: SharedState })[]
-  /** The nodes that a request can choose by its path. */
+  /** A request can choose one of these nodes by its path, as in `/n1/v1/sys/health`. */
   readonly nodePaths: readonly Backend[] | undefined
-  /** A number in shared memory, which rises whenever the cluster is replaced. */
+  /** `resets` counts in shared memory how often the cluster was replaced. */
   readonly resets: Int32Array
 }
 

@@ -73,7 +73,10 @@ export interface ServeOptions extends Listening {
   /** Called when a node exits unexpectedly. */
   readonly onNodeExit: (node: NodeId, why: string) => void
   readonly onReset: (running: RunningCluster) => void
-  /** Is called when the cluster has adopted the keys of a snapshot, whose root token and unseal keys are unknown. */
+  /**
+   * `onAdoption` is called when the cluster has adopted a snapshot's keys. Its root token and unseal keys are then
+   * unknown.
+   */
   readonly onAdoption?: (running: RunningCluster) => void
   /** Called with Vault's warnings about the `given` data, and with the notices of the live runtime. */
   readonly onWarning: (warning: string) => void

@@ -4,11 +4,11 @@ import { CANARY_KEY } from '@fourtwelve/live'
 import { clusterOf, type ClusterName, type EntryRecord, type HistoryRecord, type NodeId } from '@fourtwelve/protocol'
 
 interface LogProgress {
-  /** The index of the last entry that changes data. */
+  /** `written` is the index of the last entry that changes data. */
   written: number
-  /** Like `written`, but limited to what is committed. */
+  /** `committed` is the index of the last entry that changes data, but at most the log's commit index. */
   committed: number
-  /** How far a secondary has copied the log of its primary, or null if the cluster has copied nothing. */
+  /** `copied` is how far a secondary has copied the log of its primary, or null if the cluster has copied nothing. */
   copied: number | null
 }
 
@@ -34,7 +34,7 @@ export class NodeProgress {
     }
   }
 
-  /** Whether the node lacks a committed write of its own cluster, or of its primary cluster. */
+  /** Returns whether the node lacks a committed write of its own cluster, or of its primary cluster. */
   isBehind(node: NodeId): boolean {
     const own = this.#findLog(node)
     if ((this.#applied.get(node) ?? 0) < own.committed) return true

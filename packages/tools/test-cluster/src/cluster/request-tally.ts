@@ -31,19 +31,24 @@ export interface RequestCounts {
   readonly stale: number
   /** Requests that a standby forwarded because it lacked their index or their token. */
   readonly forwarded: number
-  /** The 403s of standbys that the active node would not have returned. They do not also count as `stale`. */
+  /**
+   * `denied` counts the 403s of standbys that the active node would not have returned. They do not count as `stale`.
+   */
   readonly denied: number
-  /** The 403s that lag may have caused, but that no active node could judge. */
+  /** `unjudged` counts the 403s that lag may have caused, but that no active node could judge. */
   readonly unjudged: number
-  /** The other requests that reached a node that lacked a committed write. Lag may or may not have affected them. */
+  /**
+   * `unchecked` counts the other requests that reached a node that lacked a committed write. Lag may or may not have
+   * affected them.
+   */
   readonly unchecked: number
 }
 
-/** A request that lag affected, or may have. Requests that differ only in time and node are listed once. */
+/** Lag has affected this request, or may have. Requests that differ only in time and node are listed once. */
 export interface AffectedRequest {
-  /** The position among all requests, from 1. */
+  /** `number` is the request's position among all requests, from 1. */
   readonly number: number
-  /** The microseconds since the first request. */
+  /** `sentAt` is the number of microseconds since the first request. */
   readonly sentAt: number
   readonly node: NodeId
   readonly method: string
@@ -65,7 +70,7 @@ export interface RequestTally {
   count(): RequestCounts
   /** Returns the first `AFFECTED_MAX` different requests, in the order in which they were sent. */
   listAffected(): readonly AffectedRequest[]
-  /** Like `listAffected`, for the unchecked requests. If some of them had a stale token, only those are returned. */
+  /** Returns the first different unchecked requests. If some of them had a stale token, it returns only those. */
   listUnchecked(): readonly AffectedRequest[]
 }
 
@@ -94,7 +99,7 @@ const NO_REQUESTS = {
 interface OpenCall {
   readonly call: CallRecord
   readonly number: number
-  /** Whether the node lacked a committed write when the request arrived. */
+  /** `wasBehind` is true if the node lacked a committed write when the request arrived. */
   readonly wasBehind: boolean
 }
 

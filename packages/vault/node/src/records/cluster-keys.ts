@@ -1,15 +1,15 @@
-/** The keys of a cluster in the form that files have, and a cluster that a snapshot brings along with its keys. */
+/** Defines how files hold a cluster's keys, and what a foreign snapshot says about the cluster that saved it. */
 
 import { isJsonObject, type ClusterId, type JsonValue, type StoredValue } from '@fourtwelve/protocol'
 
-/** A cluster's keys as `cluster.json` and snapshots hold them: a UUID, and two keys of 32 bytes in hexadecimal. */
+/** `cluster.json` and snapshots hold a cluster's keys as a UUID and two keys of 32 bytes in hexadecimal. */
 export interface SavedKeys {
   readonly indexKey: string
   readonly sealKey: string
   readonly saltKey: string
 }
 
-/** The cluster that saved a foreign snapshot. It takes the place of the cluster that restores the snapshot. */
+/** A foreign cluster has saved a snapshot, and takes the place of the cluster that restores it. */
 export interface ForeignCluster {
   readonly cluster: ClusterId
   readonly clusterName: string

@@ -75,7 +75,7 @@ export class NodeState {
    */
   isLocalIndexUnknown = false
   condition: NodeCondition = 'normal'
-  /** Whether the node has started sealed in a cluster without a leader, and has not been unsealed since. */
+  /** A node awaits its first unseal if it has started sealed in a cluster without a leader. */
   awaitsFirstUnseal = false
   /** How far this node's clock is ahead of its monotonic time. */
   clockSkew: Micros = micros(0)
@@ -193,7 +193,7 @@ export interface NodeOptions {
   readonly cluster: ClusterId
   readonly clusterName: string
   /**
-   * The keys behind the node's `CryptoPort`, which snapshots then hold. A runtime that passes them must perform the
+   * Snapshots hold these keys, which are those of the node's `CryptoPort`. A runtime that passes them must perform the
    * effect `adopt`.
    */
   readonly keys?: SavedKeys

@@ -126,7 +126,7 @@ function patch(context: RequestContext, path: string): Outcome {
   const existing = namespaceAt(context.turn.node, path)
   if (existing === undefined) return { kind: 'missing' }
   const given = fieldsOf(context.data, FIELDS)
-  // A map allows any name, even `__proto__`.
+  // The metadata is collected in a Map, because an object would drop the name `__proto__`.
   const customMetadata = new Map(Object.entries(existing.customMetadata))
   for (const [key, value] of Object.entries(given.custom_metadata ?? {})) {
     if (value === null) customMetadata.delete(key)

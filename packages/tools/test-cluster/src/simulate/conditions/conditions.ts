@@ -75,10 +75,7 @@ export interface Conditions {
 export interface Bounds {
   /** The range of each standby's lag. Default: `0s..5s`. */
   readonly lag?: string
-  /**
-   * The kinds of fault that may be injected. Each run gets up to three faults. `kill` is another name for `crash`.
-   * Default: none.
-   */
+  /** Each run gets up to three faults of these kinds. `kill` is another name for `crash`. Default: none. */
   readonly faults?: readonly (PlannedFaultName | 'kill')[]
   /** The range of a fault's duration. Default: `0s..5s`. */
   readonly outage?: string

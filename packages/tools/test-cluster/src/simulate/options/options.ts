@@ -34,7 +34,9 @@ export interface SimulateOptions extends ClusterOptions {
    * set.
    */
   readonly allow?: readonly ('timers' | 'failed-requests' | 'not-simulated')[]
-  /** If false, the cluster runs every heartbeat and canary, even during a long wait. Default: true. */
+  /**
+   * If `skipIdleTime` is false, the cluster runs every heartbeat and canary, even during a long wait. Default: true.
+   */
   readonly skipIdleTime?: boolean
   /** The limits for detecting a program that never ends. The run fails if the program exceeds one of them. */
   readonly limits?: {

@@ -31,7 +31,10 @@ export const SAVED_MIB_MAX = 256
 
 export interface DecodedSnapshot {
   readonly sealId: string
-  /** The cluster that saved the snapshot. Snapshots of earlier releases and of simulations do not have its keys. */
+  /**
+   * `identity` describes the cluster that saved the snapshot. Snapshots of earlier releases and of simulations do not
+   * have its keys.
+   */
   readonly identity: { readonly cluster: ClusterId; readonly clusterName: string; readonly keys: SavedKeys } | null
   readonly values: JsonObject
 }
@@ -57,7 +60,7 @@ export function encodeSnapshot(node: NodeState): string | null {
     const text = `${head.slice(0, -1)},"values":${values}}`
     return fitsInBytes(text, SAVED_MIB_MAX * 1024 * 1024) ? text : null
   } catch (error) {
-    // V8 throws this for a string that is too long.
+    // V8 throws a RangeError for a string that is too long.
     if (error instanceof RangeError) return null
     throw error
   }
