@@ -107,9 +107,11 @@ function write(context: RequestContext): Outcome {
   if (mount.namespace !== context.mount.namespace)
     return errorOutcome(403, 'matching mount is in a different namespace than request')
   const existing = withId ?? aliasLike(context, wanted)
+  // As in Vault 1.19.0, only a request that names the alias by its id keeps the custom metadata that it leaves out.
+  const customMetadata = given.custom_metadata ?? (withId === undefined ? {} : withId.alias.customMetadata)
   return existing === undefined
-    ? create(context, wanted, canonicalId, given.custom_metadata ?? {})
-    : update(context, existing, wanted, canonicalId, given.custom_metadata ?? existing.alias.customMetadata)
+    ? create(context, wanted, canonicalId, customMetadata)
+    : update(context, existing, wanted, canonicalId, customMetadata)
 }
 
 function aliasLike(context: RequestContext, wanted: LoginAlias): FoundAlias | undefined {

@@ -3,7 +3,7 @@
  */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { validateVersion, weakInt, type Result } from '@fourtwelve/vault-sdk/formats'
+import { parseInt64, validateVersion, type Result } from '@fourtwelve/vault-sdk/formats'
 import {
   errorOutcome,
   fieldsOf,
@@ -179,7 +179,7 @@ function changeOptions(given: Readonly<Record<string, string>>, mount: Mount): R
   if (Object.keys(given).length === 0) return { value: {} }
   const wanted = given['version']
   if (wanted !== undefined) {
-    const version = weakInt('', wanted)
+    const version = parseInt64(wanted || '0')
     if ('error' in version) return { error: `unable to parse options: ${version.error}` }
     if (version.value !== 1 && version.value !== 2) return { error: `invalid version provided: ${version.value}` }
     if (version.value < versionOf(mount)) return { error: `cannot downgrade mount from version ${versionOf(mount)}` }

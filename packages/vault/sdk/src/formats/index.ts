@@ -2,7 +2,16 @@
 
 export { areWithin, boundAddresses, cidrError, isInBlocks } from './go/addresses.ts'
 export { decodeGoBase64 } from './go/base64.ts'
-export { parseMicros, parseSeconds, weakBool, weakInt, weakString, weakStringMap, type Result } from './go/decode.ts'
+export {
+  parseInt64,
+  parseMicros,
+  parseSeconds,
+  weakBool,
+  weakInt,
+  weakString,
+  weakStringMap,
+  type Result,
+} from './go/decode.ts'
 export { matchesGlob } from './go/glob.ts'
 export { errorList, goDuration, goQuote, goText, goTime, parseRfc3339, rfc3339Nano } from './go/text.ts'
 export { validateVersion } from './go/version.ts'

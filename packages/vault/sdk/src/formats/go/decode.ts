@@ -128,7 +128,8 @@ const convertSeconds = (count: number): Result<number> =>
 const INT64_MAX = (1n << 63n) - 1n
 const WHOLE_NUMBER = /^[+-]?\d+$/
 
-function parseInt64(text: string): Result<number> {
+/** Reads a decimal integer, with the errors of Go's `strconv.ParseInt`. */
+export function parseInt64(text: string): Result<number> {
   const refusal = (why: string): Result<number> => ({ error: `strconv.ParseInt: parsing ${goQuote(text)}: ${why}` })
   if (!WHOLE_NUMBER.test(text)) return refusal('invalid syntax')
   const value = BigInt(text.replace(/^\+/, ''))
