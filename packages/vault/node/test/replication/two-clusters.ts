@@ -136,6 +136,12 @@ export class TwoClusters {
     this.run()
   }
 
+  /** Sends any other event to a node. */
+  happen(id: string, event: NodeEvent): void {
+    this.#queue.push({ to: id as NodeId, event })
+    this.run()
+  }
+
   /** Nothing passes between the clusters. */
   cut(): void {
     this.#isCut = true
