@@ -61,16 +61,18 @@ describe('a fault with `for`', () => {
 
 describe('a promotion, and a restore of a backup', () => {
   const before = rows('at: 1s, do: kill, target: n1', 'at: 1s, do: cut, target: n0->n2')
+  const listEnds = (...faults: string[]) =>
+    recordText(loaded(before + faults.map((fault) => `  - { ${fault} }\n`).join(''))).done.slice(2 + faults.length)
+
   test.each([
-    ['do: promote', ['20000 heal n0->n2']],
-    ['do: restore', ['20000 restart n1', '20000 heal n0->n2']],
-  ])('%s restarts all nodes, so that they are not restarted at the end', (row, ends) => {
-    expect(recordText(loaded(`${before}  - { at: 2s, ${row} }\n`)).done.slice(3)).toEqual(ends)
+    ['a promotion', ['at: 2s, do: promote']],
+    ['a restore of a backup', ['at: 500ms, do: backup', 'at: 2s, do: restore']],
+  ])('%s restarts all nodes, so that they are not restarted at the end', (_, faults) => {
+    expect(listEnds(...faults)).toEqual(['20000 heal n0->n2'])
   })
 
-  test('a restore without a backup has no effect', () => {
-    const text = loaded(`${before}  - { at: 500ms, do: backup }\n  - { at: 2s, do: restore }\n`)
-    expect(recordText(text).done.slice(4)).toEqual(['20000 heal n0->n2'])
+  test('a restore without a backup restarts no node, so the killed node is restarted at the end', () => {
+    expect(listEnds('at: 2s, do: restore')).toEqual(['20000 restart n1', '20000 heal n0->n2'])
   })
 })
 

@@ -1,6 +1,6 @@
 /** Two runs overlap with each other, and with the user's own applies and logins. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
 import { lacksOnWindows } from '../../../../test/skip.ts'
@@ -103,7 +103,7 @@ test.skipIf(lacksOnWindows('shell syntax'))(
     fc.assert(
       fc.asyncProperty(fc.subarray(FILES), fc.array(anyStep, { maxLength: 16, size: 'max' }), checkInterleaving),
       {
-        numRuns: runs(20, 400),
+        numRuns: runs(40, 2000),
       },
     ),
 )

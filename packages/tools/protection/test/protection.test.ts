@@ -296,6 +296,17 @@ describe('local files', () => {
     expect(seen).toEqual(['root', 'mine'])
   })
 
+  test('the first of two runs to end says that the other will restore the token, and the other says that it has', () => {
+    const { protect, logIn, said } = createProject({ '../home/.vault-token': 'mine' })
+    const runs = [protect(), protect()]
+    for (const protection of runs) logIn(protection, 'root')
+    const [first, second] = runs.map((protection) => (protection.end(), said.splice(0)))
+    expect(first).toEqual([
+      expect.stringMatching(/^another run of fourtwelve will restore .*\.vault-token when it ends\.$/),
+    ])
+    expect(second?.[0]).toMatch(/^restored your .*\.vault-token\.$/)
+  })
+
   test('a run that starts while another has removed a state restores it', () => {
     const path = 'terraform.tfstate'
     const { protect, read, at } = createProject({ 'a.tf': '', [path]: 'mine' })

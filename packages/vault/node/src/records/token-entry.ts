@@ -49,7 +49,7 @@ export const CHILD_ENTRY: object = {}
 
 /**
  * The `numUses` of a token that is being revoked or has no use left. Only a lookup with `tainted` finds such a token
- * (Vault 1.14.8, `CalculateTTL`).
+ * (Vault 1.14.8, `lookupInternal`).
  */
 export const REVOCATION_PENDING = -1
 
