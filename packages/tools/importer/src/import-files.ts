@@ -1,16 +1,18 @@
 /** Reads the user's files, writes a scenario, and simulates it once to check that it works. */
 
 import type { SavedProbe } from '@fourtwelve/probe'
-import { describeRead, listReadsWithinLag, dryRun } from '@fourtwelve/comparison'
+import { describeRead, dryRun, isCovered, listReadsWithinLag } from '@fourtwelve/comparison'
 import { DIALECTS, sumBy, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
-import { formatProblem, parseScenario } from '@fourtwelve/scenario'
+import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
-import { CLIENTS_DEFAULT } from './jobs/clients.ts'
+import { CLIENTS_DEFAULT, takeName } from './jobs/clients.ts'
 import { listHandOvers } from './jobs/hand-overs.ts'
 import type { Holding } from './jobs/pauses.ts'
 import { createExampleWorkload, findWorkload } from './jobs/workload.ts'
 import { countLagErrors } from './lag/lag-count.ts'
+import { describeRequest } from './lag/lag-errors.ts'
+import type { SilentKind } from './lag/silent-requests.ts'
 import { REQUESTS_MAX } from './log/request-log.ts'
 import { findMissingLog, listMissingLogs } from './missing-logs.ts'
 import { checkUserAgents } from './missing-user-agents.ts'
@@ -36,6 +38,8 @@ export interface Imported extends Sources, WrittenScenario {
   /** The lag that the probe's file states, or `raft` if the scenario uses that model instead. */
   readonly lag: SavedProbe['lag']
   readonly skippedLines: number
+  /** The kinds of silent requests, each with whether a simulation of the scenario shows that they go wrong. */
+  readonly silent: readonly (SilentKind & { readonly isSimulated: boolean })[]
   /** The warnings for the user, each about something that the scenario lacks or assumes. */
   readonly warnings: readonly string[]
 }
@@ -71,7 +75,8 @@ export async function importFiles(
     warnings.push(`The log has more than ${count(REQUESTS_MAX, 'request')}, so only its earliest part is used.`)
   warnings.push(...checkUserAgents(log?.shareWithoutUserAgent ?? 0, dialect))
   warnings.push(...identifyServers(sources).warnings)
-  warnings.push(...listMissingLogs(sources), ...listWarnings(sources), ...checkScenario(written.text))
+  const checked = checkScenario(written.text)
+  warnings.push(...listMissingLogs(sources), ...listWarnings(sources), ...checked.warnings)
   const lag = needsRaftModel(dialect, probe) ? 'raft' : (probe?.lag ?? null)
   return {
     ...sources,
@@ -81,6 +86,9 @@ export async function importFiles(
     defaultLag: findDefaultLag(dialect, probe),
     server: chooseServer(sources),
     skippedLines,
+    silent: (workload.log?.lagErrors.silent ?? [])
+      .filter(({ silent }) => silent > 0)
+      .map((kind) => ({ ...kind, isSimulated: checked.scenario !== null && coversKind(checked.scenario, kind) })),
     warnings,
   }
 }
@@ -142,21 +150,40 @@ function listWarnings({ dialect, log, clients, config, probe }: Sources): readon
   return [...candidates.filter((text) => text !== false), ...(config?.warnings ?? [])]
 }
 
+/** Whether the scenario has rows for a kind of silent request, and its jobs cover all of them. */
+function coversKind(scenario: Scenario, kind: SilentKind): boolean {
+  const { lagErrors = [], unsimulatedReads = [] } = scenario
+  const rows = [...lagErrors.filter(({ isSilent }) => isSilent), ...unsimulatedReads].filter(
+    ({ client, request }) => client === takeName(kind.role, '', new Set()) && request === describeRequest(kind),
+  )
+  return rows.length > 0 && rows.every((row) => isCovered(row, scenario))
+}
+
+interface CheckedScenario {
+  /** The scenario is null if the user must edit it first. */
+  readonly scenario: Scenario | null
+  readonly warnings: readonly string[]
+}
+
 /**
  * Parses the scenario and simulates it without lag. Returns a warning if it is invalid or a job fails, because such a
  * failure would make every mitigation look useless. Otherwise, warns of the first unsimulated read that may have been
  * stale.
  */
-function checkScenario(text: string): readonly string[] {
+function checkScenario(text: string): CheckedScenario {
   const parsed = parseScenario(text, { file: 'the scenario' })
-  const explain = (problem: string): readonly string[] => [`Edit the scenario before you compare: ${problem}`]
+  const explain = (problem: string): CheckedScenario => ({
+    scenario: null,
+    warnings: [`Edit the scenario before you compare: ${problem}`],
+  })
   if ('problems' in parsed) return explain(parsed.problems.map(formatProblem).join('; '))
   try {
     const { error } = dryRun(parsed.scenario)
     if (error !== null) return explain(`even without lag, a job fails with ${error}`)
-    return listReadsWithinLag(parsed.scenario)
+    const warnings = listReadsWithinLag(parsed.scenario)
       .slice(0, 1)
       .map((read) => `${describeRead(read)} See \`unsimulated_reads\` in the scenario.`)
+    return { scenario: parsed.scenario, warnings }
   } catch (error) {
     if (error instanceof GivenError) return explain(error.message)
     throw error

@@ -1,6 +1,6 @@
 /** Checks which logs leave a gap, and which lag a probe's file gives the verdicts. */
 
-import { findGaps, findWorstLag } from '@fourtwelve/comparison'
+import { findGaps, findWorstLag, isCovered } from '@fourtwelve/comparison'
 import { statedLag } from '@fourtwelve/runtime-contract'
 import { parseScenario } from '@fourtwelve/scenario'
 import { describe, expect, test } from 'vitest'
@@ -245,8 +245,9 @@ test('a simulated read does not stand for another read of the job, whose write i
       ...send(token, describeRequest('read', 'ssh', 940)),
     )
   }
-  const { lagErrors } = await importScenario([...logs.map((lines) => lines.join('\n')), writeProbe()])
-  expect(lagErrors).toMatchObject([{ request: 'GET ssh/roles/*', isSilent: true }])
+  const scenario = await importScenario([...logs.map((lines) => lines.join('\n')), writeProbe()])
+  const uncovered = scenario.unsimulatedReads.filter((row) => !isCovered(row, scenario))
+  expect(uncovered).toMatchObject([{ request: 'GET ssh/roles/*' }])
 })
 
 test.each([

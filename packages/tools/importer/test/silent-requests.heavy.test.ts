@@ -45,15 +45,17 @@ test('compare names the revocations of new tokens that standbys have accepted as
 })
 
 test('a revocation by accessor counts, too, but that of an old token does not', async () => {
-  expect((await importTexts(...revokeAfter(50, 'revoke-accessor'))).unsimulated).toMatchObject([{ silent: 16 }])
-  expect((await importTexts(...revokeAfter(20_000))).unsimulated).toEqual([])
+  expect((await importTexts(...revokeAfter(50, 'revoke-accessor'))).silent).toMatchObject([
+    { silent: 16, isSimulated: false },
+  ])
+  expect((await importTexts(...revokeAfter(20_000))).silent).toEqual([])
 })
 
 test('a log that mixes the nodes shows which revocations a standby may have accepted', async () => {
   const write = { operation: 'update', path: 'secret data/other' }
   const forwarded = [...send(app, { ...write, at: 0, error: 'please forward' }), ...send(app, { ...write, at: 3 })]
-  const { unsimulated } = await importTexts([...revokeAfter(50), ...forwarded].join('\n'))
-  expect(unsimulated).toMatchObject([{ silent: JOBS, isCertain: false }])
+  const { silent } = await importTexts([...revokeAfter(50), ...forwarded].join('\n'))
+  expect(silent).toMatchObject([{ silent: JOBS, isCertain: false, isSimulated: false }])
 })
 
 test('a request that needs a new role is at risk, but a client that polls is not', async () => {
@@ -70,8 +72,8 @@ test('a request that needs a new role is at risk, but a client that polls is not
     ]
   })
   const forwarded = writeSecret(ci, 0, 'other', 1).join('\n')
-  const { unsimulated } = await importTexts(`${logs[0]}\n${forwarded}`, ...logs.slice(1))
-  expect(unsimulated).toMatchObject([{ path: 'pki/issue/*', silent: 16 }])
+  const { silent } = await importTexts(`${logs[0]}\n${forwarded}`, ...logs.slice(1))
+  expect(silent).toMatchObject([{ path: 'pki/issue/*', silent: 16, isSimulated: false }])
 })
 
 test('deletions that standbys accept are reported and simulated, and each is in the job of its secret', async () => {
@@ -80,7 +82,7 @@ test('deletions that standbys accept are reported and simulated, and each is in 
     [node, send(ci, { at: at + 50, operation: 'delete', path: `secret data/tmp/${name}` })],
   ])
   const imported = await importTexts(...logs)
-  expect(imported).toMatchObject({ lagCount: { certain: 0 }, unsimulated: [] })
+  expect(imported).toMatchObject({ lagCount: { certain: 0 }, silent: [{ isSimulated: true }] })
   expect(countJobs(imported)).toEqual({ ci: JOBS })
   const files = Object.fromEntries(logs.map((text, node) => [`n${node}`, text]))
   const words = ['import', ...Object.keys(files), '--output', 'mine.yaml']

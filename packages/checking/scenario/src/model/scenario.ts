@@ -52,7 +52,16 @@ export interface Scenario {
   readonly lagSamples?: number
 }
 
-/** Describes logged reads that standbys answered after a change by the same token, if no flow simulates that pair. */
+/** Names a request of a flow that stands for a logged request. */
+export interface SimulatedRequest {
+  readonly client: string
+  readonly request: string
+  /** The request that stands for the change before it. It is in the flow of `writer`, or else in the same job. */
+  readonly after?: string | undefined
+  readonly writer?: string | undefined
+}
+
+/** Describes logged reads that standbys answered after a related change. */
 export interface UnsimulatedRead {
   readonly client: string
   /** The method and the path of the read. `after` has those of the change. */
@@ -62,6 +71,8 @@ export interface UnsimulatedRead {
   readonly pause: Micros
   /** Whether one program sent both the write and the request that needs it, and got an index for the write. */
   readonly isOwnWrite: boolean
+  /** The read counts as unsimulated until a simulation shows that one of these requests misses its change. */
+  readonly simulatedAs?: readonly SimulatedRequest[]
 }
 
 /** The errors that lag has caused for one client in one kind of request. */
@@ -77,10 +88,13 @@ export interface LoggedLagError {
   readonly isCertain: boolean
   /** True if standbys accepted the requests, but may have lost them or returned stale data. */
   readonly isSilent: boolean
+  /** The change before silent requests, and the shortest time since it. Imports before 1.6.0 have neither. */
+  readonly after?: string | undefined
+  readonly pause?: Micros | undefined
   /** Whether one program sent both the write and the request that needs it, and got an index for the write. */
   readonly isOwnWrite: boolean
   /** The requests in the scenario's flows that simulate the logged request. */
-  readonly simulatedAs: readonly { readonly client: string; readonly request: string }[]
+  readonly simulatedAs: readonly SimulatedRequest[]
 }
 
 /** The places in which a user can change something. */

@@ -23,6 +23,18 @@ const ownWrite = z
   .optional()
   .describe('True if one program sent both the write and this request, and got an index for the write.')
 
+const simulatedRequests = z
+  .array(
+    strictObject({
+      client: identifier.describe('A client of this file.'),
+      request: request.describe('The method and the path, as written in its flow.'),
+      after: request.optional().describe('The request of a flow that stands for the change before it.'),
+      writer: identifier.optional().describe('The client that hands that change over. Default: the job itself.'),
+    }),
+  )
+  .max(LAG_ERRORS_MAX)
+  .optional()
+
 const lagError: z.ZodType<LoggedLagError> = strictObject({
   client: identifier.describe('The client or role that got the errors.'),
   request: request.describe('The method and the path in the log, with * for a part that varies.'),
@@ -35,19 +47,15 @@ const lagError: z.ZodType<LoggedLagError> = strictObject({
     .optional()
     .describe('True if standbys accepted these requests, but may have lost them or returned stale data.'),
   own_write: ownWrite,
-  simulated_as: z
-    .array(
-      strictObject({
-        client: identifier.describe('A client of this file.'),
-        request: request.describe('The method and the path, as written in its flow.'),
-      }),
-    )
-    .max(LAG_ERRORS_MAX)
-    .optional()
-    .describe('The requests of flows that stand for it. Default: those of `client` that match `request`.'),
+  after: request.optional().describe('For silent requests: the method and the path of the change before them.'),
+  pause: duration.optional().describe('For silent requests: the shortest time since that change.'),
+  simulated_as: simulatedRequests.describe(
+    'The requests of flows that stand for it. Default: those of `client` that match `request`.',
+  ),
 })
   .refine(({ errors, retried = 0 }) => retried <= errors, 'retried must not exceed errors')
   .refine(({ errors, requests }) => errors <= requests, 'errors must not exceed requests')
+  .refine(({ silent, pause }) => silent === true || pause === undefined, 'pause needs silent: true')
   .transform(
     ({ certain = true, silent = false, own_write: isOwnWrite = false, simulated_as: simulatedAs, ...counts }) => ({
       ...counts,
@@ -68,6 +76,11 @@ export const unsimulatedReads: z.ZodType<readonly UnsimulatedRead[]> = z
       after: request.describe('The method and the path of the change before the read.'),
       pause: duration.describe('The shortest time between the change and the read.'),
       own_write: ownWrite,
-    }).transform(({ own_write: isOwnWrite = false, ...read }) => ({ ...read, isOwnWrite })),
+      simulated_as: simulatedRequests.describe('The requests of flows that may stand for it, which compare checks.'),
+    }).transform(({ own_write: isOwnWrite = false, simulated_as: simulatedAs, ...read }) => ({
+      ...read,
+      isOwnWrite,
+      ...(simulatedAs === undefined ? {} : { simulatedAs }),
+    })),
   )
   .max(LAG_ERRORS_MAX)

@@ -121,7 +121,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
     lag_errors: lagErrors.optional().describe('For compare: the errors in your audit logs that were caused by lag.'),
     unsimulated_reads: unsimulatedReads
       .optional()
-      .describe('For compare: the reads in your audit logs that followed a change, and that no flow simulates.'),
+      .describe('For compare: the reads in your audit logs that followed a related change.'),
     lag_samples: z
       .int()
       .min(0)

@@ -1,13 +1,15 @@
 /** Lists what the simulation cannot show about the jobs of an audit log, and which mitigations leave that open. */
 
 import { micros, sumBy } from '@fourtwelve/protocol'
+import type { LoggedLagError } from '@fourtwelve/scenario'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import { hasStandbyReads } from '../mitigations/standby-reads.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import { getSituation, type Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { countHarm } from '../workloads/logged-harm.ts'
+import { countHarm, isWithinWorstLag } from '../workloads/logged-harm.ts'
+import { isCovered } from './covered-requests.ts'
 import type { LagErrorCheck } from './lag-error-check.ts'
 import type { LogCheck } from './log-check.ts'
 import { findOwnWriteTolerance } from './own-writes.ts'
@@ -29,7 +31,7 @@ interface Risk {
   readonly client: string
   /** The method and the path, if they are known. `after` has those of the change before the request. */
   readonly request?: string
-  readonly after?: string
+  readonly after?: string | undefined
   /** The number of such requests that lag has harmed in the log. */
   readonly harm: number
   /** Whether an unsimulated read also has lag errors in the log, which another row counts. */
@@ -51,15 +53,18 @@ function listRisks(workload: Workload, { logChecks, lagErrorChecks }: Evidence):
   const servesReads = hasStandbyReads(workload)
   if (servesReads && getSituation(workload).guessed?.includes('nodes') === true)
     risks.push({ gap: 'missing-log', client: '', harm: 0, isOwnWrite: false, fromLag: 0 })
-  for (const check of lagErrorChecks.filter(({ isReproduced }) => !isReproduced)) {
-    const { client, request, isOwnWrite } = check
-    risks.push({ gap: 'lag-errors', client, request, harm: countHarm(check), isOwnWrite, fromLag: 0 })
-  }
+  const addErrors = ({ client, request, after, isOwnWrite, pause }: LoggedLagError, harm: number): number =>
+    risks.push({ gap: 'lag-errors', client, request, after, harm, isOwnWrite, fromLag: pause ?? 0 })
+  for (const check of lagErrorChecks) if (!check.isReproduced) addErrors(check, countHarm(check))
+  for (const row of servesReads ? (workload.lagErrors ?? []) : [])
+    if (!isWithinWorstLag(row, workload) && !isCovered(row, workload)) addErrors(row, 0)
   for (const { name, observed } of logChecks.filter(hasUnjudgedReads)) {
     const { oldReads, missingReads, isOwnWrite = false } = observed
     risks.push({ gap: 'stale-reads', client: name, harm: oldReads + missingReads, isOwnWrite, fromLag: 0 })
   }
-  for (const { pause, ...read } of servesReads ? (workload.unsimulatedReads ?? []) : []) {
+  for (const row of servesReads ? (workload.unsimulatedReads ?? []) : []) {
+    if (isCovered(row, workload)) continue
+    const { pause, simulatedAs: _, ...read } = row
     const errors = lagErrorChecks.filter(({ client, request }) => client === read.client && request === read.request)
     risks.push({ ...read, gap: 'unsimulated-reads', harm: 0, hasFailed: sumBy(errors, countHarm) > 0, fromLag: pause })
   }

@@ -4,6 +4,7 @@ import { CLIENT_PRESETS, decide, policyFor } from '@fourtwelve/client'
 import { dialectOf, micros } from '@fourtwelve/protocol'
 import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
+import { isWithinWorstLag } from '../workloads/logged-harm.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { readsOnStandbys } from '../mitigations/standby-reads.ts'
 
@@ -24,7 +25,7 @@ export function findOwnWriteTolerance(role: string, scenario: Scenario): number 
 /** Whether a mitigation relies on a job's own index for logged errors after a write of unknown origin. */
 export function assumesOneClient(mitigation: Mitigation, workload: Workload): boolean {
   const changed = applyMitigation(mitigation, workload) ?? workload
-  const harmed = (workload.lagErrors ?? []).filter(({ isOwnWrite }) => !isOwnWrite)
+  const harmed = (workload.lagErrors ?? []).filter((row) => !row.isOwnWrite && isWithinWorstLag(row, workload))
   return changed.clients
     .filter(({ name, arrival }) => arrival.kind !== 'per-hand-over' && harmed.some(({ client }) => client === name))
     .some((client) => readsOnStandbys(client, changed) && findTolerance(client, changed) > 0)

@@ -2,6 +2,7 @@
 
 import { formatDuration } from '@fourtwelve/protocol'
 import type { UnsimulatedRead } from '@fourtwelve/scenario'
+import { isCovered } from './covered-requests.ts'
 import { hasStandbyReads } from '../mitigations/standby-reads.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
@@ -11,7 +12,7 @@ export function listReadsWithinLag(workload: Workload): readonly UnsimulatedRead
   const { unsimulatedReads = [] } = workload
   if (unsimulatedReads.length === 0 || !hasStandbyReads(workload)) return []
   const worst = findWorstLag(workload)
-  return unsimulatedReads.filter(({ pause }) => pause <= worst)
+  return unsimulatedReads.filter((read) => read.pause <= worst && !isCovered(read, workload))
 }
 
 export const describeRead = ({ client, request, after, pause }: UnsimulatedRead): string =>

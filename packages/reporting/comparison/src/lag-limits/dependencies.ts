@@ -163,7 +163,7 @@ const isReadOf = (read: Exchange | null, write: Exchange | null): boolean =>
  * Returns the scenario with its requests routed to a standby that serves reads. This is needed because the simulator
  * records which storage keys a read consults only on nodes that can lag.
  */
-function sendToStandby(scenario: Scenario): Scenario {
+export function sendToStandby(scenario: Scenario): Scenario {
   const { server, topology, clients } = scenario
   const [first, ...others] = topology
   return {

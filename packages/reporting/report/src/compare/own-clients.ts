@@ -139,7 +139,7 @@ function describeGap(gap: Gap, report: ComparisonReport): string {
       const harmed = missed.filter((check) => countHarm(check) > 0)
       const named = harmed.length > 0 && report.recommendation?.verdict === 'unconfirmed' ? harmed : missed
       const areOwn = named.every(({ isOwnWrite }) => isOwnWrite)
-      const consequence = areOwn ? 'Each followed a write of the same program.' : ONLY_ACTIVE_IS_SAFE
+      const consequence = areOwn ? 'Each followed a write with the same token and address.' : ONLY_ACTIVE_IS_SAFE
       return `${describeUnreproduced(named)} ${consequence} ${describeRemedy(named)}`.trimEnd()
     }
     case 'stale-reads':

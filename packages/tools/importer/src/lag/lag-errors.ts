@@ -10,11 +10,10 @@ import { OUTCOME, type Method, type Refusal } from '../log/outcome.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { ActiveNodes, countUpTo, type NodeRole } from './active-nodes.ts'
 import { findChance, type Share } from './chance.ts'
-import { findReadsAfterChanges, pairWithChanges, type ChangeRows, type ReadAfterChange } from './reads-after-changes.ts'
 import { RelatedWrites, type RelatedWrite } from './related-writes.ts'
 import { describePath, groupRequests, isAnonymous, type RequestKind } from './request-kinds.ts'
 import { Senders } from './senders.ts'
-import { findSilentRequests, type SilentKind } from './silent-requests.ts'
+import { findSilentRequests, pairWithChanges, type ChangeRows, type SilentKind } from './silent-requests.ts'
 import { TokenUses } from './token-uses.ts'
 
 /** Summarizes the errors that lag has caused in the requests of one role with one method and path pattern. */
@@ -54,7 +53,6 @@ export interface LagErrors {
    */
   readonly kinds: readonly LagErrorKind[]
   readonly silent: readonly SilentKind[]
-  readonly readsAfterChanges: readonly ReadAfterChange[]
 }
 
 const VERBS: Readonly<Record<Method, string>> = {
@@ -120,7 +118,8 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
   const refused = requestKinds.flatMap((kind) => kind.rows.filter((row) => log.at(row).refusal !== null))
   const writes = new RelatedWrites(log, rows, refused)
   const senders = new Senders(log, rows)
-  const changeRows = pairWithChanges(log, rows, { roleOf, writes, worstLag })
+  const pairing = { roleOf, writes, senders, worstLag }
+  const changeRows = pairWithChanges(log, history, pairing)
   markOwnWrites(log, changeRows, senders)
   const sources: Sources = {
     log,
@@ -141,8 +140,7 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
     showsNodes: nodes.areKnown,
     isReadOnly: !nodes.hasWrites && rows.some((row) => log.detailsAt(row).outcome === OUTCOME.succeeded),
     kinds: kinds.toSorted((a, b) => Number(b.isCertain) - Number(a.isCertain) || b.errors - a.errors),
-    silent: findSilentRequests(log, history, roleOf, senders),
-    readsAfterChanges: findReadsAfterChanges(log, rows, changeRows, senders),
+    silent: findSilentRequests(log, history, changeRows, pairing),
   }
 }
 
@@ -285,12 +283,12 @@ function summarize(kind: RequestKind, errors: readonly Refused[], isCertain: boo
 }
 
 function markOwnWrites(log: RequestLog, changeRows: ChangeRows, senders: Senders): void {
-  for (const [row, writes] of changeRows) {
+  for (const [row, { changes }] of changeRows) {
     const request = log.at(row)
     // Every request follows a login, so a login alone does not show which write the standby lacked.
     const isOwn = (write: LoggedRequest): boolean =>
       write.operation.action !== 'login' && senders.isOwnWrite(write, request)
-    if (writes.every((write) => isOwn(log.at(write)))) log.markAfterOwnWrite(row)
+    if (changes.every((write) => isOwn(log.at(write)))) log.markAfterOwnWrite(row)
   }
 }
 

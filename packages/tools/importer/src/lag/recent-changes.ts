@@ -1,9 +1,11 @@
 /**
  * Finds the recent changes that a request may depend on. Which paths a change affects is known only to its engine, so a
- * request may depend on any change to its mount. Only secrets and tokens are known to be independent of each other.
+ * request may depend on any change to its mount. Only secrets, transit keys and tokens are known to be independent of
+ * each other.
  */
 
-import { isDeletion, isKv, type Action, type Operation } from '../log/operation.ts'
+import { NO_TOKEN } from '../log/digest.ts'
+import { isDeletion, isKv, readTransitRequest, type Action, type Operation } from '../log/operation.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { RecentWrites } from './recent-writes.ts'
@@ -26,6 +28,14 @@ const isSameStep = (a: LoggedRequest, b: LoggedRequest): boolean =>
 /** Names the mount of a request. Each token's cubbyhole counts as a mount of its own. */
 export const nameMount = ({ token, operation: { engine, namespace, mount } }: LoggedRequest): string =>
   `${engine === 'cubbyhole' ? token : ''} ${namespace} ${mount}`
+
+/** Names the secret, the listing or the transit key that a request concerns, or returns null for any other request. */
+export function nameOwnData(request: LoggedRequest): string | null {
+  const { operation, path } = request
+  if (storesSecrets(operation)) return `${nameMount(request)} ${path}`
+  const key = readTransitRequest(operation)?.name ?? /^(?:keys|restore)\/([^/]+)/.exec(operation.key)?.[1]
+  return operation.engine === 'transit' && key !== undefined ? `${nameMount(request)} key ${key}` : null
+}
 
 /** Maps each accessor that a request names to its token, if the log shows the creation of that token. */
 function resolveAccessors(log: RequestLog, rows: Uint32Array): ReadonlyMap<number, number> {
@@ -55,7 +65,10 @@ export class RecentChanges {
 
   /** Changes must be added in the order of time. */
   add(change: LoggedRequest): void {
-    for (const subject of new Set([this.#nameSubject(change), nameMount(change)])) {
+    const mount = nameMount(change)
+    const listings = storesSecrets(change.operation) ? this.#log.detailsAt(change.row).listings : []
+    this.#changes.add([`${mount} ${change.path}`], change)
+    for (const subject of new Set([this.#nameSubject(change), mount, ...listings.map((path) => `${mount} ${path}`)])) {
       const { latest, otherStep, ofSender, ofToken, ofName } = this.#listKeys(subject, change)
       const replaced = this.#changes.find([latest], (earlier) => !isSameStep(earlier, change))
       this.#changes.add([latest, ofSender, ofToken, ofName], change)
@@ -63,15 +76,30 @@ export class RecentChanges {
     }
   }
 
+  /** Remembers the token that a request has issued, if any, for the requests that name it in their body. */
+  addIssuedToken(request: LoggedRequest): void {
+    if (request.issued !== NO_TOKEN) this.#changes.add([`issued ${request.issued}`], request)
+  }
+
+  /** Returns the latest changes to exactly the token, the path or the name that a request refers to. */
+  findExact(request: LoggedRequest): readonly LoggedRequest[] {
+    const mount = nameMount(request)
+    // Outside KV, the same name is enough: `issue/web` may need `roles/web`.
+    const byName = storesSecrets(request.operation) ? [] : [this.#listKeys(mount, request).ofName]
+    return this.#lookUp([this.#nameIssued(request), `${mount} ${request.path}`, ...byName], request)
+  }
+
   /**
    * Returns the latest change of the request's own sender, and the latest change of anybody else, as far as they exist.
    * `related` adds writes that the caller has found in other ways.
    */
   find(request: LoggedRequest, related: readonly LoggedRequest[] = []): readonly LoggedRequest[] {
-    const isRecent = ({ ended }: LoggedRequest): boolean => request.began - ended <= this.#window
-    const changes = Object.values(this.#listKeys(this.#nameSubject(request), request))
-      .flatMap((key) => this.#changes.find([key], isRecent) ?? [])
-      .concat(related.filter(isRecent))
+    const { ofSender, ofToken } = this.#listKeys(nameMount(request), request)
+    // A listing may also need a change deep below its folder, so it counts every change of its own token in the mount.
+    const ofMount = request.operation.action === 'list' ? [ofSender, ofToken] : []
+    const keys = [...Object.values(this.#listKeys(this.#nameSubject(request), request)), this.#nameIssued(request)]
+    const changes = this.#lookUp([...keys, ...ofMount], request)
+      .concat(related.filter((change) => this.#isRecent(change, request)))
       .toSorted((a, b) => b.ended - a.ended)
     const own = changes.find((change) => haveSameSender(change, request))
     if (own === undefined) return changes.slice(0, 1)
@@ -81,6 +109,14 @@ export class RecentChanges {
         !haveSameSender(change, request) && change.ended > own.began && !this.#isParallelRun(change, own, request),
     )
     return other === undefined ? [own] : [own, other]
+  }
+
+  #isRecent(change: LoggedRequest, request: LoggedRequest): boolean {
+    return request.began - change.ended <= this.#window
+  }
+
+  #lookUp(keys: readonly string[], request: LoggedRequest): readonly LoggedRequest[] {
+    return keys.flatMap((key) => this.#changes.find([key], (change) => this.#isRecent(change, request)) ?? [])
   }
 
   /**
@@ -107,12 +143,19 @@ export class RecentChanges {
     }
   }
 
-  /** Names the data that a request concerns: one token, one secret, or else the whole mount, as for a listing. */
+  #resolveNamed({ named }: LoggedRequest): number {
+    return this.#tokensByAccessor.get(named) ?? named
+  }
+
+  #nameIssued(request: LoggedRequest): string {
+    return `issued ${this.#resolveNamed(request)}`
+  }
+
+  /** Names the data that a request concerns: one token, secret, listing or transit key, or else the whole mount. */
   #nameSubject(request: LoggedRequest): string {
-    const { token, operation, path, named } = request
+    const { token, operation, named } = request
     if (ON_OWN_TOKEN.has(operation.action)) return `${token}`
-    if (operation.engine === 'token' && named !== NO_VALUE) return `${this.#tokensByAccessor.get(named) ?? named}`
-    const mount = nameMount(request)
-    return storesSecrets(operation) && operation.action !== 'list' ? `${mount} ${path}` : mount
+    if (operation.engine === 'token' && named !== NO_VALUE) return `${this.#resolveNamed(request)}`
+    return nameOwnData(request) ?? nameMount(request)
   }
 }

@@ -20,7 +20,7 @@ export const nameSender = ({ token, origin }: LoggedRequest): string => `${token
  * Vault returns no index for the revocation of a token (docs/vault/replication.md#x-vault-index-on-responses), and the
  * revocation of a lease may end after its response.
  */
-const returnsIndex = ({ operation: { engine, key } }: LoggedRequest): boolean =>
+export const returnsIndex = ({ operation: { engine, key } }: LoggedRequest): boolean =>
   !((engine === 'token' || engine === 'system') && /^(?:leases\/)?revoke/.test(key))
 
 export class Senders {

@@ -1,124 +1,247 @@
 /**
- * Finds the requests that a standby has answered itself, with success, shortly after a write that they depend on. Such
- * a request may have done nothing or returned stale data, and the log has no error for it.
+ * Finds the requests that a standby may have answered from its own state soon after a related change. Such a request
+ * may have returned stale data or done nothing, and the log has no error for it.
  */
 
-import { isDeletion, isKv, isRead, isWrite, type Action } from '../log/operation.ts'
+import { NO_TOKEN } from '../log/digest.ts'
+import { isDeletion, isRead, isWrite, type Action, type Operation } from '../log/operation.ts'
 import { OUTCOME, type Method } from '../log/outcome.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import type { NodeRole } from './active-nodes.ts'
-import { RecentWrites } from './recent-writes.ts'
+import { classifyChange, nameMount, nameOwnData, RecentChanges, storesSecrets } from './recent-changes.ts'
+import type { RelatedWrites } from './related-writes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
-import type { Senders } from './senders.ts'
+import { haveSameSender, returnsIndex, type Senders } from './senders.ts'
 
 /**
- * Summarizes the silent requests of one role with one method and path pattern. A request is silent if a standby
- * accepted it shortly after a write that it depends on, so that it may have done nothing or returned stale data without
- * an error.
+ * Says who made the change before a request. `same-sender` has the request's token, address and User-Agent, and
+ * `same-token` has only its token.
  */
+type Writer = 'same-sender' | 'same-token' | 'other'
+
+/** Summarizes the requests of one kind that followed one kind of change by one kind of writer. */
+export interface Sequence {
+  readonly writer: Writer
+  /** Whether the request's own program made each of the changes, and got an index for it. */
+  readonly isOwnWrite: boolean
+  /** Describes the changes. `kind` comes from `classifyChange`. */
+  readonly change: { readonly kind: string; readonly method: Method; readonly path: string; readonly hasIndex: boolean }
+  /** The shortest time from the response to a change until the request, in milliseconds. */
+  readonly pause: number
+  /** Whether the requests are changes themselves, which did nothing, because a standby stores nothing. */
+  readonly isLost: boolean
+  readonly requests: number
+}
+
+/** Summarizes the requests of one role with one method and path pattern, some of which followed a related change. */
 export interface SilentKind {
   readonly role: string
   readonly method: Method
   /** The path pattern of the requests, such as `pki/cert/*`. */
   readonly path: string
   readonly actions: ReadonlySet<Action>
+  /** The number of requests that came within `AGE_MAX` of their change, and whose result the log does not show. */
   readonly silent: number
   /** The total number of requests with this role, method and path pattern, on all nodes. */
   readonly requests: number
-  /**
-   * Whether the log shows that standbys answered all of this group's requests that may have failed silently. It is
-   * false if the log does not show which node answered one of them.
-   */
+  /** Whether the log shows that standbys answered all the requests that `silent` counts. */
   readonly isCertain: boolean
-  /** Whether each of the silent requests followed a write of its own program. */
-  readonly isOwnWrite: boolean
+  readonly sequences: readonly Sequence[]
 }
 
 /**
- * The longest time after a write, in milliseconds, in which a dependent read or change that a standby accepted may have
- * failed silently. A change gets more time because it is stronger evidence: a standby forwards every change for which
- * it finds something to store.
+ * The longest time after a change, in milliseconds, in which a request counts as silent. A change gets more time than a
+ * read because it is stronger evidence: a standby forwards every change for which it finds something to store.
  */
 const AGE_MAX = { read: 2_000, change: 10_000 }
 /**
- * A client counts as polling if less than this share of its requests comes shortly after a write that they depend on. A
- * polling client's read of another token's write is then not reported as a possible silent failure.
+ * Requests are collected for at least this many milliseconds after a change, even if the lag is shorter, because the
+ * user may compare the scenario at another lag.
  */
-const FOLLOWING_SHARE_MIN = 0.5
+const WINDOW_MIN = 10_000
+/** A role polls a path if it reads it `readsMin` times, and less than `followingShare` come right after a change. */
+const POLLING = { readsMin: 2, followingShare: 0.5 }
 
-/**
- * Finds the requests that a standby accepted shortly after a write that they depend on, and groups them by role, method
- * and path pattern. The groups with the most such requests come first.
- */
-export function findSilentRequests(
-  log: RequestLog,
-  { answered: rows, twins }: History,
-  roleOf: (request: LoggedRequest) => NodeRole,
-  senders: Senders,
-): readonly SilentKind[] {
-  const writes = new RecentWrites(AGE_MAX.change)
-  const following = new Set<number>()
-  /** Maps the row of each silent request to whether it counts even if its client is polling. */
-  const silent = new Map<number, boolean>()
-  const afterOwnWrite = new Set<number>()
-  for (const row of rows) {
-    const request = log.at(row)
-    const { name, outcome } = log.detailsAt(row)
-    const { operation, path, folders, named, issued, returned } = request
-    // A KV secret depends only on its own path. In other engines, the same name is enough: `issue/web` may need
-    // `roles/web`.
-    const places = isKv(operation) || operation.mount === 'sys' ? [path] : [path, name]
-    const [isChange, role] = [changesData(request), roleOf(request)]
-    // If the node is unknown, the request may be a standby's only if the log contains entries of standbys at all.
-    // Forwarded requests that were logged twice show that it does.
-    const mayBeOnStandby = role === 'standby' || (role === 'unknown' && twins.size > 0 && mayStoreNothing(request))
-    const isAccepted = request.refusal === null && outcome === OUTCOME.succeeded
-    const write = writes.find([named, ...places], (earlier) => dependsOn(request, earlier))
-    if (write !== undefined) following.add(row)
-    // Reads of KV version 2 are skipped, because the version number in the response already shows whether they were
-    // stale.
-    if (write !== undefined && isAccepted && mayBeOnStandby && Number.isNaN(request.version)) {
-      silent.set(row, isChange || write.token === request.token)
-      if (senders.isOwnWrite(write, request)) afterOwnWrite.add(row)
-    }
-    if (!isAccepted) continue
-    if (issued !== NO_VALUE) writes.add([issued, returned], request)
-    else if (isChange && role !== 'standby') writes.add([...places, ...folders], request)
-  }
-  return groupRequests(log, rows, ({ row }) => silent.has(row))
-    .map(({ role, method, rows: own }): SilentKind => {
-      const isPolling = own.filter((row) => following.has(row)).length < FOLLOWING_SHARE_MIN * own.length
-      const operations = [...new Set(own.map((row) => log.at(row).operation))]
-      const counted = own.filter((row) => (isPolling ? silent.get(row) === true : silent.has(row)))
-      return {
-        role,
-        method,
-        path: describePath(operations),
-        actions: new Set(operations.map(({ action }) => action)),
-        silent: counted.length,
-        isOwnWrite: counted.every((row) => afterOwnWrite.has(row)),
-        requests: own.length,
-        isCertain: own.every((row) => !silent.has(row) || roleOf(log.at(row)) === 'standby'),
-      }
-    })
-    .filter((kind) => kind.silent > 0)
-    .toSorted((a, b) => b.silent - a.silent)
+const STORING: ReadonlySet<Action> = new Set(['create', 'update', 'delete', 'child', 'renew', 'revoke'])
+
+export const isStoring = ({ action }: Operation): boolean => STORING.has(action)
+
+/** The rows of the changes that a standby may have lacked when it answered a request. */
+interface Lacked {
+  readonly changes: readonly number[]
+  readonly isLost: boolean
+}
+
+/** Maps the row of a request to the changes before it. */
+export type ChangeRows = ReadonlyMap<number, Lacked>
+
+interface Sources {
+  readonly roleOf: (request: LoggedRequest) => NodeRole
+  readonly writes: RelatedWrites
+  readonly senders: Senders
+  /** The longest lag of a standby, in milliseconds. */
+  readonly worstLag: number
 }
 
 const changesData = ({ operation: { action } }: LoggedRequest): boolean => isWrite(action) || action === 'delete'
 
-const mayStoreNothing = (request: LoggedRequest): boolean =>
-  !changesData(request) || isDeletion(request.operation) || request.named !== NO_VALUE
+/** If a request's node is unknown, only forwarded requests that were logged twice show that the log has standbys. */
+function mayBeOnStandby(request: LoggedRequest, role: NodeRole, { twins }: History): boolean {
+  const mayStoreNothing = !changesData(request) || isDeletion(request.operation) || request.named !== NO_VALUE
+  return role === 'standby' || (role === 'unknown' && twins.size > 0 && mayStoreNothing)
+}
 
-function dependsOn(request: LoggedRequest, write: LoggedRequest): boolean {
-  const { operation, token, began } = request
-  // Each token has its own cubbyhole, so another token's write cannot affect this request.
-  if (operation.engine === 'cubbyhole' && write.token !== token) return false
-  const age = began - write.ended
-  if (isRead(operation.action)) return age >= 0 && age <= AGE_MAX.read
-  // A write that repeats the previous write does not depend on it, as when PKI issues certificates without storing
-  // them.
-  const isRepetition = write.method === request.method && write.operation.key === operation.key
-  return changesData(request) && !isRepetition && age <= AGE_MAX.change
+/** Pairs each request that a standby may have answered or refused from its own state with the changes before it. */
+export function pairWithChanges(log: RequestLog, history: History, { roleOf, writes, worstLag }: Sources): ChangeRows {
+  const recent = new RecentChanges(log, history.answered, Math.max(WINDOW_MIN, worstLag))
+  const changeRows = new Map<number, Lacked>()
+  const pair = ({ row }: LoggedRequest, changes: readonly LoggedRequest[], isLost: boolean = false): void => {
+    if (changes.length > 0) changeRows.set(row, { changes: changes.map((change) => change.row), isLost })
+  }
+  const pairChange = (request: LoggedRequest, role: NodeRole): void => {
+    const { operation, method } = request
+    // A change does not depend on one that it repeats, as when PKI issues certificates without storing them.
+    const needed = recent.findExact(request).find((one) => one.method !== method || one.operation.key !== operation.key)
+    if (needed !== undefined) return pair(request, [needed], true)
+    // Any other POST that a standby answered itself is a read, as when PKI only signs.
+    if (role !== 'standby' || !isWrite(operation.action) || storesSecrets(operation)) return
+    const isOtherKind = (change: LoggedRequest): boolean =>
+      classifyChange(change.operation) !== classifyChange(operation)
+    pair(request, recent.find(request).filter(isOtherKind))
+  }
+  for (const row of history.answered) {
+    const request = log.at(row)
+    const { operation, refusal } = request
+    // A KV version check is sent to `sys/`, but concerns another mount.
+    if (operation.action === 'preflight' || log.detailsAt(row).outcome === OUTCOME.unanswered) continue
+    const role = roleOf(request)
+    if (refusal !== null) {
+      if (role !== 'active') pair(request, recent.find(request, writes.list(request)))
+      continue
+    }
+    if (isRead(operation.action) && role !== 'active') pair(request, recent.find(request))
+    if (changesData(request) && mayBeOnStandby(request, role, history)) pairChange(request, role)
+    if (isStoring(operation) && role !== 'standby') recent.add(request)
+    recent.addIssuedToken(request)
+  }
+  return changeRows
+}
+
+/** A request together with one change that a standby may have lacked. `pause` is in milliseconds. */
+interface Pair {
+  readonly request: LoggedRequest
+  readonly change: LoggedRequest
+  readonly writer: Writer
+  readonly pause: number
+  readonly isLost: boolean
+}
+
+function identifyWriter(change: LoggedRequest, request: LoggedRequest): Writer {
+  if (haveSameSender(change, request)) return 'same-sender'
+  return request.token !== NO_TOKEN && change.token === request.token ? 'same-token' : 'other'
+}
+
+/** Whether a pair is evidence of its own, which holds for every accepted request and for few refused ones. */
+function isEvidence({ request, change, writer }: Pair): boolean {
+  if (request.blame === null) return true
+  if (nameMount(change) !== nameMount(request)) return false
+  // Lag errors are reported separately. But a flow reproduces those of programs that share a token as if one program
+  // read its own write, which an index would cure.
+  return request.blame === 'other' ? request.refusal === 'not found' : writer === 'same-token'
+}
+
+/**
+ * Groups the requests that followed a related change by role, method and path pattern. The groups with the most silent
+ * requests come first. The refusals in the log must already be blamed on lag or on something else.
+ */
+export function findSilentRequests(
+  log: RequestLog,
+  history: History,
+  changeRows: ChangeRows,
+  sources: Sources,
+): readonly SilentKind[] {
+  if (changeRows.size === 0) return []
+  const { roleOf, senders, worstLag } = sources
+  const listPairs = (request: LoggedRequest): readonly Pair[] => {
+    const { changes = [], isLost = false } = changeRows.get(request.row) ?? {}
+    return changes.map((changeRow) => {
+      const change = log.at(changeRow)
+      const pause = Math.max(0, request.began - change.ended)
+      return { request, change, writer: identifyWriter(change, request), pause, isLost }
+    })
+  }
+  const isSoon = ({ pause, isLost }: Pair): boolean => pause <= Math.max(worstLag, AGE_MAX[isLost ? 'change' : 'read'])
+  // The version in the response to a read of KV version 2 already shows whether that read was stale.
+  const isSilent = ({ request }: Pair): boolean =>
+    request.refusal === null && Number.isNaN(request.version) && mayBeOnStandby(request, roleOf(request), history)
+  // For the same reason, such a read counts as following a change only within the lag, if that was measured.
+  const isFollowing = (pair: Pair): boolean =>
+    worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
+
+  /** Lists the pairs of a group, each with whether its role polls the path and happened to follow another token. */
+  const listPairsOfGroup = (rows: readonly number[]): readonly (Pair & { readonly isPoll: boolean })[] => {
+    const paths = new Map<number, { readonly reads: number; readonly following: number }>()
+    const pairs = rows.flatMap((row) => {
+      const request = log.at(row)
+      if (roleOf(request) === 'active') return []
+      const ofRow = listPairs(request)
+      const { reads = 0, following = 0 } = paths.get(request.path) ?? {}
+      paths.set(request.path, { reads: reads + 1, following: following + Number(ofRow.some(isFollowing)) })
+      return ofRow
+    })
+    return pairs.map((pair) => {
+      const { reads = 0, following = 0 } = paths.get(pair.request.path) ?? {}
+      const isPolled = reads >= POLLING.readsMin && following < POLLING.followingShare * reads
+      return { ...pair, isPoll: isPolled && pair.writer === 'other' && !pair.isLost }
+    })
+  }
+
+  return groupRequests(log, history.answered, ({ row }) => changeRows.has(row))
+    .map(({ role, method, rows }): SilentKind => {
+      // In an unknown engine, any change may be one that a poll needs, so only polls of secrets and keys are dropped.
+      const pairs = listPairsOfGroup(rows).filter(
+        (pair) => isEvidence(pair) && !(pair.isPoll && nameOwnData(pair.request) !== null),
+      )
+      const silent = pairs
+        .filter((pair) => !pair.isPoll && isSoon(pair) && isSilent(pair))
+        .map(({ request }) => request)
+      const operations = new Set(rows.map((row) => log.at(row).operation))
+      return {
+        role,
+        method,
+        path: describePath([...operations]),
+        actions: new Set(Array.from(operations, ({ action }) => action)),
+        silent: new Set(silent.map(({ row }) => row)).size,
+        requests: rows.length,
+        isCertain: silent.every((request) => roleOf(request) === 'standby'),
+        sequences: summarizePairs(pairs, senders),
+      }
+    })
+    .filter(({ sequences }) => sequences.length > 0)
+    .toSorted((a, b) => b.silent - a.silent)
+}
+
+function summarizePairs(pairs: readonly Pair[], senders: Senders): readonly Sequence[] {
+  const groups = new Map<string, [Pair, ...Pair[]]>()
+  for (const pair of pairs) {
+    const name = `${pair.isLost} ${pair.writer} ${classifyChange(pair.change.operation)}`
+    if (groups.get(name)?.push(pair) === undefined) groups.set(name, [pair])
+  }
+  return Array.from(groups.values(), (group): Sequence => {
+    const [{ writer, change, isLost }] = group
+    return {
+      writer,
+      isOwnWrite: group.every((pair) => senders.isOwnWrite(pair.change, pair.request)),
+      change: {
+        kind: classifyChange(change.operation),
+        method: change.method,
+        path: describePath([...new Set(group.map((pair) => pair.change.operation))]),
+        hasIndex: returnsIndex(change),
+      },
+      pause: group.reduce((shortest, { pause }) => Math.min(shortest, pause), Infinity),
+      isLost,
+      requests: new Set(group.map(({ request }) => request.row)).size,
+    }
+  })
 }

@@ -79,6 +79,8 @@ export interface RequestDetails {
    * the last segment of the path. For example, `pki/roles/web` and `pki/issue/web` have the same name.
    */
   readonly name: number
+  /** The hashes of `folders`, and for a deletion those of the folders that no longer list the secret. */
+  readonly listings: readonly number[]
   /** How the request ended, as `readOutcome` returns it. See OUTCOME for the values. */
   readonly outcome: number
   /** Whether the node found the request's token. */

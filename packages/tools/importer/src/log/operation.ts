@@ -255,11 +255,11 @@ export function findStoredPath(operation: Operation): string {
 }
 
 /**
- * Returns up to two other paths whose reads a write affects. Creating a secret changes the listings of its folder and
- * of the folder above. A write to an engine that generates IDs, such as PKI, also changes ANY_ID.
+ * Returns up to two other paths whose reads a write affects. Creating or deleting a secret changes the listings of
+ * its folder and of the folder above. A write to an engine that generates IDs, such as PKI, also changes ANY_ID.
  */
 export function listAlsoChanged(operation: Operation): readonly string[] {
-  const folder = operation.action === 'create' ? findFolder(findStoredPath(operation)) : null
+  const folder = operation.action === 'create' || isDeletion(operation) ? findFolder(findStoredPath(operation)) : null
   const folders = folder === null ? [] : folder === '' ? [folder] : [folder, findFolder(folder)]
   return isWrite(operation.action) && makesOwnIds(operation) ? [ANY_ID, ...folders.slice(0, 1)] : folders
 }

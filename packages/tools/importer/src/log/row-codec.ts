@@ -5,7 +5,14 @@ import { readCaller, type Caller } from './caller.ts'
 import { digest, digestToken, NO_TOKEN } from './digest.ts'
 import type { LagBlame, LoggedRequest, RequestDetails } from './logged-request.ts'
 import { Numbering } from './numbering.ts'
-import { findStoredPath, listAlsoChanged, readOperation, readSecretId, type Operation } from './operation.ts'
+import {
+  findStoredPath,
+  isDeletion,
+  listAlsoChanged,
+  readOperation,
+  readSecretId,
+  type Operation,
+} from './operation.ts'
 import { METHODS, OUTCOME, readMethod, readOutcome, readRefusal, REFUSALS } from './outcome.ts'
 import { ReferenceCells } from './references.ts'
 import { cleanName, cleanPath, hideIds } from './safe-text.ts'
@@ -149,6 +156,7 @@ export class RowCodec {
     const traits = this.#cell(row, COLUMN.traits)
     const logged = REFUSALS[(traits % TRAIT_BASE) - 1] ?? null
     const refusal = logged === 'not found' && !this.#hasData ? null : logged
+    const operation = this.#operations.at(Math.floor(facts / BASE) % BASE)
     return {
       row,
       began: this.#cell(row, COLUMN.began),
@@ -159,11 +167,11 @@ export class RowCodec {
       issued: this.#cell(row, COLUMN.issued),
       wrapping: this.#cell(row, COLUMN.wrapping),
       path: this.#cell(row, COLUMN.path),
-      folders: [this.#cell(row, COLUMN.folder), this.#cell(row, COLUMN.upperFolder)].filter((path) => path !== 0),
+      folders: isDeletion(operation) ? [] : this.#listFolders(row),
       version: this.#cell(row, COLUMN.version),
       wantedVersion: this.#versionNames.resolve(this.#cell(row, COLUMN.versionName)),
       isForwarded: this.#cell(row, COLUMN.isForwarded) === 1,
-      operation: this.#operations.at(Math.floor(facts / BASE) % BASE),
+      operation,
       caller: this.#callers.at(facts % BASE),
       named: this.#cell(row, COLUMN.named),
       returned: this.#cell(row, COLUMN.returned),
@@ -185,6 +193,7 @@ export class RowCodec {
       call: this.#cell(row, COLUMN.call),
       body: this.#cell(row, COLUMN.body),
       name: this.#cell(row, COLUMN.name),
+      listings: this.#listFolders(row),
       isTokenKnown: Math.floor(traits / TRAIT_BASE ** 2) % TRAIT_BASE === 1,
     }
   }
@@ -196,6 +205,10 @@ export class RowCodec {
   copyCaller(from: number, to: number): void {
     const facts = this.#cell(to, COLUMN.facts)
     this.#cells[to * WIDTH + COLUMN.facts] = facts - (facts % BASE) + (this.#cell(from, COLUMN.facts) % BASE)
+  }
+
+  #listFolders(row: number): readonly number[] {
+    return [this.#cell(row, COLUMN.folder), this.#cell(row, COLUMN.upperFolder)].filter((path) => path !== 0)
   }
 
   #cell(row: number, column: number): number {

@@ -56,18 +56,17 @@ export function describeLagErrors(imported: Imported, style: TextStyle): readonl
   ]
 }
 
-export const countSilent = ({ log }: Imported): number => sumBy(log?.lagErrors.silent ?? [], ({ silent }) => silent)
+export const countSilent = (imported: Imported): number => sumBy(imported.silent, ({ silent }) => silent)
 
 export function describeSilentRequests(imported: Imported): string {
-  const { log } = imported
-  const accepted = log?.lagErrors.silent.every(({ isCertain }) => isCertain) ? 'accepted' : 'may have accepted'
+  const { log, silent } = imported
+  const accepted = silent.every(({ isCertain }) => isCertain) ? 'accepted' : 'may have accepted'
   const requests = countOutOf(countSilent(imported), log?.requests ?? 0, 'request')
   return `Standbys ${accepted} ${requests} right after a related write.`
 }
 
 function describeSilent(imported: Imported, style: TextStyle): readonly (readonly string[])[] {
-  const { log, unsimulated } = imported
-  const kinds = log?.lagErrors.silent ?? []
+  const kinds = imported.silent
   if (kinds.length === 0) return []
   const wrap = (text: string): readonly string[] => wrapText(text, textWidth(style))
   const rows = kinds.slice(0, KINDS_SHOWN_MAX).map((kind) => ({
@@ -75,7 +74,7 @@ function describeSilent(imported: Imported, style: TextStyle): readonly (readonl
       kind.role,
       describeRequest(kind),
       `${kind.silent} of ${kind.requests}`,
-      unsimulated.includes(kind) ? 'no' : 'yes',
+      kind.isSimulated ? 'yes' : 'no',
     ].map((text) => ({ text })),
   }))
   const more = kinds.length - rows.length
@@ -90,14 +89,14 @@ function describeSilent(imported: Imported, style: TextStyle): readonly (readonl
  * have accepted, right after a related write. Such a request may have had no effect or returned stale data, without any
  * error.
  */
-export const toSilentJson = ({ log, unsimulated }: Imported): readonly object[] =>
-  (log?.lagErrors.silent ?? []).map((kind) => ({
+export const toSilentJson = ({ silent }: Imported): readonly object[] =>
+  silent.map((kind) => ({
     client: kind.role,
     request: describeRequest(kind),
     silent: kind.silent,
     requests: kind.requests,
     certain: kind.isCertain,
-    simulated: !unsimulated.includes(kind),
+    simulated: kind.isSimulated,
   }))
 
 function describeCount({ certain, likely, kinds }: LagCount): readonly [string, ...string[]] {

@@ -1,7 +1,6 @@
 /** Counts how many requests of the log the scenario simulates, replaces with similar requests, or leaves out. */
 
 import { findCategory, nameStep } from '../jobs/request-counts.ts'
-import type { Operation } from '../log/operation.ts'
 import type { FlowLine } from './flow-line.ts'
 import type { Flow } from './flows.ts'
 
@@ -24,17 +23,6 @@ export interface Coverage {
 }
 
 const isExact = ({ replaces, isSimilar }: FlowLine): boolean => replaces === undefined && isSimilar !== true
-
-/** Whether a flow simulates such requests of a role, so that they are neither replaced nor left out. */
-export function simulatesRequest({ client: { kind }, lines }: Flow, role: string, operation: Operation): boolean {
-  const name = (one: Operation): string => nameStep({ operation: one, expected: null, isOnNewMount: false })
-  return lines.some((line) => {
-    const step = kind.steps[line.at ?? -1]
-    if (step === undefined || !isExact(line)) return false
-    // The log may give a child token another role than its job has.
-    return (kind.role === role || step.token > 0) && name(step.operation) === name(operation)
-  })
-}
 
 export function measureCoverage(flows: readonly Flow[], requests: number): Coverage {
   let [simulated, replaced] = [0, 0]

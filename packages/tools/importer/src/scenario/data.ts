@@ -203,7 +203,13 @@ export function writeDataStep(step: TypicalStep, { handed, uses, label }: StepTi
   }
   // A check-and-set gets a path of its own, because any other write to that path would make it fail even without lag.
   const target = isChecked || isCompared ? `${own}-${label}` : own
-  const folder = pathOf('metadata', ...name.split('/').slice(0, -1))
+  const folder = pathOf(
+    'metadata',
+    ...own
+      .slice(pathOf('data').length + 1)
+      .split('/')
+      .slice(0, -1),
+  )
   const created = write(
     isChecked ? checkAndSet(target, 0) : post(target),
     { path: target, folder },

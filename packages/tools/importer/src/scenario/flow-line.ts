@@ -65,8 +65,6 @@ export interface Written {
   readonly comment?: string
   /** Whether the request only resembles the one in the log, although its engine is simulated. */
   readonly isSimilar?: boolean
-  /** Whether the request works without the write that the logged request depends on. */
-  readonly ignoresSource?: boolean
   /** The name of the unsimulated engine or auth method that this request replaces, if any. */
   readonly replaces?: string
   readonly wrote?: Place
@@ -82,6 +80,4 @@ export interface FlowLine extends Written {
    * The index of the job's step that this request simulates, or null for an extra request that only prepares the job.
    */
   readonly at: number | null
-  /** Whether the scenario has the write that this request depends on. */
-  readonly hasSource?: boolean
 }

@@ -112,12 +112,7 @@ export function writeFlow(client: Client, role: Role, ties: Ties, shared: Shared
       ['pause', pause],
     ]
     const request = Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as JsonObject
-    const line = {
-      ...written,
-      request,
-      at,
-      hasSource: step.need !== null && source !== null && written.ignoresSource !== true,
-    }
+    const line = { ...written, request, at }
     if (step.isLate && !isOtherJob) return { ...line, comment: 'older tokens of this role do this' }
     const notes = [written.comment ?? '', isKnown ? "a standby that confirmed the write has the job's token" : '']
     return { ...line, comment: notes.filter(Boolean).join('; ') }

@@ -228,27 +228,16 @@ function writeStep(steps: readonly TypicalStep[], tied: TiedStep, role: Role, st
       if (state.hasLease && engine === 'system' && /^(?:leases\/)?renew/.test(key))
         return { request: { post: inNamespace(namespace, 'sys/leases/renew'), body: { lease_id: '${lease}' } } }
       return engine === 'cubbyhole'
-        ? writeCubbyholeStep(step, tied.source?.path, namespace)
+        ? writeCubbyholeStep(step, namespace)
         : (writeTransitStep({ ...step, operation: reachable }, handed, state) ??
             writeDataStep({ ...step, operation: reachable }, tied, state))
   }
 }
 
-function writeCubbyholeStep(
-  { operation: { action, key }, readsBack }: TypicalStep,
-  sourcePath: string | undefined,
-  namespace: string,
-): Written {
+function writeCubbyholeStep({ operation: { action, key }, readsBack }: TypicalStep, namespace: string): Written {
   const path = inNamespace(namespace, `cubbyhole/${key || 'example'}`)
-  if (isWrite(action))
-    return {
-      request: { post: path, body: { value: '${session}' } },
-      wrote: { path, folder: null },
-      ignoresSource: true,
-    }
-  if (action === 'delete') return { request: { delete: `${path}-\${session}` }, ignoresSource: true }
-  return {
-    request: readsBack === null || action === 'list' ? { get: path, expect: { status: [200, 404] } } : { get: path },
-    ignoresSource: action === 'list' || sourcePath !== path,
-  }
+  if (isWrite(action)) return { request: { post: path, body: { value: '${session}' } }, wrote: { path, folder: null } }
+  if (action === 'delete') return { request: { delete: `${path}-\${session}` } }
+  const mayBeMissing = readsBack === null || action === 'list'
+  return { request: { get: path, ...(mayBeMissing ? { expect: { status: [200, 404] } } : {}) } }
 }

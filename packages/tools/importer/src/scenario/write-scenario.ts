@@ -11,11 +11,10 @@ import { countJobs, describeJob, type Client } from '../jobs/clients.ts'
 import { describeHandOver, listHandOvers } from '../jobs/hand-overs.ts'
 import type { LogSummary } from '../jobs/workload.ts'
 import { mustBeOnlyReader } from '../jobs/writers.ts'
-import type { SilentKind } from '../lag/silent-requests.ts'
 import { measureCoverage, type Coverage } from './coverage.ts'
 import { writeDurations } from './durations.ts'
-import { findUnsimulated, writeLagErrors } from './lag-errors.ts'
-import { writeUnsimulatedReads } from './unsimulated-reads.ts'
+import { writeLagErrors } from './lag-errors.ts'
+import { listLostChanges, writeUnsimulatedReads } from './silent-requests.ts'
 import { comment, inline } from './yaml-text.ts'
 import { writePlatform } from './platform.ts'
 import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD, writeGuesses } from './servers.ts'
@@ -31,11 +30,6 @@ export interface WrittenScenario {
   /** The names of the made-up clients, which only send writes that other clients read. */
   readonly madeUp: readonly string[]
   readonly coverage: Coverage
-  /**
-   * The groups of logged requests that may have failed without an error because they closely followed a write, and for
-   * which the scenario does not simulate that dependency.
-   */
-  readonly unsimulated: readonly SilentKind[]
 }
 
 /** We infer that the metric in this advice counts 412s, but have not observed that on Vault Enterprise. */
@@ -71,7 +65,7 @@ export function writeScenario(sources: Sources): WrittenScenario {
   const rate = sumBy(clients, (client) => client.rate)
   const duration = Math.max(RUN.timeMin, Math.min(RUN.timeMax, Math.ceil(RUN.jobs / rate / 5) * 5))
   const coverage = measureCoverage(flows, log?.requests ?? 0)
-  const unsimulated = findUnsimulated(log?.lagErrors.silent ?? [], flows)
+  const { kinds = [], silent = [] } = log?.lagErrors ?? {}
   const hasHandOver = flows.some(({ writer }) => writer !== null)
   const metrics = ['failed_jobs', 'old_value_jobs', ...(hasHandOver ? ['missed_hand_over_jobs'] : [])]
   const samples = countFewSamples(sources.probe)
@@ -87,8 +81,8 @@ export function writeScenario(sources: Sources): WrittenScenario {
     `duration: ${formatDuration(seconds(duration))}`,
     ...writeOtherLoad(log),
     ...(sources.accessLog === null ? [] : [`observed: ${inline(toObserved(sources.accessLog))}`]),
-    ...writeLagErrors(log?.lagErrors.kinds ?? [], unsimulated, flows),
-    ...writeUnsimulatedReads(log?.lagErrors.readsAfterChanges ?? [], unsimulated, flows),
+    ...writeLagErrors(kinds, listLostChanges(silent, flows), flows),
+    ...writeUnsimulatedReads(silent, flows),
     '',
     ...comment(
       log === null ? 'These jobs are an example. Import an audit log to get your own.' : describeLog(log, coverage),
@@ -109,7 +103,6 @@ export function writeScenario(sources: Sources): WrittenScenario {
   ]
   return {
     text: `${lines.join('\n')}\n`,
-    unsimulated,
     replaced: [...new Set(flows.flatMap((flow) => flow.lines).flatMap(({ replaces }) => replaces ?? []))],
     madeUp: [...sources.addedWriters, ...otherWrites].map(({ name }) => name),
     coverage,
