@@ -25,8 +25,8 @@ interface LoggedRow {
 }
 
 /**
- * The simulated lag exceeds the logged pause, or else the worst lag, only by enough for the rounding of a flow's pauses.
- * A flow that goes wrong only at a still higher lag would promise too much for the logged request.
+ * The simulated lag exceeds the logged pause, or else the worst lag, only by enough for the rounding of a flow's
+ * pauses. A flow that goes wrong only at a still higher lag would promise too much for the logged request.
  */
 const EXCESS = { factor: 1.1, time: milliseconds(20) }
 
