@@ -79,7 +79,9 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       await page.getByText('more mitigations').click()
       await page.locator('.others .timeline').first().waitFor()
       expect(await page.locator('.group .title').count()).toBe(rows.length)
-      expect(await page.locator('.strip .never').count()).toBe(rows.filter((row) => row.holds_at_any_lag).length)
+      expect(await page.locator('.strip .never').count()).toBe(
+        rows.filter((row) => row.failed === 0 && row.verdict !== 'unconfirmed' && row.holds_up_to_ms === null).length,
+      )
       expect(await page.locator('main').innerText()).not.toMatch(/no job fails/i)
       const row = page.locator('tr', { has: page.getByText('sticky+longer-wal-wait', { exact: true }) })
       await row.getByRole('button', { name: 'How to apply it, and its cost' }).click()

@@ -210,7 +210,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     for (const row of (await comparedRows('1.5s')).filter(({ failed }) => failed === 0))
       expect(
         await page.getByRole('row', { name: ANSWERS[row.mitigation as keyof typeof ANSWERS] }).ariaSnapshot(),
-      ).toContain(row.holds_at_any_lag ? 'at any lag' : `up to ${formatLag(row.holds_up_to_ms ?? 0)}`)
+      ).toContain(row.holds_up_to_ms === null ? 'at any lag' : `up to ${formatLag(row.holds_up_to_ms)}`)
   })
 
   it('works by keyboard alone', async () => {

@@ -1,6 +1,13 @@
 /** The reports of `compare --report` and `sweep --report`. */
 
-import { applyMitigation, AXES, builtInWorkload, isBaseline, type MitigationResult } from '@fourtwelve/comparison'
+import {
+  applyMitigation,
+  AXES,
+  builtInWorkload,
+  isBaseline,
+  type ComparedMitigation,
+  type MitigationResult,
+} from '@fourtwelve/comparison'
 import {
   ANSWERS,
   countWrong,
@@ -96,7 +103,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
           .map(({ cost }) => cost(scenario))
           .join(' ')
           .trim() ?? '',
-      limit: row.verdict === 'unconfirmed' ? 'unconfirmed' : row.holds_at_any_lag ? 'any' : row.holds_up_to_ms,
+      limit: row.verdict === 'unconfirmed' ? 'unconfirmed' : neverFails(results[at]) ? 'any' : row.holds_up_to_ms,
       picture:
         recorded[at] === undefined
           ? null
@@ -108,6 +115,9 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     again: runtime === 'live' ? null : againOf(scenario, commandWithLag),
   }
 }
+
+/** The page draws stale reads apart from failures, so its limit is that of failures alone. */
+const neverFails = (result?: ComparedMitigation): boolean => result?.limit === 'any' && result.isUnconfirmed !== true
 
 /** For the default workload, the charts reuse the playground's precomputed results. */
 const againOf = (scenario: Scenario, command: string): ComparedAgain => ({

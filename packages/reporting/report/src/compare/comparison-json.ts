@@ -167,11 +167,12 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
   }
 }
 
-/** Returns null if the log shows harm, and none of the compared changes does better than today's unsafe setup. */
+/** Returns null if today's setup harms jobs, in the simulation or in the log, and no compared change does better. */
 function nameRecommended({ results, scenario, recommendation }: ComparisonReport): string | null {
   if (recommendation === null) return null
   const { best, verdict } = recommendation
-  const lacksRemedy = results.length > 1 && isBaseline(best.mitigation) && verdict !== 'safe' && showsHarm(scenario)
+  const isHarmful = verdict === 'not-enough' || verdict === 'by-luck' || (verdict !== 'safe' && showsHarm(scenario))
+  const lacksRemedy = results.length > 1 && isBaseline(best.mitigation) && isHarmful
   return lacksRemedy ? null : best.mitigation.name
 }
 

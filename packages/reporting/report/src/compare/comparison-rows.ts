@@ -77,9 +77,10 @@ export interface ComparisonRow extends Required<FigureRow>, SituationFigures {
   readonly by_client: readonly { readonly name: string; readonly jobs: number; readonly wrong_share: number }[]
   /**
    * The lag up to which no job fails, and none reads a stale value unless some did in the sample. It is null if jobs
-   * failed in the sample, if the limit is unknown, or if `holds_at_any_lag` is true.
+   * failed in the sample, if the limit is unknown, or if no lag makes a job fail.
    */
   readonly holds_up_to_ms: number | null
+  /** Whether no lag makes a job fail or read a stale value. */
   readonly holds_at_any_lag: boolean
   readonly verdict: Verdict
   /** Why the user cannot deploy the mitigation, or null. */
@@ -117,7 +118,7 @@ export function comparisonRow(
       return { name: labelClient(client, scenario), jobs: own.jobs, wrong_share: rounded(wrongShare(own)) }
     }),
     holds_up_to_ms: limit === 'any' ? null : toMs(limit),
-    holds_at_any_lag: limit === 'any',
+    holds_at_any_lag: limit === 'any' && verdict !== 'not-enough',
     verdict,
     obstacle: findObstacle(mitigation, scenario),
     clients:
