@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import * as source from '../../packages/reporting/comparison/dist/snippets/index.js'
+import * as graded from '../../packages/tools/grader/dist/snippets.js'
 
 const { SNIPPETS, ...writers } = source
 
@@ -34,4 +35,19 @@ test('every snippet fits 15 lines of 76 columns', () => {
   ]) {
     expect(text).toMatch(/^(.{1,76}\n){0,14}.{1,76}$/)
   }
+})
+
+test('all code that keeps an index says that it works only within one process', () => {
+  const printed = [
+    ...Object.values(SNIPPETS),
+    writers.writeSidecarSnippet('agent', 'retry'),
+    ...Object.values(graded.RETRY_SNIPPETS).flatMap((byClient) => Object.values(byClient)),
+    graded.CLI_PROXY,
+    graded.PROXY,
+    graded.CERTIFICATE_PROXY,
+  ]
+  const keepsIndex = /def keep_index|_index=|vaultIndex|ReadYourWrites|StrongConsistency|enforce_consistency/
+  expect(printed.filter(({ text }) => keepsIndex.test(text) !== /^(#|\/\/) .*within one process/m.test(text))).toEqual(
+    [],
+  )
 })

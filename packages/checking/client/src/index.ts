@@ -15,7 +15,7 @@ export {
 export { mergeReplicationStates } from './merge-replication-states.ts'
 export { prepare } from './prepare-request.ts'
 export { CLIENT_SNIPPETS } from './snippets/index.ts'
-export type { Snippet } from './snippets/snippet.ts'
+export { ONE_PROCESS, ONE_SIDECAR, type Snippet } from './snippets/snippet.ts'
 export {
   nameProgram,
   PROGRAM_NAMES,

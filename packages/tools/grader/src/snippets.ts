@@ -4,7 +4,7 @@
  * test/clients/fixes.slow.test.ts and strict.slow.test.ts run them.
  */
 
-import type { Snippet } from '@fourtwelve/client'
+import { ONE_PROCESS, ONE_SIDECAR, type Snippet } from '@fourtwelve/client'
 import type { DialectName } from '@fourtwelve/protocol'
 import type { GradedClient } from '@fourtwelve/report'
 
@@ -18,6 +18,7 @@ const GO_PLACE = 'Go, between cfg := api.DefaultConfig() and api.NewClient(cfg)'
 const writeHvac = (isOpenBao: boolean): Snippet => ({
   where: 'Python, after client = hvac.Client(...)',
   text: `import base64, ${isOpenBao ? 'json, ' : ''}threading, urllib3
+# ${ONE_PROCESS}
 def keep_index(r, h=client.session.headers, lock=threading.Lock(), **_):
     if new := r.headers.get("X-Vault-Index"):
         with lock:
@@ -42,6 +43,7 @@ for adapter in client.session.adapters.values():
 const writeCurl = (isOpenBao: boolean): Snippet => ({
   where: 'your script; call it in place of curl, with no -D and no body from stdin',
   text: `# ${MAY_RUN_TWICE}
+# ${ONE_PROCESS}
 vault_index=$(mktemp)
 vault_curl() (
   set +e; d=$(mktemp -d) || exit; trap 'rm -r "$d"' EXIT
@@ -65,6 +67,7 @@ vault_curl() (
 const writeFetch = (isOpenBao: boolean): Snippet => ({
   where: 'your Node.js program; call it in place of fetch, with a URL and no stream as the body',
   text: `// ${MAY_RUN_TWICE}
+// ${ONE_PROCESS}
 let vaultIndex = ''
 async function vaultFetch(url, options = {}, retry = 0) {
   const rank = (i) => (i ? Number(${isOpenBao ? 'JSON.parse(atob(i)).value' : "atob(i).split(':')[2]"}) : -1)
@@ -86,7 +89,7 @@ async function vaultFetch(url, options = {}, retry = 0) {
 
 const GO: Snippet = {
   where: GO_PLACE,
-  text: `// ${MAY_RUN_TWICE}\ncfg.MaxRetries = 6\ncfg.ReadYourWrites = true`,
+  text: `// ${MAY_RUN_TWICE}\ncfg.MaxRetries = 6\n// ${ONE_PROCESS}\ncfg.ReadYourWrites = true`,
   tested: 'with the Go client 1.23',
 }
 
@@ -114,6 +117,7 @@ export const CLI_PROXY: Snippet = {
 d=$(mktemp -d) || exit
 cat >"$d/proxy.hcl" <<END
 listener "unix" { address = "$d/socket", tls_disable = true }
+# ${ONE_SIDECAR}
 api_proxy { enforce_consistency = "always", when_inconsistent = "retry" }
 END
 VAULT_MAX_RETRIES=6 vault proxy -config="$d/proxy.hcl" >"$d/log" 2>&1 &
@@ -151,6 +155,7 @@ listener "tcp" {
   address     = "127.0.0.1:8100"
   tls_disable = true
 }
+# ${ONE_SIDECAR}
 api_proxy {
   enforce_consistency = "always"
   when_inconsistent   = "retry"

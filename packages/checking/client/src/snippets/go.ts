@@ -1,6 +1,6 @@
 /** The snippets for the Go client, and for programs that are built on it. */
 
-import type { Snippet } from './snippet.ts'
+import { ONE_PROCESS, type Snippet } from './snippet.ts'
 
 const TESTED = 'with the Go client 1.23'
 
@@ -22,7 +22,7 @@ const exportRetries = (retries: number): Snippet => ({
   tested: 'with the vault CLI 1.19 and the Terraform provider 5.9',
 })
 
-const READ_YOUR_WRITES = 'cfg.ReadYourWrites = true'
+const READ_YOUR_WRITES = `// ${ONE_PROCESS}\ncfg.ReadYourWrites = true`
 
 /** The snippet sets CheckRetry, because the default would also send a write 41 times to an overloaded server. */
 const FAST_RETRY = `// import "context", "net/http", "time" and
@@ -55,6 +55,7 @@ export const GO_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   goReadYourWritesRetry5: configure(READ_YOUR_WRITES, 'cfg.MaxRetries = 5'),
   goFastReadYourWrites: configure(FAST_RETRY, READ_YOUR_WRITES),
   goConditionalForward: changeClient(
+    `// ${ONE_PROCESS}`,
     'client.SetReadYourWrites(true)',
     'client = client.WithRequestCallbacks(api.ForwardInconsistent())',
   ),

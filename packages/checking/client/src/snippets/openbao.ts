@@ -1,6 +1,6 @@
 /** The snippets for OpenBao's clients. */
 
-import type { Snippet } from './snippet.ts'
+import { ONE_PROCESS, type Snippet } from './snippet.ts'
 
 const REAL = 'on three nodes of OpenBao 2.7'
 
@@ -16,6 +16,7 @@ const setInconsistent = (constant: string): Snippet => ({
 const sendWithHvac = (behavior: string): Snippet => ({
   where: 'Python, after client = hvac.Client(...)',
   text: `import base64, json, threading
+# ${ONE_PROCESS}
 def keep_index(r, h=client.session.headers, lock=threading.Lock(), **_):
     if new := r.headers.get("X-Vault-Index"):
         with lock:
@@ -33,7 +34,8 @@ client.session.hooks["response"].append(keep_index)`,
  */
 const sendWithCurl = (behavior: string): Snippet => ({
   where: 'your script; call it in place of curl, with no -D',
-  text: `bao_index=$(mktemp)
+  text: `# ${ONE_PROCESS}
+bao_index=$(mktemp)
 curl_bao() (
   headers=$(mktemp)
   curl -H "@$bao_index" -H 'X-Vault-Inconsistent: ${behavior}' \\
@@ -59,7 +61,7 @@ type Name =
 export const OPENBAO_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   baoGoStrong: {
     where: 'Go, between cfg := api.DefaultConfig() and api.NewClient(cfg)',
-    text: 'cfg.DefaultStrongConsistency = true',
+    text: `// ${ONE_PROCESS}\ncfg.DefaultStrongConsistency = true`,
     tested: GO_TESTED,
   },
   baoGoFail: setInconsistent('IndexInconsistentFail'),

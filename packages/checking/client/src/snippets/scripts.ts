@@ -1,6 +1,6 @@
 /** The snippets for Python, Ruby and shell scripts. */
 
-import type { Snippet } from './snippet.ts'
+import { ONE_PROCESS, type Snippet } from './snippet.ts'
 
 /**
  * These snippets modify the session that hvac has created. Given a new session, hvac would ignore the user's private
@@ -25,6 +25,7 @@ const retryOn412 = (settings: string): string => `for adapter in client.session.
  * because adding it would break a thread that is copying the headers.
  */
 const HVAC_READ_YOUR_WRITES = `import base64, threading, urllib3
+# ${ONE_PROCESS}
 def keep_index(r, h=client.session.headers, lock=threading.Lock(), **_):
     if new := r.headers.get("X-Vault-Index"):
         with lock:

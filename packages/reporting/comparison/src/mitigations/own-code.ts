@@ -21,7 +21,7 @@ export const OWN_CODE_PRESETS: Readonly<Record<'retry' | 'index', 'fast-retry' |
 }
 
 const RETRY = 'repeat any request that gets a 412, up to 40 times, with waits that double from 50 ms to 1 s'
-const SEND_INDEX = 'send the newest X-Vault-Index of the responses with each request'
+const SEND_INDEX = 'send the newest X-Vault-Index of the same process with each request'
 
 const INSTRUCTIONS: Readonly<Partial<Record<ClientPreset, string>>> = {
   'fast-retry': RETRY,

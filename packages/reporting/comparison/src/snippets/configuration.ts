@@ -1,6 +1,6 @@
 /** Snippets for the configuration files of servers, and of Agent and Proxy. */
 
-import type { Snippet } from '@fourtwelve/client'
+import { ONE_SIDECAR, type Snippet } from '@fourtwelve/client'
 
 export const ON_EVERY_NODE = 'on every node'
 
@@ -40,7 +40,8 @@ export const writeWalWaitSnippet = (duration: string): Snippet =>
 /** With `forward`, the servers also need the snippet `forwardingByHeader`. */
 export const writeSidecarSnippet = (kind: 'agent' | 'proxy', when: 'fail' | 'retry' | 'forward'): Snippet => ({
   where: `${kind}.hcl, with a listener that the jobs use as VAULT_ADDR`,
-  text: `api_proxy {
+  text: `# ${ONE_SIDECAR}
+api_proxy {
   enforce_consistency = "always"
   when_inconsistent   = "${when}"
 }`,
