@@ -64,5 +64,5 @@ describe.concurrent('grade', { timeout: BUILD_MS_MAX }, () => {
 
 test('the Go program has our lines', () => {
   const program = readFileSync(new URL('go/main.go', import.meta.url), 'utf8')
-  expect(program.replaceAll('\t', '')).toContain(SNIPPETS.goReadYourWritesRetry5.text)
+  expect(program.replaceAll('\t', '')).toContain(SNIPPETS.goReadYourWritesRetry5.text.replace(/^\/\/.*\n/, ''))
 })

@@ -4,6 +4,7 @@ import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
 import { startTool } from '../kit/programs.ts'
 import { shouldSkip } from '../skip.ts'
 import { checkClient, pointAtStandby, useTlsCluster } from './client-checks.ts'
+import { holdStandby, releaseStandby, SHORT_WAIT, startSnippetCluster } from './cluster.ts'
 
 // The lines run in a scope that has only `client`, so that a missing import fails.
 const writeProgram = (lines: string) => `
@@ -50,5 +51,38 @@ print(indexes.index(first.session.headers["X-Vault-Index"]), second.session.head
 `
     const { out, errors } = await startTool([HVAC.run[0], '-c', program], pointAtStandby(getCluster())).ended
     expect(out, errors).toBe('1 None\n')
+  })
+
+  test.each([
+    ['vault', SNIPPETS.hvacReadYourWrites, { config: { replication: SHORT_WAIT } }],
+    ['openbao', SNIPPETS.baoHvacForward, {}],
+  ] as const)("on %s, reads both another process's write and its own", async (dialect, own, options) => {
+    await using cluster = await startSnippetCluster({ dialect, ...options })
+    async function runOnStandby(...steps: readonly string[]) {
+      const program = `
+import hvac
+client = hvac.Client()
+${own.text}
+${SNIPPETS.hvacPassIndex.text}
+write = lambda color: client.write_data("secret/data/app", data={"data": {"color": color}})
+read = lambda: print(client.read("secret/data/app")["data"]["data"]["color"])
+${steps.join('\n')}
+`
+      const { out, errors } = await startTool([HVAC.run[0], '-c', program], pointAtStandby(cluster)).ended
+      expect(errors).toBe('')
+      return out.trim()
+    }
+    await holdStandby(cluster, 1)
+    const require = `require_index("${await runOnStandby('write("red")', 'print(get_index())')}")`
+    expect(await runOnStandby('read()')).toBe('blue')
+    expect(await runOnStandby(require, 'read()')).toBe('red')
+    for (const [color, steps] of [
+      ['green', [require, 'write("green")']],
+      ['pink', ['write("pink")', require]],
+    ] as const) {
+      await releaseStandby(cluster)
+      await holdStandby(cluster, 1)
+      expect(await runOnStandby(...steps, 'read()')).toBe(color)
+    }
   })
 })

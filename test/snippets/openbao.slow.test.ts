@@ -55,6 +55,17 @@ client.write_data(sys.argv[1], data={"color": "red"})
 print(client.read(sys.argv[1])["data"])
 `
 
+// The two clients share nothing but the index that the writer passes on.
+const HVAC_HAND_OVER = `
+import hvac, sys
+writer, reader = {"client": hvac.Client()}, {"client": hvac.Client()}
+for scope in writer, reader:
+    exec(${JSON.stringify(`${SNIPPETS.baoHvacForward.text}\n${SNIPPETS.hvacPassIndex.text}`)}, scope)
+writer["client"].write_data(sys.argv[1], data={"color": "red"})
+reader["require_index"](writer["get_index"]())
+print(reader["client"].read(sys.argv[1])["data"])
+`
+
 // The 404 between the write and the read has no index.
 const writeCurlScript = (lines: string) => `set -eu
 ${lines}
@@ -161,7 +172,9 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
         '-c',
         writeHvacProgram(text),
       ])
-      expect(await runOnce([[forward], [wait], [wait, waiting.address]])).toEqual([
+      const handOver = [HVAC.run[0], '-c', HVAC_HAND_OVER]
+      expect(await runOnce([[forward], [handOver], [wait], [wait, waiting.address]])).toEqual([
+        '204 200 red',
         '204 200 red',
         '204 429',
         '204 200 red',

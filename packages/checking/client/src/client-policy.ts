@@ -18,6 +18,11 @@ export interface ClientPolicy {
   /** The values of `X-Vault-Inconsistent`. OpenBao's clients send them with every request, even without an index. */
   readonly inconsistent?: readonly string[]
   /**
+   * OpenBao accepts only one X-Vault-Index. If this is set, the client sends the higher of the request's index and the
+   * remembered one. Otherwise, it sends the request's.
+   */
+  readonly sendsHigherIndex?: true
+  /**
    * The maximum number of redirects that a call follows, with the same method and body. With 0, the caller gets the
    * redirect. A standby redirects when it cannot reach its active node.
    */

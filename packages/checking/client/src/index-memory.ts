@@ -78,7 +78,7 @@ export function mergeStates(memory: IndexMemory, header: string): IndexMemory {
  * Keeps only the value with the highest local index, as our hvac snippet does, because Python's requests can send only
  * one value per header.
  */
-function keepHighestLocal(memory: IndexMemory, header: string): IndexMemory {
+export function keepHighestLocal(memory: IndexMemory, header: string): IndexMemory {
   const received = decode(header)
   if (received === null) return memory
   const stored = memory[0] === undefined ? null : decode(memory[0])

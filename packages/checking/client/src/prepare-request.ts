@@ -2,7 +2,7 @@
 
 import { inconsistentFields, inconsistentValues, type VaultRequest } from '@fourtwelve/protocol'
 import type { ClientPolicy } from './client-policy.ts'
-import type { IndexMemory } from './index-memory.ts'
+import { keepHighestLocal, type IndexMemory } from './index-memory.ts'
 
 /** The only value of each header that has an effect in Vault (docs/vault/requests.md#forwarding-headers). */
 const FORWARD_INCONSISTENT = 'forward-active-node'
@@ -14,9 +14,7 @@ const FORWARD_ALWAYS = 'active-node'
  * request, even if a response in between had a newer state (api/client.go rawRequestWithContext).
  */
 export function prepare(policy: ClientPolicy, memory: IndexMemory, request: VaultRequest): VaultRequest {
-  // OpenBao refuses a second X-Vault-Index.
-  const isTaken = policy.inconsistent !== undefined && request.index.length > 0
-  const index = policy.index.kind === 'remember' && !isTaken ? withRemembered(request.index, memory) : request.index
+  const index = chooseIndex(policy, memory, request.index)
   if (policy.inconsistent !== undefined && inconsistentValues(request).length === 0)
     return { ...request, index, ...inconsistentFields(policy.inconsistent) }
   switch (policy.forward) {
@@ -30,6 +28,13 @@ export function prepare(policy: ClientPolicy, memory: IndexMemory, request: Vaul
     case 'always':
       return { ...request, index, forward: request.forward || FORWARD_ALWAYS }
   }
+}
+
+function chooseIndex(policy: ClientPolicy, memory: IndexMemory, given: readonly string[]): readonly string[] {
+  if (policy.index.kind === 'forget') return given
+  if (policy.inconsistent === undefined || given.length === 0) return withRemembered(given, memory)
+  // OpenBao refuses a second X-Vault-Index.
+  return policy.sendsHigherIndex === true ? given.reduce(keepHighestLocal, memory) : given
 }
 
 /** Appends the remembered values after the request's own, as the Go client does. */

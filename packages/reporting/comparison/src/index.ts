@@ -48,6 +48,7 @@ export { fitJobs, RATE_MAX } from './measuring/fit-jobs.ts'
 export { getSituation, getStatedLag, rateOf, type Workload } from './workloads/workload.ts'
 export { findPlatform, listPrograms } from './workloads/situation.ts'
 export { estimateBusy, estimateCapacity, isOverloaded } from './measuring/node-load.ts'
+export { listDefaultMitigations } from './steps/choose-candidates.ts'
 export { isForHaproxy } from './snippets/haproxy.ts'
 export type { Snippet } from './snippets/index.ts'
 export {

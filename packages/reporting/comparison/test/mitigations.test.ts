@@ -56,6 +56,14 @@ describe('mitigations', () => {
     expect(parseMitigation('toString')).toEqual({ error: expect.stringContaining('unknown mitigation "toString"') })
   })
 
+  it("add the writer's index to a client's own, in either order, but not to a sidecar or to plain retries", () => {
+    for (const own of ['index-forward', 'go-strong', 'await-state', 'hvac-read-your-writes', 'index-per-client'])
+      for (const name of [`${own}+writers-index`, `writers-index+${own}`])
+        expect(mitigation(name).name).toBe(`${own}+writers-index`)
+    for (const other of ['proxy-retry', 'fast-retry', 'index-forward+await-state', 'index-forward+writers-index'])
+      expect(parseMitigation(`${other}+writers-index`)).toHaveProperty('error')
+  })
+
   it('allow the forwarding that their clients ask for', () => {
     const allows = (name: string): boolean => applied(name, JOB).server.replication.allow_forwarding_via_header
     expect(['none', 'go', 'conditional-forward', 'proxy-forward', 'proxy-retry'].map(allows)).toEqual([

@@ -1,7 +1,7 @@
 import {
   builtInWorkload,
   compareMitigations,
-  listMitigations,
+  listDefaultMitigations,
   parseMitigation,
   prepareWorkload,
   shareRuns,
@@ -35,7 +35,7 @@ export const withoutLosers = ({ recommendation, ...rest }) => ({
 
 export async function compare(source, { only, runs = 1, isBrief = false, ...flags } = {}) {
   const workload = load(source, flags)
-  const mitigations = only?.split(',').map(parseMitigation) ?? listMitigations(workload)
+  const mitigations = only?.split(',').map(parseMitigation) ?? listDefaultMitigations(workload)
   const options = { mitigations, runs, isBrief, run: shareRuns(run), onlyEligible: only === undefined }
   const comparison = await compareMitigations(workload, options)
   // The shortlist shares the runs, so checking it in every situation costs little.

@@ -47,7 +47,15 @@ end`,
   tested: 'with vault-ruby 0.20',
 })
 
-type Name = 'hvacRetry' | 'hvacRetry5' | 'hvacReadYourWrites' | 'rubyRetry' | 'rubyRetry20' | 'curlRetry' | 'sleep'
+type Name =
+  | 'hvacRetry'
+  | 'hvacRetry5'
+  | 'hvacReadYourWrites'
+  | 'hvacPassIndex'
+  | 'rubyRetry'
+  | 'rubyRetry20'
+  | 'curlRetry'
+  | 'sleep'
 
 export const SCRIPT_SNIPPETS: Readonly<Record<Name, Snippet>> = {
   hvacRetry: changeHvac(`import urllib3
@@ -59,6 +67,15 @@ for adapter in client.session.adapters.values():
   hvacReadYourWrites: {
     ...changeHvac(HVAC_READ_YOUR_WRITES),
     where: 'Python with urllib3 2, after client = hvac.Client(...)',
+  },
+  hvacPassIndex: {
+    where: 'Python, below the code that defines keep_index',
+    text: `import types
+def get_index():  # The writer passes this value on, after its write.
+    return client.session.headers["X-Vault-Index"]
+def require_index(index):  # The reader calls this first, with that value.
+    keep_index(types.SimpleNamespace(headers={"X-Vault-Index": index}))`,
+    tested: 'with hvac 2.4, in two processes',
   },
 
   rubyRetry: retryInRuby(''),

@@ -215,6 +215,8 @@ export interface ClientLoad {
   readonly mitigation: ClientPreset
   /** Overrides the retry settings of the preset in `mitigation`. */
   readonly retry: RetryOverride
+  /** Sets the option of the same name in the client's policy. Only a mitigation sets it, and no key of a file. */
+  readonly sendsHigherIndex?: true
   /** The requests that each job sends. There is at least one. */
   readonly flow: readonly FlowRequest[]
   readonly observed?: Observed | undefined

@@ -36,7 +36,9 @@ export const usesProxy = ({ mitigation }: ClientLoad): boolean => mitigation.sta
 
 /** `proxy` is the memory of a Proxy that other clients use, too. */
 export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dialect, proxy?: SessionMemory): Sessions {
-  const policy = withRetry(CLIENT_PRESETS[load.mitigation], load.retry, dialect)
+  const { mitigation, retry, sendsHigherIndex } = load
+  const preset = withRetry(CLIENT_PRESETS[mitigation], retry, dialect)
+  const policy = sendsHigherIndex === true ? { ...preset, sendsHigherIndex } : preset
   const shared = policy.index.kind === 'remember' && policy.index.sharedBy === 'all' ? (proxy ?? createMemory()) : null
   const create = (name: string, stream: number): RoutedSession => ({
     session: createSession(cluster, name, policy, {

@@ -5,7 +5,7 @@ import {
   compareAcrossClusters,
   compareMitigations,
   findReadOnlyFix,
-  listMitigations,
+  listDefaultMitigations,
   MITIGATIONS,
   RUNS_MAX,
   shareRuns,
@@ -49,6 +49,8 @@ Examples:
   $ fourtwelve compare --lag 2s --markdown > comparison.md
 
 It exits with 2, and recommends nothing, if the jobs fail even without lag and faults, or if --only names no mitigation that you can deploy.
+
+writers-index can be added to a client's own index, as in index-forward+writers-index.
 
 Mitigations:
 ${MITIGATIONS.vault.map(describeMitigation).join('\n')}
@@ -102,7 +104,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   // Loading the page's code would add a tenth to the time of a comparison that needs none.
   const pages = options.report === undefined ? null : await import('../../page/write-page.ts')
   const page = pages?.openReport(options.report, io) ?? null
-  const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listMitigations(scenario))
+  const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listDefaultMitigations(scenario))
   // A live comparison has one run by default, because each run takes real time.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
   const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)

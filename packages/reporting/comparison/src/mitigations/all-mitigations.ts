@@ -6,6 +6,7 @@ import { CHANGES, type ChangeName } from './changes.ts'
 import { isFor, type Change, type Mitigation } from './mitigation.ts'
 import { needsChangePerClient } from './per-client-changes.ts'
 import { CHANGES_BY_SETTING } from './settings.ts'
+import { addWritersIndex } from './writers-index.ts'
 import { listPrograms } from '../workloads/situation.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -29,14 +30,21 @@ const NAMES: readonly string[] = [...Object.keys(CHANGES), ...Object.keys(COMBIN
  * result is always named after the changes.
  */
 export function parseMitigation(name: string): Mitigation | { readonly error: string } {
-  const changes = []
-  const deciding = new Map<string, string>()
+  const words: ChangeName[] = []
   for (const given of name.split('+')) {
     const matches = isChangeName(given) ? [given] : (CHANGES_BY_SETTING.get(given) ?? [])
     const [word] = matches
     if (word === undefined) return { error: explainUnknown(given) }
     if (matches.length > 1) return { error: `several mitigations use ${given}: choose one of ${matches.join(', ')}` }
-    const change = CHANGES[word]
+    words.push(word)
+  }
+  const own = words.map((word) => CHANGES[word]).find(({ keepsOwnIndex }) => keepsOwnIndex)
+  const isAddition = (word: ChangeName): boolean => own !== undefined && word === 'writers-index'
+  const changes = []
+  const deciding = new Map<string, string>()
+  // An addition comes last, because its code builds on that of the client's own index.
+  for (const word of words.toSorted((a, b) => Number(isAddition(a)) - Number(isAddition(b)))) {
+    const change = own !== undefined && isAddition(word) ? addWritersIndex(own) : CHANGES[word]
     const other = deciding.get(change.decides)
     if (other !== undefined) return { error: `${other} and ${word} both decide about ${change.decides}: remove one` }
     deciding.set(change.decides, word)
@@ -54,11 +62,19 @@ function explainUnknown(word: string): string {
 
 const isChangeName = (word: string): word is ChangeName => Object.hasOwn(CHANGES, word)
 
-const ALL: readonly Mitigation[] = NAMES.map((name) => {
+function parseKnown(name: string): Mitigation {
   const parsed = parseMitigation(name)
   if ('error' in parsed) throw new Error(`${name}: ${parsed.error}`)
   return parsed
-})
+}
+
+const ALL: readonly Mitigation[] = NAMES.map(parseKnown)
+
+/** The mitigation for jobs that depend both on their own writes and on those of other jobs. */
+export const BOTH_INDEXES: Readonly<Record<DialectName, Mitigation>> = {
+  vault: parseKnown('index-per-client+writers-index'),
+  openbao: parseKnown('index-forward+writers-index'),
+}
 
 export const MITIGATIONS: Readonly<Record<DialectName, readonly Mitigation[]>> = {
   vault: ALL.filter((mitigation) => isFor(mitigation, 'vault')),
@@ -68,7 +84,7 @@ export const MITIGATIONS: Readonly<Record<DialectName, readonly Mitigation[]>> =
 /** The mitigations for Vault, without those for OpenBao. */
 export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATIONS.vault
 
-/** Lists what `compare` simulates by default, without mitigations that would only repeat others for these clients. */
+/** Lists the named mitigations, without those that would only repeat others for these clients. */
 export function listMitigations(workload: Workload): readonly Mitigation[] {
   return MITIGATIONS[dialectOf(workload.server).name].filter(({ name }) => {
     const entry = isChangeName(name) ? CHANGES[name] : COMBINED[name]

@@ -75,6 +75,7 @@ const changeJobs = (preset: ClientPreset, { cost, ...change }: JobChange): Chang
     ...offerSnippets(() => preset, findOwner(preset)),
     needs: findNeed(preset),
     parts: ['jobs'],
+    keepsOwnIndex: CLIENT_PRESETS[preset].index.kind === 'remember',
     decides: 'retries',
     cost: () => cost,
     apply: (workload) => eachClient(workload, (client) => setPreset(client, preset)),

@@ -20,6 +20,7 @@ type Subject =
   | 'what standbys forward'
   | 'routing'
   | 'a pause'
+  | "the writer's index"
   | 'the type of token'
   | 'the wait of standbys'
 
@@ -78,6 +79,8 @@ export interface Change {
   readonly losesRevocation?: true
   /** Marks a change whose real tool tracks the index of only one cluster, although the simulated client tracks all. */
   readonly coversOneCluster?: true
+  /** Marks a change that makes the jobs keep their own index, so that `writers-index` can be added to it. */
+  readonly keepsOwnIndex?: boolean
   readonly decides: Subject
   /** A summary of the edit, in at most 27 characters, so that the table fits 100 columns. */
   readonly line: string

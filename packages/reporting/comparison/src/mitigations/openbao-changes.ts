@@ -49,6 +49,7 @@ const changeJobs = ({ go, others = go, ...change }: JobChange): Change => ({
   needs: 'index',
   parts: ['jobs'],
   ...offerCode(go, others),
+  keepsOwnIndex: true,
   decides: 'retries',
   apply: (workload) => eachClient(workload, (client) => setPreset(client, client.program === 'go' ? go : others)),
 })

@@ -28,6 +28,7 @@ function changeEachClient(
     needs: kind === 'retry' ? 'token-index' : 'index',
     isListed: needsChangePerClient,
     parts: ['jobs'],
+    keepsOwnIndex: kind === 'index',
     decides: 'retries',
     code: (workload) =>
       workload.clients

@@ -5,7 +5,8 @@
 
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
 import { hasHandOver, type ClientLoad, type FlowRequest } from '@fourtwelve/scenario'
-import { EFFORT, type Change } from './mitigation.ts'
+import { SNIPPETS, type Snippet } from '../snippets/index.ts'
+import { EFFORT, type Change, type NotApplicable } from './mitigation.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { listPrograms } from '../workloads/situation.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
@@ -42,6 +43,13 @@ function passIndex(client: ClientLoad, asksToForward: boolean): ClientLoad {
   return { ...client, flow: client.flow.map(saveIndex).map(sendIndex) }
 }
 
+function findRefusal(workload: Workload): NotApplicable | null {
+  if (!hasHandOver(workload.clients)) return { reason: "no job reads another job's write" }
+  return hasOperator(workload) && isOpenBao(workload)
+    ? { reason: 'the Secrets Operator needs the events of Vault Enterprise 1.20 or later' }
+    : null
+}
+
 export const WRITERS_INDEX: Change = {
   dialects: DIALECT_NAMES,
   phrase: "pass the writer's index to the reader",
@@ -67,10 +75,30 @@ export const WRITERS_INDEX: Change = {
     return isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'
   },
   apply(workload) {
-    if (!hasHandOver(workload.clients)) return { reason: "no job reads another job's write" }
-    if (hasOperator(workload) && isOpenBao(workload))
-      return { reason: 'the Secrets Operator needs the events of Vault Enterprise 1.20 or later' }
-    const changed = eachClient(workload, (client) => passIndex(client, isOpenBao(workload)))
-    return isOpenBao(workload) ? changed : RETRIES.apply(changed)
+    const changed = findRefusal(workload) ?? eachClient(workload, (client) => passIndex(client, isOpenBao(workload)))
+    return 'reason' in changed || isOpenBao(workload) ? changed : RETRIES.apply(changed)
   },
+}
+
+const KEEPING_WITH_HVAC = [SNIPPETS.hvacReadYourWrites, SNIPPETS.baoHvacForward, SNIPPETS.baoHvacAwait]
+
+/** Returns `writers-index` as an addition to `own`, which then decides what a client does about a standby that lags. */
+export function addWritersIndex(own: Change): Change {
+  const code = (workload: Workload): readonly Snippet[] =>
+    own.code(workload).some((snippet) => KEEPING_WITH_HVAC.includes(snippet)) ? [SNIPPETS.hvacPassIndex] : []
+  return {
+    ...WRITERS_INDEX,
+    effort: EFFORT.indexCode,
+    decides: "the writer's index",
+    code,
+    instructions(workload) {
+      if (workload.clients.every(({ program }) => program === 'hvac') && code(workload).length > 0) return ''
+      const pass =
+        "Pass the X-Vault-Index of the writer's response to the reader, which sends the newer of that index and its own. We have tested code for that only with hvac."
+      return hasOperator(workload) ? `${pass} ${INDEX_FROM_EVENTS}` : pass
+    },
+    apply: (workload) =>
+      findRefusal(workload) ??
+      eachClient(workload, (client) => ({ ...passIndex(client, false), sendsHigherIndex: true })),
+  }
 }

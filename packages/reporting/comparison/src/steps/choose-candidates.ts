@@ -1,5 +1,9 @@
 /** Chooses the mitigations that take part in a comparison. */
 
+import { dialectOf } from '@fourtwelve/protocol'
+import { hasHandOver } from '@fourtwelve/scenario'
+import { findDependencies } from '../lag-limits/dependencies.ts'
+import { BOTH_INDEXES, listMitigations } from '../mitigations/all-mitigations.ts'
 import { isEligible, tryMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -18,6 +22,18 @@ export interface CandidateOptions {
 export interface Exclusion {
   readonly mitigation: string
   readonly reason: string
+}
+
+/** Lists what `compare` simulates if the user names no mitigation. */
+export function listDefaultMitigations(workload: Workload): readonly Mitigation[] {
+  const needsBoth = hasHandOver(workload.clients) && readsOwnWrites(workload)
+  return [...listMitigations(workload), ...(needsBoth ? [BOTH_INDEXES[dialectOf(workload.server).name]] : [])]
+}
+
+function readsOwnWrites(workload: Workload): boolean {
+  const { clients, lagErrors = [], unsimulatedReads = [] } = workload
+  const logged = [...lagErrors, ...unsimulatedReads, ...clients.flatMap(({ observed }) => observed ?? [])]
+  return logged.some(({ isOwnWrite }) => isOwnWrite) || findDependencies(workload).some(({ own }) => own.length > 0)
 }
 
 export function chooseCandidates(

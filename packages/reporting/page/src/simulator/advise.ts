@@ -7,7 +7,7 @@ import {
   findLagLimit,
   findObstacle,
   findReadOnlyFix,
-  listMitigations,
+  listDefaultMitigations,
   parseMitigation,
   dryRun,
   shareRuns,
@@ -87,7 +87,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
     onRun?.(runs)
     return simulateWorkload(workload)
   })
-  const mitigations = listMitigations(scenario)
+  const mitigations = listDefaultMitigations(scenario)
   const comparison = await compareMitigations(scenario, {
     mitigations,
     // The page shows one run, and the advice beside it must quote the same figures.
