@@ -21,16 +21,19 @@ export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTria
     ({ result, reason, isUndecided }) => result === 'not-exercised' && isUndecided !== true && reason !== BEYOND_LIMIT,
   )
 
+/** `hasStopped` says whether grading stopped at this trial, because one of its runs could not be judged. */
 export function findCoverage(
   name: TrialName,
   { verdict, outcomes, run, unrepeated, untestable }: CompletedTrial,
   stage: Stage,
+  hasStopped: boolean,
 ): Coverage {
   if (unrepeated !== undefined)
     return partly(
       `Only its first run sent ${showName(unrepeated.key)}, so no trial tested that. Remove its cache in the command.`,
     )
   if (name === 'baseline' || verdict.result === 'fail') return FULL
+  if (hasStopped) return partly(verdict.reason)
   const untested = outcomes.filter(({ result }) => result === 'not-exercised')
   const leftOut = findLeftOut(outcomes)
   if (leftOut !== undefined)

@@ -65,7 +65,7 @@ export function summarize(
       name,
       result: verdict.result,
       reason: verdict.reason,
-      ...findCoverage(name, one, stage),
+      ...findCoverage(name, one, stage, name === stoppedAt),
       differences: (verdict.result === 'fail' ? (run?.ending.differences ?? []) : []).map(({ text, ignore }) => ({
         text,
         ignore,

@@ -35,7 +35,8 @@ export function listWarnings(
   const isCompared = [baseline, ...passed.map(({ run }) => run)].every((run) => run?.recording.hasBodies !== false)
   const warnings = isCompared ? [] : [TOO_LARGE]
   if (always === 'unmet') warnings.push(NEVER_SATISFIED)
-  if (until === null) return isPass && !hasVisibleEffect && always === null ? [...warnings, NO_EFFECT] : warnings
+  const hasNoEffect = isPass && isCompared && !hasVisibleEffect && always === null
+  if (until === null) return hasNoEffect ? [...warnings, NO_EFFECT] : warnings
   const poll = passed
     .flatMap(({ run }) => run?.ending.exchanges ?? [])
     .find((each) => each.kind === 'read' && each.attempt > 1 && each.waitMs >= POLL_SHARE * findPollMs(each, exchanges))
