@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { groupBy } from './effects/difference.ts'
 import type { Exchange } from './gateway/exchanges.ts'
 import type { Ending } from './trials/trial.ts'
-import { runCheck, type Until } from './until-command.ts'
+import { runCheck, type StartCheck } from './until-command.ts'
 
 const INTERVAL_MS = 100
 
@@ -23,11 +23,11 @@ export class AlwaysWatch {
   #isArmed = false
   #isOver = false
   #queue: Promise<unknown> = Promise.resolve()
-  readonly #always: Until
+  readonly #start: StartCheck
   readonly #ended: Promise<null>
 
-  constructor(always: Until, ended: Promise<unknown>) {
-    this.#always = always
+  constructor(start: StartCheck, ended: Promise<unknown>) {
+    this.#start = start
     this.#ended = ended.then(() => null).finally(() => (this.#isOver = true))
   }
 
@@ -42,7 +42,7 @@ export class AlwaysWatch {
   check(): Promise<void> {
     return this.#enqueue(async () => {
       if (this.isBroken || this.#isOver) return
-      const run = (): Promise<boolean> => runCheck('--always', this.#always, this.#ended)
+      const run = (): Promise<boolean> => runCheck('--always', this.#start, this.#ended)
       // A failed check is repeated once, because a file that is rewritten in place is empty for a moment.
       const isSatisfied = (await run()) || (this.#isArmed && (await run()))
       this.isBroken = this.#isArmed && !isSatisfied && !this.#isOver

@@ -4,18 +4,19 @@
  * request.
  */
 
-import { createProxy, type ProxyOptions } from '@fourtwelve/http'
+import type { ProxyOptions } from '@fourtwelve/http'
 import { TRIAL_NAMES, type TrialName } from '@fourtwelve/report'
 import { count, systemError, UserError } from '@fourtwelve/text'
 import type { Words } from './client-process.ts'
 import { Baselines } from './effects/baselines.ts'
 import type { Recording } from './effects/recording.ts'
 import { findUnrepeated, listPositions } from './gateway/positions.ts'
-import { readChanges } from './harm/changes.ts'
+import { readChanges, type Change } from './harm/changes.ts'
 import { withTokenLog } from './gateway/log-tokens.ts'
 import { findHarm } from './harm/find-harm.ts'
 import { findPrintedSubstitutes } from './harm/printed-substitutes.ts'
 import { VaultValues } from './harm/vault-values.ts'
+import { REAL_MACHINE, type Machine } from './machine.ts'
 import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
@@ -78,6 +79,8 @@ const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
  */
 const ACCESS = /^(?:VAULT|BAO)_(?:ADDR|TOKEN)$/
 
+type FindChanges = (run: Recording) => Promise<readonly Change[]>
+
 type RunOnce = (
   start: TrialPlan['start'],
   aim: Pick<RunSetup, 'baseline' | 'positions' | 'targets' | 'compare'>,
@@ -87,7 +90,7 @@ type RunOnce = (
  * Runs the setup and the trials, and returns the grades, or null if grading was interrupted. Throws UserError if the
  * port is in use, the setup fails, or the client cannot start.
  */
-export async function gradeClient(options: GradeOptions): Promise<Grades | null> {
+export async function gradeClient(options: GradeOptions, machine: Machine = REAL_MACHINE): Promise<Grades | null> {
   const { stage, tls, words, isStrict, timeoutMs, interrupted } = options
   const passOn: ProxyOptions['handle'] = async (_, forward) =>
     forward(stage.backendOf((await stage.findActive()) ?? stage.first))
@@ -100,10 +103,13 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
   }
   const values = new VaultValues()
   const logged = withTokenLog(options.tokenLog, (request, forward, peer) => handle(request, forward, peer))
-  const gateway = createProxy({ tls, handle: options.only.includes('long-outage') ? values.watch(logged) : logged })
+  const gateway = machine.createProxy({
+    tls,
+    handle: options.only.includes('long-outage') ? values.watch(logged) : logged,
+  })
   // The commands of `--until` and `--always` use a second proxy, so that their requests get no faults and are not
   // graded.
-  const bypass = createProxy({ tls, handle: withTokenLog(options.tokenLog, passOn) })
+  const bypass = machine.createProxy({ tls, handle: withTokenLog(options.tokenLog, passOn) })
   const listen = async (server: typeof gateway, port: number): Promise<string> => {
     const found = await server.listen(port, HOST).catch((error: unknown) => {
       throw new UserError(`port ${port} cannot be used: ${systemError(error)}. Choose another --port.`)
@@ -123,18 +129,21 @@ export async function gradeClient(options: GradeOptions): Promise<Grades | null>
     const restoreLocalState = options.saveLocalState()
     const { variables } = setup ?? {}
     const forUntil = Object.fromEntries(Object.entries(variables ?? {}).filter(([name]) => !ACCESS.test(name)))
-    const prepareCheck = (command: string | null): RunSetup['until'] =>
-      command === null ? null : { command, env: options.prepareEnvironment(bypassAddress, forUntil) }
+    const prepareCheck = (command: string | null): RunSetup['until'] => {
+      if (command === null) return null
+      const env = options.prepareEnvironment(bypassAddress, forUntil)
+      return () => machine.startShell(command, env)
+    }
     const [until, always] = [prepareCheck(options.until), prepareCheck(options.always)]
-    return await runAllTrials(options, bypassAddress, values, (start, aim) => {
+    const findChanges: FindChanges = (run) => readChanges(run, stage, bypassAddress, machine.createDispatcher)
+    return await runAllTrials(options, findChanges, values, (start, aim) => {
       restoreLocalState()
       const env = options.prepareEnvironment(address, { ...(options.hasToken ? {} : NO_TOKEN), ...variables })
       const receive = (next: ProxyOptions['handle']): void => void (handle = next)
       return runTrial(start, {
         stage,
         address,
-        words,
-        env,
+        startClient: () => machine.startClient(words, env),
         until,
         always,
         isStrict,
@@ -153,7 +162,7 @@ const WITHOUT_FAULTS: TrialPlan['start'] = () => Promise.resolve({ handle: (_, s
 
 async function runAllTrials(
   options: GradeOptions,
-  bypassAddress: string,
+  findChanges: FindChanges,
   values: VaultValues,
   runOnce: RunOnce,
 ): Promise<Grades | null> {
@@ -210,7 +219,7 @@ async function runAllTrials(
           const comparison = baselines.createComparison(recording)
           // An exit code other than 0 warns the caller not to use the output.
           const printed = ending.code === 0 ? findPrintedSubstitutes(comparison, values) : []
-          return findHarm(await readChanges(recording, stage, bypassAddress), comparison, printed)
+          return findHarm(await findChanges(recording), comparison, printed)
         }
         const hasSucceeded = describeBadEnd(ending) === null
         return hasSucceeded && plan.isHopeless !== true ? baselines.findDifferences(recording, runAgain) : []

@@ -9,7 +9,7 @@ import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AlwaysWatch, hasPolled } from './always-command.ts'
-import { startClient, type ClientProcess, type Words } from './client-process.ts'
+import type { ClientProcess } from './client-process.ts'
 import type { Difference } from './effects/difference.ts'
 import { Recorder, type Recording } from './effects/recording.ts'
 import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
@@ -17,16 +17,15 @@ import { createLocator } from './gateway/positions.ts'
 import { removeRedirectMark, writeRedirect } from './gateway/redirects.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
-import { UntilWatch, type Until, type UntilCompanion } from './until-command.ts'
+import { UntilWatch, type StartCheck, type UntilCompanion } from './until-command.ts'
 
 export interface RunSetup {
   readonly stage: Stage
   /** The URL of the gateway, which the client gets as VAULT_ADDR. */
   readonly address: string
-  readonly words: Words
-  readonly env: NodeJS.ProcessEnv
-  readonly until: Until | null
-  readonly always: Until | null
+  readonly startClient: () => ClientProcess
+  readonly until: StartCheck | null
+  readonly always: StartCheck | null
   /** Compares the effects of the run with those of the runs without faults. It is null for such a run itself. */
   readonly compare: ((recording: Recording, ending: Ending) => Promise<readonly Difference[]>) | null
   readonly isStrict: boolean
@@ -180,7 +179,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   try {
     await until?.checkBeforeStart()
     began = performance.now()
-    client = startClient(setup.words, setup.env)
+    client = setup.startClient()
     watched = until?.follow(client, log) ?? null
     void always
       ?.follow(() => log.all.length > 0)

@@ -7,14 +7,12 @@
 
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startShell, type ClientProcess } from './client-process.ts'
+import type { ClientProcess } from './client-process.ts'
 import type { ExchangeLog } from './gateway/exchanges.ts'
 import type { Ending } from './trials/trial.ts'
 
-export interface Until {
-  readonly command: string
-  readonly env: NodeJS.ProcessEnv
-}
+/** Starts the shell command of `--until` or `--always`. */
+export type StartCheck = () => ClientProcess
 
 const NOT_FOUND_CODE = 127
 const INTERVAL_MS = 100
@@ -54,13 +52,13 @@ export class UntilWatch {
   #wasSatisfied = false
   #isOver = false
   #extendedAt = 0
-  readonly #until: Until
+  readonly #start: StartCheck
   readonly #ended: Promise<null>
   readonly #companion: UntilCompanion | null
 
-  constructor(until: Until, ended: Promise<unknown>, companion: UntilCompanion | null = null) {
+  constructor(start: StartCheck, ended: Promise<unknown>, companion: UntilCompanion | null = null) {
     this.#companion = companion
-    this.#until = until
+    this.#start = start
     this.#ended = ended.then(() => null).finally(() => (this.#isOver = true))
   }
 
@@ -108,7 +106,7 @@ export class UntilWatch {
   }
 
   #check(): Promise<boolean> {
-    const check = (): Promise<boolean> => runCheck('--until', this.#until, this.#ended)
+    const check = (): Promise<boolean> => runCheck('--until', this.#start, this.#ended)
     return this.#companion?.interleave(check) ?? check()
   }
 }
@@ -117,8 +115,8 @@ export class UntilWatch {
  * Runs the shell command of `flag` once, and returns whether it exits with 0 before `ended` resolves. Throws UserError
  * if the shell cannot find the command.
  */
-export async function runCheck(flag: string, { command, env }: Until, ended: Promise<null>): Promise<boolean> {
-  const shell = startShell(command, env)
+export async function runCheck(flag: string, start: StartCheck, ended: Promise<null>): Promise<boolean> {
+  const shell = start()
   const code = await Promise.race([shell.exited, ended])
   const output = await shell.stop()
   if (code === NOT_FOUND_CODE) throw new UserError(`${flag} is a shell command, and it was not found: ${output}`)

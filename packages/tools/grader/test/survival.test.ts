@@ -3,7 +3,7 @@
 import { dialectOf } from '@fourtwelve/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { startClient } from '../dist/client-process.js'
+import { startClient, startShell } from '../dist/client-process.js'
 import { Baselines } from '../dist/effects/baselines.js'
 import { Recorder, type Recording } from '../dist/effects/recording.js'
 import { ExchangeLog, type Arrival, type Exchange, type Position } from '../dist/gateway/exchanges.js'
@@ -164,7 +164,7 @@ test('a daemon is not ended while a request is about to fail, or is not repeated
   const daemon = startClient([process.execPath, '-e', 'setTimeout(() => {}, 600_000)'], process.env)
   onTestFinished(async () => void (await daemon.stop()))
   const late = receive(log, 'GET kv/a')
-  const followed = new UntilWatch({ command: 'exit 0', env: process.env }, new Promise(() => undefined)).follow(
+  const followed = new UntilWatch(() => startShell('exit 0', process.env), new Promise(() => undefined)).follow(
     daemon,
     log,
   )

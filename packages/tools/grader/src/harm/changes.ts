@@ -4,7 +4,7 @@
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'
-import { Agent, request } from 'undici'
+import type { Dispatcher } from 'undici'
 import type { Recording } from '../effects/recording.ts'
 import { findDataPath, listWritten, readData } from '../effects/written-data.ts'
 import { parseBody } from '../gateway/exchanges.ts'
@@ -22,20 +22,25 @@ export interface Change {
 
 /** The statuses with which Vault says that a path holds nothing that can be read. */
 const NO_DATA: ReadonlySet<number> = new Set([204, 400, 404, 405])
-const READ_MS_MAX = 30_000
 
 /**
  * Lists the changes of the run that has just ended. If there are any, it resets the server to see the earlier data.
  * Requests to `address` must reach the active node without faults.
  */
-export async function readChanges(run: Recording, stage: Stage, address: string): Promise<readonly Change[]> {
+export async function readChanges(
+  run: Recording,
+  stage: Stage,
+  address: string,
+  createDispatcher: () => Dispatcher,
+): Promise<readonly Change[]> {
   const written = listWritten(run).filter(({ kind, isUnchanged }) => kind !== 'called' || !isUnchanged)
   if (written.length === 0) return []
-  // Certificates are not verified, because the address is the grader's own, with a self-signed one.
-  const dispatcher = new Agent({ connect: { rejectUnauthorized: false }, headersTimeout: READ_MS_MAX })
+  const dispatcher = createDispatcher()
   const headers = { 'X-Vault-Token': stage.rootToken ?? '' }
   const read = async (path: string): Promise<JsonValue | undefined> => {
-    const response = await request(`${address}/v1/${path}`, { dispatcher, headers }).catch(() => null)
+    const response = await dispatcher
+      .request({ origin: address, path: `/v1/${path}`, method: 'GET', headers })
+      .catch(() => null)
     if (response === null) return undefined
     const returned = parseBody(await response.body.text())
     if (response.statusCode === 200) return readData({ returned })
