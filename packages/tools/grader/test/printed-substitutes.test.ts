@@ -14,6 +14,8 @@ const SECRET = {
   mode: 'enabled',
   pin: '12:34',
   pass: 'tiger',
+  sign: "it's!",
+  name: 'shop-db1',
   key: 'BEGIN\nabcd\nEND\n',
 }
 const EARLIER = { user: 'old:user', password: 'older', key: 'BEGIN\nefgh\nEND\n' }
@@ -61,6 +63,9 @@ test.each([
   ['PW=s3:cr@t', 'PW=cannot be read\nPW=', 'password is ""'],
   ['key=BEGIN\nabcd\nEND pw=s3:cr@t', 'key=BEGIN\nabcd\nEND pw=none', 'password is "none"'],
   ['[41] user=shop 7 pin=12:34', '[42] user=shop 8 pin=56:78', 'pin is "56:78"'],
+  ['PW=s3:cr@t', 'PW=xs3:cr@t', 'password is "xs3:cr@t"'],
+  ['pg://it%27s%21@db', 'pg://@db', 'sign is ""'],
+  ['name=shop-db1', 'name=', 'name is ""'],
 ])('%j must not become %j', async (usual, printed, text) => {
   expect(await compare(usual, printed)).toMatchObject([{ kind: 'output', text: expect.stringContaining(text) }])
 })
