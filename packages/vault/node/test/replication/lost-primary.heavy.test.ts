@@ -2,6 +2,7 @@
 
 import { micros, milliseconds, seconds, type JsonObject, type NodeId } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
+import { KEYS_PER_ENTRY } from '../../dist/replication/follow-primary.js'
 import { givenUser, post, withConfig } from '../node-group.ts'
 import { part } from '../reply-parts.ts'
 import { listed, summarize } from '../tables.ts'
@@ -163,4 +164,30 @@ test.each([
   expect(part(read(PRIMARY, filter), 'data')).toEqual({ mode, paths: ['a/', 'team/'] })
   expect(Object.keys(part(read('west/n0', 'sys/mounts'), 'data') ?? {}).toSorted()).toEqual(mounts)
   expect(read('west/n0', 'sys/namespaces/team').status).toBe(namespace)
+})
+
+test('a secondary catches up with a new log of its primary that has more keys than fit one entry', () => {
+  const { clusters } = start()
+  clusters.ask(PRIMARY, 'POST', 'a/deleted', { body: { a: 1 } })
+  clusters.cut()
+  clusters.ask(PRIMARY, 'DELETE', 'a/deleted')
+  for (let at = 0; at <= KEYS_PER_ENTRY; at++) clusters.ask(PRIMARY, 'POST', `a/${at}`, { body: { at } })
+  clusters.renumber('east')
+  clusters.heal()
+  clusters.hold()
+  clusters.wait(seconds(3))
+  const { lastIndex } = clusters.node('west/n0').raft.log
+  expect(part(clusters.ask('west/n0', 'GET', `${PERFORMANCE}/status`).reply, 'data.state')).toBe('merkle-sync')
+  clusters.release()
+  expect(clusters.node('west/n0').raft.log.lastIndex).toBe(lastIndex + 2)
+  const list = (node: string) => part(clusters.ask(node, 'LIST', 'a/').reply, 'data.keys')
+  expect(list('west/n1')).toHaveLength(KEYS_PER_ENTRY + 1)
+  expect(list('west/n1')).toEqual(list(PRIMARY))
+})
+
+test('a secondary wraps a response itself, without its primary', () => {
+  const { clusters } = start()
+  clusters.cut()
+  const { reply } = clusters.ask('west/n1', 'GET', 'sys/mounts', { wrapTtl: '1m' })
+  expect(part(reply, 'wrap_info.creation_path')).toBe('sys/mounts')
 })

@@ -40,7 +40,7 @@ import { createTestCrypto } from '../test-crypto.ts'
 const EAST: ClusterName = clusterName('east')
 const WEST: ClusterName = clusterName('west')
 
-export interface Ask extends Partial<Pick<VaultRequest, 'query' | 'isWebSocket'>> {
+export interface Ask extends Partial<Pick<VaultRequest, 'query' | 'isWebSocket' | 'wrapTtl'>> {
   readonly body?: JsonObject
   readonly token?: string | null
   readonly index?: readonly string[]
