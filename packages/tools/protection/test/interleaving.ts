@@ -1,0 +1,106 @@
+/** Two runs overlap with each other, and with the user's own applies and logins. */
+
+import * as fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { lacksOnWindows } from '../../../../test/skip.ts'
+import { createProject, TOKEN_FILE } from './project.ts'
+
+/** Maps each state to the command that writes `$TEXT` to it. Only the first state is found before the command runs. */
+const COMMANDS = {
+  'a/terraform.tfstate': 'tofu -chdir=a apply',
+  '../outside/terraform.tfstate': 'cd ../outside; tofu apply',
+  '../flag.json': 'tofu apply -state=../flag.json',
+  '../backend.json': 'tofu -chdir=b init -backend-config=dev.hcl; tofu -chdir=b apply',
+}
+const FILES = [...Object.keys(COMMANDS), TOKEN_FILE]
+const CONFIGURATIONS = {
+  'a/main.tf': '',
+  '../outside/main.tf': '',
+  'b/main.tf': '',
+  'b/dev.hcl': 'path = "../../backend.json"',
+}
+/** This program writes files as OpenTofu does, which is too slow for hundreds of calls. */
+const TOFU = `if [ "$2" = init ]; then
+  mkdir -p b/.terraform
+  echo '{"backend":{"type":"local","config":{"path":"../../backend.json"}}}' > b/.terraform/terraform.tfstate
+else printf %s "$TEXT" > "$STATE"; fi`
+
+const anyRun = fc.constantFrom('first', 'second')
+const anyFile = fc.constantFrom(...FILES)
+const anyStep = fc.oneof(
+  { weight: 1, arbitrary: fc.record({ who: fc.constant('user'), does: fc.constant('write'), file: anyFile }) },
+  { weight: 3, arbitrary: fc.record({ who: anyRun, does: fc.constant('write'), file: anyFile }) },
+  { weight: 2, arbitrary: fc.record({ who: anyRun, does: fc.constantFrom('next-trial', 'next-trial', 'end') }) },
+)
+
+async function checkInterleaving(existing, steps) {
+  const initial = Object.fromEntries(existing.map((file) => [file, `original ${file}`]))
+  const project = createProject({ ...initial, ...CONFIGURATIONS })
+  const { at, read, said } = project
+  project.installTofu(TOFU)
+  const running = new Map()
+  const writtenByUser = new Set()
+  const writtenByRuns = new Set()
+  const replacedTexts = []
+
+  /** Runs an action of the protection, and checks the files that it changes. */
+  function watch(action) {
+    const before = FILES.map(read)
+    action()
+    for (const [index, file] of FILES.entries()) {
+      if (read(file) === before[index]) continue
+      expect(writtenByRuns).toContain(file)
+      if (file === TOKEN_FILE) expect(before[index]).not.toMatch(/^user/)
+      if (before[index] !== null) replacedTexts.push(before[index])
+    }
+  }
+
+  /** Writes a state through the wrapper, and checks that the user's content in it has a copy by then. */
+  async function apply({ env }, file, text) {
+    const before = read(file)
+    const { code } = await project.shell({ env: { ...env, TEXT: text, STATE: at(file) } }, COMMANDS[file])
+    expect([code, read(file)]).toEqual([0, text])
+    const copies = project.readCopies().map((copy) => copy.text)
+    if (/^(?:user|original)/.test(before)) expect(copies).toContain(before)
+  }
+
+  try {
+    for (const [number, { who, does, file }] of steps.entries()) {
+      const text = `${who} ${number}`
+      if (who === 'user') {
+        project.write(file, text)
+        writtenByUser.add(file)
+        continue
+      }
+      if (!running.has(who)) watch(() => running.set(who, { protection: project.protect('make') }))
+      const run = running.get(who)
+      if (does === 'write') {
+        writtenByRuns.add(file)
+        if (file === TOKEN_FILE) project.logIn(run.protection, text)
+        else await apply(run.protection, file, text)
+      }
+      if (does === 'next-trial') watch(() => (run.reset ??= run.protection.endSetup())())
+      if (does === 'end') {
+        watch(run.protection.end)
+        running.delete(who)
+      }
+    }
+  } finally {
+    for (const { protection } of running.values()) watch(protection.end)
+  }
+
+  for (const text of replacedTexts) {
+    const namedCopies = project.readCopies().filter(({ run }) => said.some((message) => message.includes(run)))
+    expect(namedCopies.map((copy) => copy.text)).toContain(text)
+  }
+  for (const file of FILES) if (!writtenByUser.has(file)) expect(read(file)).toBe(initial[file] ?? null)
+}
+
+export function testInterleavings(numRuns: number, timeout?: number): void {
+  const anySteps = fc.array(anyStep, { maxLength: 16, size: 'max' })
+  test.skipIf(lacksOnWindows('shell syntax'))(
+    'a file that only the user wrote is untouched, one that only runs wrote is restored, and all replaced content has a named copy',
+    () => fc.assert(fc.asyncProperty(fc.subarray(FILES), anySteps, checkInterleaving), { numRuns }),
+    timeout,
+  )
+}
