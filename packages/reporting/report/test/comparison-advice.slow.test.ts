@@ -34,12 +34,14 @@ const handOver = (write, read, rest) =>
   )
 const OLD_WRITE = { ...WRITE, token: 'root' }
 
-test('index headers in each client do not help a hand-over, and a Proxy or the active node does', async () => {
-  const only = 'none,new-token-forwarding,fast-read-your-writes,agent-retry,sticky,proxy-retry,active-only'
+test("index headers in each client do not help a hand-over, and the writer's index, a Proxy or the active node does", async () => {
+  const only =
+    'none,new-token-forwarding,fast-read-your-writes,agent-retry,sticky,proxy-retry,writers-index,active-only'
   const { json, text } = await advise('hand-over', { only })
   expect(json.rows.flatMap((row) => (row.verdict === 'safe' ? row.mitigation : [])).sort()).toEqual([
     'active-only',
     'proxy-retry',
+    'writers-index',
   ])
   for (const row of json.rows.filter(({ verdict }) => verdict !== 'safe')) {
     expect(row).toMatchObject({ old_value: 0, failed: 0, wrong_share: row.missed_hand_over_share })
@@ -49,7 +51,10 @@ test('index headers in each client do not help a hand-over, and a Proxy or the a
     ])
   }
   expect(text).toMatch(/client wrong today with active-only reader \d+% none of 50 writer none of 50/)
-  expect(text).not.toContain('does not help')
+  // The table shows that a client's own index leaves writes missed, and the advice names an index that is shared.
+  for (const name of ['fast-read-your-writes', 'agent-retry'])
+    expect(text).toMatch(new RegExp(`${name} none of \\d+ none of \\d+ \\d+(?: ±\\d+)?%`))
+  expect(text).toContain('To keep reads on the standbys: proxy-retry')
 })
 
 test.each([

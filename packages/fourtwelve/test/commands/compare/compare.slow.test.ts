@@ -78,9 +78,9 @@ describe('compare', () => {
     '--flow hand-over --platform kubernetes',
     '--dialect openbao',
     '--client hvac,go --can-change jobs',
-  ])('fits %s into 32 lines besides the code, and recommends on the last screen', async (flags) => {
+  ])('fits %s into 30 lines besides the code, and recommends on the last screen', async (flags) => {
     const { out } = await compare(...flags.split(' '), '--runs', '1', '--set', 'duration=2s')
-    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(32)
+    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
     expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
   })
 
@@ -99,12 +99,12 @@ describe('compare', () => {
     expect((await compare(...argv, '20/s')).out).not.toContain('p95 omits')
   })
 
-  it('fits an imported audit log into 32 lines besides the code', async () => {
+  it('fits an imported audit log into 30 lines besides the code', async () => {
     const log = gunzipSync(readFileSync(new URL('../../../../../test/releases/de84f95/audit.log.gz', import.meta.url)))
     const imported = await command(['import', 'audit.log'], { files: { 'audit.log': String(log) } })
     const argv = 'compare mine.yaml --jobs 1 --lag 1.5s --runs 1 --set duration=2s'.split(' ')
     const { out } = await command(argv, { files: { 'mine.yaml': imported.out }, env: { COLUMNS: '80' } })
-    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(32)
+    expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
     expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
   })
 

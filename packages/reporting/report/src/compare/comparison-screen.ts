@@ -56,7 +56,7 @@ export interface ComparisonView {
  * The target height of the output in lines, not counting the code to paste. Optional table rows and hints are added
  * only if they fit.
  */
-const LINES_MAX = 32
+const LINES_MAX = 30
 /** A terminal of 24 lines shows this many above its prompt. */
 const SCREEN_LINES = 23
 const HOW_TO_HINT = 'how to apply the recommendation is shown above the table'
