@@ -137,6 +137,7 @@ test('a key keeps its ring in an update, and is deleted once no role uses it', (
   succeed(node, `${OIDC}/role/app`, { ttl: 3600 })
   const key = { algorithm: 'EdDSA', allowed_client_ids: ['shop'], rotation_period: 360, verification_ttl: 3600 }
   expect(succeed(node, `GET ${OIDC}/key/app`)).toEqual(key)
+  expect(succeed(node, `GET ${OIDC}/role/app`)).toEqual({ client_id: 'shop', key: 'app', template: '', ttl: 3600 })
   expect([countKeys(), introspect(token)['active']]).toEqual([2, true])
   for (const path of ['role/app', 'key/app']) succeed(node, `DELETE ${OIDC}/${path}`)
   expect(send(node, `GET ${OIDC}/key/app`).status).toBe(404)

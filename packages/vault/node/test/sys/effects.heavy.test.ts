@@ -207,3 +207,7 @@ test('a rate limit spares the exempt paths, and forgets the oldest of too many c
   ask('sys/init', '10.2.0.0')
   expect(ask('sys/leader')).toBe(200)
 })
+
+test.each(['auth/token/tidy', 'sys/leases/tidy'])('%s says that it has started', (path) => {
+  expect(send(oneNode(), path)).toMatchObject({ status: 202, body: { warnings: [expect.stringMatching(/^Tidy /)] } })
+})

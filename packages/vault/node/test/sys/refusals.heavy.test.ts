@@ -89,6 +89,7 @@ describe('policies, leases, quotas and audit devices', () => {
   testRefusals(node, [
     ['sys/policies/acl/new', {}, 400, "'policy' parameter not supplied or empty"],
     ['sys/policies/acl/root', { policy: '# none' }, 400, 'cannot update "root" policy'],
+    ['sys/policies/acl/new', { policy: 'path "a" { max_wrapping_ttl = "x" }' }, 400, `failed to parse policy: error parsing max_wrapping_ttl: time: invalid duration "x"`],
     ['DELETE sys/policies/acl/root', {}, 400, 'cannot delete "root" policy'],
     ['DELETE sys/policy/default', {}, 400, 'cannot delete default policy'],
 
