@@ -132,6 +132,16 @@ describe.each(names)('package %s', (name) => {
     expect(wrong).toEqual([])
   })
 
+  test('exports no two things under one name', () => {
+    const declaration = /^export (?:abstract |async )?(?:function\*?|const|let|class|interface|type) (\w+)/gm
+    // The names in legacy-exports.ts are public, and stand for the forms that today's functions had in release 0.1.0.
+    const exported = own
+      .filter(({ path }) => basename(path) !== 'legacy-exports.ts')
+      .flatMap(({ text }) => [...new Set(Array.from(text.matchAll(declaration), ([, word]) => word))])
+      .toSorted()
+    expect(exported.filter((word, at) => word === exported[at + 1])).toEqual([])
+  })
+
   test('has no import cycle between its files; imports of types and `import()` count', () => {
     expect(importCycle(own)).toEqual([])
   })

@@ -1,6 +1,6 @@
 /** One live node with many tokens: its memory, its restart, and whether it stalls when many of them end at once. */
 
-import { ask, forMs, forRequests, runRound, type Server } from '@fourtwelve/benchmark/measuring/load'
+import { sendOne, forMs, forRequests, runRound, type Server } from '@fourtwelve/benchmark/measuring/load'
 import { countTokens, create, LOOKUP, withNewToken } from '@fourtwelve/benchmark/measuring/requests'
 import { figuresOf, rounded, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
@@ -94,7 +94,7 @@ async function timeRestart({ version, cluster: { data }, stored, parent }: Fille
   const began = performance.now()
   const cluster = await startNode(version, data)
   await expectTokens(cluster.active, stored)
-  await ask({ ...cluster.active, token: parent.token }, LOOKUP)
+  await sendOne({ ...cluster.active, token: parent.token }, LOOKUP)
   const ms = performance.now() - began
   await cluster.stop()
   return ms
@@ -109,7 +109,7 @@ async function measureStalls({ version, cluster: { data }, stored, ending, paren
   const { active } = cluster
   await runRound(active, LOOKUP, forMs(WARM_UP_MS), 1)
   const revoke = { path: 'auth/token/revoke', body: { token: parent.token } }
-  const revokeMs = await slowestDuring(active, ask(active, revoke))
+  const revokeMs = await slowestDuring(active, sendOne(active, revoke))
   await expectTokens(active, stored - ending - 1)
   const expireMs = await slowestDuring(active, expireDownTo(cluster, stored - 2 * ending - 1))
   await cluster.stop()

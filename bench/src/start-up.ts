@@ -1,6 +1,6 @@
 /** The size of the installed package, and how long somebody waits for its commands, without a cache and with one. */
 
-import { ask } from '@fourtwelve/benchmark/measuring/load'
+import { sendOne } from '@fourtwelve/benchmark/measuring/load'
 import { LOOKUP } from '@fourtwelve/benchmark/measuring/requests'
 import { figuresOf, type Row, type Section, type Target } from '@fourtwelve/benchmark/measuring/row'
 import { hasVault, NO_VAULT, startDevVault } from '@fourtwelve/benchmark/servers/dev-vault'
@@ -28,7 +28,7 @@ async function timeServe({ bin, env }: Version, standbys: number): Promise<numbe
   const flags = `--standbys ${standbys} --port 0 --root-token root --json`.split(' ')
   const child = startProcess(process.execPath, [bin, 'serve', ...flags], 'inherit', env)
   const { addresses } = JSON.parse(await firstLine(child)) as { addresses: Record<string, string> }
-  await Promise.all(Object.values(addresses).map((address) => ask({ pid: null, address, token: 'root' }, LOOKUP)))
+  await Promise.all(Object.values(addresses).map((address) => sendOne({ pid: null, address, token: 'root' }, LOOKUP)))
   const ms = performance.now() - began
   await stopProcess(child)
   return ms

@@ -128,5 +128,5 @@ function placeOf(scenario: Scenario): Place {
 }
 
 /** Converts coordinates to the values of `--lag`, `--standbys` and `--rate`. */
-export const flagsOf = (at: Coordinates): Readonly<Partial<Record<AxisName, string>>> =>
+export const convertToFlags = (at: Coordinates): Readonly<Partial<Record<AxisName, string>>> =>
   Object.fromEntries(Object.entries(at).map(([name, value]) => [name, AXES[name as AxisName].format(value)]))

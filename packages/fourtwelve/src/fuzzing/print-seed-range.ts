@@ -8,14 +8,14 @@ import { writeFinding } from './finding-file.ts'
 import type { SeedRangeJson } from './seed-range-json.ts'
 import { describeFinding, seedRangeText } from './text.ts'
 
-export interface PrintOptions {
+export interface SeedRangePrintOptions {
   /** Directory for the scenario of a violation. */
   readonly out: string
   readonly json?: true
   readonly junit?: string
 }
 
-export function printSeedRange(range: SeedRangeJson, { json, junit, out }: PrintOptions, io: Io): ExitCode {
+export function printSeedRange(range: SeedRangeJson, { json, junit, out }: SeedRangePrintOptions, io: Io): ExitCode {
   const { finding, mutant } = range
   const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }
   writeFuzzJunit(junit, 'random scenarios', written === null ? null : describeFinding(written), io)

@@ -3,7 +3,7 @@
 import type { FuzzTask } from '@fourtwelve/fuzzer'
 
 /** Returns the flags as text to append to a command, with a space before each flag. */
-export const flagsOf = ({
+export const formatTaskFlags = ({
   mutant,
   failover,
   dialect,

@@ -10,7 +10,7 @@ import {
   type Shrunk,
 } from '@fourtwelve/fuzzer'
 import { runSeed, shrinkOrReplace, startBudget } from './shrink-finding.ts'
-import { flagsOf } from './task-flags.ts'
+import { formatTaskFlags } from './task-flags.ts'
 import type { FuzzMessage } from './threads.ts'
 
 export function fuzzSeeds(task: FuzzTask, post: (message: FuzzMessage) => void): void {
@@ -47,7 +47,7 @@ function toFinding(
   task: FuzzTask,
 ): FuzzFinding {
   const file = { ...draftRun.file, question: `Does this violate ${invariant}?` }
-  const command = `npx fourtwelve fuzz --seed ${seed}${flagsOf(task)}`
+  const command = `npx fourtwelve fuzz --seed ${seed}${formatTaskFlags(task)}`
   return {
     kind: 'found',
     seed,

@@ -30,7 +30,7 @@ import { describe, expect, it } from 'vitest'
 import { commandFrom, controlsOf, endOf, OTHER_FAULTS, otherFaultsOf } from '../dist/console/controls.js'
 import { roleOf } from '../dist/console/node-role.js'
 import { createFeed } from '../dist/console/feed.js'
-import { figuresOf, tellState, type Sentence } from '../dist/console/figures.js'
+import { measureNodes, tellState, type StateSentence } from '../dist/console/figures.js'
 import { lagText, medianOf, withMedian } from '../dist/console/lag-handle.js'
 
 const [N0, N1, N2] = [nodeId(0), nodeId(1), nodeId(2)]
@@ -106,20 +106,20 @@ describe('the events of a live cluster', () => {
   it('start in the middle of its history: the status says what was before', () => {
     const feed = createFeed(STATUS)
     feed.add([RUN, entry(60_000, 19), apply(60_010, N1, 18, 19), entry(61_000, 20), apply(61_010, N1, 19, 20)], STATUS)
-    const figures = figuresOf(feed.recording(), STATUS, 62_000)
+    const figures = measureNodes(feed.recording(), STATUS, 62_000)
     expect(figures.map(({ has, behind, isLate }) => [has, behind, isLate])).toEqual([
       [20, null, false],
       [20, 0, false],
       [5, 15, true],
     ])
     // Before it had applied the first entry.
-    expect(figuresOf(feed.recording(), STATUS, 60_005)[1]?.behind).toBe(1)
+    expect(measureNodes(feed.recording(), STATUS, 60_005)[1]?.behind).toBe(1)
   })
 
   it('may have no entry yet', () => {
     const feed = createFeed(STATUS)
     feed.add([RUN], STATUS)
-    expect(figuresOf(feed.recording(), STATUS, 62_000).map(({ has }) => has)).toEqual([20, 20, 5])
+    expect(measureNodes(feed.recording(), STATUS, 62_000).map(({ has }) => has)).toEqual([20, 20, 5])
   })
 
   it('are those of each cluster by itself', () => {
@@ -132,7 +132,7 @@ describe('the events of a live cluster', () => {
     feed.add([{ ...RUN, nodes: [e0, w0] }, entry(61_000, 21, e0), entry(61_010, 8, w0)], status)
     const has = (cluster: ClusterName | undefined): unknown => {
       const own = { ...status, nodes: status.nodes.filter(({ node: id }) => clusterOf(id) === cluster) }
-      return figuresOf(feed.recording(cluster), own, 62_000).map((figures) => [figures.node, figures.has])
+      return measureNodes(feed.recording(cluster), own, 62_000).map((figures) => [figures.node, figures.has])
     }
     expect([has(east), has(west)]).toEqual([[['east/n0', 21]], [['west/n0', 8]]])
   })
@@ -146,7 +146,7 @@ describe('the events of a live cluster', () => {
       epoch: epoch(1),
     }
     feed.add([RUN, entry(61_000, 20), renumber, entry(61_500, 1), apply(61_500, N0, 0, 1)], STATUS)
-    expect(figuresOf(feed.recording(), STATUS, 62_000).map(({ has }) => has)).toEqual([1, 0, 0])
+    expect(measureNodes(feed.recording(), STATUS, 62_000).map(({ has }) => has)).toEqual([1, 0, 0])
   })
 })
 
@@ -154,8 +154,8 @@ describe('the sentence about the cluster', () => {
   const tell = (status: ClusterStatus, forwardsTokens = false): string => {
     const feed = createFeed(status)
     feed.add([RUN, entry(60_000, 20)], status)
-    const figures = figuresOf(feed.recording(), status, 62_000)
-    const { subject, strong, rest }: Sentence = tellState({
+    const figures = measureNodes(feed.recording(), status, 62_000)
+    const { subject, strong, rest }: StateSentence = tellState({
       figures,
       nodes: status.nodes,
       hasRequests: true,
@@ -205,7 +205,7 @@ describe('the sentence about the cluster', () => {
     }
     const feed = createFeed(equal)
     feed.add([RUN, entry(60_000, 20), ...exchange(1, N0, 'POST', 20, 20), ...exchange(2, N2, 'GET', 19, 0)], equal)
-    const figures = figuresOf(feed.recording(), equal, 62_000)
+    const figures = measureNodes(feed.recording(), equal, 62_000)
     expect(tellState({ figures, nodes: equal.nodes, hasRequests: true, forwardsTokens: false })).toMatchObject({
       subject: 'n2 ',
       strong: 'has just answered with stale values',

@@ -9,17 +9,17 @@ import { openSavedPart } from '../../shards/saved-part.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
-import { printSeedRange, type PrintOptions } from '../../fuzzing/print-seed-range.ts'
+import { printSeedRange, type SeedRangePrintOptions } from '../../fuzzing/print-seed-range.ts'
 import { runInOrder } from './run-in-order.ts'
 import { addSeed, lowestViolatingSeed, SEED_RANGE_FORMAT, type SeedRangeJson } from '../../fuzzing/seed-range-json.ts'
 import { generateDraft, type Failover } from '../../fuzzing/shrink-finding.ts'
-import { flagsOf } from '../../fuzzing/task-flags.ts'
+import { formatTaskFlags } from '../../fuzzing/task-flags.ts'
 import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
 
 /** A range of seeds that includes both of its ends. */
 export type Seeds = SeedRangeJson['seeds']
 
-interface SeedRangeOptions extends PrintOptions {
+interface SeedRangeOptions extends SeedRangePrintOptions {
   readonly seeds: Seeds
   readonly jobs: number
   readonly shard: Shard | null
@@ -44,7 +44,7 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
   const start: SeedRangeJson = {
     kind: 'fuzz',
     version: 1,
-    command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${flagsOf(options)}`,
+    command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${formatTaskFlags(options)}`,
     digest: digestOf(generateDraft(seeds.from, null, options), options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE),
     shard,
     finished: false,

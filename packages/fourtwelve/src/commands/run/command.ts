@@ -16,7 +16,7 @@ import { formatFilesVerdict } from './files-verdict.ts'
 import { worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import type { Io, TextSink } from '../../terminal/io.ts'
-import { runFile, type FileResult } from './run-file.ts'
+import { runFile, type RunFileResult } from './run-file.ts'
 import {
   checkRunOptions,
   readAddresses,
@@ -115,7 +115,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   if (options.report !== undefined && files.length > 1)
     throw new UserError('--report is for one scenario: run the others separately')
   const page = openReport(options.report, io)
-  const results: FileResult[] = []
+  const results: RunFileResult[] = []
   const isList = (files.length > 1 || options.steps === true) && options.verbose !== true
   const label = labelsOf(files)
   for (const [at, file] of files.entries()) {

@@ -41,7 +41,7 @@ import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
 import type { FileEnding } from './files-verdict.ts'
 import { expectedFile } from './expected-file.ts'
 
-export interface FileResult extends FileEnding {
+export interface RunFileResult extends FileEnding {
   readonly suite: JunitSuite
 }
 
@@ -56,7 +56,7 @@ export interface RunDeps {
   readonly label: string | null
 }
 
-export async function runFile(file: string, deps: RunDeps): Promise<FileResult> {
+export async function runFile(file: string, deps: RunDeps): Promise<RunFileResult> {
   const { io, options } = deps
   const loaded = loadRun(file, options, io.readText, (warning) => io.stderr.write(`${warning}\n`))
   if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
@@ -107,7 +107,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<FileResult> 
   }
 }
 
-function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): FileResult {
+function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): RunFileResult {
   stderr.write(`${why}\n`)
   return { code, suite: { kind: 'not-run', file, why } }
 }

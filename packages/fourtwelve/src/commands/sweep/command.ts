@@ -41,7 +41,7 @@ import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
 import { printSweep } from '../../curves/print-sweep.ts'
 import { isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
-import { flagsOf, isList, sweep, type CoordinatesOf, type Curve } from '../../curves/sweep.ts'
+import { convertToFlags, isList, sweep, type CoordinatesOf, type Curve } from '../../curves/sweep.ts'
 
 const EXAMPLES = `
 Examples:
@@ -119,7 +119,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     if (options[name] !== undefined)
       throw new UserError(`--${name} and --over ${name}=... exclude each other: remove one`)
   const load = (at: Coordinates, warn?: (warning: string) => void) =>
-    loadWorkload(file, { ...options, ...flagsOf(at) }, io.readText, warn)
+    loadWorkload(file, { ...options, ...convertToFlags(at) }, io.readText, warn)
   const scenarioAt = (at: Coordinates) => load(at).scenario
   const others = combinations(
     over.flatMap(({ name, values }) => (name !== axis.name && isList(values) ? [{ name, values }] : [])),
@@ -154,7 +154,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
       '--seed',
       String(scenario.seed),
     ]),
-    digest: digestWorkload(workload, written, { ...options, ...flagsOf(origin) }, io.readText),
+    digest: digestWorkload(workload, written, { ...options, ...convertToFlags(origin) }, io.readText),
     shard,
     finished: false,
     release: VERSION,
@@ -205,7 +205,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   }
   const result = sweepJson({ ...head, finished: true }, points)
   const commandAt = (at: Coordinates, mitigation: string): string => {
-    const flags = { ...options, ...flagsOf(at), only: applicable.filter(({ name }) => name === mitigation) }
+    const flags = { ...options, ...convertToFlags(at), only: applicable.filter(({ name }) => name === mitigation) }
     return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
   }
   const runs = sweepRuns(result.points, {

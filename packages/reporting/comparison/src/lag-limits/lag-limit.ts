@@ -14,7 +14,7 @@ import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { countHarm, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
+import { countHarmedJobs, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
 import { listLearnedIndexes } from './learned-index.ts'
 import { createOneJobCheck } from './one-job.ts'
@@ -164,8 +164,8 @@ async function findRefuted(
 
 async function passesTest(test: LimitTest, lag: Micros, { run, allowsStale }: LimitSearch): Promise<boolean> {
   const ignoresStale = allowsStale === true || test.countsOnlyFailures === true
-  const harm = countHarm(await run(test.plan(lag)), ignoresStale)
-  return harm === 0 || harm <= countHarm(await run(test.control(lag)), ignoresStale)
+  const harm = countHarmedJobs(await run(test.plan(lag)), ignoresStale)
+  return harm === 0 || harm <= countHarmedJobs(await run(test.control(lag)), ignoresStale)
 }
 
 const chooseLag = (limit: LagLimit): Micros => (limit === 'any' ? STUCK : micros(limit * JUST_BELOW))

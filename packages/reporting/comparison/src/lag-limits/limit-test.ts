@@ -38,7 +38,7 @@ export interface LimitSearch {
   readonly allowsStale?: boolean
 }
 
-export const countHarm = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
+export const countHarmedJobs = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
   failed + (allowsStale ? 0 : missedWrites)
 
 export const withConstantLag = (scenario: Scenario, lag: Micros): Scenario => ({

@@ -5,7 +5,7 @@
 
 import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { countHarm, type LimitSearch } from './limit-test.ts'
+import { countHarmedJobs, type LimitSearch } from './limit-test.ts'
 import type { Variant } from './pauses.ts'
 import { removeLag } from '../measuring/dry-run.ts'
 import type { JobTotals } from '../measuring/results.ts'
@@ -45,7 +45,7 @@ export function createOneJobCheck(
       // The first scenario has the jobs that do not collide.
       if (nth > 0 && outcome === 'works' && mayOverlap([...colliding]) && (await isDelayed(totals, nth)))
         outcome = 'hidden'
-      if (countHarm(totals, allowsStale) === 0) continue
+      if (countHarmedJobs(totals, allowsStale) === 0) continue
       if (totals.failed === 0) return 'harmed'
       const control = await runControl(planned, nth)
       const failing = clients.filter((client) => !colliding.has(client) && hasFailedCopy(control, client))
@@ -54,7 +54,7 @@ export function createOneJobCheck(
         controls.clear()
         return check(lag)
       }
-      if (countHarm(totals, allowsStale) > countHarm(control, allowsStale)) return 'harmed'
+      if (countHarmedJobs(totals, allowsStale) > countHarmedJobs(control, allowsStale)) return 'harmed'
       if (totals.onActive < totals.operations) outcome = 'hidden'
     }
     return outcome

@@ -6,7 +6,7 @@ import type { JSX } from 'preact'
 import { Bar } from '../frame/bar.tsx'
 import { useWidth } from '../frame/use-width.ts'
 import { FaultForm, LastingFaults } from './fault-form.tsx'
-import { figuresOf, lastRequests, tellState, type NodeFigures, type Sentence } from './figures.ts'
+import { measureNodes, lastRequests, tellState, type NodeFigures, type StateSentence } from './figures.ts'
 import { LiveTimeline } from './live-timeline.tsx'
 import { NodeTable, type NodeTableProps } from './node-table.tsx'
 import { GRID_REQUESTS, RequestGrid, RequestList } from './requests.tsx'
@@ -19,7 +19,7 @@ export function ConsoleView({ state }: { readonly state: Console }): JSX.Element
   const { recording, now, forwardsTokens } = state.frame.value
   const { keepsHistory } = state.data
   const status = state.status.value
-  const figures = figuresOf(recording, status, now)
+  const figures = measureNodes(recording, status, now)
   const requests = lastRequests(recording, now, GRID_REQUESTS)
   const sentence = tellState({
     figures,
@@ -191,7 +191,7 @@ const describe = (figures: readonly NodeFigures[]): string =>
     .join(', ')
 
 /** Announces the state to screen readers without its number, as in `n2 is behind`, so that the text rarely changes. */
-const Announcement = ({ sentence: { subject, strong } }: { readonly sentence: Sentence }): JSX.Element => (
+const Announcement = ({ sentence: { subject, strong } }: { readonly sentence: StateSentence }): JSX.Element => (
   <p class="hidden" aria-live="polite">
     {subject}
     {strong.replace(/^[\d.]+ \w+ /, '')}

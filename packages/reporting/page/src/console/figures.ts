@@ -38,7 +38,7 @@ const LAG_MS = 100
 const LATE_MS = 250
 const LATE_FACTOR = 3
 
-export function figuresOf(recording: Recording, status: ClusterStatus, now: number): readonly NodeFigures[] {
+export function measureNodes(recording: Recording, status: ClusterStatus, now: number): readonly NodeFigures[] {
   const { nodes } = status
   const active = activeNode(nodes)
   const written = lastWritten(recording, now)
@@ -64,7 +64,7 @@ export function figuresOf(recording: Recording, status: ClusterStatus, now: numb
   })
 }
 
-export interface Sentence {
+export interface StateSentence {
   /** The start of the sentence, such as `n2 is `. It may be empty. */
   readonly subject: string
   /** The part of the sentence that is printed in bold. */
@@ -73,7 +73,7 @@ export interface Sentence {
   readonly isProblem: boolean
 }
 
-export interface Facts {
+export interface ClusterFacts {
   readonly figures: readonly NodeFigures[]
   readonly nodes: readonly NodeStatusJson[]
   readonly hasRequests: boolean
@@ -84,7 +84,7 @@ export interface Facts {
 }
 
 /** Describes the cluster's most serious problem. A missing active node comes first, because no write succeeds then. */
-export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: Facts): Sentence {
+export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: ClusterFacts): StateSentence {
   const does = (verb: 'refuse' | 'refuses'): string => {
     if (dialect !== 'openbao') return ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`
     return nodes.some(({ role }) => role === 'performance-standby') ? ' and may return stale values.' : '.'

@@ -7,7 +7,7 @@ import type { LagControl } from '../lag/lag-control.ts'
 import { formatSeconds, parseSeconds } from '../playground/url-state.ts'
 import type { ComparisonState, RunChoice } from './comparison-store.ts'
 import { sourceOf, type OpenedRun } from './opened-run.ts'
-import { selectJob, type RunState } from './run-store.ts'
+import { selectRunJob, type RunState } from './run-store.ts'
 
 interface Part {
   readonly name: string
@@ -112,13 +112,13 @@ function runParts(state: RunState): readonly Part[] {
     {
       name: 'job',
       read: () => (job.value === start.job ? null : String(job.value)),
-      open: (text) => selectJob(state, text === null ? start.job : Number(text)),
+      open: (text) => selectRunJob(state, text === null ? start.job : Number(text)),
     },
     {
       name: 'at',
       // The time is rounded up, so that the cursor does not end up before the step that it is on.
       read: () => (cursor.value === start.at ? null : formatSeconds(Math.ceil(cursor.value))),
-      // Without `at`, another job keeps the cursor at its first problem, where `selectJob` has put it.
+      // Without `at`, another job keeps the cursor at its first problem, where `selectRunJob` has put it.
       open: (text) => {
         cursor.value = parseSeconds(text) ?? (job.value === start.job ? start.at : cursor.value)
       },

@@ -22,7 +22,7 @@ import { lastingFaults } from './lasting-faults.ts'
 import { Requests } from './requests.tsx'
 import { clientJobs } from './run-data.ts'
 import { Handles, RunSentence } from './run-sentence.tsx'
-import { selectJob, showViolation, type RunState } from './run-store.ts'
+import { selectRunJob, showViolation, type RunState } from './run-store.ts'
 import { WhatIfList } from './what-if.tsx'
 
 const WIDTH = 1360
@@ -129,7 +129,7 @@ function Jobs({ state, jobs }: { readonly state: RunState; readonly jobs: readon
       fates={shown.map((job) => (doubtful.has(job) ? STALE : FATES[job.outcome])).join('')}
       first={from + 1}
       selected={selected + 1}
-      onSelect={(job) => selectJob(state, job - 1 + steps)}
+      onSelect={(job) => selectRunJob(state, job - 1 + steps)}
     >
       <>
         {shown.length < jobs.length
@@ -158,7 +158,8 @@ function Jumps({
   const failed = jobs.flatMap((job, at) => ((isWrong(job) && isKept(recording, job)) || doubtful.has(job) ? [at] : []))
   const [first] = failed
   const next = failed.find((at) => at > state.job.value) ?? first
-  const to = (job: number | undefined): (() => void) | null => (job === undefined ? null : () => selectJob(state, job))
+  const to = (job: number | undefined): (() => void) | null =>
+    job === undefined ? null : () => selectRunJob(state, job)
   return (
     <span class="jumps">
       <Jump text="First problem" onClick={to(first)} />

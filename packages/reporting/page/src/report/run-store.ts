@@ -170,7 +170,7 @@ const changedTime = (handle: Handle | null): number | undefined =>
   handle === null || handle.lag.peek() === handle.initial ? undefined : handle.lag.peek()
 
 /** Selects a job by its index, and moves the cursor to its first problem. */
-export function selectJob({ job, cursor, recording }: RunState, selected: number): void {
+export function selectRunJob({ job, cursor, recording }: RunState, selected: number): void {
   const found = recording.value.jobs[selected]
   if (found === undefined) return
   batch(() => {

@@ -7,7 +7,7 @@ import { sumBy } from '@fourtwelve/protocol'
 import { drawCapacity } from './capacity-chart.ts'
 import { drawFirstRead } from './first-read-chart.ts'
 import type { Forwarding } from './result.ts'
-import { WIDTH, type ChartPart } from './svg.ts'
+import { CHART_WIDTH, type ChartPart } from './svg.ts'
 
 interface Theme {
   readonly background: string
@@ -41,12 +41,12 @@ export function drawChart({ capacity, firstRead }: Forwarding): string | null {
   if (parts.length === 0) return null
   const height = addHeights(parts)
   const svg = [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" height="${height}" viewBox="0 0 ${CHART_WIDTH} ${height}" role="img">`,
     `<title>${parts.map(({ title }) => title).join('. ')}</title>`,
     '<style>text{font:13px system-ui,sans-serif}.value{font-size:11px}.title{font-size:16px}',
     `.title,.heading,.failed{font-weight:600}${writeColors(LIGHT, parts)}`,
     `@media (prefers-color-scheme:dark){${writeColors(DARK, parts)}}</style>`,
-    `<rect width="${WIDTH}" height="${height}" rx="6" class="page"/>`,
+    `<rect width="${CHART_WIDTH}" height="${height}" rx="6" class="page"/>`,
     ...parts.flatMap(({ shapes }, at) => [
       `<g transform="translate(0 ${addHeights(parts.slice(0, at))})">`,
       ...shapes,

@@ -7,7 +7,7 @@ import { startClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { hasVault } from '../servers/dev-vault.ts'
 import { Latencies } from '../measuring/latencies.ts'
-import { ask, forMs, runRound, type Server } from '../measuring/load.ts'
+import { sendOne, forMs, runRound, type Server } from '../measuring/load.ts'
 import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../servers/real-cluster.ts'
 import { LOOKUP, SERVICE, withNewToken } from '../measuring/requests.ts'
 import { median } from '../measuring/result.ts'
@@ -37,7 +37,7 @@ interface Contestant extends Pick<RequestRow, 'server' | 'way'> {
  */
 async function enter(server: string, way: RequestRow['way'], active: Server, to: Server): Promise<Contestant> {
   const node = { ...to, token: (await withNewToken(active, SERVICE)).token }
-  await until(() => ask(node, LOOKUP))
+  await until(() => sendOne(node, LOOKUP))
   return { server, way, node, active }
 }
 

@@ -1,6 +1,6 @@
 /** Provides the shapes and sizes that the parts of the chart share. All sizes are in pixels. */
 
-export const WIDTH = 820
+export const CHART_WIDTH = 820
 export const MARGIN = 16
 /** The vertical distance from one bar to the next. */
 export const STEP = 12
@@ -24,4 +24,4 @@ export const drawLabeledBar = (x: number, y: number, width: number, kind: string
   drawBar(x, y, width, kind) + drawText(x + width + 5, y + STEP - 3, 'value', label)
 
 export const drawGroup = (y: number, height: number, name: string): string =>
-  `<line x1="${MARGIN}" x2="${WIDTH - MARGIN}" y1="${y}" y2="${y}"/>${drawText(MARGIN, y + height / 2 + 4, 'label', name)}`
+  `<line x1="${MARGIN}" x2="${CHART_WIDTH - MARGIN}" y1="${y}" y2="${y}"/>${drawText(MARGIN, y + height / 2 + 4, 'label', name)}`

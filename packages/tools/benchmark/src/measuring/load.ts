@@ -89,7 +89,7 @@ export async function runRound(
 }
 
 /** Sends one request, and returns the body of its response. */
-export async function ask(server: Server, request: Request): Promise<string> {
+export async function sendOne(server: Server, request: Request): Promise<string> {
   let body = ''
   await sendWhile(forRequests(1), server, request, (_, text) => (body = text.slice(text.indexOf('\r\n\r\n') + 4)))
   return body

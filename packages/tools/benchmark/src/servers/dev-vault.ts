@@ -1,7 +1,7 @@
 /** `vault server -dev`, which keeps its data in memory: what people start today when a test needs a Vault. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ask, type Server } from '../measuring/load.ts'
+import { sendOne, type Server } from '../measuring/load.ts'
 import { cleanEnv, startProcess, stopProcess } from './processes.ts'
 import { freePort, hasOpenBao, VAULT, versionOf } from './real-cluster.ts'
 import { LOOKUP } from '../measuring/requests.ts'
@@ -33,7 +33,7 @@ export async function startDevVault(): Promise<DevVault> {
   const server = { pid: child.pid ?? null, address: `http://${host}`, token: 'root' }
   for (;;) {
     try {
-      await ask(server, LOOKUP)
+      await sendOne(server, LOOKUP)
       return { ...server, startMs: performance.now() - began, stop: () => stopProcess(child, 'SIGKILL') }
     } catch (error) {
       if (performance.now() - began > START_MS_MAX) throw error

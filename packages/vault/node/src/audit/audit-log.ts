@@ -15,7 +15,7 @@ import type { AuditDevice } from '../records/audit-device.ts'
 import { settingsOf } from '../records/settings.ts'
 import type { PresentedToken } from '../records/token-entry.ts'
 import type { Turn } from '../state/turn.ts'
-import { describeRequest, describeResponse, withoutEmpty } from './entry.ts'
+import { describeRequest, describeResponse, omitZeroValues } from './entry.ts'
 
 /**
  * Holds the error for a rejected request. For an allowed request, it says whether the operation is `create` or
@@ -52,7 +52,7 @@ export function auditResponse(turn: Turn, request: ResolvedRequest, reply: Vault
   if (request.audit === undefined) return
   const errors = (reply.body?.['errors'] ?? []) as readonly string[]
   for (const device of settingsOf(turn.node).auditDevices) {
-    const entry = withoutEmpty({
+    const entry = omitZeroValues({
       type: 'response',
       ...describeRequest(turn, request, device),
       ...describeResponse(turn, request, reply, device),

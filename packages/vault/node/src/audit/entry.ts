@@ -36,10 +36,10 @@ export function describeRequest(turn: Turn, request: ResolvedRequest, device: Au
       ? { token_type: 'default' }
       : { client_token: secret(http.token ?? ''), accessor: clientAccessor, ...describeToken(token) }
   const isFromStandby = origin.kind === 'standby' && isEnterprise(turn.node.config)
-  return withoutEmpty({
-    auth: token === undefined && !isAllowed ? null : withoutEmpty({ ...own, policy_results: { allowed: isAllowed } }),
+  return omitZeroValues({
+    auth: token === undefined && !isAllowed ? null : omitZeroValues({ ...own, policy_results: { allowed: isAllowed } }),
     forwarded_from: isFromStandby ? findHost(addressOf(turn.node, origin.node).api) : '',
-    request: withoutEmpty({
+    request: omitZeroValues({
       id: audit?.id ?? '',
       client_id: token?.entityId ?? '',
       operation: operation === 'write' ? (audit?.isCreating === true ? 'create' : 'update') : operation,
@@ -87,7 +87,7 @@ function describeHeaders(audited: AuditedHeaders, http: VaultRequest, hash: Hash
     const values = (known.get(name) ?? []).filter((value) => value !== '')
     return [name, hmac ? values.map(hash) : values]
   })
-  return withoutEmpty(Object.fromEntries(logged))
+  return omitZeroValues(Object.fromEntries(logged))
 }
 
 const describeToken = (token: TokenEntry): JsonObject => ({
@@ -117,17 +117,17 @@ export function describeResponse(
   const plainKeys = plainKeysOf(route?.mount, 'response')
   const [error] = (body?.['errors'] ?? []) as readonly string[]
   const granted = hashFields(part('auth'), { client_token: secret, accessor })
-  const auth = withoutEmpty({
+  const auth = omitZeroValues({
     ...Object.fromEntries(GRANT_KEYS.map((key) => [key, granted[key] ?? null])),
     display_name: audit?.displayName ?? '',
     token_ttl: granted['lease_duration'] ?? 0,
   })
-  const content = withoutEmpty({
+  const content = omitZeroValues({
     auth,
-    secret: withoutEmpty({ lease_id: body?.['lease_id'] ?? '' }),
+    secret: omitZeroValues({ lease_id: body?.['lease_id'] ?? '' }),
     data: hashData(error === undefined ? part('data') : { error }, { hash: data, plainKeys, hashesNumbers: false }),
     warnings: body?.['warnings'] ?? null,
-    wrap_info: withoutEmpty(hashFields(part('wrap_info'), { token: secret, accessor, wrapped_accessor: accessor })),
+    wrap_info: omitZeroValues(hashFields(part('wrap_info'), { token: secret, accessor, wrapped_accessor: accessor })),
   })
   if (isEmpty(content)) return {}
   const response = { ...describeMount(turn, route?.mount, 'mount_running_plugin_version'), ...content }
@@ -161,7 +161,7 @@ function plainKeysOf(mount: Mount | undefined, side: 'request' | 'response'): re
   return Array.isArray(keys) ? (keys as readonly string[]) : []
 }
 
-export const withoutEmpty = (fields: JsonObject): JsonObject =>
+export const omitZeroValues = (fields: JsonObject): JsonObject =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)))
 
 const isEmpty = (value: JsonValue): boolean =>

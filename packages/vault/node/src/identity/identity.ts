@@ -6,7 +6,7 @@ import { ALIASES_PATHS } from './aliases.ts'
 import { ENTITIES_PATHS } from './entities.ts'
 import { GROUP_ALIASES_PATHS } from './group-aliases.ts'
 import { GROUPS_PATHS } from './groups.ts'
-import { LOOKUP_PATHS } from './lookup.ts'
+import { IDENTITY_LOOKUP_PATHS } from './lookup.ts'
 import { ISSUER_PATHS } from './tokens/issuer.ts'
 import { KEY_PATHS } from './tokens/keys.ts'
 import { ROLE_PATHS } from './tokens/roles.ts'
@@ -17,7 +17,7 @@ const PATHS = compilePaths([
   ...ALIASES_PATHS,
   ...GROUPS_PATHS,
   ...GROUP_ALIASES_PATHS,
-  ...LOOKUP_PATHS,
+  ...IDENTITY_LOOKUP_PATHS,
   ...ISSUER_PATHS,
   ...KEY_PATHS,
   ...ROLE_PATHS,

@@ -55,7 +55,7 @@ function readQuery(context: RequestContext): Query | string {
   return "both 'alias_name' and 'alias_mount_accessor' needs to be set"
 }
 
-export const LOOKUP_PATHS: readonly PathSpec[] = [
+export const IDENTITY_LOOKUP_PATHS: readonly PathSpec[] = [
   lookupPath('lookup/entity', (context, query) => {
     switch (query.by) {
       case 'id':

@@ -8,7 +8,7 @@ import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import { claimsFrom, NOBODY } from './claims-template.ts'
 import { NAMED_KEYS, newRing } from './named-key.ts'
-import { TOKEN_ROLES, type TokenRole } from './token-role.ts'
+import { TOKEN_ROLES, type IdentityTokenRole } from './token-role.ts'
 
 const FIELDS = { key: readString, template: readString, ttl: readSeconds, client_id: readString } as const
 
@@ -19,7 +19,7 @@ export const ROLE_PATHS: readonly PathSpec[] = TOKEN_ROLES.paths({
   write,
 })
 
-const NEW_ROLE: TokenRole = { key: '', template: '', ttl: 24 * 3600, clientId: '' }
+const NEW_ROLE: IdentityTokenRole = { key: '', template: '', ttl: 24 * 3600, clientId: '' }
 const CLIENT_ID_LENGTH = 26
 
 /** Creates or updates a role. Omitted fields keep their values. */

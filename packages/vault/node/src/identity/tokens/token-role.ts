@@ -7,7 +7,7 @@ import type { Mount } from '../../mounts/mount.ts'
 import type { Store } from '../../storage/store.ts'
 import { NAMED_KEYS, verifyingKeys } from './named-key.ts'
 
-export interface TokenRole {
+export interface IdentityTokenRole {
   /** The name of the key that signs the role's tokens. */
   readonly key: string
   /** The template of additional claims. See `claimsFrom`. */
@@ -18,13 +18,13 @@ export interface TokenRole {
   readonly clientId: string
 }
 
-export const TOKEN_ROLES: NamedEntries<TokenRole> = namedEntries(below('oidc/role/'))
+export const TOKEN_ROLES: NamedEntries<IdentityTokenRole> = namedEntries(below('oidc/role/'))
 
 interface Stored {
   readonly store: Store
 }
 
-export const rolesWith = (node: Stored, mount: Mount, key: string): readonly (readonly [string, TokenRole])[] =>
+export const rolesWith = (node: Stored, mount: Mount, key: string): readonly (readonly [string, IdentityTokenRole])[] =>
   TOKEN_ROLES.names(node, mount).flatMap((name) => {
     const role = TOKEN_ROLES.find(node, mount, name)
     return role?.key === key ? [[name, role] as const] : []

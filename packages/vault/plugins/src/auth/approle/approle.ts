@@ -21,7 +21,7 @@ import {
 import { loginPath } from '../login.ts'
 import { renewalTermsOf } from '../roles.ts'
 import { SETTING_PATHS } from './role-settings.ts'
-import { nameOfRoleId, ROLE_PATHS, ROLES, type Role } from './roles.ts'
+import { nameOfRoleId, APPROLE_ROLE_PATHS, APPROLE_ROLES, type Role } from './roles.ts'
 import { outsideError, SECRET_ID_PATHS } from './secret-id-paths.ts'
 import { findAccessor, findSecretId, saltSecretId, useSecretId, type SecretId } from './secret-ids.ts'
 import { TIDY_PATH } from './tidy.ts'
@@ -31,7 +31,7 @@ const LOGIN_FIELDS = { role_id: readString, secret_id: readString } as const
 const PATHS = [
   { ...loginPath(LOGIN_FIELDS, login), aliasField: 'role_id' },
   TIDY_PATH,
-  ...ROLE_PATHS,
+  ...APPROLE_ROLE_PATHS,
   ...SETTING_PATHS,
   ...SECRET_ID_PATHS,
 ]
@@ -49,7 +49,7 @@ function login(context: PluginContext): Outcome {
       : errorOutcome(400, 'missing role_id')
   if (context.isLocked(roleId)) return errorOutcome(403, 'permission denied')
   const name = nameOfRoleId(context, roleId)
-  const role = name === undefined ? undefined : ROLES.named(context, name)
+  const role = name === undefined ? undefined : APPROLE_ROLES.named(context, name)
   if (name === undefined || role === undefined) return INVALID_CREDENTIALS
   if (!role.bindSecretId) return grant(context, name, role, null)
   return secret_id.trim() === ''
@@ -97,5 +97,5 @@ function grant(context: PluginContext, name: string, role: Role, secretId: Secre
 
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {
   const name = token.meta?.['role_name'] ?? ''
-  return renewalTermsOf(ROLES.get(storage, name), goQuote(name), token)
+  return renewalTermsOf(APPROLE_ROLES.get(storage, name), goQuote(name), token)
 }

@@ -26,7 +26,7 @@ import {
   type NamedParameters,
   type OlderName,
 } from '../older-names.ts'
-import { NAME_FIELD, periodError, ROLES, storeRole, type Role } from './roles.ts'
+import { NAME_FIELD, periodError, APPROLE_ROLES, storeRole, type Role } from './roles.ts'
 
 interface Setting {
   readonly path: string
@@ -219,14 +219,14 @@ const isPastMax = ({ token: { ttl, maxTtl } }: Role): boolean => maxTtl > 0 && t
 /** If the role does not exist, a read gets a 404, a write gets `unsupported path`, and a delete succeeds. */
 export const SETTING_PATHS: readonly PathSpec[] = SETTINGS.map(({ path, fields, read, warning, write, reset }) => {
   const readSetting: NamedHandler = (context, name) => {
-    const role = ROLES.named(context, name)
+    const role = APPROLE_ROLES.named(context, name)
     if (role === undefined) return { kind: 'missing' }
     return { kind: 'data', data: read(role), ...(warning === undefined ? {} : { warnings: [warning] }) }
   }
   const writeSetting =
     (change: NonNullable<Setting['write']>): NamedHandler =>
     (context, name) => {
-      const role = ROLES.named(context, name)
+      const role = APPROLE_ROLES.named(context, name)
       if (role === undefined) return wrappedErrorOutcome(404, 'unsupported path')
       const after = change(role, context)
       if ('error' in after) return errorOutcome(400, after.error)
@@ -235,7 +235,7 @@ export const SETTING_PATHS: readonly PathSpec[] = SETTINGS.map(({ path, fields, 
   const resetSetting =
     (change: NonNullable<Setting['reset']>): NamedHandler =>
     (context, name) => {
-      const role = ROLES.named(context, name)
+      const role = APPROLE_ROLES.named(context, name)
       return (role === undefined ? null : storeRole(context, name, role, change(role))) ?? { kind: 'done' }
     }
   return {

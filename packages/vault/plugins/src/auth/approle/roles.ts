@@ -42,7 +42,7 @@ export interface Role extends NamedParameters {
   readonly localSecretIds: boolean
 }
 
-export const ROLES: Entries<Role> = entriesBelow('role/')
+export const APPROLE_ROLES: Entries<Role> = entriesBelow('role/')
 
 /** Stored at `roleIdKey`. */
 interface RoleName {
@@ -67,7 +67,7 @@ const FIELDS = {
   secret_id_ttl: readSeconds,
 } as const
 
-export const ROLE_PATHS: readonly PathSpec[] = rolePaths(ROLES, {
+export const APPROLE_ROLE_PATHS: readonly PathSpec[] = rolePaths(APPROLE_ROLES, {
   path: 'role/:role_name',
   fields: FIELDS,
   olderNames: ['policies', 'period'],
@@ -136,7 +136,7 @@ export function storeRole(context: PluginContext, name: string, before: Role | u
   if (owner !== undefined && owner !== name) return wrappedErrorOutcome(500, 'role_id already in use')
   const isNew = before?.roleId !== role.roleId
   if (isNew && before !== undefined) context.storage.put(roleIdKey(context, before.roleId), null)
-  ROLES.store(context, name, role)
+  APPROLE_ROLES.store(context, name, role)
   if (isNew) context.storage.put(roleIdKey(context, role.roleId), { name })
   return null
 }
@@ -147,7 +147,11 @@ export const secretIdPrefix = ({ key, localSecretIds }: Role): string =>
 
 /** The response comes when all secret ids of the role are deleted. Their accessors are left to the next tidy. */
 function remove(context: PluginContext, name: string): Outcome {
-  const role = ROLES.named(context, name)
+  const role = APPROLE_ROLES.named(context, name)
   if (role === undefined) return { kind: 'done' }
-  return { kind: 'delete', keys: [roleIdKey(context, role.roleId), ROLES.key(name)], prefix: secretIdPrefix(role) }
+  return {
+    kind: 'delete',
+    keys: [roleIdKey(context, role.roleId), APPROLE_ROLES.key(name)],
+    prefix: secretIdPrefix(role),
+  }
 }

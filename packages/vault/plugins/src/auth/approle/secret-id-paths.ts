@@ -19,7 +19,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { NAME_FIELD, ROLES, type Role } from './roles.ts'
+import { NAME_FIELD, APPROLE_ROLES, type Role } from './roles.ts'
 import {
   accessorsOf,
   createSecretId,
@@ -41,7 +41,7 @@ const CREATE_FIELDS = {
 const SECRET_ID_FIELD = { secret_id: readString } as const
 const ACCESSOR_FIELD = { secret_id_accessor: readString } as const
 
-/** Passes on the role's name as the path has it, because Vault's errors quote it so. `ROLES` ignores its case. */
+/** Passes on the role's name as the path has it, because Vault's errors quote it so. Storage ignores its case. */
 const forRole = (handle: NamedHandler): ((context: PluginContext) => Outcome) => forName('role_name', handle, 'any')
 
 export const SECRET_ID_PATHS: readonly PathSpec[] = [
@@ -88,7 +88,7 @@ function destroyOperations(handler: NamedHandler): PathSpec['operations'] {
 const noRole = (name: string): string => `role ${goQuote(name)} does not exist`
 
 function list(context: PluginContext, name: string): Outcome {
-  const role = ROLES.named(context, name)
+  const role = APPROLE_ROLES.named(context, name)
   return role === undefined ? errorOutcome(400, noRole(name)) : { kind: 'keys', keys: accessorsOf(context, role) }
 }
 
@@ -100,7 +100,7 @@ function createCustom(context: PluginContext, name: string): Outcome {
 /** Creates a secret id, which is random if `custom` is null. The checks are in Vault's order. */
 function create(context: PluginContext, name: string, custom: string | null): Outcome {
   const { data } = context
-  const role = ROLES.named(context, name)
+  const role = APPROLE_ROLES.named(context, name)
   if (role === undefined) return errorOutcome(404, noRole(name))
   if (!role.bindSecretId) return errorOutcome(400, 'bind_secret_id is not set on the role')
   const given = fieldsOf(data, CREATE_FIELDS)
@@ -178,7 +178,7 @@ function withSecretId(handle: SecretIdHandler): NamedHandler {
   return (context, name) => {
     const { secret_id: given = '' } = fieldsOf(context.data, SECRET_ID_FIELD)
     if (given === '') return errorOutcome(400, 'missing secret_id')
-    const role = ROLES.named(context, name)
+    const role = APPROLE_ROLES.named(context, name)
     if (role === undefined) return wrappedErrorOutcome(500, noRole(name))
     const saltedId = saltSecretId(context, role, given)
     const secretId = findSecretId(context, role, saltedId)
@@ -221,6 +221,6 @@ const noAccessor = (accessor: string): string =>
 function forAccessor(context: PluginContext, name: string, handle: (role: Role, accessor: string) => Outcome): Outcome {
   const { secret_id_accessor: accessor = '' } = fieldsOf(context.data, ACCESSOR_FIELD)
   if (accessor === '') return errorOutcome(400, 'missing secret_id_accessor')
-  const role = ROLES.named(context, name)
+  const role = APPROLE_ROLES.named(context, name)
   return role === undefined ? wrappedErrorOutcome(500, noRole(name)) : handle(role, accessor)
 }

@@ -34,7 +34,7 @@ function isOneOf(expected: readonly JsonValue[], actual: readonly JsonValue[], c
 }
 
 /** The metadata of a login, by the mappings of its role. */
-export function metadataOf(claims: JsonObject, { claimMappings }: JwtRole): Result<Record<string, string>> {
+export function mapClaimsToMetadata(claims: JsonObject, { claimMappings }: JwtRole): Result<Record<string, string>> {
   // The metadata is collected in a Map, because an object would drop the name `__proto__`.
   const metadata = new Map<string, string>()
   for (const [source, target] of Object.entries(claimMappings ?? {})) {

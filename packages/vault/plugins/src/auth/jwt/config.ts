@@ -60,7 +60,7 @@ const FIELDS = {
 
 const REMOTE_URLS = ['jwks_url', 'oidc_discovery_url'] as const
 
-export const CONFIG_PATH: PathSpec = {
+export const JWT_CONFIG_PATH: PathSpec = {
   path: 'config',
   fields: FIELDS,
   operations: { read: { on: 'any', handle: read }, write: { on: 'active', handle: write } },
@@ -69,11 +69,11 @@ export const CONFIG_PATH: PathSpec = {
 
 const CONFIG_KEY: StorageKey<JwtConfig> = 'config'
 
-export const configOf = ({ storage }: { readonly storage: StorageReader }): JwtConfig | undefined =>
+export const readJwtConfig = ({ storage }: { readonly storage: StorageReader }): JwtConfig | undefined =>
   storage.get(CONFIG_KEY)
 
 function read(context: PluginContext): Outcome {
-  const config = configOf(context)
+  const config = readJwtConfig(context)
   if (config === undefined) return { kind: 'missing' }
   const data: JsonObject = {
     bound_issuer: config.boundIssuer,

@@ -28,14 +28,14 @@ import {
 import { loginPath, mayLogInFrom } from '../login.ts'
 import { renewalTermsOf } from '../roles.ts'
 import { claimAt } from './claim-values.ts'
-import { boundClaimsError, groupsIn, metadataOf } from './claims.ts'
-import { CONFIG_PATH, configOf, type JwtConfig } from './config.ts'
+import { boundClaimsError, groupsIn, mapClaimsToMetadata } from './claims.ts'
+import { JWT_CONFIG_PATH, readJwtConfig, type JwtConfig } from './config.ts'
 import { checkSignature, isSignedByFetchedKey, NO_KEY, readKeySource } from './keys.ts'
-import { ROLE_PATHS, ROLES, type JwtRole } from './roles.ts'
+import { JWT_ROLE_PATHS, JWT_ROLES, type JwtRole } from './roles.ts'
 
 const LOGIN_FIELDS = { role: readString, jwt: readString } as const
 
-const PATHS = [{ ...loginPath(LOGIN_FIELDS, login), keySource: findMissingKeys }, CONFIG_PATH, ...ROLE_PATHS]
+const PATHS = [{ ...loginPath(LOGIN_FIELDS, login), keySource: findMissingKeys }, JWT_CONFIG_PATH, ...JWT_ROLE_PATHS]
 
 export const jwt: AuthMethod = { type: 'jwt', paths: () => PATHS, renewalTerms }
 /** The jwt plugin under the type `oidc`. Logins in a browser are not simulated. */
@@ -44,12 +44,12 @@ export const oidc: AuthMethod = { ...jwt, type: 'oidc' }
 /** The checks are in Vault's order. */
 function login(context: PluginContext): Outcome {
   const { now } = context
-  const config = configOf(context)
+  const config = readJwtConfig(context)
   if (config === undefined) return errorOutcome(400, 'could not load configuration')
   const given = fieldsOf(context.data, LOGIN_FIELDS)
   const name = (given.role || config.defaultRole).toLowerCase()
   if (name === '') return errorOutcome(400, 'missing role')
-  const role = ROLES.named(context, name)
+  const role = JWT_ROLES.named(context, name)
   if (role === undefined) return errorOutcome(400, `role ${goQuote(name)} could not be found`)
   if (role.type === 'oidc') return errorOutcome(400, 'role with oidc role_type is not allowed')
   if (given.jwt === undefined || given.jwt === '') return errorOutcome(400, 'missing token')
@@ -70,7 +70,7 @@ const HAS_THREE_PARTS = /^(?:[\w-]{2,}\.){2}[\w-]*$/
 
 /** Like Vault, a node fetches the keys again when none of those that it has fits the token. */
 function findMissingKeys(request: RequestPreview, crypto: CryptoPort): KeySource | null {
-  const source = readKeySource(configOf(request)?.remote ?? {})
+  const source = readKeySource(readJwtConfig(request)?.remote ?? {})
   const text = request.body?.['jwt']
   const token = source !== null && typeof text === 'string' ? parseToken(text) : null
   return source === null || token === null || isSignedByFetchedKey(token, source, crypto) ? null : source
@@ -100,7 +100,7 @@ function grant(name: string, role: JwtRole, claims: JsonObject): Outcome {
   if (user === undefined) return errorOutcome(400, `claim ${goQuote(role.userClaim)} not found in token`)
   if (typeof user !== 'string')
     return errorOutcome(400, `claim ${goQuote(role.userClaim)} could not be converted to string`)
-  const metadata = metadataOf(claims, role)
+  const metadata = mapClaimsToMetadata(claims, role)
   if ('error' in metadata) return errorOutcome(400, metadata.error)
   const groups = groupsIn(claims, role)
   if ('error' in groups) return errorOutcome(400, groups.error)
@@ -121,5 +121,5 @@ function grant(name: string, role: JwtRole, claims: JsonObject): Outcome {
 
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {
   const name = token.meta?.['role'] ?? ''
-  return renewalTermsOf(ROLES.get(storage, name), name, token)
+  return renewalTermsOf(JWT_ROLES.get(storage, name), name, token)
 }

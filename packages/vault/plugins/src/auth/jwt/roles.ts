@@ -87,9 +87,9 @@ const FIELDS = {
   verbose_oidc_logging: withoutEffect(readBool, NO_BROWSER),
 } as const
 
-export const ROLES: Entries<JwtRole> = entriesBelow('role/')
+export const JWT_ROLES: Entries<JwtRole> = entriesBelow('role/')
 
-export const ROLE_PATHS: readonly PathSpec[] = rolePaths(ROLES, {
+export const JWT_ROLE_PATHS: readonly PathSpec[] = rolePaths(JWT_ROLES, {
   path: 'role/:name',
   fields: FIELDS,
   checkFirst: checkType,
@@ -152,7 +152,7 @@ function write(context: PluginContext, { name, before = NEW_ROLE, named, warning
   const { maxTtl } = context.limits
   const error = roleError(role, given.bound_claims ?? {}, maxTtl)
   if (error !== null) return errorOutcome(400, error)
-  ROLES.store(context, name, role)
+  JWT_ROLES.store(context, name, role)
   if (role.browser['verbose_oidc_logging'] === true) return { kind: 'done', warnings: [...warnings, VERBOSE] }
   // Omit an empty list of warnings, because the node would add its warnings about unknown fields to it.
   return warnings.length === 0 ? { kind: 'done' } : { kind: 'done', warnings }

@@ -46,7 +46,7 @@ const FIELDS = {
   use_annotations_as_alias_metadata: readBool,
 } as const
 
-export const CONFIG_PATH: PathSpec = {
+export const KUBERNETES_CONFIG_PATH: PathSpec = {
   path: 'config',
   fields: FIELDS,
   operations: { read: { on: 'any', handle: read }, write: { on: 'active', handle: write } },
@@ -54,10 +54,11 @@ export const CONFIG_PATH: PathSpec = {
 
 const CONFIG_KEY: StorageKey<KubernetesConfig> = 'config'
 
-export const configOf = (context: PluginContext): KubernetesConfig | undefined => context.storage.get(CONFIG_KEY)
+export const readKubernetesConfig = (context: PluginContext): KubernetesConfig | undefined =>
+  context.storage.get(CONFIG_KEY)
 
 function read(context: PluginContext): Outcome {
-  const config = configOf(context)
+  const config = readKubernetesConfig(context)
   if (config === undefined) return { kind: 'missing' }
   const data: JsonObject = {
     disable_iss_validation: config.ignoresIssuer,

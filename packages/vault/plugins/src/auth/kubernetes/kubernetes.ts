@@ -27,13 +27,13 @@ import {
 } from '@fourtwelve/vault-sdk'
 import { loginPath, mayLogInFrom } from '../login.ts'
 import { renewalTermsOf } from '../roles.ts'
-import { CONFIG_PATH, configOf, type KubernetesConfig } from './config.ts'
-import { ROLE_PATHS, ROLES, type KubernetesRole } from './roles.ts'
+import { KUBERNETES_CONFIG_PATH, readKubernetesConfig, type KubernetesConfig } from './config.ts'
+import { KUBERNETES_ROLE_PATHS, KUBERNETES_ROLES, type KubernetesRole } from './roles.ts'
 import { serviceAccountOf, type ServiceAccount } from './service-account.ts'
 
 const LOGIN_FIELDS = { role: readString, jwt: readString } as const
 
-const PATHS = [loginPath(LOGIN_FIELDS, login), CONFIG_PATH, ...ROLE_PATHS]
+const PATHS = [loginPath(LOGIN_FIELDS, login), KUBERNETES_CONFIG_PATH, ...KUBERNETES_ROLE_PATHS]
 
 export const kubernetes: AuthMethod = { type: 'kubernetes', paths: () => PATHS, renewalTerms }
 
@@ -45,10 +45,10 @@ function login(context: PluginContext): Outcome {
   const { role: name = '', jwt = '' } = fieldsOf(context.data, LOGIN_FIELDS)
   if (name === '') return errorOutcome(400, 'missing role')
   if (jwt === '') return errorOutcome(400, 'missing jwt')
-  const role = ROLES.named(context, name)
+  const role = KUBERNETES_ROLES.named(context, name)
   if (role === undefined) return errorOutcome(400, `invalid role name ${goQuote(name)}`)
   if (!mayLogInFrom(context, role.token)) return DENIED
-  const config = configOf(context)
+  const config = readKubernetesConfig(context)
   if (config === undefined) return errorOutcome(500, 'could not load backend configuration')
   const token = parseToken(jwt)
   if (token === null || !hasValidSignature(context, token, config)) return DENIED
@@ -87,5 +87,5 @@ function grant(name: string, role: KubernetesRole, account: ServiceAccount): Out
 
 function renewalTerms(storage: StorageReader, token: IssuedToken): RenewalTerms | Content {
   const name = token.meta?.['role'] ?? ''
-  return renewalTermsOf(ROLES.get(storage, name), name, token)
+  return renewalTermsOf(KUBERNETES_ROLES.get(storage, name), name, token)
 }

@@ -42,9 +42,9 @@ const FIELDS = {
   alias_name_source: readString,
 } as const
 
-export const ROLES: Entries<KubernetesRole> = entriesBelow('role/')
+export const KUBERNETES_ROLES: Entries<KubernetesRole> = entriesBelow('role/')
 
-export const ROLE_PATHS: readonly PathSpec[] = rolePaths(ROLES, {
+export const KUBERNETES_ROLE_PATHS: readonly PathSpec[] = rolePaths(KUBERNETES_ROLES, {
   path: 'role/:name',
   fields: FIELDS,
   truncated:
@@ -82,7 +82,7 @@ function write(
     return errorOutcome(400, `invalid alias_name_source, must be one of: ${ALIAS_SOURCES}`)
   const audience = given.audience ?? before.audience
   const role: KubernetesRole = { ...named, accounts, namespaces, audience, aliasSource }
-  ROLES.store(context, name, role)
+  KUBERNETES_ROLES.store(context, name, role)
   return warnings.length === 0 ? { kind: 'done' } : { kind: 'done', warnings }
 }
 

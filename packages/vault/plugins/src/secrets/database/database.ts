@@ -20,7 +20,7 @@ import {
 } from '@fourtwelve/vault-sdk'
 import { CONNECTION_PATHS, checkRole, findConnection } from './connections.ts'
 import { newPassword, newUsername } from './credentials.ts'
-import { ROLE_PATHS, ROLES } from './roles.ts'
+import { DATABASE_ROLE_PATHS, DATABASE_ROLES } from './roles.ts'
 import { STATIC_ROLE_PATHS } from './static-roles.ts'
 
 const CREDS: PathSpec = {
@@ -29,14 +29,14 @@ const CREDS: PathSpec = {
   operations: { read: { on: 'shared', handle: createUser } },
 }
 
-const PATHS = [...CONNECTION_PATHS, ...ROLE_PATHS, ...STATIC_ROLE_PATHS, CREDS]
+const PATHS = [...CONNECTION_PATHS, ...DATABASE_ROLE_PATHS, ...STATIC_ROLE_PATHS, CREDS]
 
 export const database: SecretsEngine = { type: 'database', isCore: true, paths: () => PATHS, leaseTerms }
 
 function createUser(context: PluginContext): Outcome {
   const { params, crypto, now } = context
   const name = params['name'] ?? ''
-  const role = ROLES.named(context, name)
+  const role = DATABASE_ROLES.named(context, name)
   if (role === undefined) return errorOutcome(400, `unknown role: ${name}`)
   const refusal = checkRole(context.storage, name, role.dbName)
   if (refusal !== null) return wrappedErrorOutcome(500, refusal)
@@ -55,7 +55,7 @@ function createUser(context: PluginContext): Outcome {
 /** The role's settings are read again at each renewal. */
 function leaseTerms(storage: StorageReader, { role: stored }: JsonObject): Result<LeaseTerms> {
   const name = typeof stored === 'string' ? stored : ''
-  const role = ROLES.get(storage, name)
+  const role = DATABASE_ROLES.get(storage, name)
   if (role === undefined) return { error: `error during renew: could not find role with name ${goQuote(name)}` }
   const connection = findConnection(storage, role.dbName)
   return 'error' in connection ? connection : { value: { ttl: role.defaultTtl, maxTtl: role.maxTtl } }

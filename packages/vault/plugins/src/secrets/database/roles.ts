@@ -20,7 +20,7 @@ import {
 } from '@fourtwelve/vault-sdk'
 import { NO_DATABASE } from './no-database.ts'
 
-export interface Role {
+export interface DatabaseRole {
   readonly dbName: string
   readonly credentialType: string
   readonly credentialConfig: Readonly<Record<string, string>>
@@ -47,16 +47,16 @@ const FIELDS = {
 
 export const CREDENTIAL_TYPES: ReadonlySet<string> = new Set(['password', 'rsa_private_key', 'client_certificate'])
 
-export const ROLES: Entries<Role> = entriesBelow('role/', 'any')
+export const DATABASE_ROLES: Entries<DatabaseRole> = entriesBelow('role/', 'any')
 
-export const ROLE_PATHS: readonly PathSpec[] = ROLES.paths({
+export const DATABASE_ROLE_PATHS: readonly PathSpec[] = DATABASE_ROLES.paths({
   path: 'roles/:name',
   fields: FIELDS,
   show,
   write,
 })
 
-function show(role: Role): JsonObject {
+function show(role: DatabaseRole): JsonObject {
   const { dbName, credentialType, defaultTtl, maxTtl, statements } = role
   // For the credential type `password`, Vault drops every setting except `password_policy`.
   const settings = Object.entries(role.credentialConfig)
@@ -73,7 +73,7 @@ function show(role: Role): JsonObject {
   }
 }
 
-const NOTHING_SET: Role = {
+const NOTHING_SET: DatabaseRole = {
   dbName: '',
   credentialType: 'password',
   credentialConfig: {},
@@ -84,9 +84,9 @@ const NOTHING_SET: Role = {
 
 /** Creates or updates a role. Omitted fields keep their values, and the connection need not exist yet. */
 function write(context: PluginContext, name: string): Outcome {
-  const before = ROLES.named(context, name) ?? NOTHING_SET
+  const before = DATABASE_ROLES.named(context, name) ?? NOTHING_SET
   const given = fieldsOf(context.data, FIELDS)
-  const role: Role = {
+  const role: DatabaseRole = {
     dbName: given.db_name ?? before.dbName,
     credentialType: given.credential_type ?? before.credentialType,
     credentialConfig: given.credential_config ?? before.credentialConfig,
@@ -102,5 +102,5 @@ function write(context: PluginContext, name: string): Outcome {
   if (role.dbName === '') return errorOutcome(400, 'database name is required')
   if (!CREDENTIAL_TYPES.has(role.credentialType))
     return errorOutcome(400, `invalid credential_type "${role.credentialType}"`)
-  return ROLES.store(context, name, role)
+  return DATABASE_ROLES.store(context, name, role)
 }

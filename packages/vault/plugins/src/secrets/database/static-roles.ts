@@ -24,7 +24,7 @@ import {
 import { checkRole, findConnection } from './connections.ts'
 import { OF_EACH_KIND, PASSWORD_LENGTH } from './credentials.ts'
 import { NO_DATABASE } from './no-database.ts'
-import { CREDENTIAL_TYPES, ROLES } from './roles.ts'
+import { CREDENTIAL_TYPES, DATABASE_ROLES } from './roles.ts'
 
 interface StaticRole {
   readonly dbName: string
@@ -93,7 +93,8 @@ function write(context: PluginContext, name: string): Outcome {
   const { now } = context
   const given = fieldsOf(context.data, FIELDS)
   const before = STATIC_ROLES.named(context, name)
-  if (ROLES.named(context, name) !== undefined) return errorOutcome(400, 'Role and Static Role names must be unique')
+  if (DATABASE_ROLES.named(context, name) !== undefined)
+    return errorOutcome(400, 'Role and Static Role names must be unique')
   const { db_name: dbName = before?.dbName ?? '', username = '' } = given
   const { rotation_period: period = before?.period } = given
   if (dbName === '') return errorOutcome(400, 'database name is a required field')

@@ -32,7 +32,7 @@ const NOTHING_SET: Kv2Config = { maxVersions: 0, casRequired: false, deleteVersi
 
 const CONFIG_KEY: StorageKey<Kv2Config> = 'config'
 
-export const configOf = (context: PluginContext): Kv2Config => context.storage.get(CONFIG_KEY) ?? NOTHING_SET
+export const readKv2Config = (context: PluginContext): Kv2Config => context.storage.get(CONFIG_KEY) ?? NOTHING_SET
 
 const CONFIG_FIELDS = {
   max_versions: readInt,
@@ -51,7 +51,7 @@ export const CONFIG: PathSpec = {
 }
 
 function read(context: PluginContext): Outcome {
-  const config = configOf(context)
+  const config = readKv2Config(context)
   const data: JsonObject = {
     cas_required: config.casRequired,
     delete_version_after: goDuration(config.deleteVersionAfter),
@@ -64,7 +64,7 @@ function write(context: PluginContext): Outcome {
   const { max_versions, cas_required, delete_version_after } = fieldsOf(context.data, CONFIG_FIELDS)
   if (max_versions === undefined && cas_required === undefined && delete_version_after === undefined)
     return { kind: 'done' }
-  const before = configOf(context)
+  const before = readKv2Config(context)
   const after: Kv2Config = {
     maxVersions: max_versions === undefined ? before.maxVersions : uint32(max_versions),
     casRequired: cas_required ?? before.casRequired,

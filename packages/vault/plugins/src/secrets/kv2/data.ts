@@ -27,7 +27,7 @@ import {
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
 import { describeVersions, sendKvEvent, type KvEventType } from './kv-events.ts'
-import { configOf, DELETE_VERSION_AFTER_DISABLED, type Kv2Config } from './config.ts'
+import { readKv2Config, DELETE_VERSION_AFTER_DISABLED, type Kv2Config } from './config.ts'
 import { DATA_MISSING, readVersion, versionData, versionFields } from './read-version.ts'
 import {
   emptyMetadata,
@@ -60,7 +60,7 @@ export const DATA: PathSpec = {
 function write(context: PluginContext): Outcome {
   const { data, options } = fieldsOf(context.data, DATA_FIELDS)
   if (data === undefined) return errorOutcome(400, 'no data provided')
-  const config = configOf(context)
+  const config = readKv2Config(context)
   const before = metadataOf(context) ?? emptyMetadata(context.now)
   // Vault stores an explicit null as it is.
   const stored = context.data['data'] === null ? null : data
@@ -72,7 +72,7 @@ function patch(context: PluginContext): Outcome {
   if (data === undefined) return errorOutcome(400, 'no data provided')
   const before = metadataOf(context)
   if (before === undefined) return NOTHING_TO_PATCH
-  const config = configOf(context)
+  const config = readKv2Config(context)
   const stale = checkAndSet(options, config, before)
   if (stale !== null) return stale
   const current = before.versions[before.currentVersion]

@@ -21,7 +21,7 @@ import {
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
 import { sendKvEvent, type KvEventType } from './kv-events.ts'
-import { configOf } from './config.ts'
+import { readKv2Config } from './config.ts'
 import { unlessRoot } from './invalid-path.ts'
 import {
   emptyMetadata,
@@ -146,7 +146,7 @@ function writeSettings(context: PluginContext, after: SecretMetadata, eventType:
   context.storage.put(metadataKey(secretPath(context)), after)
   sendKvEvent(context, eventType, context.path)
   const { cas_required } = fieldsOf(context.data, SETTINGS)
-  const isIgnored = cas_required === false && configOf(context).casRequired
+  const isIgnored = cas_required === false && readKv2Config(context).casRequired
   return isIgnored ? { kind: 'done', warnings: [CAS_MANDATED] } : { kind: 'done' }
 }
 

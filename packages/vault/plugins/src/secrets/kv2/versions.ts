@@ -12,7 +12,7 @@ import {
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
 import { describeVersions, sendKvEvent } from './kv-events.ts'
-import { configOf } from './config.ts'
+import { readKv2Config } from './config.ts'
 import { deletionTime } from './data.ts'
 import { isGone, metadataKey, metadataOf, secretPath, versionKey, type VersionMetadata } from './secret-metadata.ts'
 
@@ -55,7 +55,7 @@ export const VERSIONS_PATHS: readonly PathSpec[] = [
   versionsPath('undelete', 'No version number provided', (context, versions) => {
     const metadata = metadataOf(context)
     if (metadata === undefined) return
-    const time = deletionTime(context.now, configOf(context), metadata)
+    const time = deletionTime(context.now, readKv2Config(context), metadata)
     changeVersions(context, versions, (one) => ({ ...one, deletionTime: time }))
   }),
   versionsPath('destroy', 'no version number provided', (context, versions) => {
