@@ -66,10 +66,7 @@ function describeTrial(trial: GradedTrial, show: string | undefined): readonly s
 
 function describeAdvice({ fix }: GradedTrial): readonly string[] {
   if (fix === null) return []
-  const code =
-    fix.lines === null
-      ? 'no code'
-      : `code: ${fix.lines.where.slice(0, 50)} (${fix.lines.text.split('\n').length} lines)`
+  const code = fix.lines === null ? 'no code' : `code in ${fix.lines.where.split(/[,;] /, 1)[0]}`
   return [`${fix.title} / ${fix.note}`, fix.advice, `${code}${fix.by_proxy ? ', by proxy' : ''}`]
 }
 
