@@ -138,7 +138,7 @@ describe.each(names)('package %s', (name) => {
     const exported = own
       .filter(({ path }) => basename(path) !== 'legacy-exports.ts')
       .flatMap(({ text }) => [...new Set(Array.from(text.matchAll(declaration), ([, word]) => word))])
-      .toSorted()
+      .toSorted((a, b) => a.localeCompare(b))
     expect(exported.filter((word, at) => word === exported[at + 1])).toEqual([])
   })
 
