@@ -179,7 +179,10 @@ export const expectedFile: (file: string) => string = findExpectedFile
 
 /** @deprecated Use the option `given` of `startCluster`. */
 export const givenRequests = (given: LegacyScenario['given']): readonly (VaultRequest & { readonly place: string })[] =>
-  listGivenRequests(given).map(({ key: _, ...request }) => ({ ...request, method: 'POST' }))
+  listGivenRequests(given).map((listed) => {
+    const { key: _, ...request } = listed
+    return { ...request, method: 'POST' }
+  })
 
 /** @deprecated It is thrown when the cluster rejects a write of `given`. */
 export const BadGiven: new (message?: string, options?: ErrorOptions) => Error = GivenError

@@ -138,7 +138,8 @@ function readTime(text: string): Micros {
   const time = parseTypedDuration(text)
   if (time === 0) throw new InvalidArgumentError('Use a duration above 0s, such as 30s or 1h.')
   if (time !== null && time > 0) return time
-  throw new InvalidArgumentError(explainUnknownUnit(text) ?? 'Use a duration, such as 30s or 1h.')
+  const unit = explainUnknownUnit(text)
+  throw new InvalidArgumentError(unit === null ? 'Use a duration, such as 30s or 1h.' : `It has an ${unit}.`)
 }
 
 function readSeeds(text: string): Seeds {

@@ -71,8 +71,9 @@ export function parseAxis(text: string): Axis | { readonly error: string } {
     return {
       error: `It has ${words.length} values, but the limit is ${VALUES_MAX}. Use fewer, or a range such as lag=10ms..5s.`,
     }
-  if (parsed.length !== words.length)
-    return { error: (name === 'lag' ? explainUnknownUnit(values) : null) ?? `Use ${name} as in ${example}.` }
+  const unit = name === 'lag' ? explainUnknownUnit(values) : null
+  if (unit !== null) return { error: `It has an ${unit}.` }
+  if (parsed.length !== words.length) return { error: `Use ${name} as in ${example}.` }
   if (!values.includes(RANGE)) return { name, values: [...new Set(parsed)] }
   const [from, to] = parsed
   if (from === undefined || to === undefined || parsed.length !== 2 || from >= to)
