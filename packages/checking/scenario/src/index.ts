@@ -72,7 +72,6 @@ export {
 } from './model/scenario.ts'
 export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
 export { applySituation, applyStatedSituation, findOwner, getWrittenName, statesClients } from './model/situation.ts'
-export type { FlowStep } from './evaluate/flow-steps.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
 export { withRetry } from './run/sessions.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'

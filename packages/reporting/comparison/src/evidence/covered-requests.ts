@@ -15,7 +15,7 @@ import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { sendToStandby } from '../lag-limits/dependencies.ts'
 import { APART, putOff, startLagAt } from '../lag-limits/worst-case-jobs.ts'
 import { dryRun, limitToOneJob, removeLag } from '../measuring/dry-run.ts'
-import { countStepRejections, findPositions } from '../measuring/logged-requests.ts'
+import { findPositions } from '../measuring/logged-requests.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
 
@@ -95,9 +95,11 @@ function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, la
   }
   const clients = [reader, ...listChain(reader, scenario.clients)].map(plan)
   const trial = sendToStandby({ ...startLagAt(scenario, begins, lag), steps: [], clients })
-  const countWrong = (planned: Scenario): number => {
-    const step = runWorkload(planned).measurements.flowSteps.find(reader.name, read)
-    return step.missed + countStepRejections(step, reader.flow[read]).rejected
+  const isWrong = (planned: Scenario): boolean => {
+    const { missed, rejection } = runWorkload(planned).measurements.flowSteps.find(reader.name, read)
+    return (
+      missed > 0 || (rejection !== null && reader.flow[read]?.expect?.status.includes(rejection.reply.status) !== true)
+    )
   }
-  return countWrong(trial) > 0 && countWrong(removeLag(trial)) === 0
+  return isWrong(trial) && !isWrong(removeLag(trial))
 }

@@ -1,6 +1,6 @@
 /** Counts how often a simulation rejects the requests that correspond to the lag errors in an audit log. */
 
-import type { FlowRequest, FlowStep, Scenario, ScenarioRun } from '@fourtwelve/scenario'
+import type { FlowRequest, Scenario, ScenarioRun } from '@fourtwelve/scenario'
 
 export interface Rejections {
   /** The number of attempts, not counting those that got a 412, because an audit log does not contain those either. */
@@ -26,19 +26,13 @@ export function countRejections(
     for (const { name, sessionName = name, flow } of clients)
       for (const [at, step] of flow.entries()) {
         if (!simulatedAs.some(({ client, request }) => client === sessionName && matches(request, step))) continue
-        sum = addRejections(sum, countStepRejections(measurements.flowSteps.find(name, at), step))
+        for (const [status, attempts] of measurements.flowSteps.find(name, at).statuses) {
+          const isRejected = status >= 400 && step.expect?.status.includes(status) !== true
+          sum = addRejections(sum, { attempts, rejected: isRejected ? attempts : 0 })
+        }
       }
     return sum
   })
-}
-
-export function countStepRejections({ statuses }: FlowStep, request: FlowRequest | undefined): Rejections {
-  let sum = NO_REJECTIONS
-  for (const [status, attempts] of statuses) {
-    const isRejected = status >= 400 && request?.expect?.status.includes(status) !== true
-    sum = addRejections(sum, { attempts, rejected: isRejected ? attempts : 0 })
-  }
-  return sum
 }
 
 /** Returns the positions of the requests in a flow that match a method and a path. */
