@@ -67,6 +67,9 @@ export function sampleReads(log: RequestLog, rows: Uint32Array, writes: WriteInd
     const read = log.at(row)
     if (!readsShared(read)) continue
     const { began, token, path, operation, wantedVersion } = read
+    const [latest] = writes.listBefore(read)
+    // A read that finds nothing after a deletion does not need the write before that deletion.
+    if (read.refusal === 'not found' && latest !== undefined && isDeletion(latest.operation)) continue
     const last = findFirst(writes.listBefore(read), (write) => !isDeletion(write.operation))
     if (last !== null && (last.token === token || (wantedVersion > LATEST && wantedVersion < last.version))) continue
     const next = findFirst(writes.listAfter(read), (write) => write.token !== token && !isDeletion(write.operation))
