@@ -36,6 +36,10 @@ const LAG_MAX = 600_000
 const CLOSE = { time: 2_000, timeMax: 10_000, shareMax: 0.33 }
 const ACCESS_RULES = 'access rules'
 
+/** Whether a write only issued an earlier lease for the same path, which the request for the next one does not need. */
+const isEarlierLease = (write: LoggedRequest, request: LoggedRequest): boolean =>
+  write.operation.action === 'lease' && write.path === request.path
+
 export class RelatedWrites {
   readonly #log: RequestLog
   readonly #logTime: number
@@ -61,7 +65,7 @@ export class RelatedWrites {
   find(request: LoggedRequest): RelatedWrite | null {
     const found = this.#listNeeded(request).flatMap((subject): RelatedWrite[] => {
       const { before, total } = this.#findAround(subject, request.began)
-      if (before === null) return []
+      if (before === null || isEarlierLease(before, request)) return []
       const age = Math.max(0, request.began - before.ended)
       if (age > LAG_MAX) return []
       // If the node knew the token, its login is related but never close. A standby may still lack the groups that the
@@ -79,7 +83,9 @@ export class RelatedWrites {
 
   /** Returns the latest write of each token, path, name or mount that a refused request may depend on. */
   list(request: LoggedRequest): readonly LoggedRequest[] {
-    return this.#listNeeded(request).flatMap((subject) => this.#findAround(subject, request.began).before ?? [])
+    return this.#listNeeded(request)
+      .flatMap((subject) => this.#findAround(subject, request.began).before ?? [])
+      .filter((write) => !isEarlierLease(write, request))
   }
 
   /** Whether the token, path or mount that a write changed was written again before `time`. */
