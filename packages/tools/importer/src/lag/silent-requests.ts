@@ -8,7 +8,7 @@ import { isDeletion, isRead, isWrite, type Action, type Operation } from '../log
 import { OUTCOME, type Method } from '../log/outcome.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
-import type { NodeRole } from './active-nodes.ts'
+import { increment, type NodeRole } from './active-nodes.ts'
 import { classifyChange, nameMount, nameOwnData, RecentChanges, storesSecrets } from './recent-changes.ts'
 import type { RelatedWrites } from './related-writes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
@@ -179,69 +179,67 @@ export function findSilentRequests(
   const isFollowing = (pair: Pair): boolean =>
     worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
 
-  /** Lists the pairs of a group, each with whether its role polls the path and happened to follow another token. */
-  const listPairsOfGroup = (rows: readonly number[]): readonly (Pair & { readonly isPoll: boolean })[] => {
-    const paths = new Map<number, { readonly reads: number; readonly following: number }>()
-    const pairs = rows.flatMap((row) => {
+  /** Returns the paths that a group polls, going by the requests that standbys may have answered. */
+  const findPolled = (rows: readonly number[]): ReadonlySet<number> => {
+    const [reads, following] = [new Map<number, number>(), new Map<number, number>()]
+    for (const row of rows) {
       const request = log.at(row)
-      if (roleOf(request) === 'active') return []
-      const ofRow = listPairs(request)
-      const { reads = 0, following = 0 } = paths.get(request.path) ?? {}
-      paths.set(request.path, { reads: reads + 1, following: following + Number(ofRow.some(isFollowing)) })
-      return ofRow
-    })
-    return pairs.map((pair) => {
-      const { reads = 0, following = 0 } = paths.get(pair.request.path) ?? {}
-      const isPolled = reads >= POLLING.readsMin && following < POLLING.followingShare * reads
-      return { ...pair, isPoll: isPolled && pair.writer === 'other' && !pair.isLost }
-    })
+      if (roleOf(request) === 'active') continue
+      increment(reads, request.path)
+      if (listPairs(request).some(isFollowing)) increment(following, request.path)
+    }
+    const isPolled = ([path, all]: [number, number]): boolean =>
+      all >= POLLING.readsMin && (following.get(path) ?? 0) < POLLING.followingShare * all
+    return new Set([...reads].filter(isPolled).map(([path]) => path))
   }
 
   return groupRequests(log, history.answered, ({ row }) => changeRows.has(row))
     .map(({ role, method, rows }): SilentKind => {
-      // In an unknown engine, any change may be one that a poll needs, so only polls of secrets and keys are dropped.
-      const pairs = listPairsOfGroup(rows).filter(
-        (pair) => isEvidence(pair) && !(pair.isPoll && nameOwnData(pair.request) !== null),
-      )
-      const silent = pairs
-        .filter((pair) => !pair.isPoll && isSoon(pair) && isSilent(pair))
-        .map(({ request }) => request)
-      const operations = new Set(rows.map((row) => log.at(row).operation))
-      return {
-        role,
-        method,
-        path: describePath([...operations]),
-        actions: new Set(Array.from(operations, ({ action }) => action)),
-        silent: new Set(silent.map(({ row }) => row)).size,
-        requests: rows.length,
-        isCertain: silent.every((request) => roleOf(request) === 'standby'),
-        sequences: summarizePairs(pairs, senders),
+      const polled = findPolled(rows)
+      const isPoll = ({ request, writer, isLost }: Pair): boolean =>
+        writer === 'other' && !isLost && polled.has(request.path)
+      const operations = new Set<Operation>()
+      const tallies = new Map<string, Tally>()
+      let [silent, isCertain] = [0, true]
+      for (const row of rows) {
+        const request = log.at(row)
+        operations.add(request.operation)
+        const pairs = listPairs(request).filter(isEvidence)
+        // In an unknown engine, any change may be one that a poll needs, so only polls of secrets and keys are dropped.
+        for (const pair of pairs) if (!isPoll(pair) || nameOwnData(request) === null) addPair(tallies, pair, senders)
+        if (!pairs.some((pair) => !isPoll(pair) && isSoon(pair) && isSilent(pair))) continue
+        silent += 1
+        isCertain &&= roleOf(request) === 'standby'
       }
+      const [path, actions] = [describePath([...operations]), new Set(Array.from(operations, ({ action }) => action))]
+      const sequences = Array.from(tallies.values(), toSequence)
+      return { role, method, path, actions, silent, requests: rows.length, isCertain, sequences }
     })
     .filter(({ sequences }) => sequences.length > 0)
     .toSorted((a, b) => b.silent - a.silent)
 }
 
-function summarizePairs(pairs: readonly Pair[], senders: Senders): readonly Sequence[] {
-  const groups = new Map<string, [Pair, ...Pair[]]>()
-  for (const pair of pairs) {
-    const name = `${pair.isLost} ${pair.writer} ${classifyChange(pair.change.operation)}`
-    if (groups.get(name)?.push(pair) === undefined) groups.set(name, [pair])
-  }
-  return Array.from(groups.values(), (group): Sequence => {
-    const [{ writer, change, isLost }] = group
-    return {
-      writer,
-      isOwnWrite: group.every((pair) => senders.isOwnWrite(pair.change, pair.request)),
-      change: {
-        kind: classifyChange(change.operation),
-        method: change.method,
-        path: describePath([...new Set(group.map((pair) => pair.change.operation))]),
-        hasIndex: returnsIndex(change),
-      },
-      pause: group.reduce((shortest, { pause }) => Math.min(shortest, pause), Infinity),
-      isLost,
-      requests: new Set(group.map(({ request }) => request.row)).size,
-    }
-  })
+/** Sums up the pairs of one sequence, because a large log has too many pairs to keep them. */
+interface Tally {
+  readonly first: Pair
+  readonly changes: Set<Operation>
+  pause: number
+  isOwnWrite: boolean
+  requests: number
+}
+
+function addPair(tallies: Map<string, Tally>, pair: Pair, senders: Senders): void {
+  const { request, change, writer, pause, isLost } = pair
+  const name = `${isLost} ${writer} ${classifyChange(change.operation)}`
+  const tally = tallies.get(name) ?? { first: pair, changes: new Set(), pause, isOwnWrite: true, requests: 0 }
+  tallies.set(name, tally)
+  tally.changes.add(change.operation)
+  tally.pause = Math.min(tally.pause, pause)
+  tally.isOwnWrite &&= senders.isOwnWrite(change, request)
+  tally.requests += 1
+}
+
+function toSequence({ first: { writer, change, isLost }, changes, ...counts }: Tally): Sequence {
+  const [kind, path] = [classifyChange(change.operation), describePath([...changes])]
+  return { ...counts, writer, isLost, change: { kind, method: change.method, path, hasIndex: returnsIndex(change) } }
 }
