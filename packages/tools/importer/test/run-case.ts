@@ -43,7 +43,7 @@ function writeFiles(sections: ReadonlyMap<string, string>, options: Options): re
 
 /** Says for each request after a change whether a simulation covers it, and gives the verdict of each mitigation. */
 async function judgeScenario({ text }: Imported, names: readonly string[]): Promise<readonly string[]> {
-  const parsed = parseScenario(text, { file: 'mine.yaml' })
+  const parsed = parseScenario(text, { file: 'mine.yaml', set: [['duration', '1m']] })
   if ('problems' in parsed) return []
   const { scenario } = parsed
   const rows = [...(scenario.lagErrors ?? []).filter(({ isSilent }) => isSilent), ...(scenario.unsimulatedReads ?? [])]
