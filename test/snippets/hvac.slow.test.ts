@@ -74,6 +74,7 @@ ${steps.join('\n')}
     }
     await holdStandby(cluster, 1)
     const require = `require_index("${await runOnStandby('write("red")', 'print(get_index())')}")`
+    expect(await runOnStandby('try: require_index("")', 'except ValueError: print("refused")')).toBe('refused')
     expect(await runOnStandby('read()')).toBe('blue')
     expect(await runOnStandby(require, 'read()')).toBe('red')
     for (const [color, steps] of [

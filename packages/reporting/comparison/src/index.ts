@@ -111,6 +111,7 @@ export {
 } from './measuring/service-times.ts'
 export { findDependencies } from './lag-limits/dependencies.ts'
 export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'
+export { hasStandbyReads } from './mitigations/standby-reads.ts'
 export { isCovered } from './evidence/covered-requests.ts'
 export { checkEvidence } from './steps/check-evidence.ts'
 export { applyGaps, findGaps, listRemainingRisks, type Gap, type RemainingRisk } from './evidence/gaps.ts'

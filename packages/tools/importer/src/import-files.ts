@@ -1,7 +1,7 @@
 /** Reads the user's files, writes a scenario, and simulates it once to check that it works. */
 
 import type { SavedProbe } from '@fourtwelve/probe'
-import { describeRead, dryRun, isCovered, listReadsWithinLag } from '@fourtwelve/comparison'
+import { describeRead, dryRun, hasStandbyReads, isCovered, listReadsWithinLag } from '@fourtwelve/comparison'
 import { DIALECTS, sumBy, type DialectName, type JsonObject } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
@@ -44,6 +44,11 @@ export interface Imported extends Sources, WrittenScenario {
   readonly warnings: readonly string[]
 }
 
+/** An empty file can also mean that a log was lost, so it does not prove where the load balancer sends requests. */
+const ASSUMED_ROUTING =
+  'Only one node has logged requests, but the scenario sends them to all nodes. If your load balancer uses only the ' +
+  'active node, write `routing: active-only` for each client.'
+
 /**
  * Turns the input files into a scenario with about `clientsMax` clients. `stated` is the dialect that the user chose,
  * if any. Throws UserError if the files cannot be used.
@@ -77,6 +82,10 @@ export async function importFiles(
   warnings.push(...identifyServers(sources).warnings)
   const checked = checkScenario(written.text)
   warnings.push(...listMissingLogs(sources), ...listWarnings(sources), ...checked.warnings)
+  const hasOnlyIdleStandbys =
+    files.some(({ kind }) => kind === 'empty') && files.filter(({ kind }) => kind === 'audit-log').length === 1
+  if (hasOnlyIdleStandbys && checked.scenario !== null && hasStandbyReads(checked.scenario))
+    warnings.push(ASSUMED_ROUTING)
   const lag = needsRaftModel(dialect, probe) ? 'raft' : (probe?.lag ?? null)
   return {
     ...sources,

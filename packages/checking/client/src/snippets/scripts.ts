@@ -74,6 +74,8 @@ for adapter in client.session.adapters.values():
 def get_index():  # The writer passes this value on, after its write.
     return client.session.headers["X-Vault-Index"]
 def require_index(index):  # The reader calls this first, with that value.
+    if not index:
+        raise ValueError("the writer's index is missing")
     keep_index(types.SimpleNamespace(headers={"X-Vault-Index": index}))`,
     tested: 'with hvac 2.4, in two processes',
   },

@@ -5,7 +5,15 @@
  */
 
 import { NO_TOKEN } from '../log/digest.ts'
-import { isDeletion, isKv, readTransitRequest, type Action, type Operation } from '../log/operation.ts'
+import {
+  findStoredPath,
+  isDeletion,
+  isKv,
+  listChangedFolders,
+  readTransitRequest,
+  type Action,
+  type Operation,
+} from '../log/operation.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { RecentWrites } from './recent-writes.ts'
@@ -14,6 +22,8 @@ import { haveSameSender, nameSender } from './senders.ts'
 const ON_OWN_TOKEN: ReadonlySet<Action> = new Set(['lookup', 'renew', 'revoke'])
 
 export const storesSecrets = (operation: Operation): boolean => isKv(operation) || operation.engine === 'cubbyhole'
+
+const revokesToken = ({ engine, key }: Operation): boolean => engine === 'token' && key.startsWith('revoke')
 
 /** Returns a text that is equal for changes which differ only in the name of what they change. */
 export function classifyChange(operation: Operation): string {
@@ -67,7 +77,13 @@ export class RecentChanges {
   add(change: LoggedRequest): void {
     const mount = nameMount(change)
     const listings = storesSecrets(change.operation) ? this.#log.detailsAt(change.row).listings : []
-    this.#changes.add([`${mount} ${change.path}`], change)
+    // The log keeps the hashes of two folders. Those above them are known only by their names, which hide IDs.
+    const above = listings.length === 0 ? [] : listChangedFolders(change.operation).slice(listings.length)
+    const revoked = revokesToken(change.operation) ? [`revoked ${this.#nameRevoked(change)}`] : []
+    this.#changes.add(
+      [`${mount} ${change.path}`, ...above.map((name) => `${mount} folder ${name}`), ...revoked],
+      change,
+    )
     for (const subject of new Set([this.#nameSubject(change), mount, ...listings.map((path) => `${mount} ${path}`)])) {
       const { latest, otherStep, ofSender, ofToken, ofName } = this.#listKeys(subject, change)
       const replaced = this.#changes.find([latest], (earlier) => !isSameStep(earlier, change))
@@ -96,9 +112,10 @@ export class RecentChanges {
   find(request: LoggedRequest, related: readonly LoggedRequest[] = []): readonly LoggedRequest[] {
     const { ofSender, ofToken } = this.#listKeys(nameMount(request), request)
     // A listing may also need a change deep below its folder, so it counts every change of its own token in the mount.
-    const ofMount = request.operation.action === 'list' ? [ofSender, ofToken] : []
+    const ofFolder = `${nameMount(request)} folder ${findStoredPath(request.operation)}`
+    const ofListing = request.operation.action === 'list' ? [ofSender, ofToken, ofFolder] : []
     const keys = [...Object.values(this.#listKeys(this.#nameSubject(request), request)), this.#nameIssued(request)]
-    const changes = this.#lookUp([...keys, ...ofMount], request)
+    const changes = this.#lookUp([...keys, ...ofListing, `revoked ${request.token}`], request)
       .concat(related.filter((change) => this.#isRecent(change, request)))
       .toSorted((a, b) => b.ended - a.ended)
     const own = changes.find((change) => haveSameSender(change, request))
@@ -145,6 +162,10 @@ export class RecentChanges {
 
   #resolveNamed({ named }: LoggedRequest): number {
     return this.#tokensByAccessor.get(named) ?? named
+  }
+
+  #nameRevoked(revocation: LoggedRequest): number {
+    return revocation.named === NO_VALUE ? revocation.token : this.#resolveNamed(revocation)
   }
 
   #nameIssued(request: LoggedRequest): string {

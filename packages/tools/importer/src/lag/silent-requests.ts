@@ -26,7 +26,13 @@ export interface Sequence {
   /** Whether the request's own program made each of the changes, and got an index for it. */
   readonly isOwnWrite: boolean
   /** Describes the changes. `kind` comes from `classifyChange`. */
-  readonly change: { readonly kind: string; readonly method: Method; readonly path: string; readonly hasIndex: boolean }
+  readonly change: {
+    readonly kind: string
+    readonly role: string
+    readonly method: Method
+    readonly path: string
+    readonly hasIndex: boolean
+  }
   /** The shortest time from the response to a change until the request, in milliseconds. */
   readonly pause: number
   /** Whether the requests are changes themselves, which did nothing, because a standby stores nothing. */
@@ -60,8 +66,12 @@ const AGE_MAX = { read: 2_000, change: 10_000 }
  * user may compare the scenario at another lag.
  */
 const WINDOW_MIN = 10_000
-/** A role polls a path if it reads it `readsMin` times, and less than `followingShare` come right after a change. */
-const POLLING = { readsMin: 2, followingShare: 0.5 }
+/**
+ * A role polls a path if it reads it `readsMin` times, and less than `followingShare` come right after a change. If
+ * more than `coincidencesMax` reads do, the share is taken only of the reads in the window after a change, because a
+ * poll would be spread evenly over that window.
+ */
+const POLLING = { readsMin: 2, followingShare: 0.5, coincidencesMax: 2 }
 
 const STORING: ReadonlySet<Action> = new Set(['create', 'update', 'delete', 'child', 'renew', 'revoke'])
 
@@ -104,11 +114,11 @@ export function pairWithChanges(log: RequestLog, history: History, { roleOf, wri
     // A change does not depend on one that it repeats, as when PKI issues certificates without storing them.
     const needed = recent.findExact(request).find((one) => one.method !== method || one.operation.key !== operation.key)
     if (needed !== undefined) return pair(request, [needed], true)
-    // Any other POST that a standby answered itself is a read, as when PKI only signs.
-    if (role !== 'standby' || !isWrite(operation.action) || storesSecrets(operation)) return
+    if (role !== 'standby' || storesSecrets(operation)) return
     const isOtherKind = (change: LoggedRequest): boolean =>
       classifyChange(change.operation) !== classifyChange(operation)
-    pair(request, recent.find(request).filter(isOtherKind))
+    // Any other POST that a standby answered itself is a read, as when PKI only signs. A DELETE may name a new ID.
+    pair(request, recent.find(request).filter(isOtherKind), !isWrite(operation.action))
   }
   for (const row of history.answered) {
     const request = log.at(row)
@@ -181,15 +191,21 @@ export function findSilentRequests(
 
   /** Returns the paths that a group polls, going by the requests that standbys may have answered. */
   const findPolled = (rows: readonly number[]): ReadonlySet<number> => {
-    const [reads, following] = [new Map<number, number>(), new Map<number, number>()]
+    const reads = new Map<number, number>()
+    const inWindow = new Map<number, number>()
+    const following = new Map<number, number>()
     for (const row of rows) {
       const request = log.at(row)
       if (roleOf(request) === 'active') continue
       increment(reads, request.path)
+      if (changeRows.has(row)) increment(inWindow, request.path)
       if (listPairs(request).some(isFollowing)) increment(following, request.path)
     }
-    const isPolled = ([path, all]: [number, number]): boolean =>
-      all >= POLLING.readsMin && (following.get(path) ?? 0) < POLLING.followingShare * all
+    const isPolled = ([path, all]: [number, number]): boolean => {
+      const soon = following.get(path) ?? 0
+      const compared = soon > POLLING.coincidencesMax ? (inWindow.get(path) ?? 0) : all
+      return all >= POLLING.readsMin && soon < POLLING.followingShare * compared
+    }
     return new Set([...reads].filter(isPolled).map(([path]) => path))
   }
 
@@ -230,7 +246,7 @@ interface Tally {
 
 function addPair(tallies: Map<string, Tally>, pair: Pair, senders: Senders): void {
   const { request, change, writer, pause, isLost } = pair
-  const name = `${isLost} ${writer} ${classifyChange(change.operation)}`
+  const name = `${isLost} ${writer} ${change.caller.role} ${classifyChange(change.operation)}`
   const tally = tallies.get(name) ?? { first: pair, changes: new Set(), pause, isOwnWrite: true, requests: 0 }
   tallies.set(name, tally)
   tally.changes.add(change.operation)
@@ -241,5 +257,11 @@ function addPair(tallies: Map<string, Tally>, pair: Pair, senders: Senders): voi
 
 function toSequence({ first: { writer, change, isLost }, changes, ...counts }: Tally): Sequence {
   const [kind, path] = [classifyChange(change.operation), describePath([...changes])]
-  return { ...counts, writer, isLost, change: { kind, method: change.method, path, hasIndex: returnsIndex(change) } }
+  const { method, caller } = change
+  return {
+    ...counts,
+    writer,
+    isLost,
+    change: { kind, role: caller.role, method, path, hasIndex: returnsIndex(change) },
+  }
 }

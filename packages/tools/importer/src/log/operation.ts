@@ -259,12 +259,16 @@ export function findStoredPath(operation: Operation): string {
  * its folder and of the folder above. A write to an engine that generates IDs, such as PKI, also changes ANY_ID.
  */
 export function listAlsoChanged(operation: Operation): readonly string[] {
-  const folder = operation.action === 'create' || isDeletion(operation) ? findFolder(findStoredPath(operation)) : null
-  const folders = folder === null ? [] : folder === '' ? [folder] : [folder, findFolder(folder)]
+  const folders = listChangedFolders(operation).slice(0, 2)
   return isWrite(operation.action) && makesOwnIds(operation) ? [ANY_ID, ...folders.slice(0, 1)] : folders
 }
 
-const findFolder = (path: string): string => path.slice(0, path.lastIndexOf('/', path.length - 2) + 1)
+/** Lists the folders whose listings a creation or a deletion may change, from the innermost to the mount's root. */
+export function listChangedFolders(operation: Operation): readonly string[] {
+  if (operation.action !== 'create' && !isDeletion(operation)) return []
+  const parts = findStoredPath(operation).replace(/\/$/, '').split('/')
+  return parts.map((_, depth) => (depth === 0 ? '' : `${parts.slice(0, depth).join('/')}/`)).toReversed()
+}
 
 /**
  * The paths of each engine that are requested with POST but store nothing. They count as reads, because a standby

@@ -59,10 +59,18 @@ function listLagErrors(
       ...(simulatedAs.length === 0 ? {} : { simulated_as: simulatedAs }),
     }
   })
-  rows.push(...lost)
+  return limitRows([...rows, ...lost])
+}
+
+/**
+ * Cuts rows to the limit. Those with a pause must come last, the shortest first. The last row that remains stands for
+ * all that are cut off, so only what closes all of them may close it.
+ */
+export function limitRows(rows: readonly JsonObject[]): readonly JsonObject[] {
   if (rows.length <= LAG_ERRORS_MAX) return rows
-  // Errors that no flow simulates come first, so that the limit does not cut them off: they decide the verdict.
-  return rows.toSorted((a, b) => Number('simulated_as' in a) - Number('simulated_as' in b)).slice(0, LAG_ERRORS_MAX)
+  const rest = rows.slice(LAG_ERRORS_MAX - 1)
+  const isOwnWrite = rest.every((row) => 'own_write' in row)
+  return [...rows.slice(0, LAG_ERRORS_MAX - 1), { ...rest[0], own_write: isOwnWrite, simulated_as: [] }]
 }
 
 /** A request of a flow, together with the step of the logged jobs that it simulates. */

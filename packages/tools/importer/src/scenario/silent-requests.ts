@@ -5,13 +5,12 @@
 
 import { formatMs } from '@fourtwelve/probe'
 import type { JsonObject } from '@fourtwelve/protocol'
-import { LAG_ERRORS_MAX } from '@fourtwelve/scenario'
 import { takeName } from '../jobs/clients.ts'
 import { describeRequest } from '../lag/lag-errors.ts'
 import { classifyChange } from '../lag/recent-changes.ts'
 import { isStoring, type Sequence, type SilentKind } from '../lag/silent-requests.ts'
 import type { Flow } from './flows.ts'
-import { findLines, nameLine, OWN_WRITE, type StepLine } from './lag-errors.ts'
+import { findLines, limitRows, nameLine, OWN_WRITE, type StepLine } from './lag-errors.ts'
 import { comment, inline } from './yaml-text.ts'
 
 const PURPOSE =
@@ -39,7 +38,8 @@ function listCandidates({ kind, sequence: { writer, change } }: Row, flows: read
     lines.flatMap((line) => {
       const step = client.kind.steps[line.at ?? -1]
       const changes = step !== undefined && (isStoring(step.operation) || step.operation.action === 'login')
-      return changes && classifyChange(step.operation) === change.kind ? [{ line, step }] : []
+      const isAlike = changes && classifyChange(step.operation) === change.kind && client.kind.role === change.role
+      return isAlike ? [{ line, step }] : []
     })
   const candidates = flows.flatMap((flow) =>
     findLines(kind, flow).flatMap(({ line, step }) => {
@@ -94,14 +94,7 @@ export const listLostChanges = (kinds: readonly SilentKind[], flows: readonly Fl
   )
 
 export function writeUnsimulatedReads(kinds: readonly SilentKind[], flows: readonly Flow[]): readonly string[] {
-  const all = listRows(kinds, false)
-  const [rest, isCut] = [all.slice(LAG_ERRORS_MAX - 1), all.length > LAG_ERRORS_MAX]
-  const rows = all.slice(0, LAG_ERRORS_MAX).map((row) => {
-    if (!isCut || row !== rest[0]) return writeRow(row, flows)
-    // The last row stands for all that the limit cuts off, so it may only be closed by what closes all of them.
-    const isOwnWrite = rest.every(({ sequence }) => sequence.isOwnWrite)
-    return writeRow({ ...row, sequence: { ...row.sequence, isOwnWrite } }, [])
-  })
+  const rows = limitRows(listRows(kinds, false).map((row) => writeRow(row, flows)))
   return rows.length === 0
     ? []
     : ['', ...comment(PURPOSE), 'unsimulated_reads:', ...rows.map((row) => `  - ${inline(row)}`)]
