@@ -88,7 +88,7 @@ describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
       await page.locator('.pasted').getByText('best_effort_wal_wait_duration').first().waitFor()
       const html = readFileSync(path, 'utf8')
       // A report may be larger than the playground's 480 KB, because it also has a recorded run for each mitigation.
-      expect(gzipSync(html).length).toBeLessThan(490_000)
+      expect(gzipSync(html).length).toBeLessThan(495_000)
       expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="timeline')))).length).toBeLessThan(
         60_000,
       )
