@@ -132,7 +132,7 @@ const mayNeedActiveNode = ({ operation, refusal, caller }: LoggedRequest): boole
   refusal === null &&
   (isWrite(operation.action) || isDeletion(operation) || (operation.action === 'login' && !caller.isBatch))
 
-export function increment(counts: Map<number, number>, key: number, step: number = 1): void {
+function increment(counts: Map<number, number>, key: number, step: number = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + step)
 }
 

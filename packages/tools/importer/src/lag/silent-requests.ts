@@ -8,7 +8,8 @@ import { isDeletion, isRead, isWrite, type Action, type Operation } from '../log
 import { OUTCOME, type Method } from '../log/outcome.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
-import { increment, type NodeRole } from './active-nodes.ts'
+import type { NodeRole } from './active-nodes.ts'
+import { findPolledPaths, type TimedRead } from './polls.ts'
 import { classifyChange, nameMount, nameOwnData, RecentChanges, storesSecrets } from './recent-changes.ts'
 import type { RelatedWrites } from './related-writes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
@@ -66,12 +67,6 @@ const AGE_MAX = { read: 2_000, change: 10_000 }
  * user may compare the scenario at another lag.
  */
 const WINDOW_MIN = 10_000
-/**
- * A role polls a path if it reads it `readsMin` times, and less than `followingShare` come right after a change. If
- * more than `coincidencesMax` reads do, the share is taken only of the reads in the window after a change, because a
- * poll would be spread evenly over that window.
- */
-const POLLING = { readsMin: 2, followingShare: 0.5, coincidencesMax: 2 }
 
 const STORING: ReadonlySet<Action> = new Set(['create', 'update', 'delete', 'child', 'renew', 'revoke'])
 
@@ -189,29 +184,17 @@ export function findSilentRequests(
   const isFollowing = (pair: Pair): boolean =>
     worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
 
-  /** Returns the paths that a group polls, going by the requests that standbys may have answered. */
-  const findPolled = (rows: readonly number[]): ReadonlySet<number> => {
-    const reads = new Map<number, number>()
-    const inWindow = new Map<number, number>()
-    const following = new Map<number, number>()
-    for (const row of rows) {
-      const request = log.at(row)
-      if (roleOf(request) === 'active') continue
-      increment(reads, request.path)
-      if (changeRows.has(row)) increment(inWindow, request.path)
-      if (listPairs(request).some(isFollowing)) increment(following, request.path)
-    }
-    const isPolled = ([path, all]: [number, number]): boolean => {
-      const soon = following.get(path) ?? 0
-      const compared = soon > POLLING.coincidencesMax ? (inWindow.get(path) ?? 0) : all
-      return all >= POLLING.readsMin && soon < POLLING.followingShare * compared
-    }
-    return new Set([...reads].filter(isPolled).map(([path]) => path))
+  const timeRead = (row: number): TimedRead => {
+    const request = log.at(row)
+    const pairs = listPairs(request)
+    const pause = Math.min(...pairs.map((pair) => pair.pause))
+    return { path: request.path, pause, isFollowing: pairs.some(isFollowing) }
   }
 
   return groupRequests(log, history.answered, ({ row }) => changeRows.has(row))
     .map(({ role, method, rows }): SilentKind => {
-      const polled = findPolled(rows)
+      const onStandbys = rows.filter((row) => roleOf(log.at(row)) !== 'active')
+      const polled = findPolledPaths(onStandbys, timeRead)
       const isPoll = ({ request, writer, isLost }: Pair): boolean =>
         writer === 'other' && !isLost && polled.has(request.path)
       const operations = new Set<Operation>()
