@@ -24,7 +24,7 @@ import { createState } from './sandbox/state.ts'
 
 export type Progress = 'setting up' | Micros | 'removing'
 
-export interface RealRunOptions extends Pick<Outcome, 'mitigation' | 'notes' | 'repro' | 'lagErrors'> {
+export interface RealRunOptions extends Pick<Outcome, 'mitigation' | 'notes' | 'repro' | 'lagErrors' | 'openReads'> {
   readonly env: Environment
   /** Ends the run early. The run still tries to remove what it created. */
   readonly signal: AbortSignal

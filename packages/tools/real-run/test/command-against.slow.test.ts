@@ -42,6 +42,20 @@ test('a pass names the lag errors of the log that the scenario does not cover', 
   expect(json.caveat).toMatch(/GET pki\/cert\/\* failed for issuer in 8 of 27 .* does not cover them/)
 })
 
+test.each([
+  ['50ms', true],
+  ['5s', false],
+])('a pass names a logged read that came %s after its change only within the lag', async (pause, isNamed) => {
+  const file = `
+duration: 1s
+lag: 300ms
+clients: [{ name: app, arrival: { rate: 1/s }, routing: random, flow: [{ get: secret/data/a, expect: 404 }] }]
+expect: { thresholds: { failed_jobs: [count==0] } }
+unsimulated_reads: [{ client: app, request: GET config/b, after: POST config/b, pause: ${pause} }]`
+  const { code, json } = await against(file, [cluster.url, ...FAST, '--json'], env)
+  expect([code, /app sent GET config\/b .* A pass does not show/.test(json.caveat)]).toEqual([0, isNamed])
+})
+
 test('a file that is refused causes no request', async (context) => {
   const { address, requests } = await watchNode(context, cluster.url)
   const { code, text } = await against('steps: [{ kill: n0 }]', [address, '--yes'], env)

@@ -15,7 +15,13 @@ import {
   type Progress,
   type TwinSource,
 } from '@fourtwelve/real-run'
-import { checkLagErrors, totalsOf, type LagErrorCheck, type Mitigation } from '@fourtwelve/comparison'
+import {
+  checkLagErrors,
+  listReadsWithinLag,
+  totalsOf,
+  type LagErrorCheck,
+  type Mitigation,
+} from '@fourtwelve/comparison'
 import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
 import {
   createUncheckedCase,
@@ -154,7 +160,7 @@ async function prepareFile(
       ? simulateCommand
       : `${simulateCommand} --against ${shellQuote(addresses)} --mitigation ${mitigation}`
   const lagErrors = checkCoverage(source.scenario)
-  const described = { mitigation, notes, repro, lagErrors }
+  const described = { mitigation, notes, repro, lagErrors, openReads: listReadsWithinLag(source.scenario) }
   return { simulated, run: await prepareRealRun(simulated, connection, { env, signal, ...described }) }
 }
 

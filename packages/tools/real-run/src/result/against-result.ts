@@ -24,6 +24,7 @@ import {
   type Scenario,
   type StepResult,
   type Verdict,
+  type UnsimulatedRead,
 } from '@fourtwelve/scenario'
 import type { Plan } from '../plan/check-scenario.ts'
 import { isSeen, listUnchecked } from '../plan/observable.ts'
@@ -120,6 +121,8 @@ export interface Outcome {
   readonly remains: readonly Remains[]
   readonly repro: string
   readonly lagErrors: readonly LagErrorCheck[]
+  /** These reads of the audit log may have been stale, and no job of the scenario covers them. */
+  readonly openReads: readonly UnsimulatedRead[]
 }
 
 export function collectResult(outcome: Outcome): AgainstResult {

@@ -1,13 +1,14 @@
 /** Says what a run on a real cluster does not prove. */
 
-import type { LagErrorCheck } from '@fourtwelve/comparison'
+import { describeRead, type LagErrorCheck } from '@fourtwelve/comparison'
 import { describeUnreproduced, type RunReport } from '@fourtwelve/report'
-import type { CountName } from '@fourtwelve/scenario'
+import type { CountName, UnsimulatedRead } from '@fourtwelve/scenario'
 
 interface Simulated {
   readonly simulated: RunReport
   readonly mitigation: string | null
   readonly lagErrors: readonly LagErrorCheck[]
+  readonly openReads: readonly UnsimulatedRead[]
 }
 
 interface RealCounts {
@@ -16,6 +17,7 @@ interface RealCounts {
 }
 
 const NOT_COVERED = 'This scenario does not cover them, so a pass does not show that they are cured.'
+const READS_NOT_COVERED = 'A pass does not show that such reads are fresh: see `unsimulated_reads` in the scenario.'
 
 /**
  * Returns a warning about what the run does not prove, or null if none is needed. `real` is null if the run was
@@ -24,8 +26,13 @@ const NOT_COVERED = 'This scenario does not cover them, so a pass does not show 
 export function findCaveat(outcome: Simulated, real: RealCounts | null): string | null {
   const quiet = real === null ? null : describeQuietRun(outcome, real)
   const unreproduced = describeUnreproduced(outcome.lagErrors)
-  if (unreproduced === '') return quiet
-  return [unreproduced, NOT_COVERED, ...(quiet === null ? [] : [quiet])].join(' ')
+  const [read] = outcome.openReads
+  const sentences = [
+    ...(unreproduced === '' ? [] : [unreproduced, NOT_COVERED]),
+    ...(read === undefined ? [] : [describeRead(read), READS_NOT_COVERED]),
+    ...(quiet === null ? [] : [quiet]),
+  ]
+  return sentences.length === 0 ? null : sentences.join(' ')
 }
 
 /**
