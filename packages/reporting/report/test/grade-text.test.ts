@@ -71,6 +71,13 @@ test('every form shows what was not tested, and the warnings', () => {
   expect(gradeJunit(report)).toContain('tests="7" failures="0" errors="0" skipped="4"')
 })
 
+test('JUnit gives the reason for an undecided trial, and gives it once', () => {
+  const reason = 'It exited with 0, although GET secret/data/db never succeeded.'
+  const formatWith = (untested: string) => gradeJunit(createReport([{ ...limited, reason, untested }]))
+  expect(formatWith('Its harm is unknown.')).toContain(`${reason} Its harm is unknown.`)
+  expect(formatWith(reason)).toContain(`: ${reason}"`)
+})
+
 test('failures with one cause share their advice and their code, and --verbose repeats each trial', () => {
   const lines = { where: 'your client', tested: 'with hvac', text: 'retries = 5' }
   const fix = { cause: 'no-retry', title: 'Retry', note: null, advice: 'Retry it.', lines, by_proxy: false }

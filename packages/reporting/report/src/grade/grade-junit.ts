@@ -24,7 +24,8 @@ function listCases(report: GradeReport, trial: GradedTrial): readonly Case[] {
     const lines = [reason, ...explainFailure(trial, null, PLAIN, true), `  Failover timing: ${report.failover}`]
     return [{ name, outcome: 'failed', seconds, message: lines.join('\n') }]
   }
-  const message = `${describeResult(trial)}: ${untested ?? reason}`
+  const sentences = new Set([...(result === 'not-exercised' ? [reason] : []), untested ?? reason])
+  const message = `${describeResult(trial)}: ${[...sentences].join(' ')}`
   if (report.incomplete.includes(name)) return [{ name, outcome: 'error', seconds, message }]
   if (result === 'not-exercised') return [{ name, outcome: 'skipped', seconds, message }]
   const passed: Case = { name, outcome: 'passed', seconds, message: reason }
