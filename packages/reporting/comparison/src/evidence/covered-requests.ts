@@ -5,6 +5,7 @@
 
 import { micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
 import {
+  findFirstWriter,
   listChain,
   type ClientLoad,
   type FlowRequest,
@@ -13,7 +14,7 @@ import {
 } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { sendToStandby } from '../lag-limits/dependencies.ts'
-import { APART, putOff, startLagAt } from '../lag-limits/worst-case-jobs.ts'
+import { APART, listPrepared, pinJob, putOff, separate, startLagAt } from '../lag-limits/worst-case-jobs.ts'
 import { dryRun, limitToOneJob, removeLag } from '../measuring/dry-run.ts'
 import { findPositions } from '../measuring/logged-requests.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -70,7 +71,11 @@ function listPairs(
   )
 }
 
-/** Runs one job without a mitigation. Only the request goes to a standby, which begins to lag at the change. */
+/**
+ * Runs one job without a mitigation. Only the request goes to a standby, which begins to lag at the change. As in the
+ * search for a limit, an ordinary job of each client comes first. A flow that goes wrong only in its first job, such as
+ * one that creates a shared folder, therefore covers nothing.
+ */
 function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, lag: Micros): boolean {
   const begins = micros(dryRun(scenario).time + APART)
   const onNode = (request: FlowRequest, node: number): FlowRequest => ({
@@ -84,6 +89,7 @@ function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, la
     reader.flow
       .slice(writer === reader ? write + 1 : 0)
       .some(({ save }) => save.some(({ name }) => name === token.name))
+  const isPrepared = listPrepared(scenario).has(findFirstWriter(reader, scenario.clients).name)
   const plan = (client: ClientLoad): ClientLoad => {
     const { arrival } = client
     const flow = client.flow.map((request, at) => {
@@ -91,12 +97,14 @@ function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, la
       return onNode(hasNewToken(request) ? { ...request, token: { kind: 'root' } } : request, 1)
     })
     const job = { ...limitToOneJob(client), ...('ahead' in arrival ? { arrival: { ...arrival, count: 1 } } : {}), flow }
-    return client === writer ? putOff(job, write, begins) : job
+    return separate(client === writer ? putOff(job, write, begins) : job, 0, isPrepared)
   }
-  const clients = [reader, ...listChain(reader, scenario.clients)].map(plan)
+  const ordinary = scenario.clients.map((client) => pinJob(scenario, client, client.flow.length))
+  const tested = plan(reader)
+  const clients = [...ordinary, tested, ...listChain(reader, scenario.clients).map(plan)]
   const trial = sendToStandby({ ...startLagAt(scenario, begins, lag), steps: [], clients })
   const isWrong = (planned: Scenario): boolean => {
-    const { missed, rejection } = runWorkload(planned).measurements.flowSteps.find(reader.name, read)
+    const { missed, rejection } = runWorkload(planned).measurements.flowSteps.find(tested.name, read)
     return (
       missed > 0 || (rejection !== null && reader.flow[read]?.expect?.status.includes(rejection.reply.status) !== true)
     )
