@@ -9,7 +9,7 @@ const COINCIDENCES_MAX = 2
 /** A short period, in milliseconds, shows the reads that gather after changes although the reader also polls. */
 const SHORT_PERIOD = { first: 400, whole: 2_000 }
 
-export interface TimedRead {
+export interface ReadAfterChange {
   readonly path: number
   /** The time since the latest related change, in milliseconds. It is infinite if the window has no such change. */
   readonly pause: number
@@ -22,7 +22,7 @@ class ReadCounts {
   readonly #window = { first: 0, whole: 0 }
   readonly #short = { first: 0, whole: 0 }
 
-  add({ pause, isFollowing }: TimedRead): void {
+  add({ pause, isFollowing }: ReadAfterChange): void {
     this.#all += 1
     if (pause < Infinity) this.#window.whole += 1
     if (isFollowing) this.#window.first += 1
@@ -39,7 +39,10 @@ class ReadCounts {
 }
 
 /** Returns the paths whose reads are spread evenly over the time after their changes. */
-export function findPolledPaths(rows: readonly number[], timeRead: (row: number) => TimedRead): ReadonlySet<number> {
+export function findPolledPaths(
+  rows: readonly number[],
+  timeRead: (row: number) => ReadAfterChange,
+): ReadonlySet<number> {
   const byPath = new Map<number, ReadCounts>()
   for (const row of rows) {
     const read = timeRead(row)

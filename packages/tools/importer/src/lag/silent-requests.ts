@@ -9,7 +9,7 @@ import { OUTCOME, type Method } from '../log/outcome.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import type { NodeRole } from './active-nodes.ts'
-import { findPolledPaths, type TimedRead } from './polls.ts'
+import { findPolledPaths, type ReadAfterChange } from './polls.ts'
 import { classifyChange, nameMount, nameOwnData, RecentChanges, storesSecrets } from './recent-changes.ts'
 import type { RelatedWrites } from './related-writes.ts'
 import { describePath, groupRequests } from './request-kinds.ts'
@@ -184,7 +184,7 @@ export function findSilentRequests(
   const isFollowing = (pair: Pair): boolean =>
     worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
 
-  const timeRead = (row: number): TimedRead => {
+  const timeRead = (row: number): ReadAfterChange => {
     const request = log.at(row)
     const pairs = listPairs(request)
     const pause = Math.min(...pairs.map((pair) => pair.pause))
