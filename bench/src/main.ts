@@ -94,7 +94,7 @@ function report(name: string, { result, text, chart, usedFlags }: Measured, flag
 
 function defineFlags(command: Command): Command {
   command
-    .description('Takes about six minutes, of which the part "forwarding" takes under three.')
+    .description('Takes about ten minutes, of which the part "forwarding" takes under three.')
     .addOption(new Option('--part <name>', 'measure one part').choices(Object.keys(PARTS)))
     .option('--only <text>', `only the tables or rows with this in their name, such as ${TABLE_NAMES.join(', ')}`, '')
     .option('--rounds <n>', 'rounds of each row, except in first-read and capacity', count, DEFAULT_ROUNDS)
