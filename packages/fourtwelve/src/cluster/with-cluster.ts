@@ -83,7 +83,8 @@ export async function withCluster<Result>(
     if (flags.readyFile !== undefined) undo.push(removeOnExit(flags.readyFile))
     return await use(running, caFile)
   } catch (error) {
-    if (error instanceof DataDirError || error instanceof GivenError) throw new UserError(error.message)
+    if (error instanceof DataDirError || error instanceof GivenError)
+      throw new UserError(error.message, { cause: error })
     throw error
   } finally {
     isEnding = true

@@ -241,14 +241,12 @@ leaveToLong(() =>
   }),
 )
 
-leaveToLong(() =>
-  test('an engine that is not simulated points to --real-server', TIMEOUT, async () => {
-    const inSetup = ['--setup', `${API} api sys/mounts/pki '{"type":"pki"}'`]
-    const inGiven = ['--set', 'given.requests=[{ put: sys/mounts/pki, body: { type: pki } }]']
-    for (const flags of [inSetup, inGiven])
-      expect(await startGrade(['--standbys', '0', ...flags], ['true']).ended).toMatchObject({
-        code: 4,
-        err: expect.stringContaining('--real-server') as string,
-      })
-  }),
-)
+test('an engine that is not simulated points to --real-server', TIMEOUT, async () => {
+  const inSetup = ['--setup', `${API} api sys/mounts/pki '{"type":"pki"}'`]
+  const inGiven = ['--set', 'given.requests=[{ put: sys/mounts/pki, body: { type: pki } }]']
+  for (const flags of [inSetup, inGiven])
+    expect(await startGrade(['--standbys', '0', ...flags], ['true']).ended).toMatchObject({
+      code: 4,
+      err: expect.stringContaining('--real-server') as string,
+    })
+})

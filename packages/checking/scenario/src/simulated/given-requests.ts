@@ -50,7 +50,12 @@ export function givenRequests({ policies, users, secrets, requests }: Given): re
 const isVersionTwo = (path: string): boolean => path.startsWith('secret/data/')
 
 /** Vault rejected a write of `given`. The message starts with the place of that write. */
-export class GivenError extends Error {}
+export class GivenError extends Error {
+  /** Whether the node has answered that it does not simulate a feature of the write. `cause` has that answer. */
+  get needsRealServer(): boolean {
+    return String(this.cause).includes('not simulated: ')
+  }
+}
 
 /**
  * Returns Vault's warnings, such as one about an unknown field. Throws GivenError for the first reply with an error.

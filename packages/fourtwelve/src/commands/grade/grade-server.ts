@@ -4,6 +4,7 @@
  */
 
 import { createSimulatedStage, type GradeOptions, type Stage } from '@fourtwelve/grader'
+import { GivenError } from '@fourtwelve/scenario/simulated'
 import { chooseTls } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
 import { listClientVariables } from '../../cluster/client-variables.ts'
@@ -50,7 +51,7 @@ export const simulateServer =
     }).catch((error: unknown) => {
       // If the `given` data needs a feature that is not simulated, suggest `--real-server` in the error. The nodes
       // normally log that hint, but this error occurs before they can.
-      if (!(error instanceof UserError && /given: .*not simulated: /.test(error.message))) throw error
+      if (!(error instanceof UserError && error.cause instanceof GivenError && error.cause.needsRealServer)) throw error
       throw new UserError(`${error.message}, or grade against your own vault or bao with --real-server PATH`)
     })
   }
