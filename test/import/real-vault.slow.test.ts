@@ -118,7 +118,7 @@ describe.for(['vault', 'bao'])('a real %s', { timeout: 180_000 }, (name) => {
       ].flat()
     })
     const { scenario } = await importLog(lines.join('\n'))
-    expect(scenario.match(/ after: /g)).toHaveLength(3)
+    expect(scenario.slice(scenario.indexOf('\nclients:')).match(/ after: /g)).toHaveLength(3)
     const url = await startVault({ program })
     const result = await against(scenario, [url, '--yes', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
     // A response of transit does not show which version of its key the node had.
