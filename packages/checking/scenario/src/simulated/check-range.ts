@@ -26,13 +26,15 @@ import { startRun } from './start-run.ts'
 const EVENTS_FACTORS = { highest: 1.5, others: 0.7 }
 /** Each limit on events is raised by this many, which cost a small scenario less time than the start of the process. */
 const SPARE_EVENTS = 20_000
-/** The trials after the first share this part of each client's jobs. */
+/** The trials after the first share at least this part of each client's jobs. */
 const JOBS_SHARE = 0.3
 /** A trial after the first gives each client at least this many jobs, so that they take several routes. */
 const CLIENT_JOBS_MIN = 4
 /** A scenario with fewer jobs than this gets further seeds, because all its jobs may miss the route that fails. */
 const JOBS_MIN = 100
 const SEEDS_MAX = 20
+/** The further seeds run as many of their jobs as are expected to need this share of the remaining events. */
+const PLANNED_SHARE = 0.6
 
 /** `firstEvents` is the number of events of the first run, and `open` is what that run has left unchecked. */
 export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
@@ -51,10 +53,9 @@ export function checkRange(scenario: Scenario, firstEvents: number, open: RangeC
   }))
   const rest = [...others, ...reseeded]
   let left = EVENTS_FACTORS.others * firstEvents + SPARE_EVENTS
-  const limitJobs = (jobs: number): number =>
-    Math.min(jobs, Math.max(CLIENT_JOBS_MIN, Math.ceil((jobs * JOBS_SHARE) / rest.length)))
-  const jobsMax = new Map([...first.jobs].map(([client, jobs]) => [client, limitJobs(jobs)]))
-  for (const trial of rest) {
+  for (const [at, trial] of rest.entries()) {
+    const affordable = at < others.length ? 0 : (PLANNED_SHARE * left) / (first.events * (rest.length - at))
+    const jobsMax = limitJobs(first.jobs, Math.max(affordable, JOBS_SHARE / rest.length))
     const { failure, isComplete, events } = simulateTrial(subject, trial, left, jobsMax)
     if (failure !== null) return { ...open, failure: simulateTrial(subject, trial, eventsMax).failure }
     if (!isComplete) return open
@@ -65,6 +66,11 @@ export function checkRange(scenario: Scenario, firstEvents: number, open: RangeC
     unchecked: open.unchecked.filter((threshold) => !thresholds.includes(threshold)),
     checkedUpTo: micros(Math.max(...highest.links.values())),
   }
+}
+
+function limitJobs(jobsByClient: ReadonlyMap<string, number>, share: number): ReadonlyMap<string, number> {
+  const limit = (jobs: number): number => Math.min(jobs, Math.max(CLIENT_JOBS_MIN, Math.ceil(jobs * share)))
+  return new Map([...jobsByClient].map(([client, jobs]) => [client, limit(jobs)]))
 }
 
 interface Subject {

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'
-import { NO_WRONG_JOBS, repeat, runJson, runOn, writeRotation } from './files.ts'
+import { NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
 const LUCKY = 'lag: 50ms..400ms\nduration: 4s\nseed: 2'
 
@@ -54,6 +54,14 @@ clients:
       - { get: "secret/data/\${session}", node: n2, pause: ${pause} }
 ${NO_WRONG_JOBS}`
   expect(await runJson(text)).toMatchObject({ code, counters: { wrong_jobs: 0 }, lag_range: { warning: null } })
+})
+
+test('further seeds run enough jobs to find a failure that one job in thirteen has at the highest lag', async () => {
+  const keys = `client: terraform\nbalancing: request\nlag: 5ms..4s\nduration: 6s\nseed: 3\n${NO_WRONG_JOBS}`
+  const text = writeLogins(keys, 'arrival: { rate: 1/s }')
+  const { code, counters, lag_range } = await runJson(text)
+  expect([code, counters.wrong_jobs]).toEqual([3, 0])
+  expect(await repeat(text, lag_range.failure.repro)).toMatchObject({ code: 3, thresholds: [{ holds: false }] })
 })
 
 test('steps and must-happen conditions are not judged at other lags', async () => {
