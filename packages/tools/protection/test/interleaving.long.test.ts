@@ -1,9 +1,16 @@
 /** `test:long` runs no heavy test, so the property has this second file for its many runs. */
 
+import * as fc from 'fast-check'
+import { test } from 'vitest'
 import { runs } from '../../../../test/random-runs.ts'
-import { testInterleavings } from './interleaving.ts'
+import { lacksOnWindows } from '../../../../test/skip.ts'
+import { interleavings, TITLE } from './interleaving.ts'
 
 /** A run starts several processes, and takes about half a second on a busy machine. */
 const RUN_TIMEOUT_MS = 2_000
 
-testInterleavings(runs(2000), runs(2000) * RUN_TIMEOUT_MS)
+test.skipIf(lacksOnWindows('shell syntax'))(
+  TITLE,
+  () => fc.assert(interleavings, { numRuns: runs(2000) }),
+  runs(2000) * RUN_TIMEOUT_MS,
+)

@@ -1,8 +1,7 @@
 /** Two runs overlap with each other, and with the user's own applies and logins. */
 
 import * as fc from 'fast-check'
-import { expect, test } from 'vitest'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { expect } from 'vitest'
 import { createProject, TOKEN_FILE } from './project.ts'
 
 /** Maps each state to the command that writes `$TEXT` to it. Only the first state is found before the command runs. */
@@ -96,11 +95,8 @@ async function checkInterleaving(existing, steps) {
   for (const file of FILES) if (!writtenByUser.has(file)) expect(read(file)).toBe(initial[file] ?? null)
 }
 
-export function testInterleavings(numRuns: number, timeout?: number): void {
-  const anySteps = fc.array(anyStep, { maxLength: 16, size: 'max' })
-  test.skipIf(lacksOnWindows('shell syntax'))(
-    'a file that only the user wrote is untouched, one that only runs wrote is restored, and all replaced content has a named copy',
-    () => fc.assert(fc.asyncProperty(fc.subarray(FILES), anySteps, checkInterleaving), { numRuns }),
-    timeout,
-  )
-}
+export const TITLE =
+  'a file that only the user wrote is untouched, one that only runs wrote is restored, and all replaced content has a named copy'
+
+const anySteps = fc.array(anyStep, { maxLength: 16, size: 'max' })
+export const interleavings = fc.asyncProperty(fc.subarray(FILES), anySteps, checkInterleaving)
