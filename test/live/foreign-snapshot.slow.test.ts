@@ -53,6 +53,15 @@ const statusOf = async (url: string, path: string, token = ''): Promise<number> 
 const readSealStatus = async (url: string) => JSON.parse((await send(url, 'sys/seal-status', '')).text)
 const readClusterFile = (folder: string) => JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8'))
 
+function expectValidHistory(controlAddress: string): void {
+  const folder = createFolder('fourtwelve-history-')
+  const start = startIn(folder)
+  const history = join(folder, 'history.ndjson')
+  writeFileSync(history, start('ctl', 'history', '--address', controlAddress).out)
+  const { code, out } = start('check', history)
+  expect(code, out).toBe(0)
+}
+
 /** Stores a secret, tokens and logins. Returns a function that expects all of them to work at an address. */
 async function fill({ url, token }: Access): Promise<(address: string) => Promise<void>> {
   const write = (path: string, body: object) => send(url, path, token, body)
@@ -113,15 +122,10 @@ test('fourtwelve does the same, and keeps the keys through the restart of a node
   const [from, to] = [createFolder('fourtwelve-source-'), createFolder('fourtwelve-target-')]
   const source = await serveVault('--data-dir', from, '--standbys', '0')
   const target = await serveVault('--data-dir', to, '--lag', '50ms')
-  const start = startIn(createFolder('fourtwelve-history-'))
+  const start = startIn(createFolder('fourtwelve-control-'))
   const control = (...words: readonly string[]) => start('ctl', ...words, '--address', target.ready.control)
   expect(control('backup').code).toBe(0)
-  const checkHistory = (): void => {
-    const history = join(from, 'history.ndjson')
-    writeFileSync(history, control('history').out)
-    const { code, out } = start('check', history)
-    expect(code, out).toBe(0)
-  }
+  const checkHistory = (): void => expectValidHistory(target.ready.control)
   const expectData = await drill(source, target, checkHistory)
   // The drill ends by restoring the cluster's own snapshot, which deletes the tokens of the logins since then.
   checkHistory()
@@ -134,6 +138,18 @@ test('fourtwelve does the same, and keeps the keys through the restart of a node
   }
   await target.end('SIGKILL')
   for (const address of (await serveVault('--data-dir', to)).addresses) await eventually(() => expectData(address))
+})
+
+test('the history has no violation if the first node is unsealed after another has become active', async () => {
+  const source = await serveVault('--standbys', '0')
+  const target = await serveVault()
+  const expectData = await fill(source)
+  expect((await restore(target, await save(source), '-force')).status).toBe(204)
+  for (const address of target.addresses.toReversed()) {
+    await unseal(address, source.unsealKey)
+    await eventually(() => expectData(address))
+  }
+  expectValidHistory(target.ready.control)
 })
 
 test('a rekeyed snapshot needs its own shares, a stopped node gets the keys, and any node can take over', async () => {

@@ -4,7 +4,7 @@
  */
 
 import { nodesOfCluster, nodesOfTopology, type Topology } from '@fourtwelve/runtime-contract'
-import type { NodeId, Term } from '@fourtwelve/protocol'
+import type { HistoryRecord, NodeId, Term } from '@fourtwelve/protocol'
 import { nodeDir } from './setup/cluster-dir.ts'
 import { createClusters, FIRST_TERM, NOT_STORED, renumber, type Members, type NewCluster } from './create-cluster.ts'
 import type { LiveOptions } from './live-options.ts'
@@ -52,7 +52,16 @@ export function adoptGroup(group: RaftGroup, adoption: Adoption, options: LiveOp
   const identity = { ...group.identity, cluster, clusterName, keys: decodeKeys(keys) }
   const previous = { ...(group.created ?? NOT_STORED), identity }
   const created = renumber(group, options, previous, FIRST_TERM, pairs, null, clock)
-  return { ...group, identity, created, firstTerm: FIRST_TERM, startsSealed: true }
+  const records = appendResignation(created.records)
+  return { ...group, identity, created: { ...created, records }, firstTerm: FIRST_TERM, startsSealed: true }
+}
+
+/** The records of a new log name its first node as the leader. That leadership ends if the node starts sealed. */
+function appendResignation(records: readonly HistoryRecord[]): readonly HistoryRecord[] {
+  const applied = records.find((record) => record.kind === 'apply')
+  if (applied === undefined) throw new Error('a new log must be applied by its first node')
+  const { t, node, index, chain } = applied
+  return [...records, { kind: 'resign', t, node, term: FIRST_TERM, index, chain }]
 }
 
 /** Returns the part of a node's setup that follows from its group and the options. */
