@@ -12,7 +12,7 @@ import { findKind } from './user-commands.ts'
 /** The content is undefined if the file is missing. */
 type Content = SavedEntry | undefined
 
-const identifyContent = (path: string, entry: Content): string =>
+export const identifyContent = (path: string, entry: Content): string =>
   `${typeof entry === 'object' ? computeDigest(entry.bytes) : entry} ${resolveLinks(path)}`
 
 export class CallResults {

@@ -5,7 +5,7 @@
 
 import { isInTokenLog } from '@fourtwelve/test-cluster'
 import { join } from 'node:path'
-import { CallResults } from './call-results.ts'
+import { CallResults, identifyContent } from './call-results.ts'
 import { resolveLinks, type SavedEntry } from './file-snapshot.ts'
 import { appendPaths, readPaths, readRunFile, RUN_FILES } from './saved-copies.ts'
 import { removeBackupSuffix } from './state-files.ts'
@@ -53,12 +53,18 @@ export class Evidence {
    * `takeNew`.
    */
   takeNew(): HasWritten {
-    const isReported = this.#combine([...this.#reportedPaths])
     const handedOver = readPaths(this.#directory, RUN_FILES.handedOver).slice(this.#takenHandOvers)
+    const isReported = this.#combine([...this.#reportedPaths, ...handedOver])
     this.#reportedPaths = new Set()
     this.#takenHandOvers += handedOver.length
-    const isAssumed = this.#combine([...this.#listExpectedPaths(), ...handedOver])
-    return (path, entry) => isAssumed(path, entry) || (isReported(path, entry) && !this.results.isReplaced(path, entry))
+    const isAssumed = this.#combine(this.#listExpectedPaths())
+    return (path, entry) => isAssumed(path, entry) || (isReported(path, entry) && !this.isReplaced(path, entry))
+  }
+
+  /** Returns whether a file with a late copy has content that neither our calls have left nor a run has handed over. */
+  isReplaced(path: string, entry: SavedEntry | undefined): boolean {
+    if (!this.results.isReplaced(path, entry)) return false
+    return !readPaths(this.#directory, RUN_FILES.handedOver).includes(identifyContent(path, entry))
   }
 
   /** Returns the evidence from all tokens and calls since the start of the run. The run may be another process's. */

@@ -1,6 +1,7 @@
 /** Reads what other runs of `exec` or `grade` have done to the files that this run protects. */
 
 import { dirname, join } from 'node:path'
+import { identifyContent } from './call-results.ts'
 import { Evidence, type HasWritten } from './evidence.ts'
 import { readEntry, type SavedEntry } from './file-snapshot.ts'
 import {
@@ -22,7 +23,7 @@ export interface OtherRun {
   /**
    * Leaves the restoring of a path to the run. Returns false if that fails, as when the run has already begun to end.
    */
-  handOver(path: string): boolean
+  handOver(path: string, entry: SavedEntry | undefined): boolean
 }
 
 export function listOtherRuns(copies: SavedCopies, tokenFiles: readonly string[]): readonly OtherRun[] {
@@ -49,6 +50,8 @@ function readRun(directory: string, tokenFiles: readonly string[]): OtherRun {
     },
     // The phase is read after the append, and a run reads its list after it has announced its end. So a run that is
     // still running here will see the path.
-    handOver: (path) => appendPaths(directory, RUN_FILES.handedOver, [path]) && readPhase(directory) === 'running',
+    handOver: (path, entry) =>
+      appendPaths(directory, RUN_FILES.handedOver, [path, identifyContent(path, entry)]) &&
+      readPhase(directory) === 'running',
   }
 }

@@ -205,7 +205,7 @@ class Protection {
     // A state that a test had moved aside during the earlier calls has no first copy yet.
     const returned = paths
       .filter((path) => ![original, users, ours].some((files) => files.has(path)))
-      .filter((path) => results.isReplaced(path, readEntry(path)))
+      .filter((path) => this.#evidence.isReplaced(path, readEntry(path)))
     for (const path of this.#copier.addPaths(paths, returned, this.#files)) {
       results.addLateCopy(path, isSame(users.get(path), current.get(path)))
       setEntry(this.#afterSetup, path, current.get(path))
@@ -289,7 +289,8 @@ class Protection {
     const handedOver: string[] = []
     const disputed: string[] = []
     for (const path of paths) {
-      const takers = runs.filter((run) => run.uses(path, current.get(path)) && run.handOver(path))
+      const entry = current.get(path)
+      const takers = runs.filter((run) => run.uses(path, entry) && run.handOver(path, entry))
       if (takers.length > 0) handedOver.push(path)
       if (takers.some((run) => !hasSameContent(run.readUsersEntry(path) ?? undefined, users.get(path))))
         disputed.push(path)

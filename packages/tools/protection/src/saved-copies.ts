@@ -30,7 +30,10 @@ export const RUN_FILES = {
   protected: 'protected-paths',
   /** Lists the paths that the run's commands write, according to the wrappers or to their text. */
   expected: 'expected-paths',
-  /** Lists the paths that other runs have written, and have left to this run to restore. */
+  /**
+   * Lists the paths that other runs have written, and have left to this run to restore. From format 4 on, each path is
+   * followed by the id of its content, which matches no file if it is read as a path.
+   */
   handedOver: 'handed-over-paths',
   /** Only format 2 has this log of the wrappers, whose paths are missing from its `expected-paths`. */
   calls: 'terraform-calls',
@@ -42,7 +45,7 @@ export const RUN_FILES = {
 } as const
 
 /** A directory without a format file has format 1, whose lock, `saved-paths` and originals are read in the same way. */
-const FORMAT = 3
+const FORMAT = 4
 
 /** Maps the directory of each run of this process to the file descriptor of its lock. */
 const ownLocks = new Map<string, number>()

@@ -97,7 +97,7 @@ export class TrackedFiles {
     const entry = this.users.get(path)
     if (this.swapped.has(path))
       return "the earlier content may have been a fixture, so fourtwelve has removed only Terraform's writes"
-    const isReplaced = evidence.results.isReplaced(path, entry) && evidence.readAll()(path, entry)
+    const isReplaced = evidence.isReplaced(path, entry) && evidence.readAll()(path, entry)
     return isReplaced
       ? 'the file was replaced after Terraform had run, so it may already be your own state again'
       : null

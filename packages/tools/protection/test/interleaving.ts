@@ -32,7 +32,7 @@ const anyStep = fc.oneof(
   { weight: 2, arbitrary: fc.record({ who: anyRun, does: fc.constantFrom('next-trial', 'next-trial', 'end') }) },
 )
 
-async function checkInterleaving(existing, steps) {
+export async function checkInterleaving(existing, steps) {
   const initial = Object.fromEntries(existing.map((file) => [file, `original ${file}`]))
   const project = createProject({ ...initial, ...CONFIGURATIONS })
   const { at, read, said } = project
@@ -93,10 +93,13 @@ async function checkInterleaving(existing, steps) {
     expect(namedCopies.map((copy) => copy.text)).toContain(text)
   }
   for (const file of FILES) if (!writtenByUser.has(file)) expect(read(file)).toBe(initial[file] ?? null)
+  return project
 }
 
 export const TITLE =
   'a file that only the user wrote is untouched, one that only runs wrote is restored, and all replaced content has a named copy'
 
 const anySteps = fc.array(anyStep, { maxLength: 16, size: 'max' })
-export const interleavings = fc.asyncProperty(fc.subarray(FILES), anySteps, checkInterleaving)
+export const interleavings = fc.asyncProperty(fc.subarray(FILES), anySteps, async (existing, steps) => {
+  await checkInterleaving(existing, steps)
+})
