@@ -61,7 +61,10 @@ export class Evidence {
     return (path, entry) => isAssumed(path, entry) || (isReported(path, entry) && !this.isReplaced(path, entry))
   }
 
-  /** Returns whether a file with a late copy has content that neither our calls have left nor a run has handed over. */
+  /**
+   * Returns whether somebody else has replaced a file that was first copied at a call of Terraform. Content that our
+   * calls have written, or that another run has handed over, does not count.
+   */
   isReplaced(path: string, entry: SavedEntry | undefined): boolean {
     if (!this.results.isReplaced(path, entry)) return false
     return !readPaths(this.#directory, RUN_FILES.handedOver).includes(identifyContent(path, entry))
