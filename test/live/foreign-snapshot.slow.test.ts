@@ -45,8 +45,13 @@ type Access = Pick<Vault, 'url' | 'token'>
 const save = async ({ url, token }: Access): Promise<Uint8Array> =>
   new Uint8Array(await (await fetch(`${url}/v1/${SNAPSHOT}`, { headers: { 'X-Vault-Token': token } })).arrayBuffer())
 
+/** A standby redirects this request, and the `fetch` of Node.js 20 can send bytes again only from a Blob. */
 const restore = ({ url, token }: Access, snapshot: Uint8Array, force: '' | '-force'): Promise<Response> =>
-  fetch(`${url}/v1/${SNAPSHOT}${force}`, { method: 'POST', headers: { 'X-Vault-Token': token }, body: snapshot })
+  fetch(`${url}/v1/${SNAPSHOT}${force}`, {
+    method: 'POST',
+    headers: { 'X-Vault-Token': token },
+    body: new Blob([snapshot]),
+  })
 
 const unseal = (url: string, key: string) => send(url, 'sys/unseal', '', { key })
 const statusOf = async (url: string, path: string, token = ''): Promise<number> => (await send(url, path, token)).status
@@ -140,15 +145,20 @@ test('fourtwelve does the same, and keeps the keys through the restart of a node
   for (const address of (await serveVault('--data-dir', to)).addresses) await eventually(() => expectData(address))
 })
 
-test('the history has no violation if the first node is unsealed after another has become active', async () => {
+test('if another node becomes active, the first redirects a restore to it, and the history has no violation', async () => {
   const source = await serveVault('--standbys', '0')
   const target = await serveVault()
   const expectData = await fill(source)
-  expect((await restore(target, await save(source), '-force')).status).toBe(204)
+  const snapshot = await save(source)
+  expect((await restore(target, snapshot, '-force')).status).toBe(204)
   for (const address of target.addresses.toReversed()) {
     await unseal(address, source.unsealKey)
     await eventually(() => expectData(address))
   }
+  expectValidHistory(target.ready.control)
+  const { status, redirected } = await restore({ url: target.url, token: source.token }, snapshot, '')
+  expect({ status, redirected }).toEqual({ status: 204, redirected: true })
+  await eventually(() => expectData(target.url))
   expectValidHistory(target.ready.control)
 })
 

@@ -100,7 +100,7 @@ test('keys and values come back on every node, and after a promotion, a restore 
 
   const snapshot = `${cluster.url}/v1/sys/storage/raft/snapshot`
   const headers = { 'X-Vault-Token': 'root' }
-  const body = await (await fetch(snapshot, { headers })).arrayBuffer()
+  const body = await (await fetch(snapshot, { headers })).blob()
   // The promotion decodes all values in this thread, and writes them into a checkpoint.
   await cluster.promote()
   await readEverywhere()

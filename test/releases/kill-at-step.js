@@ -30,7 +30,11 @@ if (work === 'migrate') {
   killAtStep()
   if (work === 'promote') await cluster.promote()
   else {
-    const request = { method: 'POST', headers: { 'X-Vault-Token': 'root' }, body: fs.readFileSync(snapshot) }
+    const request = {
+      method: 'POST',
+      headers: { 'X-Vault-Token': 'root' },
+      body: new Blob([fs.readFileSync(snapshot)]),
+    }
     const { status } = await fetch(`${cluster.url}/v1/sys/storage/raft/snapshot-force`, request)
     if (status !== 204) throw new Error(`the restore returned ${status}`)
   }
