@@ -12,6 +12,7 @@ import { findKind } from './user-commands.ts'
 /** The content is undefined if the file is missing. */
 type Content = SavedEntry | undefined
 
+/** The list of hand-overs stores this id, so a change to it needs a new format of the copies. */
 export const identifyContent = (path: string, entry: Content): string =>
   `${typeof entry === 'object' ? computeDigest(entry.bytes) : entry} ${resolveLinks(path)}`
 

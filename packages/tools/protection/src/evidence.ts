@@ -7,6 +7,7 @@ import { isInTokenLog } from '@fourtwelve/test-cluster'
 import { join } from 'node:path'
 import { CallResults, identifyContent } from './call-results.ts'
 import { resolveLinks, type SavedEntry } from './file-snapshot.ts'
+import { readHandOvers } from './hand-overs.ts'
 import { appendPaths, readPaths, readRunFile, RUN_FILES } from './saved-copies.ts'
 import { removeBackupSuffix } from './state-files.ts'
 import type { TerraformCall } from './terraform-calls.ts'
@@ -53,12 +54,17 @@ export class Evidence {
    * `takeNew`.
    */
   takeNew(): HasWritten {
-    const handedOver = readPaths(this.#directory, RUN_FILES.handedOver).slice(this.#takenHandOvers)
-    const isReported = this.#combine([...this.#reportedPaths, ...handedOver])
+    const isReported = this.#combine([...this.#reportedPaths])
+    const handOvers = readHandOvers(this.#directory).slice(this.#takenHandOvers)
     this.#reportedPaths = new Set()
-    this.#takenHandOvers += handedOver.length
-    const isAssumed = this.#combine(this.#listExpectedPaths())
-    return (path, entry) => isAssumed(path, entry) || (isReported(path, entry) && !this.isReplaced(path, entry))
+    this.#takenHandOvers += handOvers.length
+    const withoutId = handOvers.filter(({ contentId }) => contentId === null).map(({ path }) => path)
+    const isAssumed = this.#combine([...this.#listExpectedPaths(), ...withoutId])
+    const hasHandOver = this.#combine(handOvers.map(({ path }) => path))
+    return (path, entry) =>
+      isAssumed(path, entry) ||
+      (isReported(path, entry) && !this.isReplaced(path, entry)) ||
+      (hasHandOver(path, entry) && (entry === undefined || this.isHandedOver(path, entry)))
   }
 
   /**
@@ -66,8 +72,13 @@ export class Evidence {
    * calls have written, or that another run has handed over, does not count.
    */
   isReplaced(path: string, entry: SavedEntry | undefined): boolean {
-    if (!this.results.isReplaced(path, entry)) return false
-    return !readPaths(this.#directory, RUN_FILES.handedOver).includes(identifyContent(path, entry))
+    return this.results.isReplaced(path, entry) && !this.isHandedOver(path, entry)
+  }
+
+  /** Returns whether another run has handed over a path with exactly this content. */
+  isHandedOver(path: string, entry: SavedEntry | undefined): boolean {
+    const id = identifyContent(path, entry)
+    return readHandOvers(this.#directory).some(({ contentId }) => contentId === id)
   }
 
   /** Returns the evidence from all tokens and calls since the start of the run. The run may be another process's. */

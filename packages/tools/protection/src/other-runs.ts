@@ -1,19 +1,10 @@
 /** Reads what other runs of `exec` or `grade` have done to the files that this run protects. */
 
 import { dirname, join } from 'node:path'
-import { identifyContent } from './call-results.ts'
 import { Evidence, type HasWritten } from './evidence.ts'
 import { readEntry, type SavedEntry } from './file-snapshot.ts'
-import {
-  appendPaths,
-  locateCopy,
-  ORIGINALS,
-  readPaths,
-  readPhase,
-  RUN_FILES,
-  UPDATED,
-  type SavedCopies,
-} from './saved-copies.ts'
+import { appendHandOver } from './hand-overs.ts'
+import { locateCopy, ORIGINALS, readPaths, readPhase, RUN_FILES, UPDATED, type SavedCopies } from './saved-copies.ts'
 
 export interface OtherRun {
   /** Returns whether the run's commands have written the path, and the run is going to restore it. */
@@ -50,8 +41,6 @@ function readRun(directory: string, tokenFiles: readonly string[]): OtherRun {
     },
     // The phase is read after the append, and a run reads its list after it has announced its end. So a run that is
     // still running here will see the path.
-    handOver: (path, entry) =>
-      appendPaths(directory, RUN_FILES.handedOver, [path, identifyContent(path, entry)]) &&
-      readPhase(directory) === 'running',
+    handOver: (path, entry) => appendHandOver(directory, path, entry) && readPhase(directory) === 'running',
   }
 }

@@ -30,10 +30,7 @@ export const RUN_FILES = {
   protected: 'protected-paths',
   /** Lists the paths that the run's commands write, according to the wrappers or to their text. */
   expected: 'expected-paths',
-  /**
-   * Lists the paths that other runs have written, and have left to this run to restore. From format 4 on, each path is
-   * followed by the id of its content, which matches no file if it is read as a path.
-   */
+  /** Lists the paths that other runs have written, and have left to this run to restore. */
   handedOver: 'handed-over-paths',
   /** Only format 2 has this log of the wrappers, whose paths are missing from its `expected-paths`. */
   calls: 'terraform-calls',

@@ -108,7 +108,8 @@ export class TrackedFiles {
    * copy. Only the writes of Terraform are undone there, so a state that the test has put back or removed stays so.
    */
   #dropFixtures(runs: readonly OtherRun[]): readonly string[] {
-    const { results } = this.#sources.evidence
+    const { evidence } = this.#sources
+    const { results } = evidence
     const dropped: string[] = []
     for (const path of results.takeDoubtful()) {
       const entry = this.current.get(path)
@@ -116,7 +117,7 @@ export class TrackedFiles {
       const origin = results.findOrigin(path, entry)
       const isUnexplained = entry !== undefined && origin === entry
       const copy = this.users.get(path)
-      if (isUnexplained || isSame(origin, copy)) continue
+      if (isUnexplained || isSame(origin, copy) || evidence.isHandedOver(path, origin)) continue
       // Content from before the run is more likely the user's than a missing or newly written file.
       if (results.predatesRun(copy) && !results.predatesRun(origin)) continue
       this.swapped.add(path)
