@@ -35,8 +35,8 @@ if (work === 'migrate') {
       headers: { 'X-Vault-Token': 'root' },
       body: new Blob([fs.readFileSync(snapshot)]),
     }
-    const { status } = await fetch(`${cluster.url}/v1/sys/storage/raft/snapshot-force`, request)
-    if (status !== 204) throw new Error(`the restore returned ${status}`)
+    const response = await fetch(`${cluster.url}/v1/sys/storage/raft/snapshot-force`, request)
+    if (response.status !== 204) throw new Error(`the restore returned ${response.status}: ${await response.text()}`)
   }
   await cluster.stop()
 }
