@@ -12,7 +12,10 @@ import { findKind } from './user-commands.ts'
 /** The content is undefined if the file is missing. */
 type Content = SavedEntry | undefined
 
-/** The list of hand-overs stores this id, so a change to it needs a new format of the copies. */
+/**
+ * Returns an id made of a file's digest and its real path. Such ids are stored on disk, so increase `FORMAT` in
+ * `saved-copies.ts` if you change how they are built.
+ */
 export const identifyContent = (path: string, entry: Content): string =>
   `${typeof entry === 'object' ? computeDigest(entry.bytes) : entry} ${resolveLinks(path)}`
 

@@ -58,13 +58,13 @@ export class Evidence {
     const handOvers = readHandOvers(this.#directory).slice(this.#takenHandOvers)
     this.#reportedPaths = new Set()
     this.#takenHandOvers += handOvers.length
-    const withoutId = handOvers.filter(({ contentId }) => contentId === null).map(({ path }) => path)
-    const isAssumed = this.#combine([...this.#listExpectedPaths(), ...withoutId])
-    const hasHandOver = this.#combine(handOvers.map(({ path }) => path))
+    const pathsWithoutId = handOvers.filter(({ contentId }) => contentId === null).map(({ path }) => path)
+    const isAssumed = this.#combine([...this.#listExpectedPaths(), ...pathsWithoutId])
+    const isPathHandedOver = this.#combine(handOvers.map(({ path }) => path))
     return (path, entry) =>
       isAssumed(path, entry) ||
       (isReported(path, entry) && !this.isReplaced(path, entry)) ||
-      (hasHandOver(path, entry) && (entry === undefined || this.isHandedOver(path, entry)))
+      (isPathHandedOver(path, entry) && (entry === undefined || this.isContentHandedOver(path, entry)))
   }
 
   /**
@@ -72,11 +72,11 @@ export class Evidence {
    * calls have written, or that another run has handed over, does not count.
    */
   isReplaced(path: string, entry: SavedEntry | undefined): boolean {
-    return this.results.isReplaced(path, entry) && !this.isHandedOver(path, entry)
+    return this.results.isReplaced(path, entry) && !this.isContentHandedOver(path, entry)
   }
 
-  /** Returns whether another run has handed over a path with exactly this content. */
-  isHandedOver(path: string, entry: SavedEntry | undefined): boolean {
+  /** Returns whether an overlapping run left exactly this content in the file, and asked this run to undo that. */
+  isContentHandedOver(path: string, entry: SavedEntry | undefined): boolean {
     const id = identifyContent(path, entry)
     return readHandOvers(this.#directory).some(({ contentId }) => contentId === id)
   }

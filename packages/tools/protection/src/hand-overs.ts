@@ -1,6 +1,9 @@
 /**
- * Writes and reads the list of files that other runs have left to a run to restore. Each absolute path is followed by
- * the id of its content. A release with format 3 writes no ids, and reads them as relative paths that match no file.
+ * Stores hand-overs. If a run of `exec` or `grade` ends while another still uses a file, it hands the file over: the
+ * other run restores the user's content later.
+ *
+ * In the stored list, each absolute path is followed by the id of the file's content. A release with format 3 writes no
+ * ids, and reads them as relative paths that match no file.
  */
 
 import { isAbsolute } from 'node:path'

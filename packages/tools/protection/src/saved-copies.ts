@@ -30,7 +30,7 @@ export const RUN_FILES = {
   protected: 'protected-paths',
   /** Lists the paths that the run's commands write, according to the wrappers or to their text. */
   expected: 'expected-paths',
-  /** Lists the paths that other runs have written, and have left to this run to restore. */
+  /** Lists the files that this run must restore on behalf of overlapping runs that ended before it. */
   handedOver: 'handed-over-paths',
   /** Only format 2 has this log of the wrappers, whose paths are missing from its `expected-paths`. */
   calls: 'terraform-calls',

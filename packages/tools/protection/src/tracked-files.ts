@@ -117,7 +117,7 @@ export class TrackedFiles {
       const origin = results.findOrigin(path, entry)
       const isUnexplained = entry !== undefined && origin === entry
       const copy = this.users.get(path)
-      if (isUnexplained || isSame(origin, copy) || evidence.isHandedOver(path, origin)) continue
+      if (isUnexplained || isSame(origin, copy) || evidence.isContentHandedOver(path, origin)) continue
       // Content from before the run is more likely the user's than a missing or newly written file.
       if (results.predatesRun(copy) && !results.predatesRun(origin)) continue
       this.swapped.add(path)

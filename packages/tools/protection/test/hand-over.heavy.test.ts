@@ -1,4 +1,4 @@
-/** A run ends while another still uses a state, and leaves the restoring to that run. */
+/** If two runs of `exec` or `grade` write the same Terraform state, the run that ends last must restore it. */
 
 import { appendFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -42,7 +42,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after a hand-over', () => {
   test('a state that the user wrote during the run is not taken for a fixture', async () => {
     const project = createOutsideProject({})
     const second = project.protect('make')
-    // The file system's clock is coarse, and the file must be newer than the run.
+    // File timestamps are coarse, so this pause ensures that the state's timestamp is after the start of the run.
     await sleep(30)
     project.write(OUTSIDE, 'user')
     await project.apply(second, 'second')
