@@ -22,7 +22,7 @@ import {
   unpackDataDir,
 } from './recorded-data.ts'
 
-test.each(['32c340d', 'd0990ee', 'format-4', '16d3840', 'de84f95', 'f4222ad', 'e196a85', 'f34be13'])(
+test.each(['32c340d', 'd0990ee', 'format-4', '16d3840', 'de84f95', 'f4222ad', 'e196a85', 'f34be13', 'd63bf17'])(
   'the data of %s opens whole, and can be used',
   async (release) => {
     const dataDir = unpackDataDir(release)

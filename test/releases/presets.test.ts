@@ -11,6 +11,7 @@ test.each([
   ['f4222ad', '1.3.0'],
   ['e196a85', '1.4.0'],
   ['f34be13', '1.5.0'],
+  ['d63bf17', '1.6.0'],
 ])('the presets of %s have their names, or those with -%s', (release, version) => {
   for (const [name, policy] of Object.entries<object>(JSON.parse(readReleased(release, 'presets.json'))))
     expect(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name], name).toEqual({
