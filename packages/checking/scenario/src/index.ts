@@ -3,6 +3,7 @@
 export { parseScenario, readScenarioValue, type ParseOptions } from './parse/parse-scenario.ts'
 export { findLinksWithoutLag } from './parse/cluster-links.ts'
 export { findProgramWarnings } from './parse/program-warnings.ts'
+export { findIgnoredFeatures } from './parse/version-warnings.ts'
 export {
   createLagParser,
   parseFaultParameters,
@@ -71,7 +72,28 @@ export {
   type UnsimulatedRead,
 } from './model/scenario.ts'
 export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
-export { applySituation, applyStatedSituation, findOwner, getWrittenName, statesClients } from './model/situation.ts'
+export { interpretScenario } from './interpret/interpret-scenario.ts'
+export { findClaimOfJob } from './interpret/claims-of-jobs.ts'
+export { statesSwitch } from './interpret/infer-switch.ts'
+export {
+  FEATURES_SINCE,
+  findVersion,
+  isCommunity,
+  isOlder,
+  isTooOld,
+  nameServers,
+  predates,
+  type Feature,
+} from './model/versions.ts'
+export {
+  DEFAULT_CORES,
+  findScaledLogin,
+  getCores,
+  hasOwnServiceTimes,
+  scaleServiceTimes,
+  SERVICE_TIMES,
+} from './model/service-times.ts'
+export { applyStatedSituation, findOwner, getWrittenName, statesClients } from './model/situation.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
 export { withRetry } from './run/sessions.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'

@@ -15,7 +15,7 @@ import {
   type Subject,
 } from '@fourtwelve/fuzzer'
 import { MICROS_PER_MS, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { applyStatedSituation, formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
+import { formatProblem, interpretScenario, parseScenario, type Scenario } from '@fourtwelve/scenario'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
@@ -51,7 +51,7 @@ export function createSimulator(mitigate: Mitigate = (scenario) => scenario): Si
     },
     mitigate(scenario) {
       try {
-        return mitigate(applyStatedSituation(scenario))
+        return mitigate(interpretScenario(scenario))
       } catch (error) {
         if (error instanceof UserError || error instanceof GivenError) return error.message
         throw error

@@ -1,24 +1,34 @@
 /** Loads a scenario file for `run`, with or without `--against`. */
 
-import { applyStatedSituation, findLinksWithoutLag, findProgramWarnings, type ReadText } from '@fourtwelve/scenario'
+import {
+  applyStatedSituation,
+  findIgnoredFeatures,
+  findLinksWithoutLag,
+  findProgramWarnings,
+  interpretScenario,
+  type ReadText,
+} from '@fourtwelve/scenario'
 import { loadScenario } from './load-scenario.ts'
 import type { RunOptions } from './run-options.ts'
 
 export function loadRun(
   file: string,
-  { set, seed, lag }: Pick<RunOptions, 'set' | 'seed' | 'lag'>,
+  { set, seed, lag, against }: Pick<RunOptions, 'set' | 'seed' | 'lag' | 'against'>,
   readText: ReadText,
   warn?: (warning: string) => void,
 ): ReturnType<typeof loadScenario> {
+  // A real cluster has its own version, cores and claims, so the file decides only what the clients send to it.
+  const isReal = against !== undefined
+  const interpret = isReal ? applyStatedSituation : interpretScenario
   const loaded = loadScenario(file, {
     set,
     seed: seed ?? null,
     readText,
     warn,
     hasLagFlag: lag !== undefined,
-    findWarnings: [findProgramWarnings, findLinksWithoutLag],
+    findWarnings: [findProgramWarnings, findLinksWithoutLag, ...(isReal ? [] : [findIgnoredFeatures])],
   })
-  if ('scenario' in loaded) return { scenario: applyStatedSituation(loaded.scenario) }
+  if ('scenario' in loaded) return { scenario: interpret(loaded.scenario) }
   if (lag === undefined) return loaded
   return { problems: loaded.problems.map((text) => text.replace(/^--set lag=(.*?): lag\S*: /, '--lag $1: ')) }
 }

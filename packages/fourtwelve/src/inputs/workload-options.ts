@@ -1,8 +1,8 @@
 /** The options that `compare` and `sweep` share, and the command that repeats them. */
 
 import { PROGRAM_NAMES } from '@fourtwelve/client'
-import { DEFAULT_CORES, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
-import { PARTS } from '@fourtwelve/scenario'
+import { parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
+import { DEFAULT_CORES, PARTS } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dialectOption } from './dialect-option.ts'

@@ -12,7 +12,13 @@ import {
 import { explainUnknownUnit } from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
-import { findLinksWithoutLag, findProgramWarnings, type Scenario, type Setting } from '@fourtwelve/scenario'
+import {
+  findIgnoredFeatures,
+  findLinksWithoutLag,
+  findProgramWarnings,
+  type Scenario,
+  type Setting,
+} from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import type { DialectFlag } from './dialect-option.ts'
 import { loadScenario } from './load-scenario.ts'
@@ -90,7 +96,7 @@ export function loadWorkload(
   if (file !== undefined && options.flow !== undefined)
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
   const hasLagFlag = options.lag !== undefined
-  const findWarnings = [findProgramWarnings, findLinksWithoutLag]
+  const findWarnings = [findProgramWarnings, findLinksWithoutLag, findIgnoredFeatures]
   const reading = { set: settings, seed: seed ?? null, readText, warn, hasLagFlag, findWarnings }
   const written = file === undefined ? null : unwrap(loadScenario(file, reading))
   if (written?.clients.length === 0)

@@ -4,11 +4,11 @@ import type { Given, Scenario } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
 import { LEGACY_WORDINGS, type LegacyWording } from './legacy-wordings.ts'
 
-/** Returns the scenario itself, and a copy for each earlier wording of the bundled file with this name. */
-export const listWordings = (scenario: Scenario, path: string): readonly Scenario[] => [
-  scenario,
-  ...LEGACY_WORDINGS.filter(({ file }) => file === basename(path)).map((wording) => reword(scenario, wording)),
-]
+/** Returns the scenario as earlier releases parsed it, and a copy for each earlier wording of a bundled file. */
+export function listWordings({ statedSwitches: _, ...scenario }: Scenario, path: string): readonly Scenario[] {
+  const wordings = LEGACY_WORDINGS.filter(({ file }) => file === basename(path))
+  return [scenario, ...wordings.map((wording) => reword(scenario, wording))]
+}
 
 function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: LegacyWording): Scenario {
   const { expect } = scenario

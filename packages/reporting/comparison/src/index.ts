@@ -100,15 +100,7 @@ export {
   writeSidecarSnippet,
   writeWalWaitSnippet,
 } from './snippets/index.ts'
-export {
-  CLUSTER_COSTS,
-  DEFAULT_CORES,
-  getCores,
-  hasOwnServiceTimes,
-  scaleServiceTimes,
-  SERVICE_TIMES,
-  type ClusterCosts,
-} from './measuring/service-times.ts'
+export { CLUSTER_COSTS, type ClusterCosts } from './measuring/service-times.ts'
 export { findDependencies } from './lag-limits/dependencies.ts'
 export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'
 export { hasStandbyReads } from './mitigations/standby-reads.ts'
@@ -121,7 +113,8 @@ export type { LogCheck } from './evidence/log-check.ts'
 export type { ReadOutage } from './steps/read-outage.ts'
 export { listNamedNodes } from './mitigations/named-nodes.ts'
 export { bypassesStandbys, leavesReadsToStandbys } from './mitigations/standby-reads.ts'
-export { explainForwarding, findVersion, nameServers, predates } from './workloads/versions.ts'
+export { explainForwarding } from './workloads/versions.ts'
 export { strandsClients } from './workloads/kept-connections.ts'
 export { describeRead, listReadsWithinLag } from './evidence/unsimulated-reads.ts'
 export { hasPreflight, PREFLIGHT_PATH } from './workloads/kv-preflight.ts'
+export { DEFAULT_CORES, getCores, predates, scaleServiceTimes, SERVICE_TIMES } from '@fourtwelve/scenario'

@@ -1,7 +1,8 @@
 import { estimateBusy, failedShare, findWorstLag, measuredLag, oldValueShare, rateOf } from '@fourtwelve/comparison'
 import { seconds } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
-import { CLUSTER_COSTS, SERVICE_TIMES } from '../src/measuring/service-times.ts'
+import { SERVICE_TIMES } from '@fourtwelve/scenario'
+import { CLUSTER_COSTS } from '../src/measuring/service-times.ts'
 import { acrossClusters, compare, DATABASE_JOBS, jobs, load, READ, run, WRITE } from './run-comparison.ts'
 
 describe('the sample', () => {

@@ -1,7 +1,7 @@
 /** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
 import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
-import { applyStatedSituation, findJobRate, isAbsolute, type Scenario } from '@fourtwelve/scenario'
+import { findJobRate, interpretScenario, isAbsolute, type Scenario } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
@@ -85,8 +85,8 @@ export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): S
  * the top-level `client` can give its program to another one, whose failure the user's file does not have.
  */
 function keepsPrograms(shrunk: Scenario, whole: Scenario): boolean {
-  const known = applyStatedSituation(whole).clients
-  return applyStatedSituation(shrunk).clients.every(({ name, program }) =>
+  const known = interpretScenario(whole).clients
+  return interpretScenario(shrunk).clients.every(({ name, program }) =>
     known.some((client) => client.name === name && client.program === program),
   )
 }
@@ -167,7 +167,7 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
       ({ conditions, faultTimes }) =>
         conditions.faults.some((fault) => fault.name === name && faultTimes.has(fault.at)),
     ]),
-    ...applyStatedSituation(scenario).clients.map(({ name }): Goal => [
+    ...interpretScenario(scenario).clients.map(({ name }): Goal => [
       `No job of ${name} succeeded in any run: see \`fourtwelve run\`.`,
       (trial) => count(trial, 'jobs', name) > count(trial, 'wrong_jobs', name),
     ]),

@@ -30,8 +30,8 @@ export interface Simulator {
   /** Parses a scenario file. If the file is invalid, returns a description of its problems instead. */
   parse(file: JsonObject): Scenario | string
   /**
-   * Applies the file's `client` and `balancing`, and then the user's mitigation, if there is one. Returns a reason
-   * instead if the mitigation does not apply, as when shrinking has removed the login that it changes.
+   * Interprets the scenario as `run` does, and then applies the user's mitigation, if there is one. Returns a
+   * reason instead if the mitigation does not apply, as when shrinking has removed the login that it changes.
    */
   mitigate(scenario: Scenario): Scenario | string
   /**

@@ -24,6 +24,8 @@ export interface Scenario {
   readonly network: NetworkDelays
   readonly disk: { readonly flush: Distribution }
   readonly server: ServerConfig
+  /** The switches that the file or `--set` states. No other key overrides them. */
+  readonly statedSwitches?: readonly string[]
   readonly serviceTime: ServiceTimes
   /** The value `simulation` means that the scenario depends on exact times, and so cannot run on a live cluster. */
   readonly runtime: 'any' | 'simulation'

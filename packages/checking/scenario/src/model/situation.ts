@@ -3,10 +3,7 @@
 import { PROGRAM_NAMES, PROGRAMS, selectPrograms, type ClientPreset, type ProgramName } from '@fourtwelve/client'
 import { USUAL_SITUATION, type ClientLoad, type Scenario, type Share, type Situation } from './scenario.ts'
 
-/**
- * Returns the scenario that `run` and `fuzz` simulate. A file that has `client` or `balancing` is read as `compare`
- * reads it. In any other file, no program is guessed.
- */
+/** Applies a top-level `client` or `balancing`. In a file without these keys, no program is guessed. */
 export const applyStatedSituation = (scenario: Scenario): Scenario =>
   statesClients(scenario) ? applySituation(scenario) : scenario
 

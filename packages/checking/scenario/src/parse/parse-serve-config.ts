@@ -29,6 +29,7 @@ import { standbysIn } from '../schema/topology.ts'
 import { SERVER_SHORT_NAMES, type Setting } from './set-value.ts'
 import { readYaml } from './yaml-source.ts'
 import { LEGACY_FAULT_BODY, LEGACY_LAG_PLAN, LEGACY_SERVE_CONFIG } from './legacy-keys.ts'
+import { listSurplusFeatures } from './version-warnings.ts'
 
 export interface ServeConfigOptions {
   /** The file's name, for error messages. */
@@ -37,7 +38,7 @@ export interface ServeConfigOptions {
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
-  /** Receives a warning for each deprecated key whose behavior has changed. */
+  /** Receives a warning for each deprecated key whose behavior has changed, and for a misleading `version`. */
   readonly warn?: ((warning: string) => void) | undefined
   /** `isGenerated` is true if the text was made from a function's options, so that errors give no line and column. */
   readonly isGenerated?: boolean
@@ -75,7 +76,10 @@ export function parseServeConfig(
       ),
     check: () => [],
   })
-  if ('value' in read) return { cluster: read.value }
+  if ('value' in read) {
+    for (const warning of listSurplusFeatures(read.value.config)) warn?.(`${file}: warning: ${warning}`)
+    return { cluster: read.value }
+  }
   return isGenerated ? { problems: read.problems.map((problem) => ({ ...problem, line: 0 })) } : read
 }
 

@@ -151,6 +151,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       },
       disk: { flush: raw.disk?.flush ?? constant(DEFAULT_FLUSH) },
       server: serverConfig(server),
+      ...(server.switches === undefined ? {} : { statedSwitches: Object.keys(server.switches) }),
       serviceTime: settings.serviceTime,
       runtime: raw.runtime ?? 'any',
       crypto: raw.crypto ?? 'fake',

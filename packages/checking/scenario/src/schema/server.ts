@@ -166,7 +166,7 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     .min(1)
     .optional()
     .describe(
-      'The server version that sys/health reports, as a quoted string. `compare` adapts its advice to this version.',
+      'The server version that sys/health reports, as a quoted string. A scenario runs without the features that this version lacks.',
     ),
 }
 

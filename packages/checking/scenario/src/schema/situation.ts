@@ -73,7 +73,9 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     .min(1)
     .max(CORES_MAX)
     .optional()
-    .describe('For compare and sweep: the number of CPU cores of each server. Default: 2.'),
+    .describe(
+      'The number of CPU cores of each server, for the estimate of load and for imported service times. Default: 2.',
+    ),
   platform: z
     .enum(PLATFORMS)
     .optional()

@@ -5,10 +5,9 @@ import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import {
-  applyStatedSituation,
   describeFault,
   findJobRate,
-  statesClients,
+  interpretScenario,
   type Scenario,
   type Setting,
   type TimeRange,
@@ -42,6 +41,7 @@ import {
   type FileSeedRun,
   type FileTask,
 } from '../../fuzzing/file-thread.ts'
+import { resume } from './resume.ts'
 
 interface FileOptions extends PrintOptions {
   readonly bounds: Bounds
@@ -75,7 +75,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const { name, file, ownLag } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
-  const mitigated = mitigate(applyStatedSituation(scenario), createFileWarner(path, io))
+  const mitigated = mitigate(interpretScenario(scenario), createFileWarner(path, io))
   const head = {
     kind: 'fuzz-file',
     version: FILE_RESULT_VERSION,
@@ -150,30 +150,6 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   }
   saved.finish(result)
   return print()
-}
-
-/** Returns the result from which a search continues. `earlier` is the saved result, and `start` an empty one. */
-function resume(
-  earlier: FileResult | null,
-  start: FileResult,
-  scenario: Scenario,
-  warn: (warning: string) => void,
-): FileResult {
-  if (earlier === null || earlier.version === FILE_RESULT_VERSION) return earlier ?? start
-  const hasOtherMeaning = statesClients(scenario)
-  const ignored = "is from an earlier release, which ignored the file's `client` and `balancing`"
-  if (earlier.finished) {
-    if (hasOtherMeaning) warn(`${ignored}: name a new file to search again`)
-    else if (earlier.finding !== null) warn('has the finding of an earlier release: name a new file to shrink it again')
-    return earlier
-  }
-  if (hasOtherMeaning) {
-    warn(`${ignored}, so its seeds are run again`)
-    return start
-  }
-  // Without `client` and `balancing`, a seed gives the same runs in every format, and nothing has been shrunk yet.
-  const { version, digest, earlier_digests = [] } = start
-  return { ...earlier, version, digest, earlier_digests }
 }
 
 function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {

@@ -2,7 +2,13 @@
 
 import { prepareFile } from '@fourtwelve/fuzzer'
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { findProgramWarnings, readScenarioValue, type ReadText, type Setting } from '@fourtwelve/scenario'
+import {
+  findIgnoredFeatures,
+  findProgramWarnings,
+  readScenarioValue,
+  type ReadText,
+  type Setting,
+} from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { dirname, resolve } from 'node:path'
@@ -23,7 +29,13 @@ export function loadFile(
   const read = readScenario(path, io.readText)
   const readText: ReadText = (other, limit) => (other === path ? read : io.readText(other, limit))
   const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
-  const loaded = loadScenario(path, { set, seed: null, readText, warn, findWarnings: [findProgramWarnings] })
+  const loaded = loadScenario(path, {
+    set,
+    seed: null,
+    readText,
+    warn,
+    findWarnings: [findProgramWarnings, findIgnoredFeatures],
+  })
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   try {

@@ -93,12 +93,15 @@ function mergeParts(
   }
 }
 
+/** Only one release has written each of these formats, so its parts are comparable if it has also begun them. */
+const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = { 5: '1.4.0', 6: '1.5.0', 7: '1.6.0' }
+
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   // Before format 5, the digest covers the release, so `parseAllParts` has already compared the releases.
   if (parts.every(({ version }) => version < 5)) return
-  // Only one release has written each of the formats 5 and 6, so its parts are comparable if it has also begun them.
-  if (parts.every(({ version, release }) => version === 5 && release === '1.4.0')) return
-  if (parts.every(({ version, release }) => version === 6 && release === '1.5.0')) return
+  const isOfOneRelease = ({ version, release }: SweepPart): boolean =>
+    version === parts[0]?.version && release !== undefined && release === RELEASE_OF_FORMAT[version]
+  if (parts.every(isOfOneRelease)) return
   warnOfParts(
     parts.filter((part) => isOfOtherRelease(part, part.points)),
     'curves',
@@ -108,7 +111,9 @@ function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
 
 function warnOfOlderSearches(parts: readonly FileResult[], io: Io): void {
   const older = parts.filter(({ version }) => version < FILE_RESULT_VERSION)
-  if (older.length < parts.length) warnOfParts(older, 'results', io)
+  // Formats 1 to 3 all have the same runs.
+  const meanings = new Set(parts.map(({ version }) => Math.max(3, version)))
+  if (meanings.size > 1) warnOfParts(older, 'results', io)
 }
 
 function warnOfParts(parts: readonly Part[], content: 'curves' | 'results', io: Io): void {

@@ -148,7 +148,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   checkLength(mine.length * countPoints(axis), options, io)
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 7,
+    version: 8,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',

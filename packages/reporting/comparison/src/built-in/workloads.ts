@@ -2,13 +2,18 @@
 
 import type { Spikes } from '@fourtwelve/runtime-contract'
 import type { DialectName } from '@fourtwelve/protocol'
-import { applySituation, formatProblem, parseScenario, type Setting } from '@fourtwelve/scenario'
-import { modelClaimsOfJobs } from '../mitigations/alias-changes.ts'
+import {
+  formatProblem,
+  hasOwnServiceTimes,
+  interpretScenario,
+  parseScenario,
+  scaleServiceTimes,
+  statesSwitch,
+  type Setting,
+} from '@fourtwelve/scenario'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
 import { checkSize, fitJobs, needsFitting, thinJobs } from '../measuring/fit-jobs.ts'
-import { fitToCores, hasOwnServiceTimes, scaleServiceTimes } from '../measuring/service-times.ts'
 import { addPreflights, reliesOnPreflight412 } from '../workloads/kv-preflight.ts'
-import { fitToVersion } from '../workloads/versions.ts'
 import { addStalls } from '../workloads/stalls.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -195,19 +200,14 @@ export function builtInWorkload(
   return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }
 
-/** Applies the user's situation, and sizes the runs. A `duration` in `settings` is kept. */
+/** Interprets a scenario for a comparison, and sizes the runs. A `duration` in `settings` is kept. */
 export function prepareWorkload(written: Workload, settings: readonly Setting[], stalls?: Spikes): Prepared {
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
-  const isStated = (name: string): boolean => settings.some(([path]) => path === `server.switches.${name}`)
-  const situated = fitToVersion(
-    applySituation(
-      fitToCores({ ...(isStated('alias_metadata') ? written : modelClaimsOfJobs(written)), lag, crypto: 'fake' }),
-    ),
-  )
+  const situated = interpretScenario({ ...written, lag, crypto: 'fake' }, { guessesPrograms: true })
   if (situated.situation?.cores !== undefined && hasOwnServiceTimes(situated))
     return { problems: ['cores and server.service_time both say how fast a node is: remove one'] }
   const whole = written.isBuiltIn === true ? addPreflights(situated) : situated
-  const isGuess = reliesOnPreflight412(whole) && !isStated('kv_preflight')
+  const isGuess = reliesOnPreflight412(whole) && !statesSwitch(written, 'kv_preflight')
   const jobs: Workload = isGuess ? { ...whole, guessesPreflight: true } : whole
   const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(jobs))
   const scenario = isFitted ? fitJobs(jobs) : thinJobs(jobs)

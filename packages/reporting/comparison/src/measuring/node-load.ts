@@ -8,6 +8,8 @@ import { nodesOfCluster } from '@fourtwelve/runtime-contract'
 import {
   findFirstWriter,
   findJobRate,
+  getCores,
+  hasOwnServiceTimes,
   type ClientLoad,
   type Measurements,
   type NodeWork,
@@ -15,7 +17,7 @@ import {
 } from '@fourtwelve/scenario'
 import { evenOutRouting } from './even-routing.ts'
 import { classifyStep, type JobStep } from './job-steps.ts'
-import { CLUSTER_COSTS, findServiceTime, getCores, hasOwnServiceTimes } from './service-times.ts'
+import { CLUSTER_COSTS, findServiceTime } from './service-times.ts'
 import { getSituation, rateOf, type Workload } from '../workloads/workload.ts'
 
 /** A load is the share of its time that a node needs for the jobs. Above 1, the node cannot keep up. */

@@ -1,28 +1,8 @@
-/**
- * The CPU time that a real server spends on one request. The method is in
- * docs/reference/performance.md#service-times-of-vault.
- */
+/** The CPU time that the steps of a job cost a cluster. The method is in docs/reference/performance.md. */
 
-import { micros, type DialectName, type Micros } from '@fourtwelve/protocol'
-import type { Scenario, ServiceTimes } from '@fourtwelve/scenario'
+import type { DialectName } from '@fourtwelve/protocol'
+import { findScaledLogin, getCores, hasOwnServiceTimes, SERVICE_TIMES, type Scenario } from '@fourtwelve/scenario'
 import type { JobStep } from './job-steps.ts'
-
-type LoginTimes = Readonly<Record<'userpass' | 'approle' | 'jwt', Micros>>
-
-interface MeasuredTimes {
-  readonly read: Micros
-  readonly write: Micros
-  readonly login: LoginTimes
-  readonly batchLogin: LoginTimes
-}
-
-/** These times are those of a single server of Vault 1.19.0. */
-export const SERVICE_TIMES: MeasuredTimes = {
-  read: micros(1400),
-  write: micros(3600),
-  login: { userpass: micros(87_000), approle: micros(3600), jwt: micros(4300) },
-  batchLogin: { userpass: micros(85_000), approle: micros(750), jwt: micros(710) },
-}
 
 /**
  * The work of a cluster besides the requests of a single server. Each cost is a ratio of CPU times from the same
@@ -64,42 +44,6 @@ export const CLUSTER_COSTS: Readonly<Record<DialectName, ClusterCosts>> = {
     endToken: 0.97,
     applyTokenEnd: 0.64,
   },
-}
-
-export const DEFAULT_CORES = 2
-
-export const getCores = ({ situation }: Scenario): number => situation?.cores ?? DEFAULT_CORES
-
-const MACHINE_LOGINS = ['approle', 'jwt'] as const
-type MachineLogin = (typeof MACHINE_LOGINS)[number]
-
-/** Returns the measured times as a simulated node takes them: it has one queue, and one time for all logins. */
-export function scaleServiceTimes(login: MachineLogin, cores: number = DEFAULT_CORES): ServiceTimes {
-  const scale = (time: number): Micros => micros(Math.round(time / cores))
-  return {
-    read: scale(SERVICE_TIMES.read),
-    write: scale(SERVICE_TIMES.write),
-    login: scale(SERVICE_TIMES.login[login]),
-  }
-}
-
-/** Returns the auth method for which `scaleServiceTimes` returns these times, as in a built-in workload. */
-const findScaledLogin = (times: ServiceTimes, cores: number): MachineLogin | undefined =>
-  MACHINE_LOGINS.find((method) => {
-    const { read, write, login } = scaleServiceTimes(method, cores)
-    return read === times.read && write === times.write && login === times.login
-  })
-
-/** Scales the times of a built-in workload to the user's cores, so that jobs queue as they would on those servers. */
-export function fitToCores<Written extends Scenario>(scenario: Written): Written {
-  const login = findScaledLogin(scenario.serviceTime, DEFAULT_CORES)
-  return login === undefined ? scenario : { ...scenario, serviceTime: scaleServiceTimes(login, getCores(scenario)) }
-}
-
-/** Returns whether the user has replaced the measured times. */
-export function hasOwnServiceTimes(scenario: Scenario): boolean {
-  const { read, write, login } = scenario.serviceTime
-  return read + write + login > 0 && findScaledLogin(scenario.serviceTime, getCores(scenario)) === undefined
 }
 
 /** Returns the time in microseconds for which a step of a job keeps all cores of a single server busy. */

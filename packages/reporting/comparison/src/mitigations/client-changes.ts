@@ -9,11 +9,10 @@ import {
   type RetryPreset,
 } from '@fourtwelve/client'
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
-import { findOwner, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { findOwner, type ClientLoad, type Feature, type Scenario } from '@fourtwelve/scenario'
 import { SNIPPETS, writeSidecarSnippet, type Snippet } from '../snippets/index.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { listPrograms } from '../workloads/situation.ts'
-import type { Feature } from '../workloads/versions.ts'
 import { eachClient, withReplication } from '../workloads/workload-changes.ts'
 import { getSituation } from '../workloads/workload.ts'
 

@@ -5,12 +5,12 @@
 
 import { nameProgram, type ProgramName } from '@fourtwelve/client'
 import { clusterOf, dialectOf, type DialectName } from '@fourtwelve/protocol'
-import { PARTS, type Part } from '@fourtwelve/scenario'
+import { PARTS, type Feature, type Part } from '@fourtwelve/scenario'
 import type { Snippet } from '../snippets/index.ts'
 import { ON_EVERY_NODE } from '../snippets/configuration.ts'
 import type { Routing } from './platforms.ts'
 import { findPlatform, listPrograms } from '../workloads/situation.ts'
-import { explainLack, type Feature } from '../workloads/versions.ts'
+import { explainLack } from '../workloads/versions.ts'
 import { getSituation, type Workload } from '../workloads/workload.ts'
 
 /** The aspect that a change controls. Two changes with the same one cannot be combined, as one would undo the other. */

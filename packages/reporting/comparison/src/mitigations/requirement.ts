@@ -2,13 +2,13 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
-import { withRetry, type ClientLoad } from '@fourtwelve/scenario'
+import { withRetry, type ClientLoad, type Feature } from '@fourtwelve/scenario'
 import type { JobStep } from '../measuring/job-steps.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import { applyMitigation, listNeeds, type Mitigation } from './mitigation.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { readsOnStandbys } from './standby-reads.ts'
-import { describeRequirement, type Feature } from '../workloads/versions.ts'
+import { describeRequirement } from '../workloads/versions.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 /**

@@ -5,13 +5,9 @@ import { describeLag, statedLag, type LagModel } from '@fourtwelve/runtime-contr
 import {
   countRunsInRound,
   findPlatform,
-  findVersion,
-  getCores,
   getSituation,
   getStatedLag,
-  hasOwnServiceTimes,
   measuredLag,
-  nameServers,
   rateOf,
   WORKLOADS,
   type AcrossClusters,
@@ -30,7 +26,7 @@ import {
   type Dialect,
   type LinkId,
 } from '@fourtwelve/protocol'
-import { PARTS, type ClientLoad } from '@fourtwelve/scenario'
+import { findVersion, getCores, hasOwnServiceTimes, nameServers, PARTS, type ClientLoad } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { formatJobTime, percent } from './comparison-rows.ts'
 

@@ -3,9 +3,7 @@
 import {
   estimateBusy,
   estimateCapacity,
-  getCores,
   getSituation,
-  hasOwnServiceTimes,
   isOverloaded,
   jobTime,
   rateOf,
@@ -13,6 +11,7 @@ import {
   type Workload,
 } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
+import { getCores, hasOwnServiceTimes } from '@fourtwelve/scenario'
 import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 

@@ -5,7 +5,7 @@
 
 import { dialectOf, formatDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLag } from '@fourtwelve/runtime-contract'
-import type { CountName } from '@fourtwelve/scenario'
+import { findVersion, nameServers, type CountName } from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { formatLatency } from './clients-table.ts'
@@ -24,7 +24,7 @@ export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: 
   const others = links.length > 1 ? ` (other on ${links.length} links)` : links.map((text) => ` (${text})`).join('')
   return [
     ...(mitigation === undefined ? [] : [`with ${mitigation}`]),
-    ...(dialectOf(server).name === 'vault' ? [] : [dialectOf(server).product]),
+    ...(dialectOf(server).name === 'vault' && findVersion(scenario) === null ? [] : [nameServers(scenario)]),
     `lag ${describeLag(lag.default)}${others}`,
     `${count(standbys, 'standby')}${topology.length > 1 ? ` in ${topology.length} clusters` : ''}`,
     `${duration === null || clients.length === 0 ? '' : `${formatDuration(duration)} `}${runtime === 'live' ? 'live' : 'simulated'}`,

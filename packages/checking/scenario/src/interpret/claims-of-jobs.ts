@@ -1,0 +1,28 @@
+/** Finds the roles whose logins store another value for each job (docs/vault/auth.md#alias-metadata). */
+
+import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
+import type { Scenario } from '../model/scenario.ts'
+import { inferSwitch } from './infer-switch.ts'
+
+/** The claims of GitLab, GitHub, Buildkite, HCP Terraform and Kubernetes that differ from one job to the next. */
+const CLAIM_OF_A_JOB =
+  /^\/?(?:jti|iat|nbf|exp|sha|job_id|pipeline_id|run_id|run_number|check_run_id|build_id|build_number|build_commit|terraform_run_id|kubernetes\.io\/pod\/(?:name|uid))$/
+
+const listClaims = ({ user_claim, claim_mappings }: JsonObject): readonly string[] => [
+  ...(typeof user_claim === 'string' ? [user_claim] : []),
+  ...(isJsonObject(claim_mappings) ? Object.keys(claim_mappings) : []),
+]
+
+/** Returns a claim that differs for each job, if a role in `given` stores one in the entity alias. */
+export const findClaimOfJob = ({ given }: Scenario): string | undefined =>
+  given.requests
+    .filter(({ path }) => /(?:^|\/)auth\/.+\/role\//.test(path))
+    .flatMap(({ body }) => listClaims(body))
+    .find((claim) => CLAIM_OF_A_JOB.test(claim))
+
+/**
+ * Makes every login change its alias if a role stores a per-job claim. A scenario has one JWT for all jobs, so the
+ * switch `alias_metadata` must stand in for the differing claims.
+ */
+export const modelClaimsOfJobs = (scenario: Scenario): Scenario =>
+  findClaimOfJob(scenario) === undefined ? scenario : inferSwitch(scenario, 'alias_metadata', 'always-new')
