@@ -22,7 +22,7 @@ const FILES = [
   'docs/412.md',
   'docs/guides/explain.md',
   'docs/guides/live-cluster.md',
-  'docs/reference/scenarios.md',
+  'scenarios/README.md',
   'docs/guides/fuzzing.md',
 ]
 const FILES_WITH_INLINE_COMMANDS = ['README.md', 'docs/412.md']

@@ -98,9 +98,9 @@ function keyTable(...path: readonly string[]): Table {
 
 /** The numbers of the scenarios under each heading. */
 const TOPICS: Readonly<Record<string, readonly number[]>> = {
-  'New tokens and logins': [1, 5, 9, 17, 33, 54, 57, 58],
+  'New tokens and logins': [1, 5, 9, 17, 33, 54, 57, 58, 59, 60],
   'Stale reads': [3, 4, 6, 12, 20, 35, 49, 53],
-  'Retries, forwarding and routing': [2, 10, 11, 16, 29, 55],
+  'Retries, forwarding and routing': [2, 10, 11, 16, 29, 55, 61, 62],
   'Batch tokens': [7, 8, 13, 39, 41, 56],
   'Lifetimes of tokens and leases': [18, 38, 40, 42],
   Terraform: [36, 37],
@@ -118,7 +118,7 @@ const scenarioList = (numbers: readonly number[]): string =>
     .map((file) => {
       const scenario: unknown = parse(readFileSync(join(ROOT, 'scenarios', file), 'utf8'))
       const { question } = scenario as { readonly question: string }
-      return `- [${file.slice(0, 2)}](../../scenarios/${file}): ${question}\n`
+      return `- [${file.slice(0, 2)}](${file}): ${question}\n`
     })
     .join('')
 
@@ -348,6 +348,7 @@ test('every scenario is listed under one of TOPICS', () => {
 const readPage = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
 const PAGES = [
   'README.md',
+  'scenarios/README.md',
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map(
     (file) => `docs/${file.replaceAll('\\', '/')}`,
   ),

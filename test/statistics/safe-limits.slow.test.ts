@@ -1,4 +1,4 @@
-/** For generated workloads, `run` and `fuzz` find no failed or stale job below a limit that `compare` calls safe. */
+/** For generated workloads, `run` and `fuzz` confirm the limits and the recommendations of `compare`. */
 
 import { compareMitigations, parseMitigation, shareRuns } from '@fourtwelve/comparison'
 import { prepareFile, simulateSeed } from '@fourtwelve/fuzzer'
@@ -9,6 +9,7 @@ import { expect, it } from 'vitest'
 import { createSimulator, parsePrepared } from '../../packages/fourtwelve/dist/fuzzing/file-thread.js'
 import { load, LOGIN, run } from '../../packages/reporting/comparison/test/run-comparison.ts'
 import { runs } from '../random-runs.ts'
+import { runJson, runOn } from '../../packages/fourtwelve/test/commands/run/files.ts'
 
 const DB = 'secret/data/db'
 const WRITE = { put: DB, body: { data: { by: '${session}' } } }
@@ -143,7 +144,7 @@ const simulator = createSimulator()
 async function refute(written, max) {
   for (let seed = 1; seed <= runs(1, 2); seed += 1) {
     const scenario = parsePrepared({ ...written, seed, lag: `${max}us` }, simulator)
-    const { failed, oldValue, missedHandOver, rejections } = await run(scenario)
+    const { failed, oldValue, missedHandOver, rejections } = await run(simulator.mitigate(scenario))
     if (failed + oldValue + missedHandOver > 0) return { command: 'run', seed, max, rejections }
     const file = prepareFile(written, scenario)
     const bounds = { lag: { min: 0, max }, faults: [], outage: { min: 0, max: 0 } }
@@ -170,3 +171,44 @@ it('finds no failed or stale job below a limit that is called safe', { timeout: 
   await fc.assert(property, { seed: 1, numRuns, examples: EXAMPLES })
   expect(safe).toBeGreaterThan(numRuns / 3)
 })
+
+const VERSIONS = { vault: ['1.6.7+ent', '1.9.4+ent', '1.18.5+ent'], openbao: ['2.4.1', '2.6.2', '2.7.0'] }
+const ROWS = {
+  vault: 'none,new-token-forwarding,fast-read-your-writes,active-only',
+  openbao: 'none,index-forward,active-only',
+}
+const LIMITS = [
+  ['latency', ['p(99)<150ms']],
+  ['job_time', ['max<1s']],
+  ['on_active_node', ['rate<0.9']],
+  ['http_412', ['count==0']],
+  ['forwarded', ['count<=5']],
+]
+
+it(
+  'meets the limits of a file with the recommended mitigation, unless compare names them',
+  { timeout: 900_000 },
+  async () => {
+    const exitCodes = new Set()
+    const limits = fc.subarray(LIMITS, { minLength: 1, maxLength: 2 })
+    const lags = fc.constantFrom('200ms', '10ms..400ms')
+    const property = fc.asyncProperty(CHOICES, fc.nat(2), limits, lags, async (choices, age, drawn, lag) => {
+      const file = writeFile(choices)
+      const server = { ...file.server, version: VERSIONS[file.dialect][age] }
+      const thresholds = { wrong_jobs: ['count==0'], ...Object.fromEntries(drawn) }
+      const text = JSON.stringify({ ...file, lag, server, expect: { thresholds } })
+      const { out } = await runOn(text, 'compare', '--only', ROWS[file.dialect], '--runs', '1', '--jobs', '1', '--json')
+      const { recommendation } = JSON.parse(out)
+      if (recommendation?.mitigation == null) return
+      const result = await runJson(text, '--mitigation', recommendation.mitigation)
+      const missed =
+        result.lag_range?.failure?.thresholds ?? result.thresholds.flatMap((one) => (one.holds ? [] : one.text))
+      expect(recommendation.missed_thresholds).toEqual(missed)
+      for (const threshold of missed) expect(recommendation.text).toContain(threshold)
+      if (recommendation.verdict === 'safe') expect(result.counters.wrong_jobs).toBe(0)
+      exitCodes.add(result.code)
+    })
+    await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
+    expect(exitCodes).toEqual(new Set([0, 3]))
+  },
+)

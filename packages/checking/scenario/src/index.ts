@@ -32,9 +32,11 @@ export { faultStepRow } from './schema/faults.ts'
 export { describeFault, describeFaultRow } from './run/describe-fault.ts'
 export { type FlowRequest, type ReplyExpectation, type RequestTemplate } from './model/request-template.ts'
 export { fillPlaceholders, fillValue, namesUsedBy, placeholdersIn } from './schema/placeholders.ts'
-export { isMetricName, METRIC_NAMES, METRICS, type CountName, type MetricName } from './model/metrics.ts'
+export { COUNT_NAMES, isCountName, METRIC_NAMES, METRICS, type CountName, type MetricName } from './model/metrics.ts'
 export {
+  formatMeasuredTime,
   isAbsolute,
+  isUpperLimit,
   isWithinLimit,
   parseMetricReference,
   parseThreshold,
@@ -55,7 +57,7 @@ export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
 export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export { assessRange, type RangeCheck, type RangeFailure } from './run/range-check.ts'
-export type { StepReply, StepResult } from './run/steps.ts'
+export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
 export { joinErrors, notSimulated } from './evaluate/check-reply.ts'
 export type { Rejection } from './evaluate/measurements.ts'
 export { initialValues, requestOf, valueAt } from './requests/request.ts'

@@ -12,11 +12,11 @@ export type Mitigate = (scenario: Scenario, warn?: (warning: string) => void) =>
 
 export async function loadMitigation(name: string | undefined): Promise<Mitigate> {
   if (name === undefined) return (scenario) => scenario
-  const { addMitigation, listUnaffectedClients, readMitigation } = await import('./mitigation-option.ts')
+  const { addMitigation, listMitigationWarnings, readMitigation } = await import('./mitigation-option.ts')
   const mitigation = readMitigation(name)
   return (scenario, warn) => {
     const changed = addMitigation(mitigation, scenario)
-    if (warn !== undefined) for (const warning of listUnaffectedClients(mitigation, scenario)) warn(warning)
+    if (warn !== undefined) for (const warning of listMitigationWarnings(mitigation, scenario)) warn(warning)
     return changed
   }
 }
@@ -24,5 +24,7 @@ export async function loadMitigation(name: string | undefined): Promise<Mitigate
 /** Returns a function that prints a warning about a file to standard error, where it also shows with `--json`. */
 export const createFileWarner =
   (file: string, { stderr }: Io) =>
-  (warning: string): void =>
-    stderr.write(`${wrapText(`${file}: warning: ${warning}`, textWidth(stderr)).join('\n')}\n`)
+  (warning: string): void => {
+    const [text, ...flags] = warning.split('\n')
+    stderr.write(`${[...wrapText(`${file}: warning: ${text}`, textWidth(stderr)), ...flags].join('\n')}\n`)
+  }

@@ -1,8 +1,17 @@
 /** Reads the `--mitigation` of `run` and `fuzz`, which takes the names that `compare` prints. */
 
-import { listNamedNodes, listParts, parseMitigation, tryMitigation, type Mitigation } from '@fourtwelve/comparison'
-import type { Scenario } from '@fourtwelve/scenario'
+import {
+  getSituation,
+  isBaseline,
+  listNamedNodes,
+  listParts,
+  parseMitigation,
+  tryMitigation,
+  type Mitigation,
+} from '@fourtwelve/comparison'
+import { getWrittenName, withRetry, type Scenario } from '@fourtwelve/scenario'
 import { count, joinWords, UserError } from '@fourtwelve/text'
+import { CLIENT_PRESETS } from '@fourtwelve/client'
 
 export function readMitigation(name: string): Mitigation {
   const parsed = parseMitigation(name)
@@ -24,8 +33,31 @@ export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scena
   return changed
 }
 
+/** Says where the mitigation does less than its name suggests. A warning's further lines are flags to paste. */
+export const listMitigationWarnings = (mitigation: Mitigation, scenario: Scenario): readonly string[] =>
+  isBaseline(mitigation) ? listKeptRetries(scenario) : listUnaffectedClients(mitigation, scenario)
+
+/** In a file, `none` means no retries. As a row of `compare`, and so in the flag, it means no change. */
+function listKeptRetries(scenario: Scenario): readonly string[] {
+  const retrying = scenario.clients.filter((client) => {
+    const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
+    return retry.kind !== 'none' && client.retry.max !== 0
+  })
+  if (retrying.length === 0) return []
+  // A top-level `client` would replace the preset `none`, and a client's own `retry` would add to it.
+  const hasPrograms = getSituation(scenario).programs.length > 0
+  const flags = retrying.map(
+    (client) =>
+      `--set clients.${getWrittenName(client)}.${hasPrograms || client.retry.max !== null ? 'retry.max=0' : 'mitigation=none'}`,
+  )
+  const names = joinWords([...new Set(retrying.map(getWrittenName))])
+  return [
+    `--mitigation none changes nothing, so it keeps the retries of ${names}. To remove them, add:\n  ${[...new Set(flags)].join(' ')}`,
+  ]
+}
+
 /** Returns a warning for each client that names a node, if the mitigation changes the load balancer. */
-export function listUnaffectedClients(mitigation: Mitigation, { clients }: Scenario): readonly string[] {
+function listUnaffectedClients(mitigation: Mitigation, { clients }: Scenario): readonly string[] {
   const change = mitigation.name.split('+').find((_, at) => mitigation.changes[at]?.parts.includes('balancer'))
   if (change === undefined) return []
   return clients.flatMap((client) => {

@@ -37,10 +37,12 @@ export function checkRunOptions(options: RunOptions): void {
   const { live, mutant, seed, set, twice, updateExpected } = options
   checkAgainst(options)
   if (mutant !== undefined && (live === true || updateExpected === true)) {
-    throw new UserError('--mutant cannot be used with --live or --update-expected')
+    throw new UserError(`--mutant cannot be used with ${live === true ? '--live' : '--update-expected'}`)
   }
   if (live === true && (twice === true || updateExpected === true)) {
-    throw new UserError('--live cannot be used with --twice or --update-expected: live runs are not deterministic')
+    throw new UserError(
+      `--live cannot be used with ${twice === true ? '--twice' : '--update-expected'}: live runs are not deterministic`,
+    )
   }
   if (updateExpected === true && (seed !== undefined || set.length > 0 || options.mitigation !== undefined)) {
     throw new UserError(

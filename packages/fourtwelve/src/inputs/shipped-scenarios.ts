@@ -3,7 +3,7 @@
 import type { ReadText } from '@fourtwelve/scenario'
 import { INPUT_BYTES_MAX } from '@fourtwelve/files'
 import { existsSync, readFileSync } from 'node:fs'
-import { basename } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const FOLDER = new URL('../../../../scenarios/', import.meta.url)
@@ -24,6 +24,8 @@ export async function findShipped(
 /** Reads a scenario of the user, or else the one of this package with this name. */
 export function readScenario(file: string, readText: ReadText): ReturnType<ReadText> {
   const read = readText(file, INPUT_BYTES_MAX)
+  if ('error' in read && read.error.includes('is a directory'))
+    return { error: `is a directory: name a scenario file, or run all of them with "${join(file, '*.yaml')}"` }
   if ('text' in read || !SHIPPED.test(file)) return read
   const shipped = new URL(basename(file), FOLDER)
   return existsSync(shipped) ? { text: readFileSync(shipped, 'utf8') } : read

@@ -3,6 +3,7 @@
  * so that a difference comes from the mitigation.
  */
 
+import { interpretScenario, type Scenario } from '@fourtwelve/scenario'
 import { chooseCandidates, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
 import type { Evidence } from './evidence/gaps.ts'
 import { checkEvidence } from './steps/check-evidence.ts'
@@ -18,6 +19,8 @@ import {
 import type { RunWorkload } from './measuring/sample.ts'
 import { simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
 import type { Workload } from './workloads/workload.ts'
+import { checkThresholds, listUpperLimits, type ThresholdCheck } from './steps/check-thresholds.ts'
+import type { Mitigation } from './mitigations/mitigation.ts'
 
 export interface Comparison extends Evidence, OtherCauses {
   /** The result with the fewest failed jobs comes first. */
@@ -34,15 +37,24 @@ export interface Comparison extends Evidence, OtherCauses {
 interface CompareOptions extends CandidateOptions, SampleOptions, Pick<RecommendOptions, 'isBrief'> {
   /** Runs a workload in simulated time, for lags that would take minutes on a live cluster. The default is `run`. */
   readonly simulate?: RunWorkload
+  /** `written` is the parsed file, on whose own run the thresholds are checked. Without it, the workload is run. */
+  readonly written?: Scenario | null | undefined
+  /** `beforeCheck` is awaited before each check of the thresholds, which can block this thread for seconds. */
+  readonly beforeCheck?: (mitigation: Mitigation) => Promise<void>
 }
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function compareMitigations(workload: Workload, options: CompareOptions): Promise<Comparison> {
-  const { simulate = options.run, onlyMain = false, isBrief = false } = options
+  const { simulate = options.run, onlyMain = false, isBrief = false, written = null } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)
   const samples = await simulateCandidates(candidates, workload, options)
   const evidence = await checkEvidence(workload, samples)
-  const results = await findLimits(candidates, workload, { samples, evidence, simulate, onlyMain, isBrief })
+  const checkFile = async (mitigation: Mitigation): Promise<ThresholdCheck> => {
+    await options.beforeCheck?.(mitigation)
+    return checkThresholds(mitigation, written === null ? workload : interpretScenario(written))
+  }
+  const check = listUpperLimits(workload).length === 0 ? null : checkFile
+  const results = await findLimits(candidates, workload, { samples, evidence, simulate, onlyMain, isBrief, check })
   const otherCauses = await findOtherCauses(results, workload, simulate)
   const recommendation = otherCauses.failsWithoutLag === null ? recommend(results, workload, { isBrief }) : null
   const failover = recommendation === null ? null : measureFailover(recommendation, workload)

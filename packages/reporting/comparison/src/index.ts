@@ -27,6 +27,7 @@ export {
   BUSY_MAX,
   isLoading,
   judge,
+  missesThreshold,
   recommend,
   type ComparedMitigation,
   type Recommendation,

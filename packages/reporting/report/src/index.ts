@@ -26,16 +26,9 @@ export { runJson, runJsonLine, type RunJson } from './run/run-json.ts'
 export type { RunReport } from './run/run-report.ts'
 export { runLine, runText } from './run/run-text.ts'
 export { cutLines, fitItems, fitScreen } from './run/fit-screen.ts'
+export { describeUnchecked, isUnchecked, joinUnchecked, suggestCheck, type Unchecked } from './run/unchecked.ts'
 export { judgeRun } from './run/run-verdict.ts'
-export {
-  suggestCheck,
-  describeUnchecked,
-  isCountedBy,
-  isUnchecked,
-  listWrongJobs,
-  type JobGroup,
-  type ReadCount,
-} from './run/unchecked-jobs.ts'
+export { isCountedBy, listWrongJobs, type JobGroup, type ReadCount } from './run/unchecked-jobs.ts'
 export { collectWrongJobs, formatFirstJob, type WrongJob } from './run/wrong-job.ts'
 export { startTranscript, TRANSCRIPT_LINES_MAX } from './transcript/transcript.ts'
 export { conditionValue, formatCondition, verdictReason } from './run/verdict-text.ts'

@@ -1,7 +1,7 @@
 /** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
 import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
-import { findJobRate, interpretScenario, isAbsolute, type Scenario } from '@fourtwelve/scenario'
+import { findJobRate, interpretScenario, isAbsolute, isUncheckedStep, type Scenario } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
@@ -149,6 +149,11 @@ export function findObstacle(scenario: Scenario, { lag, faults }: Bounds): strin
 
 type Goal = readonly [gap: string, isMet: (trial: SimulatedTrial) => boolean]
 
+function hasSucceeded({ result }: SimulatedRun, at: number): boolean {
+  const step = result?.run.steps[at]
+  return step !== undefined && !isUncheckedStep(step)
+}
+
 function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): readonly Goal[] {
   const count = ({ result }: SimulatedRun, name: 'operations' | 'jobs' | 'wrong_jobs', client: string | null): number =>
     result?.run.measurements.value({ name, client }, { kind: 'count' }) ?? 0
@@ -171,6 +176,16 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
       `No job of ${name} succeeded in any run: see \`fourtwelve run\`.`,
       (trial) => count(trial, 'jobs', name) > count(trial, 'wrong_jobs', name),
     ]),
+    ...scenario.steps.flatMap((step, at): Goal[] =>
+      step.kind === 'request' && step.request.expect === null
+        ? [
+            [
+              `Step ${at + 1} has no \`expect\`, and succeeded in no run: see \`fourtwelve run\`.`,
+              (trial) => hasSucceeded(trial, at),
+            ],
+          ]
+        : [],
+    ),
     ...scenario.expect.mustHappen.map(({ text }, at): Goal => [
       `No run has met the must-happen condition ${text}.`,
       ({ result }) => result?.evaluation.mustHappen[at]?.holds === true,

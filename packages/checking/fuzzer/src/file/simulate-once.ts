@@ -1,8 +1,8 @@
 /** Runs a user's scenario once, and reports which of its expectations broke, and how. */
 
-import { formatDuration, micros, type CallRecord, type HistoryRecord, type JsonObject } from '@fourtwelve/protocol'
-import type { Micros, NodeId } from '@fourtwelve/protocol'
+import type { CallRecord, HistoryRecord, JsonObject, Micros, NodeId } from '@fourtwelve/protocol'
 import {
+  formatMeasuredTime,
   getWrittenName,
   isAbsolute,
   joinErrors,
@@ -162,9 +162,7 @@ function miss(threshold: Threshold, value: number, jobs: readonly JobFailure[]):
   )
   if (failure !== undefined && isAbsolute(threshold)) return { ...failure, kind: 'threshold', name }
   const measured =
-    aggregate.kind === 'count' || aggregate.kind === 'rate'
-      ? Number(value.toFixed(4))
-      : formatDuration(micros(Math.round(value)))
+    aggregate.kind === 'count' || aggregate.kind === 'rate' ? Number(value.toFixed(4)) : formatMeasuredTime(value)
   return { kind: 'threshold', name, harm: `miss ${name}`, detail: `the value is ${measured}`, symptom: name }
 }
 

@@ -11,7 +11,7 @@ import {
   type VaultReply,
 } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
+import { compilePattern, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
 import { valueAt } from '../requests/request.ts'
 
 /** Drops the `within` limit in a live run, whose timing depends on the machine. */
@@ -81,6 +81,10 @@ function checkBody(item: BodyExpectation, body: JsonValue): readonly string[] {
       return value === null ? [`expected ${where} in the body, got none`] : []
     case 'absent':
       return value === null ? [] : [`expected no ${where} in the body, got ${got}`]
+    case 'matching':
+      return value !== null && compilePattern(item.pattern).test(typeof value === 'string' ? value : got)
+        ? []
+        : [`expected ${where} to match ${item.pattern}, got ${value === null ? 'none' : got}`]
     case 'equal': {
       const expected = JSON.stringify(item.to)
       return expected === got ? [] : [`expected ${where} to be ${expected}, got ${got}`]

@@ -8,6 +8,7 @@
 import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
 import { judgeRead, type Exchange } from './judge-read.ts'
+import { explainRootToken } from './explain-failure.ts'
 
 /**
  * The outcomes of a job, from best to worst. `old-value` means that a read missed the job's own write, and
@@ -28,8 +29,8 @@ export interface FinishedJob {
   /** The ID of the first operation that caused the outcome. It is undefined if the outcome is `right`. */
   readonly wrongOperation?: number | undefined
   /**
-   * Why `wrongOperation` failed, if its response alone does not show that: it did not match its `expect`, or it lacked
-   * a value that the job had to save.
+   * Why `wrongOperation` failed, if its response alone does not show that: it did not match its `expect`, it lacked a
+   * value that the job had to save, or it used a new root token.
    */
   readonly failure?: string | undefined
 }
@@ -71,8 +72,13 @@ export class JobRecord {
    */
   operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean, submitsHanded: boolean = false): void {
     this.#operations.push(end.operation)
-    if (!isSuccess || end.last?.kind !== 'reply') return this.failed()
+    if (end.last?.kind !== 'reply') return this.failed()
     const exchange = { request, ...end.last.value }
+    if (!isSuccess) {
+      const cause = explainRootToken(exchange, this.listWrites())
+      if (cause !== null) this.explainFailure(cause)
+      return this.failed()
+    }
     if (exchange.served.lastWritten > 0) return void this.#written.push(exchange)
     const own = judgeRead(exchange, this.#written)
     const handed = submitsHanded && exchange.reply.status < 300 ? 'fresh' : judgeRead(exchange, this.#handedOver)

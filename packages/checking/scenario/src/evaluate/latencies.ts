@@ -4,7 +4,6 @@
  * deterministic.
  */
 
-import type { Micros } from '@fourtwelve/protocol'
 import type { Aggregate } from '../model/metric-expression.ts'
 
 /** The maximum number of values that are kept. Each takes 8 bytes. */
@@ -25,7 +24,7 @@ export class Latencies {
     return this.#count
   }
 
-  add(time: Micros): void {
+  add(time: number): void {
     if (this.#count % this.#stride === 0) this.#kept.push(time)
     this.#min = this.#count === 0 ? time : Math.min(this.#min, time)
     this.#max = Math.max(this.#max, time)

@@ -24,7 +24,7 @@ import { FlowSteps } from './flow-steps.ts'
 import { Latencies } from './latencies.ts'
 import type { FinishedJob, JobRecord } from './jobs.ts'
 import type { Aggregate, MetricReference } from '../model/metric-expression.ts'
-import { METRICS, type CountName, type MetricName } from '../model/metrics.ts'
+import { COUNT_NAMES, METRICS, type CountName, type MetricName } from '../model/metrics.ts'
 import type { ClientLoad } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import type { Attempt, OperationEnd } from '../requests/operation.ts'
@@ -33,15 +33,12 @@ import { WriteOutages } from './write-outages.ts'
 
 export type Counts = Record<CountName, number>
 
-const COUNTED = (Object.keys(METRICS) as MetricName[]).filter(
-  (name): name is CountName => name !== 'latency' && name !== 'write_outage',
-)
-const noCounts = (): Counts => Object.fromEntries(COUNTED.map((name) => [name, 0])) as Counts
+const noCounts = (): Counts => Object.fromEntries(COUNT_NAMES.map((name) => [name, 0])) as Counts
 
 interface Tally {
   readonly counts: Counts
   readonly latencies: Latencies
-  /** The durations of the jobs that did not fail, without the time that they waited for a hand-over. */
+  /** A job's time leaves out its wait for a hand-over, and is Infinity if the job failed. */
   readonly jobTimes: Latencies
 }
 
@@ -165,7 +162,7 @@ export class Measurements {
     for (const { counts, jobTimes } of this.#tallies(client)) {
       counts.jobs += 1
       if (outcome === 'failed') counts.failed_jobs += 1
-      else jobTimes.add(micros(ended - began - waited))
+      jobTimes.add(outcome === 'failed' ? Infinity : ended - began - waited)
       if (outcome === 'old-value') counts.old_value_jobs += 1
       if (outcome === 'missed-hand-over') counts.missed_hand_over_jobs += 1
       if (outcome !== 'right') counts.wrong_jobs += 1
@@ -238,8 +235,9 @@ export class Measurements {
     return whole === undefined ? this.value(metric, aggregate) : this.#read(whole, metric.name, aggregate)
   }
 
-  #read({ counts, latencies }: Tally, name: MetricName, aggregate: Aggregate): number {
+  #read({ counts, latencies, jobTimes }: Tally, name: MetricName, aggregate: Aggregate): number {
     if (name === 'latency') return latencies.value(aggregate)
+    if (name === 'job_time') return jobTimes.value(aggregate)
     if (name === 'write_outage') return this.writeOutage()
     const count = counts[name]
     const base = METRICS[name].shareOf

@@ -3,7 +3,7 @@
  * The limit has the unit of its metric: a count, a rate from 0 to 1, or Micros.
  */
 
-import { explainUnknownUnit, parseDuration } from '@fourtwelve/protocol'
+import { explainUnknownUnit, formatDuration, micros, parseDuration } from '@fourtwelve/protocol'
 import { isMetricName, METRIC_NAMES, METRICS, type MetricKind, type MetricName } from './metrics.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 
@@ -80,6 +80,14 @@ export function limitsShare(threshold: Threshold): boolean {
   const isAlwaysMet = comparator !== '!=' && [0, 1].every((share) => isWithinLimit(share, comparator, limit))
   return !isAlwaysMet && !isAbsolute(threshold)
 }
+
+/** Returns whether a lower value always meets the threshold, too. */
+export const isUpperLimit = ({ comparator, limit }: Threshold): boolean =>
+  comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0)
+
+/** Formats a measured time. The time of failed jobs is infinite. */
+export const formatMeasuredTime = (time: number): string =>
+  Number.isFinite(time) ? formatDuration(micros(Math.round(time))) : 'never, as jobs failed'
 
 const REFERENCE = /^\s*([A-Za-z0-9_-]+)\s*(?:\{\s*client\s*:\s*([A-Za-z0-9_-]+)\s*\})?\s*$/
 

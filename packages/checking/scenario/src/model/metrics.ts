@@ -57,8 +57,9 @@ export type MetricName =
   | 'restarts'
   | 'write_outage'
   | 'latency'
+  | 'job_time'
 
-export type CountName = Exclude<MetricName, 'latency' | 'write_outage'>
+export type CountName = Exclude<MetricName, 'latency' | 'job_time' | 'write_outage'>
 
 const requestRate = (help: string): Metric => ({ kind: 'rate', shareOf: 'requests', perClient: true, help })
 const operationRate = (help: string): Metric => ({ kind: 'rate', shareOf: 'operations', perClient: true, help })
@@ -117,8 +118,18 @@ export const METRICS: Readonly<Record<MetricName, Metric>> = {
     perClient: true,
     help: 'The duration of an operation, including its retries and redirects.',
   },
+  job_time: {
+    kind: 'latency',
+    shareOf: null,
+    perClient: true,
+    help: 'The duration of a job, with its pauses but without the wait for a hand-over. A failed job never finishes.',
+  },
 }
 
 export const METRIC_NAMES: readonly string[] = Object.keys(METRICS)
 
 export const isMetricName = (text: string): text is MetricName => Object.hasOwn(METRICS, text)
+
+export const isCountName = (name: MetricName): name is CountName => ['counter', 'rate'].includes(METRICS[name].kind)
+
+export const COUNT_NAMES: readonly CountName[] = METRIC_NAMES.filter(isMetricName).filter(isCountName)

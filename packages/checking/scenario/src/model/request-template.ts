@@ -78,4 +78,8 @@ export interface ReplyExpectation {
 
 export type BodyExpectation =
   | { readonly path: BodyPath; readonly is: 'equal'; readonly to: JsonValue }
+  | { readonly path: BodyPath; readonly is: 'matching'; readonly pattern: string }
   | { readonly path: BodyPath; readonly is: 'present' | 'absent' }
+
+/** The flag `u` refuses the syntax of other languages, such as `\A`, which would otherwise match a plain letter. */
+export const compilePattern = (pattern: string): RegExp => new RegExp(pattern, 'u')

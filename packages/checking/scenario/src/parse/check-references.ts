@@ -94,8 +94,12 @@ function metricClients(scenario: Scenario): Finding[] {
   const fromSteps = scenario.steps.flatMap((step) => (step.kind === 'request' ? [step.client] : []))
   const names = [...new Set([...scenario.clients.map((client) => client.name), ...fromSteps])]
   const unknown = (metric: MetricReference, path: Path): Finding[] => {
-    if (metric.client === null || names.includes(metric.client)) return []
-    return [unknownName(path, `unknown client "${metric.client}"`, metric.client, names)]
+    if (metric.client !== null && !names.includes(metric.client))
+      return [unknownName(path, `unknown client "${metric.client}"`, metric.client, names)]
+    const hasJobs = scenario.clients.some(({ name }) => (metric.client ?? name) === name)
+    return metric.name === 'job_time' && !hasJobs
+      ? [problem(path, 'job_time measures the jobs of `clients`: for steps, use latency')]
+      : []
   }
   const { expect } = scenario
   return [

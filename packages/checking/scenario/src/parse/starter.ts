@@ -40,7 +40,7 @@ lag:
     n0->n1: 400ms
 
 # One-way delays: from clients to nodes, of log entries, and of forwarded requests.
-network: { client: 0s, replication: 200us, forwarding: 500us }
+network: { client: 1ms, replication: 200us, forwarding: 500us }
 
 # How long a node takes to write its log to disk.
 disk: { flush: 100us }
@@ -143,5 +143,6 @@ expect:
   thresholds:
     http_412: ['rate<0.5']
     latency: ['p(99)<2500ms']
+    job_time: ['p(95)<10s']
   must_happen: ['http_412 >= 1', 'ok >= 2']
 `

@@ -20,8 +20,9 @@ import { Measurements } from '../evaluate/measurements.ts'
 import { runClients } from './clients.ts'
 import { createFaultRunner, type FaultRunner } from './faults.ts'
 import type { RunCounters } from '../requests/operation.ts'
-import { pollUntil, runSteps, type StepResult } from './steps.ts'
+import { runSteps, type StepResult } from './steps.ts'
 import type { Scenario } from '../model/scenario.ts'
+import { pollUntil } from './wait-until.ts'
 
 export interface ScenarioRun {
   readonly steps: readonly StepResult[]

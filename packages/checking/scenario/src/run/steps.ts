@@ -8,11 +8,10 @@ import { activeNode, faultTarget, MAX_LAG, type Cluster } from '@fourtwelve/runt
 import {
   clusterOf,
   formatDuration,
+  isSuccessStatus,
   micros,
-  MICROS_PER_MS,
   seconds,
   textsOf,
-  type ClusterName,
   type ForwardCause,
   type JsonObject,
   type Micros,
@@ -34,6 +33,9 @@ import {
 import { expectationOf, initialValues, requestOf, saveFrom } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
+import { hasApplied, pollUntil } from './wait-until.ts'
+import { explainLostMajority, explainRootToken } from '../evaluate/explain-failure.ts'
+import type { Exchange } from '../evaluate/judge-read.ts'
 
 export interface StepResult {
   /** Steps count from 1. */
@@ -49,7 +51,14 @@ export interface StepResult {
    */
   readonly verdict: 'pass' | 'fail' | 'done' | 'inconclusive'
   readonly failures: readonly string[]
+  /** `cause` says why the step got an error that it did not expect, if that is known. */
+  readonly cause?: string | null
 }
+
+/** Returns whether a step without `expect` got an error or no response. Later steps may then prove nothing. */
+export const isUncheckedStep = (
+  step: Pick<StepResult, 'verdict'> & { readonly reply: Pick<StepReply, 'status'> | null },
+): boolean => step.verdict === 'done' && step.reply !== null && !isSuccessStatus(step.reply.status)
 
 export interface StepReply {
   readonly client: string
@@ -72,14 +81,6 @@ export interface StepReply {
   readonly body: JsonObject | null
 }
 
-/**
- * `wait_until` polls at this interval, or at a thousandth of the time that it has waited if that is longer, so that
- * long waits stay cheap.
- */
-const POLL_INTERVAL: Micros = micros(MICROS_PER_MS)
-const POLL_SHARE = 1_000
-/** If a poll is later than this, the machine has stalled or slept, and the rest does not count toward a timeout. */
-const POLL_LATENESS_MAX: Micros = micros(100 * MICROS_PER_MS)
 /** The time limit of `wait_until: applied`, which is twice the longest lag that a scenario can configure. */
 const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
 /** The time limit of `wait_until: active`, which is enough for many elections. */
@@ -101,6 +102,20 @@ export function runSteps(
   const results: StepResult[] = []
   const saved = initialValues(scenario, null)
   const sessions = new Map<string, Session>()
+  const writes: Exchange[] = []
+
+  /** `target` is a node or a role in the cluster in question. Without a cluster's name, it is in the first cluster. */
+  const explainOutage = (target: NodeId | LeaderRole | null): string | null => {
+    const statuses = cluster.state()
+    const [name] = target?.includes('/') === true ? target.split('/') : statuses.map(({ node }) => clusterOf(node))
+    const nodes = statuses.filter(({ node }) => clusterOf(node) === name)
+    return explainLostMajority(
+      nodes.length,
+      nodes.filter(({ node, running }) => running && !faults.isPaused(node)).length,
+    )
+  }
+  const noNode = (role: NodeId | LeaderRole): Partial<StepResult> =>
+    failed(`no node is ${role} now`, role.endsWith('active') ? explainOutage(role) : null)
 
   const sessionOf = (client: string, mitigation: ClientPreset): Session => {
     let session = sessions.get(client)
@@ -152,7 +167,10 @@ export function runSteps(
         }
         const state = step.node === null ? 'no node is active' : `${step.node} is not active`
         return pollUntil(cluster, isActive, ACTIVE_TIMEOUT, (isFound) =>
-          end(action, isFound ? {} : failed(`${state} after ${formatDuration(ACTIVE_TIMEOUT)}`)),
+          end(
+            action,
+            isFound ? {} : failed(`${state} after ${formatDuration(ACTIVE_TIMEOUT)}`, explainOutage(step.node)),
+          ),
         )
       }
       case 'fault': {
@@ -201,7 +219,12 @@ export function runSteps(
         // A response about a feature that is not simulated says nothing about Vault, so the step neither passes nor
         // fails.
         if (reply.unsupported !== null) return end(action, { reply, verdict: 'inconclusive' })
-        end(action, { reply, failures, verdict: failures.length > 0 ? 'fail' : expect === null ? 'done' : 'pass' })
+        const exchange = ended.last?.kind === 'reply' ? { request, ...ended.last.value } : null
+        if (exchange !== null && exchange.served.lastWritten > 0) writes.push(exchange)
+        if (expect !== null && failures.length === 0) return end(action, { reply, verdict: 'pass' })
+        const isOutage = exchange === null || reply.status >= 500
+        const cause = isOutage ? explainOutage(node) : explainRootToken(exchange, writes)
+        end(action, { reply, failures, cause, verdict: failures.length > 0 ? 'fail' : 'done' })
       },
     )
   }
@@ -230,53 +253,11 @@ function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {
   }
 }
 
-/** Polls `isTrue`, and calls `done(true)` as soon as it holds, or `done(false)` after the timeout. */
-export function pollUntil(
-  cluster: Cluster,
-  isTrue: () => boolean,
-  timeout: Micros,
-  done: (isTrue: boolean) => void,
-): void {
-  let waited = 0
-  const poll = (): void => {
-    if (isTrue()) return done(true)
-    if (waited >= timeout) return done(false)
-    const delay = micros(Math.max(POLL_INTERVAL, Math.ceil(waited / POLL_SHARE)))
-    const polledAt = cluster.now()
-    cluster.after(delay, () => {
-      waited += Math.min(cluster.now() - polledAt, delay + POLL_LATENESS_MAX)
-      poll()
-    })
-  }
-  poll()
-}
-
-/**
- * Returns a function that checks whether the node has applied everything that its cluster, and its primary if it has
- * one, had committed when `hasApplied` was called.
- */
-function hasApplied(cluster: Cluster, node: NodeId): () => boolean {
-  const statuses = cluster.state()
-  const committedIn = (name: ClusterName): number => {
-    const active = activeNode(statuses, name)
-    const known = statuses.filter((status) =>
-      active === null ? clusterOf(status.node) === name : status.node === active,
-    )
-    return Math.max(0, ...known.map(({ committed }) => committed))
-  }
-  const target = committedIn(clusterOf(node))
-  const primary = statuses.find((status) => status.node === node)?.primary
-  const ofPrimary = primary === undefined ? 0 : committedIn(primary.cluster)
-  return () => {
-    const status = cluster.state().find((other) => other.node === node)
-    if (status === undefined || !status.running || status.applied < target) return false
-    return status.primary === undefined || status.primary.applied >= ofPrimary
-  }
-}
-
-const failed = (failure: string): Partial<StepResult> => ({ verdict: 'fail', failures: [failure] })
-
-const noNode = (role: NodeId | LeaderRole): Partial<StepResult> => failed(`no node is ${role} now`)
+const failed = (failure: string, cause: string | null = null): Partial<StepResult> => ({
+  verdict: 'fail',
+  failures: [failure],
+  cause,
+})
 
 const notApplied = (node: NodeId): string =>
   `${node} has not caught up after ${formatDuration(APPLIED_TIMEOUT)}: is it killed or paused, or its link held or cut?`

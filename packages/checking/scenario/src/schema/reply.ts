@@ -7,7 +7,7 @@ import { nodeName } from './names.ts'
 import type { SchemaContext } from './context.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { union } from './union.ts'
-import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
+import { compilePattern, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
 import { isMapping, jsonValue, addIssue, strictObject } from './strict-object.ts'
 
 export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpectation> {
@@ -33,6 +33,11 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
       .describe(
         'Maps fields of the body, such as auth.policies, to their expected values, or to {exists: true}. Write `${name}` to insert a saved value.',
       ),
+    matches: z
+      .record(z.string().min(1), pattern)
+      .refine((fields) => Object.keys(fields).length > 0, 'must not be empty: name a field and its pattern')
+      .optional()
+      .describe('Maps fields of the body to regular expressions that they must match, in the syntax of JavaScript.'),
     served_by: nodeName(context)
       .optional()
       .describe('The node that must have handled the request, after any forwarding or redirect.'),
@@ -53,7 +58,14 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
       status: raw.status ?? [],
       error: raw.error ?? null,
       warning: raw.warning ?? null,
-      body: Object.entries(raw.body ?? {}).map(([path, wanted]) => bodyExpectation(path, wanted)),
+      body: [
+        ...Object.entries(raw.body ?? {}).map(([path, wanted]) => bodyExpectation(path, wanted)),
+        ...Object.entries(raw.matches ?? {}).map(([path, text]): BodyExpectation => ({
+          path: path.split('.'),
+          is: 'matching',
+          pattern: text,
+        })),
+      ],
       servedBy: raw.served_by ?? null,
       forwarded: raw.forwarded ?? null,
       after: raw.after ?? null,
@@ -68,6 +80,22 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
 }
 
 const status = z.int().min(100).max(599)
+
+const PATTERN_LENGTH_MAX = 1_000
+
+const pattern: z.ZodType<string> = z
+  .string()
+  .min(1)
+  .max(PATTERN_LENGTH_MAX)
+  .transform((text, zod) => {
+    try {
+      compilePattern(text)
+      return text
+    } catch (error) {
+      const reason = String(error).split(': ').at(-1)?.toLowerCase()
+      return addIssue(zod, text, `"${text}" is not a regular expression (${reason}): use the syntax of JavaScript`)
+    }
+  })
 
 const NOTHING_EXPECTED: ReplyExpectation = {
   status: [],

@@ -111,7 +111,7 @@ function simulateTrial(
     { ...applyTrial(scenario, trial), clients, crypto: 'fake' },
     { onJob, isLean: true, bootstrapCache, realCrypto: null },
   )
-  const { measurements, hasEnded } = started.runAtMost(events, () => hasAllJobs)
+  const { measurements, run } = started.runAtMost(events, () => hasAllJobs)
   const isSimulated = measurements.unsupported().length === 0
   // Each client is judged by itself, because the figures of the whole run include the requests of steps.
   const violates = (client: ClientLoad, { metric, aggregate, comparator, limit }: Threshold): boolean =>
@@ -123,7 +123,7 @@ function simulateTrial(
   )
   return {
     failure: isSimulated && missed.length > 0 ? { trial, thresholds: missed, job } : null,
-    isComplete: isSimulated && (hasEnded || hasAllJobs),
+    isComplete: isSimulated && (run !== null || hasAllJobs),
     events: started.simulation.events(),
     jobs,
   }

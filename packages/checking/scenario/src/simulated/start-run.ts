@@ -43,8 +43,11 @@ export interface StartedRun {
   readonly simulation: Simulation
   /** Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. */
   runToEnd(max: Micros): ScenarioRun | null
-  /** Runs at most this many events, or until the scenario ends or `stop` returns true. Returns what was measured. */
-  runAtMost(events: number, stop: () => boolean): { readonly measurements: Measurements; readonly hasEnded: boolean }
+  /** Runs at most this many events, or until `stop` returns true. `run` is null unless the scenario has ended. */
+  runAtMost(
+    events: number,
+    stop: () => boolean,
+  ): { readonly measurements: Measurements; readonly run: ScenarioRun | null }
 }
 
 const PROGRESS_EVENTS = 4_096
@@ -78,7 +81,7 @@ export function startRun(
     },
     runAtMost(events, stop) {
       simulation.run(WORKLOAD_MAX, () => ended !== null || stop() || simulation.events() >= events)
-      return { measurements, hasEnded: ended !== null }
+      return { measurements, run: ended }
     },
   }
 }

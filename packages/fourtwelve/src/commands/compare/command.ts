@@ -26,7 +26,7 @@ import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
-import { unlessInterrupted } from '../../terminal/signals.ts'
+import { deliverSignals, unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
@@ -47,6 +47,8 @@ Examples:
   $ fourtwelve compare workload.yaml --only none,go,batch+read-your-writes
   $ fourtwelve compare --dialect openbao --client go --can-change jobs
   $ fourtwelve compare --lag 2s --markdown > comparison.md
+
+Among the safe mitigations, it prefers one that meets the upper limits in the file's thresholds.
 
 It exits with 2, and recommends nothing, if the jobs fail even without lag and faults, or if --only names no mitigation that you can deploy.
 
@@ -126,6 +128,12 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
           runs: wanted,
           run: live?.run ?? simulate,
           simulate,
+          written: workload.written,
+          async beforeCheck({ name }) {
+            line.update(() => `checking the file's thresholds with ${name}`)
+            await deliverSignals()
+            signal?.throwIfAborted()
+          },
           onlyEligible: isShort,
           onlyMain: isShort,
           isBrief: isShort && options.verbose !== true,

@@ -30,6 +30,7 @@ export function addTokenCommand(program: Command, context: CommandContext): void
     .command('token')
     .description('Decodes a Vault token. See: fourtwelve token decode --help')
     .addHelpText('after', TOKEN_EXAMPLES)
+  requireDecode(token, 'TOKEN')
   token
     .command('decode')
     .summary('decode a Vault token')
@@ -50,6 +51,7 @@ export function addIndexCommand(program: Command, context: CommandContext): void
     .command('index')
     .description('Decodes an X-Vault-Index header. See: fourtwelve index decode --help')
     .addHelpText('after', INDEX_EXAMPLES)
+  requireDecode(index, 'HEADER')
   index
     .command('decode')
     .summary('decode an X-Vault-Index header')
@@ -60,6 +62,13 @@ export function addIndexCommand(program: Command, context: CommandContext): void
     .action(async (header: string, { json }: Options) =>
       print(findAndDecodeIndex(await readInput(header, context.io)), json, context),
     )
+}
+
+/** Commander's own error would call the value an unknown command, and print it although it may be a secret. */
+function requireDecode(command: Command, value: string): void {
+  command.on('command:*', () => {
+    throw new UserError(`the word \`decode\` must come first: fourtwelve ${command.name()} decode ${value}`)
+  })
 }
 
 interface Options {

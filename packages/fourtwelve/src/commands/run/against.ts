@@ -5,7 +5,7 @@ import {
   connect,
   createSuite,
   createTwin,
-  findUncheckedJobs,
+  findUnchecked,
   prepareRealRun,
   surveyCluster,
   writeResultText,
@@ -41,7 +41,7 @@ import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { formatFilesVerdict, type FileEnding } from './files-verdict.ts'
 import { createFileWarner } from '../../inputs/load-mitigation.ts'
-import { listUnaffectedClients, readMitigation } from '../../inputs/mitigation-option.ts'
+import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { simulateScenario } from '../../runners/simulate-scenario.ts'
 
@@ -91,9 +91,15 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
           ? `${JSON.stringify(result)}\n`
           : writeResultText(result, simulated, textStyle(io.stdout, io.env), details)
       io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
-      const unchecked = findUncheckedJobs(result, simulated.scenario)
-      suites.set(at, createSuite(result, unchecked === null ? [] : [createUncheckedCase(unchecked, isStrict)]))
-      const isUnchecked = unchecked !== null && result.verdict === 'pass'
+      const unchecked = findUnchecked(result, simulated.scenario)
+      suites.set(
+        at,
+        createSuite(
+          result,
+          unchecked.map((one) => createUncheckedCase(one, isStrict)),
+        ),
+      )
+      const isUnchecked = unchecked.length > 0 && result.verdict === 'pass'
       return { code: isUnchecked && isStrict ? EXIT.thresholdMissed : exitCodeOf(result.verdict), isUnchecked }
     })
   } finally {
@@ -130,7 +136,7 @@ function loadFile(file: string, mitigation: Mitigation | null, options: RunOptio
     return null
   }
   checkScenario(loaded.scenario)
-  if (mitigation !== null) listUnaffectedClients(mitigation, loaded.scenario).forEach(createFileWarner(file, io))
+  if (mitigation !== null) listMitigationWarnings(mitigation, loaded.scenario).forEach(createFileWarner(file, io))
   const loadAgain: TwinSource['load'] = (set) => {
     const again = load(set)
     return 'scenario' in again ? again.scenario : null

@@ -5,7 +5,7 @@ import { CURRENT_PRESETS } from '@fourtwelve/client'
 import { junitXml } from '@fourtwelve/report'
 import { openHistory } from '@fourtwelve/files/history'
 import { truncate, UserError } from '@fourtwelve/text'
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
 import { basename, extname } from 'node:path'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
@@ -44,7 +44,7 @@ ${Object.entries(CURRENT_PRESETS)
   .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
   .join('\n')}
 
-Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also unchecked jobs), 4 invalid input, \
+Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also unchecked jobs or steps), 4 invalid input, \
 5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.
 `
 
@@ -60,7 +60,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       '--mitigation <name>',
       'apply a mitigation of compare, or its setting: batch+go, allow_forwarding_via_token',
     )
-    .option('--strict', 'exit with 3 for failed or stale jobs that the file does not check')
+    .option('--strict', 'exit with 3 for unchecked failed steps, and failed or stale jobs')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
@@ -85,7 +85,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .option('--twice', 'run twice and verify that both runs are identical')
     .option('--trace', 'print every event (with --json to standard error)')
     .option('--mutant <name>', 'inject a known bug (see `fourtwelve mutants --list`)')
-    .option('--update-expected', 'rewrite the golden file of each scenario: expected/<name>.txt')
+    .addOption(new Option('--update-expected', 'rewrite the golden files of our own tests').hideHelp())
     .addHelpText('after', EXAMPLES)
     .action(async (files: readonly string[], { dialect, ...options }: Partial<RunOptions> & DialectFlag) =>
       finish(

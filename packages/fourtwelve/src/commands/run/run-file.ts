@@ -58,6 +58,7 @@ export interface RunDeps {
 
 export async function runFile(file: string, deps: RunDeps): Promise<RunFileResult> {
   const { io, options } = deps
+  const began = io.now()
   const loaded = loadRun(file, options, io.readText, (warning) => io.stderr.write(`${warning}\n`))
   if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
   if (options.live === true && loaded.scenario.runtime === 'simulation') {
@@ -97,7 +98,8 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
       )
     }
     const code = isStrict && isUnchecked(report) ? EXIT.thresholdMissed : exitCodeOf(report.evaluation.verdict)
-    return { code, isUnchecked: isUnchecked(report), suite: { kind: 'run', report, repro, isStrict } }
+    const seconds = (io.now() - began) / 1000
+    return { code, isUnchecked: isUnchecked(report), suite: { kind: 'run', report, repro, isStrict, seconds } }
   } catch (error) {
     if (error instanceof InterruptedError) throw error
     if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, io)

@@ -9,6 +9,7 @@ question: Can every job read its secret right after it logs in?
 dialect: vault # or openbao
 topology: { standbys: 2 } # n0 is active; n1 and n2 serve reads
 lag: 400ms # how far the standbys are behind
+network: { client: 1ms } # from a client to a node, one way
 duration: 10s # simulated time
 
 given: # what Vault holds at the start
@@ -22,7 +23,7 @@ clients:
   - name: app
     arrival: { rate: 2/s }
     routing: random # or active-only, sticky
-    mitigation: go # retries twice; try none
+    mitigation: go # retries twice; change it to none for no retries
     flow:
       - post: auth/userpass/login/ci
         token: none

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'
+import { runJson, writeLogins } from './files.ts'
 
 const READ = '{ get: sys/mounts }'
 const writeClient = (name: string, routing: string, flow = READ): string =>
@@ -43,4 +44,17 @@ test('a run with a mitigation does not say that it has none', async () => {
   expect(out).toMatch(/with active-only,[^]*free \(preset: none\)/)
   const table = await start([FREE, writeClient('other', 'random')], 'run', '--mitigation', 'active-only')
   expect(table.out).toMatch(/client +preset +jobs/)
+})
+
+test.each([
+  ['', 'mitigation: go'],
+  ['', 'retry: { max: 3 }'],
+  ['client: [go, cli]', 'sessions: 4'],
+  ['client: go', 'mitigation: agent-retry'],
+])('with %j and %s, --mitigation none prints the flags that remove the retries', async (keys, client) => {
+  const text = writeLogins(`${keys}\nlag: 3s\nduration: 1s`, `arrival: { rate: 10/s }, ${client}`)
+  const kept = await runJson(text, '--mitigation', 'none')
+  expect(kept.counters.retries).toBeGreaterThan(0)
+  const removed = await runJson(text, '--mitigation', 'none', .../--set.*/.exec(kept.err)[0].split(' '))
+  expect([removed.counters.retries, removed.err]).toEqual([0, ''])
 })

@@ -109,7 +109,7 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
     missedWrites: measurements.missedWrites(),
     ...estimateLoad(measurements, workload),
     clients: ofClients,
-    times: [...measurements.jobTimes().sorted()].map(micros),
+    times: [...measurements.jobTimes().sorted()].filter(Number.isFinite).map(micros),
     operations: counts.operations,
     onActive: counts.on_active_node,
     writes: counts.storage_writes,

@@ -1,6 +1,7 @@
 /**
  * Chooses a mitigation as an operator does. Among those that the user can follow, these decide in this order:
- * correctness with a margin, room on the active node, tokens that stay revocable, effort, and the time of a job.
+ * correctness with a margin, the file's thresholds, room on the active node, tokens that stay revocable, effort, and
+ * the time of a job.
  */
 
 import { seconds, type Micros } from '@fourtwelve/protocol'
@@ -24,6 +25,7 @@ import { TIME_PERCENT, type MitigationResult } from './rank.ts'
 import { activeShare, countOutdated, failedShare, jobTime, outdatedShare, wrongShare } from '../measuring/results.ts'
 import { leavesReadsToStandbys } from '../mitigations/standby-reads.ts'
 import type { Workload } from '../workloads/workload.ts'
+import type { ThresholdCheck } from '../steps/check-thresholds.ts'
 
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
   /** Up to this lag, no job fails, and none reads a stale value unless some did in the sample. Null if some failed. */
@@ -36,7 +38,11 @@ export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, '
   readonly isUnconfirmed?: boolean
   /** Weighs the harmed requests of the audit log that are not simulated, and that the mitigation may not cure. */
   readonly openHarm?: number
+  /** The file's thresholds are checked only for a result that the advice would otherwise name. */
+  readonly thresholds?: ThresholdCheck | undefined
 }
+
+export const missesThreshold = ({ thresholds }: ComparedMitigation): boolean => (thresholds?.missed.length ?? 0) > 0
 
 /**
  * The verdicts, from best to worst:
@@ -123,11 +129,14 @@ function judgeLag(result: ComparedMitigation, workload: Workload): Verdict {
 }
 
 /**
- * Whether a result is safe, leaves the active node spare capacity, and keeps tokens revocable. No mitigation that needs
- * more effort or batch tokens can beat it.
+ * Whether a result is safe, misses no threshold, leaves the active node spare capacity, and keeps tokens revocable. No
+ * mitigation that needs more effort or batch tokens can beat it.
  */
 export const isSafeWithoutDrawback = (result: ComparedMitigation, workload: Workload): boolean =>
-  judge(result, workload) === 'safe' && estimateBusy(result, workload) <= BUSY_MAX && !losesRevocation(result)
+  judge(result, workload) === 'safe' &&
+  !missesThreshold(result) &&
+  estimateBusy(result, workload) <= BUSY_MAX &&
+  !losesRevocation(result)
 
 /** Returns null if every result needs a change that the user or the platform rules out. */
 export function recommend(
@@ -229,7 +238,8 @@ function preferChange(results: Results, workload: Workload): Results {
 
 function keepCorrect(results: Results, workload: Workload): Results {
   const graded = keepLowest(results, (result) => VERDICTS.indexOf(judge(result, workload)))
-  const reliable = keepLowest(graded, ({ totals }) => failedShare(totals), TOLERANCE.share)
+  const meeting = keepLowest(graded, (result) => Number(missesThreshold(result) && judge(result, workload) === 'safe'))
+  const reliable = keepLowest(meeting, ({ totals }) => failedShare(totals), TOLERANCE.share)
   // If every result has stale reads, small differences are chance, so those in which no job can fail are preferred.
   // An inferred 403 does not count here, because it would put a fixed wait before retries.
   const lasting = reliable.filter(({ totals, isUnconfirmed = false, ...row }) => {

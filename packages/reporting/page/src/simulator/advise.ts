@@ -25,6 +25,7 @@ import {
   type ComparisonReport,
   type OwnClientTable,
 } from '@fourtwelve/report'
+import type { Scenario } from '@fourtwelve/scenario'
 import type { Limit } from '../lag/sweep-data.ts'
 import { listAnswers, type AnswerKey } from './answers.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
@@ -74,13 +75,17 @@ export async function advise(task: AdviceTask, send: (message: AdviceMessage) =>
     const read = readWorkload(task.advise)
     if ('problems' in read) return send({ problem: read.problems.join('\n') })
     if (task.needsFacts) send({ facts: await findFacts(read.scenario) })
-    send({ advice: await findAdvice(read.scenario, (runs) => send({ runs })) })
+    send({ advice: await findAdvice(read.scenario, (runs) => send({ runs }), read.written) })
   } catch (error) {
     send({ problem: error instanceof Error ? error.message : String(error) })
   }
 }
 
-export async function findAdvice(scenario: Workload, onRun?: (runs: number) => void): Promise<PageAdvice> {
+export async function findAdvice(
+  scenario: Workload,
+  onRun?: (runs: number) => void,
+  written?: Scenario,
+): Promise<PageAdvice> {
   let runs = 0
   const run = shareRuns((workload) => {
     runs += 1
@@ -93,6 +98,7 @@ export async function findAdvice(scenario: Workload, onRun?: (runs: number) => v
     // The page shows one run, and the advice beside it must quote the same figures.
     runs: 1,
     run,
+    written,
     onlyEligible: true,
     onlyMain: true,
   })

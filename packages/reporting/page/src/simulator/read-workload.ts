@@ -34,17 +34,23 @@ export function readWorkload({
   settings: given = [],
   dialect,
   lag,
-}: WorkloadSource): ReturnType<typeof prepareWorkload> {
+}: WorkloadSource): ReturnType<typeof prepareWorkload> & { readonly written?: Scenario } {
   const settings: readonly Setting[] = dialect === undefined ? given : [...given, ['dialect', dialect]]
   const source = scenario ?? 'job'
   // An unchanged lag is not scaled, since that would make `raft` a constant, and drop the stalls of a median of 0.
   const atLag = (workload: Workload): Workload =>
     withLag(workload, lag === getHandleLag(getStatedLag(workload)).time ? undefined : lag)
+  const prepareFile = (written: Scenario, set: readonly Setting[]): ReturnType<typeof readWorkload> => ({
+    ...prepareWorkload(written, set),
+    written,
+  })
   if (typeof source !== 'string')
-    return 'written' in source ? prepareWorkload(atLag(source.written), []) : { scenario: atLag(source) }
+    return 'written' in source ? prepareFile(atLag(source.written), []) : { scenario: atLag(source) }
   const builtIn = isBuiltIn(source) ? writeWorkload(source, settings) : undefined
   const parsed = parseScenario(builtIn ?? source, { file: 'scenario', set: settings })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   const written = atLag(parsed.scenario)
-  return prepareWorkload(builtIn === undefined ? written : { ...written, isBuiltIn: true }, settings)
+  return builtIn === undefined
+    ? prepareFile(written, settings)
+    : prepareWorkload({ ...written, isBuiltIn: true }, settings)
 }

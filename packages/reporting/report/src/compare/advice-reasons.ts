@@ -10,6 +10,7 @@ import {
   isOverloaded,
   jobTime,
   judge,
+  missesThreshold,
   outdatedShare,
   SEARCHED_LAG_MAX,
   TIME_PERCENT,
@@ -65,12 +66,16 @@ function explainWin(report: ComparisonReport, best: ComparedMitigation): string 
   const asSmall = others.filter((one) => extraEffort(one) <= 0)
   const isLighter = (one: ComparedMitigation): boolean =>
     estimateBusy(one, scenario) > Math.max(BUSY_MAX, estimateBusy(best, scenario))
+  const meetsThresholds = !missesThreshold(best) && best.thresholds?.unchecked.length === 0
   const merits = [
+    ...(others.some(missesThreshold) && meetsThresholds ? ["meets the file's thresholds"] : []),
     ...(asSmall.some(isLighter) || isBatch(best) ? ['spares the active node'] : []),
     ...(!isBatch(best) && asSmall.some(isBatch) ? ['keeps tokens revocable'] : []),
   ]
   const time = ({ totals }: ComparedMitigation): number => jobTime(totals, TIME_PERCENT) ?? Infinity
-  const faster = others.find((one) => extraEffort(one) > 0 && time(one) * MUCH_FASTER < time(best))
+  const faster = others.find(
+    (one) => !missesThreshold(one) && extraEffort(one) > 0 && time(one) * MUCH_FASTER < time(best),
+  )
   const that = merits.length === 0 ? 'here' : `that ${joinWords(merits)}`
   const but = faster === undefined ? '' : ` ${faster.mitigation.name} is faster, but more work.`
   return `${safe}, and the smallest safe change ${that}.${but}`
@@ -96,11 +101,13 @@ export function explainChoice(report: ComparisonReport, { best, verdict }: Recom
 
 export function listAlternatives({ readOnlyFix }: ComparisonReport, recommendation: Recommendation): readonly string[] {
   const { best, whenBusy, keepsReads } = recommendation
+  const name = (result: ComparedMitigation): string =>
+    `${result.mitigation.name}${missesThreshold(result) ? ', which misses a threshold' : ''}`
   const lines: string[] = []
   if (readOnlyFix && readOnlyFix.name !== best.mitigation.name)
     lines.push(`If your jobs only log in and read: ${isBaseline(readOnlyFix) ? 'no change' : readOnlyFix.name}`)
-  if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${keepsReads.mitigation.name}`)
+  if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${name(keepsReads)}`)
   if (whenBusy !== null && keepsReads === null)
-    lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${whenBusy.mitigation.name}`)
+    lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${name(whenBusy)}`)
   return lines
 }

@@ -37,6 +37,7 @@ import { describeCapacity } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
 import { describeCondition, explainUnknownLimit } from './row-reasons.ts'
 import { needsRepair } from './unhealthy-lag.ts'
+import { describeOpenThresholds, explainTodaysMiss } from './advice-thresholds.ts'
 
 export interface Advice {
   /** The conclusion in a few words, such as `Recommended: active-only`. */
@@ -45,7 +46,8 @@ export interface Advice {
   readonly action: string
   /**
    * The short form of the advice, as rows with the labels `Why`, `Cost`, `Else` (the alternatives) and `Scope`. An
-   * audit log can add `Check` (what is unconfirmed) and `Or` (what is safe either way). A row without text is left out.
+   * audit log can add `Check` (what is unconfirmed) and `Or` (what is safe either way), and the file's thresholds
+   * `But`. A row without text is left out.
    */
   readonly reasons: readonly (readonly [label: string, ...texts: string[]])[]
   /** Instructions in words for the parts of the change that have no code snippet. The text may be empty. */
@@ -113,6 +115,8 @@ export function writeAdvice(report: ComparisonReport): Advice {
       `${describeOutcome(best, scenario)}.`,
       describeFinding(assessLimit(recommendation, scenario), best, scenario),
       explainChange(report, recommendation),
+      explainTodaysMiss(report, recommendation),
+      describeOpenThresholds(report, recommendation),
       checks.length === 0 ? '' : `Check what is unconfirmed. ${checks.join(' ')}`,
       instructions,
     ]
@@ -185,9 +189,11 @@ function listReasons(
   // Advice to change nothing has no row for the cost, so its reason gives the capacity.
   const capacity = isBaseline(mitigation) && verdict !== 'not-enough' ? describeCapacity(best, scenario) : ''
   const rows: Advice['reasons'] = [
+    ['But', describeOpenThresholds(report, recommendation)],
     [
       'Why',
       join(
+        explainTodaysMiss(report, recommendation),
         explainChoice(report, recommendation),
         reliance,
         finding.isCaveat ? describeFinding(finding, best, scenario) : '',

@@ -34,6 +34,7 @@ import { formatCsv } from '../escape.ts'
 import { lagErrorsJson, type LagErrorJson } from './lag-errors.ts'
 import { listOmittedWaits } from './load-text.ts'
 import { restoreReleasedWording } from '../released-wording.ts'
+import { listMissedThresholds } from './advice-thresholds.ts'
 
 export interface ComparisonJson {
   readonly workload: string
@@ -101,6 +102,9 @@ interface RecommendationJson {
   readonly verdict: Verdict
   readonly text: string
   readonly code: readonly Snippet[]
+  /** These are the file's upper limits that `run` misses with the recommendation, and those that were not judged. */
+  readonly missed_thresholds: readonly string[]
+  readonly unchecked_thresholds: readonly string[]
   readonly equal: readonly string[]
   /** What to take when the active node gets too busy for the recommendation. */
   readonly when_busy: string | null
@@ -191,6 +195,8 @@ function formatRecommendation(
     verdict,
     text: restoreReleasedWording([doubt, text, scope, cost, ...warnings].filter((part) => part !== '').join(' ')),
     code,
+    missed_thresholds: listMissedThresholds(best),
+    unchecked_thresholds: best.thresholds?.unchecked ?? [],
     equal: equal.map(({ mitigation }) => mitigation.name),
     when_busy: whenBusy?.mitigation.name ?? null,
     failover: formatFailover(report, keepsReads),

@@ -1,7 +1,7 @@
 /** The results of clients under load as a table, one row for each. Thresholds use the same figures. */
 
 import { dialectOf, formatDuration, micros, type Dialect } from '@fourtwelve/protocol'
-import type { Aggregate, MetricName } from '@fourtwelve/scenario'
+import { isCountName, type Aggregate, type MetricName } from '@fourtwelve/scenario'
 import type { TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
 import type { RunReport } from './run-report.ts'
@@ -21,6 +21,12 @@ const count = (title: string, metric: MetricName, rare = false): Figure => ({
   rare,
 })
 const latency = (title: string, aggregate: Aggregate): Figure => ({ title, metric: 'latency', aggregate, rare: false })
+const jobTime = (percent: number): Figure => ({
+  title: `job p${percent}`,
+  metric: 'job_time',
+  aggregate: { kind: 'percentile', percent },
+  rare: false,
+})
 
 const listFigures = ({ behind }: Dialect): readonly Figure[] => [
   count('operations', 'operations'),
@@ -45,6 +51,8 @@ const listFigures = ({ behind }: Dialect): readonly Figure[] => [
   latency('p50', { kind: 'percentile', percent: 50 }),
   latency('p99', { kind: 'percentile', percent: 99 }),
   latency('max', { kind: 'max' }),
+  jobTime(50),
+  jobTime(95),
 ]
 
 /** Returns no lines if there are no clients. On a narrow terminal, each client has a column instead of a row. */
@@ -66,7 +74,7 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
       { text: mitigation },
       ...figures.map((figure) => {
         const value = valueOf(name, figure)
-        return { text: figure.metric === 'latency' ? formatLatency(value) : String(value) }
+        return { text: isCountName(figure.metric) ? String(value) : formatLatency(value) }
       }),
     ],
   }))
@@ -89,4 +97,6 @@ function transposed(figures: readonly Column[], clients: readonly Row[], style: 
 
 const LATENCY_DIGITS = 4
 
-export const formatLatency = (time: number): string => formatDuration(micros(Number(time.toPrecision(LATENCY_DIGITS))))
+/** The infinite time of failed jobs becomes a dash, as in the table of `compare`. */
+export const formatLatency = (time: number): string =>
+  Number.isFinite(time) ? formatDuration(micros(Number(time.toPrecision(LATENCY_DIGITS)))) : '-'

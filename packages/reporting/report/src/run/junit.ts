@@ -6,11 +6,18 @@
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
-import { createCountReader, describeUnchecked, listUncheckedJobs } from './unchecked-jobs.ts'
+import { listUnchecked, type Unchecked } from './unchecked.ts'
 import type { RunReport } from './run-report.ts'
 
 export type JunitSuite =
-  | { readonly kind: 'run'; readonly report: RunReport; readonly repro: string; readonly isStrict?: boolean }
+  | {
+      readonly kind: 'run'
+      readonly report: RunReport
+      readonly repro: string
+      readonly isStrict?: boolean
+      /** `seconds` is the real time that the run took. */
+      readonly seconds: number
+    }
   | { readonly kind: 'not-run'; readonly file: string; readonly why: string }
   | { readonly kind: 'cases'; readonly name: string; readonly cases: readonly Case[] }
 
@@ -25,6 +32,7 @@ interface Suite {
   readonly name: string
   readonly seconds: number
   readonly cases: readonly Case[]
+  readonly simulatedSeconds?: number
   /** A text that is added to every failure of the suite. */
   readonly hint: string
 }
@@ -53,38 +61,32 @@ function suiteOf(suite: JunitSuite): Suite {
   if (report.evaluation.verdict === 'inconclusive' && cases.every(({ outcome }) => outcome !== 'failed')) {
     cases.push({ name: 'the run is conclusive', outcome: 'failed', seconds: 0, message: verdictReason(report) })
   }
-  const unchecked = listUncheckedJobs(report)
-  if (unchecked.length > 0)
-    cases.push(
-      createUncheckedCase(
-        describeUnchecked(unchecked, report.scenario, createCountReader(report)),
-        suite.isStrict === true,
-      ),
-    )
+  cases.push(...listUnchecked(report).map((one) => createUncheckedCase(one, suite.isStrict === true)))
   return {
     name: report.scenario.name,
-    seconds: report.run.ended / MICROS_PER_SECOND,
+    seconds: suite.seconds,
+    ...(report.runtime === 'live' ? {} : { simulatedSeconds: report.run.ended / MICROS_PER_SECOND }),
     cases,
     hint: `Repeat with: ${report.range?.repro ?? repro}`,
   }
 }
 
-/** Unchecked jobs are a skipped case, or a failed one in a strict run, so that CI agrees with the exit code. */
-export const createUncheckedCase = (text: string, isStrict: boolean): Case => ({
-  name: 'unchecked jobs',
+/** Unchecked jobs or steps are a skipped case, or a failed one in a strict run, so that CI agrees with the exit code. */
+export const createUncheckedCase = ({ kind, text }: Unchecked, isStrict: boolean): Case => ({
+  name: `unchecked ${kind}`,
   outcome: isStrict ? 'failed' : 'skipped',
   seconds: 0,
   message: `unchecked: ${text}`,
 })
 
-function stepCases({ run }: RunReport): Case[] {
+function stepCases({ run, runtime }: RunReport): Case[] {
   return run.steps
     .filter(({ verdict }) => verdict !== 'done')
-    .map(({ step, action, reply, verdict, failures }) => ({
+    .map(({ step, action, reply, verdict, failures, cause }) => ({
       name: `step ${step}: ${action}${reply === null ? '' : ` on ${reply.node}`}`,
       outcome: STEP_OUTCOMES[verdict],
-      seconds: (reply?.took ?? 0) / MICROS_PER_SECOND,
-      message: verdict === 'inconclusive' ? (reply?.reason ?? '') : failures.join('\n'),
+      seconds: runtime === 'live' ? (reply?.took ?? 0) / MICROS_PER_SECOND : 0,
+      message: verdict === 'inconclusive' ? (reply?.reason ?? '') : failures.concat(cause ?? []).join('\n'),
     }))
 }
 
@@ -121,9 +123,16 @@ function rangeCases(report: RunReport): Case[] {
   return [{ ...named, outcome: warning === null ? 'passed' : 'skipped', message: warning ?? '' }]
 }
 
-function suiteLines({ name, seconds, cases, hint }: Suite): string[] {
+function suiteLines({ name, seconds, simulatedSeconds, cases, hint }: Suite): string[] {
   return [
     `  <testsuite name="${escaped(name)}" ${tallies(cases)} time="${secondsText(seconds)}">`,
+    ...(simulatedSeconds === undefined
+      ? []
+      : [
+          '    <properties>',
+          `      <property name="simulated_time" value="${secondsText(simulatedSeconds)}"/>`,
+          '    </properties>',
+        ]),
     ...cases.flatMap((item) => caseLines(item, name, hint)),
     '  </testsuite>',
   ]

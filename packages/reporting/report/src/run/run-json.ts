@@ -1,6 +1,6 @@
 /**
  * The JSON output of a run.
- * Fields that end in `_ms` are in milliseconds, and so are the values of thresholds on `latency` and `write_outage`.
+ * Fields that end in `_ms` are in milliseconds, and so are the values of thresholds on times.
  * `at_ms` counts from the start of the run.
  */
 
@@ -9,9 +9,8 @@ import type { InvariantResult } from '@fourtwelve/checker'
 import { formatLag, statedLag } from '@fourtwelve/runtime-contract'
 import { addLegacyFields, MICROS_PER_MS, type HistoryRecord, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import {
-  METRIC_NAMES,
+  COUNT_NAMES,
   METRICS,
-  isMetricName,
   type Aggregate,
   type ConditionResult,
   type CountName,
@@ -23,6 +22,7 @@ import { describeTrialLag, findRangeWarning } from './range-text.ts'
 import { conditionValue } from './verdict-text.ts'
 import type { ReportedRange, RunReport } from './run-report.ts'
 import { LEGACY_RUN_JSON } from './legacy-json.ts'
+import { isUnchecked } from './unchecked.ts'
 
 export interface RunJson {
   readonly scenario: string
@@ -32,6 +32,8 @@ export interface RunJson {
   /** The digest of all events, or null in a live run. */
   readonly fingerprint: string | null
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
+  /** `unchecked` is true if the verdict is `pass` only because the file does not check a failed job or step. */
+  readonly unchecked: boolean
   /** The features that requests needed, but that are not simulated. A run with any of them cannot pass. */
   readonly unsupported: readonly string[]
   readonly steps: readonly StepJson[]
@@ -46,6 +48,7 @@ export interface RunJson {
   readonly clients: readonly ClientJson[]
   /** Durations of operations. 0 if there were none. */
   readonly latency_ms: Readonly<Record<'min' | 'avg' | 'p50' | 'p90' | 'p99' | 'max', number>>
+  readonly job_time_ms: JobTimeJson
   /** The replication lag of each node that applied writes as a standby, and of each cluster that copied writes. */
   readonly lag: readonly LagJson[]
   /** Longest time in which clients tried to write, and none could. */
@@ -118,6 +121,7 @@ export function runJson(report: RunReport, repro: string): RunJson {
     runtime,
     fingerprint,
     verdict: evaluation.verdict,
+    unchecked: isUnchecked(report),
     unsupported: run.measurements.unsupported(),
     steps: run.steps.map(stepJson),
     invariants: evaluation.invariants.map(invariantJson),
@@ -127,6 +131,7 @@ export function runJson(report: RunReport, repro: string): RunJson {
     counters: { ...run.measurements.counts() },
     clients: scenario.clients.map(({ name, mitigation }) => clientJson(report, name, mitigation)),
     latency_ms: latencies(report),
+    job_time_ms: measureJobTime(run, null),
     lag: lagsOf(report).map(lagJson),
     write_outage_ms: inMs(run.measurements.writeOutage()),
     events,
@@ -252,13 +257,26 @@ interface ClientJson {
   /** Why the client's requests were rejected, without 412s. The most frequent reason is first. */
   readonly rejections: readonly Rejection[]
   readonly latency_ms: Readonly<Record<string, number>>
+  readonly job_time_ms: JobTimeJson
+}
+
+/** A time is null if there is no job, or if too many jobs have failed for that percentile. */
+type JobTimeJson = Readonly<Record<'p50' | 'p95', number | null>>
+
+function measureJobTime({ measurements }: RunReport['run'], client: string | null): JobTimeJson {
+  const hasJobs = measurements.value({ name: 'jobs', client }, { kind: 'count' }) > 0
+  const measure = (percent: number): number | null => {
+    const time = measurements.value({ name: 'job_time', client }, { kind: 'percentile', percent })
+    return hasJobs && Number.isFinite(time) ? inMs(time) : null
+  }
+  return { p50: measure(50), p95: measure(95) }
 }
 
 /** Returns one client's figures, without the counters that exist only for the whole cluster. */
 function clientJson({ run }: RunReport, client: string, mitigation: string): ClientJson {
   const counters: Record<string, number> = {}
-  for (const name of METRIC_NAMES) {
-    if (isMetricName(name) && name !== 'latency' && METRICS[name].perClient) {
+  for (const name of COUNT_NAMES) {
+    if (METRICS[name].perClient) {
       counters[name] = run.measurements.value({ name, client }, { kind: 'count' })
     }
   }
@@ -270,5 +288,6 @@ function clientJson({ run }: RunReport, client: string, mitigation: string): Cli
     counters,
     rejections: run.measurements.rejections(client),
     latency_ms: { p50: percentile(50), p90: percentile(90), p99: percentile(99), max: latency({ kind: 'max' }) },
+    job_time_ms: measureJobTime(run, client),
   }
 }

@@ -5,7 +5,7 @@
 
 import { dialectOf, formatDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLag } from '@fourtwelve/runtime-contract'
-import { findVersion, nameServers, type CountName } from '@fourtwelve/scenario'
+import { findVersion, nameServers, type CountName, type MetricName } from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { formatLatency } from './clients-table.ts'
@@ -52,8 +52,8 @@ export function summarizeClients(report: RunReport, room: number, style: TextSty
 
 const figure = (number: number): string => number.toLocaleString('en-US')
 
-const formatPercentile = ({ run }: RunReport, client: string, percent: number): string =>
-  formatLatency(run.measurements.value({ name: 'latency', client }, { kind: 'percentile', percent }))
+const formatPercentile = ({ run }: RunReport, client: string, percent: number, name: MetricName = 'latency'): string =>
+  formatLatency(run.measurements.value({ name, client }, { kind: 'percentile', percent }))
 
 function describeClient(report: RunReport, client: string, preset: string): readonly (readonly [string, string])[] {
   const read = (name: CountName): number => createCountReader(report)(name, client)
@@ -61,7 +61,10 @@ function describeClient(report: RunReport, client: string, preset: string): read
   const stale = read('old_value_jobs') + read('missed_hand_over_jobs')
   return [
     ['client', `${client} (preset: ${preset})`],
-    ['jobs', `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed, ${figure(stale)} read a stale value`],
+    [
+      'jobs',
+      `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed, ${figure(stale)} read a stale value; p50 ${formatPercentile(report, client, 50, 'job_time')}, p95 ${formatPercentile(report, client, 95, 'job_time')}`,
+    ],
     [
       'requests',
       `${figure(read('http_412'))} of ${figure(read('requests'))} got ${status}, ${figure(read('retries'))} retried, ${figure(read('forwarded'))} forwarded; p50 ${formatPercentile(report, client, 50)}, p99 ${formatPercentile(report, client, 99)}`,
@@ -73,12 +76,14 @@ function formatClients(report: RunReport, clients: RunReport['scenario']['client
   const read = createCountReader(report)
   const columns: readonly Column[] = [
     { title: 'client', align: 'left' },
-    { title: 'preset', align: 'left', importance: 3 },
+    { title: 'preset', align: 'left', importance: 5 },
     { title: 'jobs', align: 'right' },
     { title: 'failed', align: 'right' },
     { title: 'stale', align: 'right' },
-    { title: `got ${dialectOf(report.scenario.server).behind.status}`, align: 'right', importance: 2 },
+    { title: `got ${dialectOf(report.scenario.server).behind.status}`, align: 'right', importance: 4 },
     { title: 'p99', align: 'right', importance: 1 },
+    { title: 'job p50', align: 'right', importance: 2 },
+    { title: 'job p95', align: 'right', importance: 3 },
   ]
   const rows = clients.map(({ name, mitigation }) => ({
     cells: [
@@ -89,6 +94,8 @@ function formatClients(report: RunReport, clients: RunReport['scenario']['client
       figure(read('old_value_jobs', name) + read('missed_hand_over_jobs', name)),
       `${figure(read('http_412', name))} of ${figure(read('requests', name))}`,
       formatPercentile(report, name, 99),
+      formatPercentile(report, name, 50, 'job_time'),
+      formatPercentile(report, name, 95, 'job_time'),
     ].map((text) => ({ text })),
   }))
   return textTable(columns, rows, { style: { ...style, columns: style.columns - 2 } }).map((line) => `  ${line}`)

@@ -25,8 +25,8 @@ import { listRejectionHints, rejectionLines } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
 import { countExpectations, describeChecks, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
-import { fitSteps, stepsTable } from './steps-table.ts'
-import { CHECK_ALL_JOBS, suggestCheck } from './unchecked-jobs.ts'
+import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
+import { CHECK_ALL_JOBS, listUnchecked, suggestCheck } from './unchecked.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
 import { formatFirstJob, type WrongJob } from './wrong-job.ts'
 
@@ -93,7 +93,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   const shown = title.slice(0, QUESTION_LINES_MAX)
   if (title.length > shown.length) shown.push(truncate(`${shown.pop()} …`, textWidth(style)))
   const answer = formatAnswer(report, verdict, options, style)
-  const hasFailedStep = run.steps.some((step) => step.verdict === 'fail' || step.verdict === 'inconclusive')
+  const hasFailedStep = run.steps.some(needsAttention)
   const reserved = Math.min(STEP_LINES_MIN, stepsTable(run.steps, style).length + 1)
   const results = [
     { rank: 3, format: (room: number) => summarizeClients(report, Math.min(room, CLIENT_LINES_MAX), style) },
@@ -163,10 +163,12 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   // For failed or stale jobs, suggest `compare` only if lag or a fault may be the cause, because no mitigation fixes a
   // mistake in the file, such as a wrong password. A 412 that was retried successfully does not count as a cause.
   const hasCause = counts.failed_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
-  const needsFix = evaluation.verdict === 'threshold-missed' || status === 'unchecked'
+  const needsFix = evaluation.verdict === 'threshold-missed' || (status === 'unchecked' && jobs.length > 0)
   const hints: readonly (readonly [applies: boolean, text: string])[] = [
     ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
-    [status === 'unchecked', suggestCheck(options.isStrict === true)],
+    ...listUnchecked(report).map(
+      (one) => [status === 'unchecked', suggestCheck(one, options.isStrict === true)] as const,
+    ),
     [status === 'pass' && countExpectations(report) === 0, `to check the jobs, add ${CHECK_ALL_JOBS}`],
     [status === 'pass' && hasClients && counts.wrong_jobs === 0 && fuzz !== undefined, `try other lags: ${fuzz}`],
     [needsFix && hasClients && compare !== undefined && (hasCause || jobs.length === 0), `find a fix: ${compare}`],
@@ -205,7 +207,7 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
   const title = scenario.question ?? (label.trim() === scenario.name ? '' : scenario.name)
   const [first = '', ...rest] = wrapText(title, textWidth(style, indent.length))
   const inner: TextStyle = { ...style, columns: style.columns - 2 }
-  const failed = run.steps.filter((step) => step.verdict === 'fail' || step.verdict === 'inconclusive')
+  const failed = run.steps.filter(needsAttention)
   const evidence = [
     ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),

@@ -10,13 +10,13 @@ import type { RunReport } from './run-report.ts'
 import {
   createCountReader,
   describeJobGroups,
-  describeUnchecked,
   isCountedBy,
   listUncheckedJobs,
   listWrongJobs,
   type JobGroup,
 } from './unchecked-jobs.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
+import { joinUnchecked, listUnchecked } from './unchecked.ts'
 
 export interface RunVerdict {
   readonly status: Status
@@ -43,8 +43,8 @@ export function judgeRun(report: RunReport): RunVerdict {
   const wrong = listWrongJobs(scenario, read)
   switch (evaluation.verdict) {
     case 'pass': {
-      const jobs = listUncheckedJobs(report)
-      if (jobs.length > 0) return { status: 'unchecked', text: describeUnchecked(jobs, scenario, read), jobs }
+      const [jobs, unchecked] = [listUncheckedJobs(report), listUnchecked(report)]
+      if (unchecked.length > 0) return { status: 'unchecked', text: joinUnchecked(unchecked), jobs }
       return { status: 'pass', text: describePass(report, wrong), jobs }
     }
     case 'threshold-missed': {

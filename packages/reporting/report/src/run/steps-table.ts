@@ -1,7 +1,7 @@
 /** The steps of a run as a table. Notes, warnings and failures of a step are below its row. */
 
 import { formatDuration, isBehind, isSuccessStatus, type Micros } from '@fourtwelve/protocol'
-import type { StepResult } from '@fourtwelve/scenario'
+import { isUncheckedStep, type StepResult } from '@fourtwelve/scenario'
 import { truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
 import { fitItems } from './fit-screen.ts'
@@ -23,6 +23,10 @@ const COLUMNS: readonly Column[] = [
 ]
 const REQUEST_COLUMN = 4
 
+/** Returns whether the step keeps its run from being a plain pass. */
+export const needsAttention = (step: StepResult): boolean =>
+  step.verdict === 'fail' || step.verdict === 'inconclusive' || isUncheckedStep(step)
+
 /** Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. */
 export function stepsTable(steps: readonly StepResult[], style: TextStyle): string[] {
   if (steps.length === 0) return []
@@ -38,13 +42,14 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle): stri
 
 /**
  * Formats the steps in at most `room` lines. A table that is too long loses its notes, and then whole steps. It keeps
- * the first failed step longest, or else the first with a warning, or else the first with an error.
+ * the first failed or unchecked step longest, or else the first with a warning, or else the first with an error.
  */
 export function fitSteps(steps: readonly StepResult[], room: number, style: TextStyle): readonly string[] {
   const whole = stepsTable(steps, style)
   if (whole.length <= room) return whole
   const focus = [
     steps.findIndex(({ verdict }) => verdict === 'fail' || verdict === 'inconclusive'),
+    steps.findIndex(isUncheckedStep),
     steps.findIndex(({ reply }) => reply !== null && reply.warnings.length > 0),
     steps.findIndex(({ reply }) => reply !== null && reply.reason !== ''),
   ].find((at) => at >= 0)
@@ -95,7 +100,7 @@ interface RowOptions {
 }
 
 function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: TextStyle): Row {
-  const { at, action, note, reply, failures } = step
+  const { at, action, note, reply, failures, cause = null } = step
   const error = reply?.reason ?? ''
   const took: Micros | null = reply?.took ?? null
   const cells: readonly Cell[] = [
@@ -116,12 +121,13 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
       ...(note === null ? [] : [{ text: note, paint: style.dim }]),
       ...(reply?.warnings ?? []).map((warning) => ({ text: `warning: ${warning}`, paint: style.yellow })),
       ...failures.map((failure) => ({ text: `✗ ${failure}`, paint: style.red })),
+      ...(cause === null ? [] : [{ text: cause }]),
     ],
   }
 }
 
-function markOf({ verdict }: StepResult, { green, red, yellow }: TextStyle): Cell {
-  switch (verdict) {
+function markOf(step: StepResult, { green, red, yellow }: TextStyle): Cell {
+  switch (step.verdict) {
     case 'pass':
       return { text: '✓', paint: green }
     case 'fail':
@@ -129,7 +135,7 @@ function markOf({ verdict }: StepResult, { green, red, yellow }: TextStyle): Cel
     case 'inconclusive':
       return { text: '?', paint: yellow }
     case 'done':
-      return { text: '' }
+      return isUncheckedStep(step) ? { text: '!', paint: yellow } : { text: '' }
   }
 }
 

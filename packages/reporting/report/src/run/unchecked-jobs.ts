@@ -83,13 +83,6 @@ export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
 }
 
 /**
- * Returns whether the run passed although some jobs failed or read stale data, because the scenario file does not check
- * for that.
- */
-export const isUnchecked = (report: RunReport): boolean =>
-  report.evaluation.verdict === 'pass' && listUncheckedJobs(report).length > 0
-
-/**
  * Returns a text such as `2 of 20 jobs failed`. Unless all clients are affected, it names the affected clients, or
  * gives their number if there are more than `NAMES_MAX`.
  */
@@ -112,16 +105,3 @@ export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scen
 }
 
 const NAMES_MAX = 3
-
-export const describeUnchecked = (groups: readonly JobGroup[], scenario: Scenario, read: ReadCount): string =>
-  `${describeJobGroups(groups, scenario, read)}, and the file does not check that.`
-
-/** The YAML that makes a scenario fail if any job fails or reads stale data. Hints suggest adding it. */
-export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
-
-/**
- * Returns the hint on how to check for jobs that failed or read stale data. It suggests `--strict` only if that flag is
- * not already set.
- */
-export const suggestCheck = (isStrict: boolean): string =>
-  isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict, or ${CHECK_ALL_JOBS}`

@@ -1,8 +1,14 @@
 /** The findings of a run as text: invariants, thresholds, must-happen conditions, and the verdict. */
 
 import { INVARIANTS, type InvariantResult } from '@fourtwelve/checker'
-import { formatDuration, micros, MICROS_PER_MS, sumBy } from '@fourtwelve/protocol'
-import { notSimulated, type ConditionResult, type Scenario } from '@fourtwelve/scenario'
+import { formatDuration, MICROS_PER_MS, sumBy } from '@fourtwelve/protocol'
+import {
+  formatMeasuredTime,
+  isCountName,
+  notSimulated,
+  type ConditionResult,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { count, textWidth, wrapText, type Paint, type TextStyle } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 
@@ -115,7 +121,7 @@ type Unit = 'duration' | 'share' | 'count'
 function unitOf(scenario: Scenario, { text }: ConditionResult): Unit {
   const { thresholds, liveThresholds } = scenario.expect
   const threshold = [...thresholds, ...(liveThresholds ?? [])].find((known) => known.text === text)
-  if (threshold?.metric.name === 'latency' || threshold?.metric.name === 'write_outage') return 'duration'
+  if (threshold !== undefined && !isCountName(threshold.metric.name)) return 'duration'
   return threshold?.aggregate.kind === 'rate' ? 'share' : 'count'
 }
 
@@ -123,7 +129,7 @@ function unitOf(scenario: Scenario, { text }: ConditionResult): Unit {
 export function formatCondition(scenario: Scenario, condition: ConditionResult): string {
   switch (unitOf(scenario, condition)) {
     case 'duration':
-      return formatDuration(micros(condition.value))
+      return formatMeasuredTime(condition.value)
     case 'share':
       return String(Number(condition.value.toFixed(SHARE_DIGITS)))
     case 'count':

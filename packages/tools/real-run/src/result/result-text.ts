@@ -9,6 +9,7 @@ import {
   formatCondition,
   formatFirstJob,
   isCountedBy,
+  joinUnchecked,
   judgeRun,
   listWrongJobs,
   suggestCheck,
@@ -17,6 +18,7 @@ import {
   type JunitSuite,
   type ReadCount,
   type RunReport,
+  type Unchecked,
   type WrongJob,
 } from '@fourtwelve/report'
 import {
@@ -29,7 +31,14 @@ import {
   type Status,
   type TextStyle,
 } from '@fourtwelve/text'
-import { joinErrors, type CountName, type Scenario, type StepResult, type Verdict } from '@fourtwelve/scenario'
+import {
+  isUncheckedStep,
+  joinErrors,
+  type CountName,
+  type Scenario,
+  type StepResult,
+  type Verdict,
+} from '@fourtwelve/scenario'
 import { textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { explainVerdict, type AgainstResult, type RealRun, type RealStep } from './against-result.ts'
 
@@ -62,7 +71,7 @@ export function writeResultText(
   const { real, scenario, mitigation, remains } = result
   const { question } = simulated.scenario
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  const unchecked = result.verdict === 'pass' ? findUncheckedJobs(result, simulated.scenario) : null
+  const unchecked = result.verdict === 'pass' ? findUnchecked(result, simulated.scenario) : []
   const predicted = judgeRun(simulated)
   const screen = {
     subject: [
@@ -70,14 +79,14 @@ export function writeResultText(
       ...(question !== null && isVerbose ? wrap(question) : []),
     ],
     warnings: result.caveat === null ? [] : [result.caveat],
-    hints: unchecked === null ? [] : [suggestCheck(isStrict)],
+    hints: unchecked.map((one) => suggestCheck(one, isStrict)),
     verdict: [
       ...wrap(
         `In the simulation: ${predicted.status === 'unchecked' ? predicted.text : applyCurrentWording(explainVerdict(simulated))}`,
       ),
       ...formatVerdict(
-        unchecked === null ? STATUSES[result.verdict] : 'unchecked',
-        `${result.verdict === 'inconclusive' ? 'Inconclusive on' : 'On'} ${result.server.name}: ${unchecked ?? applyCurrentWording(result.reason)}`,
+        unchecked.length === 0 ? STATUSES[result.verdict] : 'unchecked',
+        `${result.verdict === 'inconclusive' ? 'Inconclusive on' : 'On'} ${result.server.name}: ${joinUnchecked(unchecked) || applyCurrentWording(result.reason)}`,
         style,
       ),
     ],
@@ -91,7 +100,9 @@ export function writeResultText(
   const job = (room: number): Section => formatFirstJob(wrongJobs, groups, room, style)
   if (isVerbose)
     return formatScreen({ ...screen, results: [steps(real.steps), clients, conditions, job(Infinity), notes] }, style)
-  const focus = real.steps.findIndex(({ verdict }) => verdict === 'fail')
+  const focus = real.steps.findIndex((step) =>
+    unchecked.length > 0 ? isUncheckedStep(addReply(step)) : step.verdict === 'fail',
+  )
   const results = [
     {
       rank: focus < 0 ? 4 : 1,
@@ -106,15 +117,16 @@ export function writeResultText(
   return fitScreen({ ...screen, results }, style)
 }
 
-/**
- * Describes the jobs that failed or read a stale value on the real cluster, but that no expectation of the scenario
- * checks. Returns null if there are none.
- */
-export function findUncheckedJobs({ real }: AgainstResult, scenario: Scenario): string | null {
-  if (real === null) return null
-  const groups = listUncheckedJobs(real, scenario)
-  return groups.length === 0 ? null : describeUnchecked(groups, scenario, createCountReader(real))
-}
+const addReply = (step: RealStep): RealStep & { readonly reply: { readonly status: number } | null } => ({
+  ...step,
+  reply: step.status === null ? null : { status: step.status },
+})
+
+/** Describes the steps and jobs that failed on the real cluster, but that no expectation of the scenario checks. */
+export const findUnchecked = ({ real }: AgainstResult, scenario: Scenario): readonly Unchecked[] =>
+  real === null
+    ? []
+    : describeUnchecked(real.steps.map(addReply), listUncheckedJobs(real, scenario), scenario, createCountReader(real))
 
 function createCountReader(real: RealRun): ReadCount {
   return (name, client) => {

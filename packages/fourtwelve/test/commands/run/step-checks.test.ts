@@ -1,0 +1,80 @@
+/** What `run` checks in the response of a step, and how it explains a surprise. */
+
+import { expect, test } from 'vitest'
+import { command } from '../../memory-io.ts'
+import { runJson, runOn } from './files.ts'
+
+const CHECKED = '{ node: n0, get: sys/mounts, expect: 200 }'
+const REFUSED = '{ node: n0, put: secret/data/a, body: { color: red } }'
+const flatten = (text: string) => text.replaceAll(/\s+/g, ' ')
+
+test.each([
+  [REFUSED, 'Step 31 got 400', /! .*PUT secret\/data\/a +400/],
+  ['{ kill: n1 }, { node: n1, get: sys/auth }', 'Step 32 got no response', /! .*GET sys\/auth +no response/],
+])('a long run with %s is unchecked, and shows that step', async (steps, verdict, row) => {
+  const text = `steps: [${`${CHECKED}, `.repeat(30)}${steps}]`
+  const { code, out } = await runOn(text, 'run')
+  expect([code, out, out]).toEqual([0, expect.stringContaining(`UNCHECKED  ${verdict}`), expect.stringMatching(row)])
+  const strict = await runOn(text, 'run', 'a.yaml', '--strict', '--junit', 'r.xml')
+  expect([strict.code, strict.out]).toEqual([3, expect.stringMatching(row)])
+  expect(strict.files.get('r.xml')).toMatch(/name="unchecked steps".*\n.*<failure/)
+  expect(await runJson(text)).toMatchObject({ verdict: 'pass', unchecked: true })
+})
+
+test('an expected error, and a success without `expect`, pass a strict run', async () => {
+  const text = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }, { node: n0, get: sys/mounts }]'
+  expect(await runJson(text, '--strict')).toMatchObject({ code: 0, unchecked: false })
+})
+
+test.each([
+  ["data.id: '^hvs\\.'", []],
+  ["data.ttl: '^\\d+$'", []],
+  ["data.path: '^root'", ['expected data.path to match ^root, got "auth/token/root"']],
+  ["data.nothing: '.*'", ['expected data.nothing to match .*, got none']],
+])('matches: { %s } has the failures %j', async (matches, failures) => {
+  const { steps } = await runJson(
+    `steps: [{ node: n0, get: auth/token/lookup-self, expect: { matches: { ${matches} } } }]`,
+  )
+  expect(steps[0].failures).toEqual(failures)
+})
+
+test.each(["a: '(b'", "a: '\\Ab'", "a: ''", ''])('matches: { %s } is refused with its line', async (matches) => {
+  const { code, err } = await runOn(
+    `steps:\n  - node: n0\n    get: sys/mounts\n    expect: { matches: { ${matches} } }`,
+    'run',
+  )
+  expect([code, err]).toEqual([4, expect.stringMatching(/^a\.yaml:4:.*matches/)])
+})
+
+const CREATE = '{ node: n0, post: auth/token/create, save: { t: auth.client_token } }'
+const USE = '{ node: n1, get: auth/token/lookup-self, token: t, expect: 412 }'
+const REVOKE = '{ node: n0, post: auth/token/revoke-self, token: t }, { wait: 2s }'
+
+test.each([
+  [`steps: [${CREATE}, ${USE}]`, true],
+  [`duration: 1s\nclients: [{ name: a, arrival: once, flow: [${CREATE}, ${USE}] }]`, true],
+  [`steps: [${CREATE}, ${REVOKE}, ${USE}]`, false],
+  [`server: { version: 1.9.4+ent }\nsteps: [${CREATE}, ${USE}]`, false],
+])('the 403 in %j is blamed on a root token: %s', async (text, isBlamed) => {
+  const out = flatten((await runOn(`lag: 1s\n${text}`, 'run')).out)
+  expect([out.includes('403'), out.includes('n1 lacks this new root token')]).toEqual([true, isBlamed])
+})
+
+test.each([
+  [1, '{ wait_until: active }', true],
+  [1, '{ node: active, get: sys/mounts }', true],
+  [2, '{ node: active, get: sys/mounts }', false],
+])('with %i standbys, %s after a kill is blamed on the majority: %s', async (standbys, step, isBlamed) => {
+  const { code, out } = await runOn(`topology: { standbys: ${standbys} }\nsteps: [{ kill: active }, ${step}]`, 'run')
+  expect([code, flatten(out).includes('needs a majority of 2, but 1 of 2 nodes is running')]).toEqual([1, isBlamed])
+})
+
+test('a header in `save` gets the right form', async () => {
+  const { err } = await runOn('steps: [{ node: n0, get: sys/mounts, save: { i: headers.X-Vault-Index } }]', 'run')
+  expect(err).toContain('write save: { i: index }')
+})
+
+test.each(['token', 'index'])('%s without decode names that word, and does not print the value', async (name) => {
+  const { code, err } = await command([name, 's.secret'])
+  expect([code, err.includes(`${name} decode`), err.includes('s.secret')]).toEqual([4, true, false])
+})

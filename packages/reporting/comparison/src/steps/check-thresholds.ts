@@ -1,0 +1,53 @@
+/** Finds out whether `run --mitigation` would meet the upper limits among a file's thresholds. */
+
+import {
+  assessRange,
+  evaluateRun,
+  isUpperLimit,
+  type MetricName,
+  type Scenario,
+  type Threshold,
+} from '@fourtwelve/scenario'
+import { checkRange, startRun } from '@fourtwelve/scenario/simulated'
+import { tryMitigation, type Mitigation } from '../mitigations/mitigation.ts'
+
+export interface MissedThreshold {
+  readonly text: string
+  /** The value is null if only a further run, at another lag of the file's range, has missed the threshold. */
+  readonly value: number | null
+}
+
+export interface ThresholdCheck {
+  readonly missed: readonly MissedThreshold[]
+  /** The `unchecked` thresholds could not be judged, for example because the file's run is too long. */
+  readonly unchecked: readonly string[]
+}
+
+/** The verdict of a row already covers these metrics, so their thresholds are worth only a short run. */
+const JUDGED_METRICS: ReadonlySet<MetricName> = new Set([
+  'failed_jobs',
+  'old_value_jobs',
+  'missed_hand_over_jobs',
+  'wrong_jobs',
+])
+const SHORT_RUN_EVENTS_MAX = 30_000
+/** A run with this many events takes several seconds. */
+const RUN_EVENTS_MAX = 2_000_000
+
+export const listUpperLimits = ({ expect }: Scenario): readonly Threshold[] => expect.thresholds.filter(isUpperLimit)
+
+/** `file` is the scenario as `run` simulates it. A comparison's sample would not do, because it has other jobs. */
+export function checkThresholds(mitigation: Mitigation, file: Scenario): ThresholdCheck {
+  const thresholds = listUpperLimits(file)
+  const unchecked = thresholds.flatMap(({ metric, text }) => (JUDGED_METRICS.has(metric.name) ? [] : text))
+  const scenario = tryMitigation(mitigation, { ...file, crypto: 'fake', expect: { ...file.expect, thresholds } })
+  if ('reason' in scenario) return { missed: [], unchecked }
+  const isLean = thresholds.every(({ metric }) => metric.name !== 'write_outage')
+  const started = startRun(scenario, { isLean, realCrypto: null })
+  const { run } = started.runAtMost(unchecked.length === 0 ? SHORT_RUN_EVENTS_MAX : RUN_EVENTS_MAX, () => false)
+  if (run === null) return { missed: [], unchecked }
+  const missed = evaluateRun(scenario, run, [], false).thresholds.filter(({ holds }) => !holds)
+  const open = missed.length === 0 ? assessRange(scenario, run, false) : null
+  const failure = open === null ? null : checkRange(scenario, started.simulation.events(), open).failure
+  return { missed: failure?.thresholds.map(({ text }) => ({ text, value: null })) ?? missed, unchecked: [] }
+}

@@ -1,0 +1,47 @@
+/** Says how the file's thresholds have affected the recommendation. */
+
+import {
+  isBaseline,
+  missesThreshold,
+  type ComparedMitigation,
+  type Recommendation,
+  type Workload,
+} from '@fourtwelve/comparison'
+import { joinWords } from '@fourtwelve/text'
+import { formatCondition } from '../run/verdict-text.ts'
+import type { ComparisonReport } from './comparison-report.ts'
+
+export const listMissedThresholds = ({ thresholds }: ComparedMitigation): readonly string[] =>
+  thresholds?.missed.map(({ text }) => text) ?? []
+
+const describeMisses = ({ thresholds }: ComparedMitigation, workload: Workload): string =>
+  joinWords(
+    (thresholds?.missed ?? []).map(({ text, value }) =>
+      value === null
+        ? `${text} (at some of the lags)`
+        : `${text} (got ${formatCondition(workload, { text, value, holds: false })})`,
+    ),
+  )
+
+/** Says why a change is recommended although today's jobs are safe. The text is empty unless a threshold is the cause. */
+export function explainTodaysMiss({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
+  const today = results.find(({ mitigation }) => isBaseline(mitigation))
+  if (today === undefined || today === best || !missesThreshold(today)) return ''
+  return `Without a change, the jobs miss ${describeMisses(today, scenario)}.`
+}
+
+/** Names the thresholds that the recommendation is not known to meet. The text is empty if there are none. */
+export function describeOpenThresholds(
+  { results, scenario }: ComparisonReport,
+  { best, verdict }: Recommendation,
+): string {
+  if (missesThreshold(best)) {
+    const others =
+      verdict === 'safe' && results.length > 1 ? ' No safe choice open to you meets all thresholds here.' : ''
+    return `The jobs still miss the file's ${describeMisses(best, scenario)}.${others}`
+  }
+  const unchecked = best.thresholds?.unchecked ?? []
+  return unchecked.length === 0
+    ? ''
+    : `The file's ${joinWords(unchecked)} could not be checked in a short run: use run --mitigation ${best.mitigation.name}.`
+}
