@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import type { RunReport } from '@fourtwelve/report'
-import type { Setting } from '@fourtwelve/scenario'
+import { interpretScenario, type Setting } from '@fourtwelve/scenario'
 import { loadScenario, realCryptoFor, simulateScenario } from 'fourtwelve/commands'
 
 export interface RunScenarioOptions {
@@ -19,7 +19,10 @@ export async function runScenario(path: string, options: RunScenarioOptions = {}
   const { seed = null, set = [], observe = () => undefined } = options
   const loaded = loadScenario(path, { set, seed, readText: (file) => ({ text: readFileSync(file, 'utf8') }) })
   if ('problems' in loaded) throw new Error(loaded.problems.join('\n'))
-  return simulateScenario(loaded.scenario, { observe, realCrypto: await realCryptoFor(loaded.scenario) })
+  return simulateScenario(interpretScenario(loaded.scenario), {
+    observe,
+    realCrypto: await realCryptoFor(loaded.scenario),
+  })
 }
 
 /** The verdict and, unless it is `pass`, a line for each cause. */

@@ -174,7 +174,7 @@ function* upgradeRecords(records: Iterable<unknown>): Iterable<HistoryRecord> {
   for (const record of records) yield upgrade(record) as HistoryRecord
 }
 
-/** @deprecated Use `fourtwelve run --update-expected`. */
+/** @deprecated Only fourtwelve's own tests have golden files. */
 export const expectedFile: (file: string) => string = findExpectedFile
 
 /** @deprecated Use the option `given` of `startCluster`. */

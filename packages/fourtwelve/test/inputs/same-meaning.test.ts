@@ -70,7 +70,7 @@ const VALUES = [
   ['clients.app.flows_max', '3'],
   ['clients.app.cluster', 'west', { topology: '{ clusters: { east: { standbys: 1 }, west: { standbys: 1 } } }' }],
   ['clients.app.routing', 'sticky'],
-  ['clients.app.client', 'cli'],
+  ['clients.app.client', 'go'],
   ['clients.app.mitigation', 'go'],
   ['clients.app.retry', '{ max: 3 }'],
   ['clients.app.flow', '[{ get: secret/data/b }]'],

@@ -19,7 +19,7 @@ import {
 import type { RunWorkload } from './measuring/sample.ts'
 import { simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
 import type { Workload } from './workloads/workload.ts'
-import { checkThresholds, listUpperLimits, type ThresholdCheck } from './steps/check-thresholds.ts'
+import { checkThresholds, listUpperLimits, type ThresholdCheck } from './recommending/check-thresholds.ts'
 import type { Mitigation } from './mitigations/mitigation.ts'
 
 export interface Comparison extends Evidence, OtherCauses {

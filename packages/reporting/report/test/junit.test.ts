@@ -9,6 +9,7 @@ import { expecting, handMadeRun, HELD, step } from './hand-made-run.ts'
 const suite = (report: ReturnType<typeof handMadeRun>): JunitSuite => ({
   kind: 'run',
   report,
+  seconds: 0.25,
   repro: 'fourtwelve run a.yaml --seed 7',
 })
 
@@ -51,7 +52,9 @@ describe('JUnit XML', () => {
       'threshold http_412 rate&lt;0.1',
       'must happen http_412 &gt;= 1',
     ])
-    expect(xml).toContain('<testsuite name="asked" tests="7" failures="1" errors="0" skipped="1" time="11.000000">')
+    expect(xml).toContain('<testsuite name="asked" tests="7" failures="1" errors="0" skipped="1" time="0.250000">')
+    expect(xml).toContain('<property name="simulated_time" value="11.000000"/>')
+    expect(xml).toContain('name="step 1: POST auth/token/create on n0" time="0.000000"')
     expect(xml).toContain(
       '<failure message="measured 0.5">measured 0.5&#10;Repeat with: fourtwelve run a.yaml --seed 7</failure>',
     )

@@ -143,6 +143,5 @@ expect:
   thresholds:
     http_412: ['rate<0.5']
     latency: ['p(99)<2500ms']
-    job_time: ['p(95)<10s']
   must_happen: ['http_412 >= 1', 'ok >= 2']
 `

@@ -17,7 +17,7 @@ export function findIgnoredFeatures(scenario: Scenario): readonly Finding[] {
   return [{ path: ['server', 'version'], at: 'value', message, suggestion: null }]
 }
 
-/** Outside scenarios, `version` is only reported, so a client could pass a test with a feature that its servers lack. */
+/** Outside scenarios, `version` is only reported, so a client could pass with a feature that its servers lack. */
 export function listSurplusFeatures(server: ServerConfig): readonly string[] {
   const servers = { server, situation: { version: server.version } }
   const warn = (feature: string, remedy: string): string =>

@@ -17,12 +17,17 @@ test('the starter is short, and a failure fits one screen with its requests', as
 test.each(['vault', 'openbao'] as const)('run takes every mitigation of compare for %s', async (dialect) => {
   for (const { name } of MITIGATIONS[dialect]) {
     const { err } = await run('--dialect', dialect, '--set', 'duration=1s', '--mitigation', name)
+    const warning = name === 'none' ? /keeps the retries/ : /^$/
     // These two need a client that already waits, or a hand-over, and the starter has neither.
-    expect(err, name).toMatch(['longer-wait', 'writers-index'].includes(name) ? /^$|does not apply/ : /^$/)
+    expect(err, name).toMatch(['longer-wait', 'writers-index'].includes(name) ? /^$|does not apply/ : warning)
   }
 })
 
 test('an unknown mitigation gets a short error', async () => {
   const { code, err } = await run('--mitigation', 'go+bach')
   expect([code, err.length < 120, err]).toEqual([4, true, expect.stringContaining('did you mean "batch"')])
+})
+
+test('a job of the starter takes two round trips, even with batch tokens', async () => {
+  expect(JSON.parse((await run('--mitigation', 'batch', '--json')).out).job_time_ms.p50).toBe(4)
 })

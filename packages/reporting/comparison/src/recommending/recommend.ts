@@ -25,7 +25,7 @@ import { TIME_PERCENT, type MitigationResult } from './rank.ts'
 import { activeShare, countOutdated, failedShare, jobTime, outdatedShare, wrongShare } from '../measuring/results.ts'
 import { leavesReadsToStandbys } from '../mitigations/standby-reads.ts'
 import type { Workload } from '../workloads/workload.ts'
-import type { ThresholdCheck } from '../steps/check-thresholds.ts'
+import type { ThresholdCheck } from './check-thresholds.ts'
 
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
   /** Up to this lag, no job fails, and none reads a stale value unless some did in the sample. Null if some failed. */

@@ -11,7 +11,7 @@ import { measureShortlist } from '../recommending/shortlist.ts'
 import type { Samples } from './simulate-candidates.ts'
 import { applyGaps, type Evidence } from '../evidence/gaps.ts'
 import type { Workload } from '../workloads/workload.ts'
-import type { ThresholdCheck } from './check-thresholds.ts'
+import type { ThresholdCheck } from '../recommending/check-thresholds.ts'
 import type { Mitigation } from '../mitigations/mitigation.ts'
 
 interface LimitInputs {

@@ -25,6 +25,15 @@ const withoutJsonSchema: Plugin = {
   },
 }
 
+/** A Vite plugin that empties the descriptions of switches and metrics, which only the manual and the schema show. */
+const withoutHelp: Plugin = {
+  name: 'without-help',
+  transform: {
+    filter: { id: /protocol.dist.switches\.js|scenario.dist.model.metrics\.js/ },
+    handler: (code) => code.replaceAll(/(?<=help: |(?:Rate|Count)\()(?:'[^'\\\n]*'|"[^"\\\n]*")/g, "''"),
+  },
+}
+
 const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
@@ -44,7 +53,7 @@ export async function bundle(entry: string): Promise<BuildStep<Bundle>> {
     configFile: false,
     logLevel: 'error',
     root: dirname(entry),
-    plugins: [withoutJsonSchema, listInputs],
+    plugins: [withoutJsonSchema, withoutHelp, listInputs],
     build: { write: false, target: 'es2022', lib: { entry, formats: ['iife'], name: 'fourtwelve' } },
   })
   const [result] = [built].flat()

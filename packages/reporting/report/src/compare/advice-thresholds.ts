@@ -23,7 +23,7 @@ const describeMisses = ({ thresholds }: ComparedMitigation, workload: Workload):
     ),
   )
 
-/** Says why a change is recommended although today's jobs are safe. The text is empty unless a threshold is the cause. */
+/** Names the thresholds that today's safe jobs miss, if a change is recommended for that reason. */
 export function explainTodaysMiss({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
   const today = results.find(({ mitigation }) => isBaseline(mitigation))
   if (today === undefined || today === best || !missesThreshold(today)) return ''

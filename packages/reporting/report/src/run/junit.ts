@@ -71,7 +71,7 @@ function suiteOf(suite: JunitSuite): Suite {
   }
 }
 
-/** Unchecked jobs or steps are a skipped case, or a failed one in a strict run, so that CI agrees with the exit code. */
+/** Unchecked jobs or steps are a skipped case, or a failed one in a strict run, so that CI matches the exit code. */
 export const createUncheckedCase = ({ kind, text }: Unchecked, isStrict: boolean): Case => ({
   name: `unchecked ${kind}`,
   outcome: isStrict ? 'failed' : 'skipped',
