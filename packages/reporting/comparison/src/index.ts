@@ -27,6 +27,7 @@ export {
   BUSY_MAX,
   isLoading,
   judge,
+  findNeededLimit,
   missesThreshold,
   recommend,
   type ComparedMitigation,
@@ -117,5 +118,5 @@ export { bypassesStandbys, leavesReadsToStandbys } from './mitigations/standby-r
 export { explainForwarding } from './workloads/versions.ts'
 export { strandsClients } from './workloads/kept-connections.ts'
 export { describeRead, listReadsWithinLag } from './evidence/unsimulated-reads.ts'
-export { hasPreflight, PREFLIGHT_PATH } from './workloads/kv-preflight.ts'
+export { findPreflight, hasPreflight, PREFLIGHT_PATH } from './workloads/kv-preflight.ts'
 export { DEFAULT_CORES, getCores, predates, scaleServiceTimes, SERVICE_TIMES } from '@fourtwelve/scenario'

@@ -26,8 +26,18 @@ test.each([
 })
 
 test('jobs that only read need no change, but `bao kv` and revoked tokens are named', async () => {
-  const { out } = await command(['compare', ...OPENBAO, '--flow', 'jwt', '--lag', '1s', '--only', 'none,active-only'])
-  expect(flatten(out)).toMatch(/Recommended: no change.*Scope.*"bao kv".*standby refuses it.*accepts revoked tokens/)
+  const { out } = await command([
+    'compare',
+    ...OPENBAO,
+    '--flow',
+    'jwt',
+    '--lag',
+    '1s',
+    '--only',
+    'none,active-only',
+    '--verbose',
+  ])
+  expect(flatten(out)).toMatch(/accepts revoked tokens.*Recommended: no change.*Scope.*"bao kv".*standby refuses it/)
 })
 
 test('sweep finds the lag at which two retries are used up', async () => {

@@ -4,7 +4,7 @@
  * the time of a job.
  */
 
-import { seconds, type Micros } from '@fourtwelve/protocol'
+import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
 import { showsHarm } from '../workloads/logged-harm.ts'
 import type { FoundLimit, LagLimit } from '../lag-limits/lag-limit.ts'
@@ -16,8 +16,9 @@ import {
   isBaseline,
   isEligible,
   listFixedParts,
-  listPlatformObstacles,
   listParts,
+  listPlatformObstacles,
+  type Mitigation,
 } from '../mitigations/mitigation.ts'
 import { estimateBusy, isOverloaded } from '../measuring/node-load.ts'
 import { needsOwnCode } from '../mitigations/own-code.ts'
@@ -115,6 +116,10 @@ export function judge(result: ComparedMitigation, workload: Workload): Verdict {
   return verdict === 'safe' && isOverloaded(result, workload) ? 'no-margin' : verdict
 }
 
+/** Returns the lag above which a mitigation must still work to have a margin. */
+export const findNeededLimit = (mitigation: Mitigation, workload: Workload): Micros =>
+  micros(Math.max(MARGIN * findWorstLag(workload), isBaseline(mitigation) ? 0 : STALL))
+
 /** Returns the verdict that a result would get on servers that are large enough. */
 function judgeLag(result: ComparedMitigation, workload: Workload): Verdict {
   const { mitigation, totals, weakness, isUnconfirmed } = result
@@ -124,7 +129,7 @@ function judgeLag(result: ComparedMitigation, workload: Workload): Verdict {
   const failsWithoutLag = limit === 0 && weakness === 'outage'
   if (failsWithoutLag || (limit !== 'any' && limit < worst)) return 'by-luck'
   if (isUnconfirmed === true) return 'unconfirmed'
-  const hasMargin = limit === 'any' || (limit > MARGIN * worst && (isBaseline(mitigation) || limit > STALL))
+  const hasMargin = limit === 'any' || limit > findNeededLimit(mitigation, workload)
   return hasMargin ? 'safe' : 'no-margin'
 }
 

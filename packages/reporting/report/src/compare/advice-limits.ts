@@ -21,8 +21,8 @@ import { describeUntestedPreflight } from './preflight-scope.ts'
 
 /**
  * Returns sentences that say which kinds of jobs the recommendation was tested with, and which it was not. With
- * `isBrief`, the sentence about the tested kinds is left out. If the audit log has lag errors that the simulation does
- * not reproduce, and the recommendation takes all reads off the standbys, one sentence says that instead.
+ * `isBrief`, the tested kinds and general remarks are left out. If the audit log has lag errors that the simulation
+ * does not reproduce, and the recommendation takes all reads off the standbys, one sentence says that instead.
  */
 export function describeScope(report: ComparisonReport, { best }: Recommendation, isBrief: boolean = false): string {
   const { scenario, lagErrorChecks } = report
@@ -52,7 +52,7 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     list(false).length === 0
       ? ''
       : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
-    describeUntestedPreflight(scenario, best.mitigation),
+    describeUntestedPreflight(scenario, best.mitigation, isBrief),
     ...listGapLimits(risks, best, report),
     idle.length === 0
       ? ''
@@ -60,7 +60,7 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     staleReads === 0
       ? ''
       : `Standbys still answer ${countOutOf(staleReads, operations, 'request')} with stale data that no job depends on.`,
-    leavesReadsToStandbys(best.mitigation, scenario)
+    !isBrief && leavesReadsToStandbys(best.mitigation, scenario)
       ? 'A lagging standby also accepts revoked tokens and uses old policies.'
       : '',
   ]

@@ -17,6 +17,10 @@ import { listOpenBaoWarnings } from './openbao-warnings.ts'
 import { listServerWarnings } from './server-warnings.ts'
 import { needsRepair } from './unhealthy-lag.ts'
 
+/** This remark does not limit the verdict, so a terminal shows it only with `--verbose`. */
+export const STALLS_REMARK =
+  'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.'
+
 export function listWarnings(
   { scenario, failsFromFaults }: ComparisonReport,
   { best, verdict, outOfReach }: Recommendation,
@@ -34,7 +38,7 @@ export function listWarnings(
     failsFromFaults === undefined || best.totals.failed === 0
       ? ''
       : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
-    isFragile ? 'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.' : '',
+    isFragile ? STALLS_REMARK : '',
     losesSecretIds
       ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'
       : '',

@@ -41,7 +41,8 @@ import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
 import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
-import { listRowReasons } from './row-reasons.ts'
+import { explainQuestionMarks, listRowReasons } from './row-reasons.ts'
+import { STALLS_REMARK } from './advice-warnings.ts'
 
 export interface ComparisonView {
   /**
@@ -116,10 +117,11 @@ function writeShortTable(
   // In a narrow terminal, the table has extra lines for cells that do not fit. Its lines then do not match its rows, so
   // the status marks are left out.
   if (lines.length !== rows.length + 1) return lines
-  return lines.map((line, at) => {
+  const marked = lines.map((line, at) => {
     const status = statuses[at - 1]
     return status === undefined ? line : formatMark(status, style) + line.slice(1)
   })
+  return [...marked, ...wrap(explainQuestionMarks(results, report.scenario), style).map(style.dim)]
 }
 
 function writeFullTable(report: ComparisonReport, results: readonly ComparedMitigation[], style: TextStyle): Section {
@@ -218,7 +220,7 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
     return {
       subject: wrap(summarizeJobs(report), style),
       results: [[...table, ...wrapAll(exclusions)], hasClients ? clients : [], ...details],
-      warnings: warnings.filter((warning) => warning !== ''),
+      warnings: warnings.filter((warning) => warning !== '' && (view.isVerbose || warning !== STALLS_REMARK)),
       hints: notes,
       verdict: writeVerdict(advice, style),
     }

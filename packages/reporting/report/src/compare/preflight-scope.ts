@@ -3,6 +3,7 @@
 import { PROGRAMS } from '@fourtwelve/client'
 import {
   applyMitigation,
+  findPreflight,
   hasPreflight,
   hasStep,
   leavesReadsToStandbys,
@@ -14,7 +15,7 @@ import { dialectOf } from '@fourtwelve/protocol'
 import type { ClientLoad } from '@fourtwelve/scenario'
 
 /** Returns a sentence for `Scope`, or an empty string if no job may send that request without being simulated so. */
-export function describeUntestedPreflight(workload: Workload, best: Mitigation): string {
+export function describeUntestedPreflight(workload: Workload, best: Mitigation, isBrief: boolean): string {
   const changed = applyMitigation(best, workload) ?? workload
   const { name, program: command } = dialectOf(workload.server)
   // A client of an unknown program counts as the CLI on OpenBao, and on Vault if it retries as the CLI can.
@@ -26,7 +27,9 @@ export function describeUntestedPreflight(workload: Workload, best: Mitigation):
   const untested = changed.clients.filter(
     (client) => maySend(client) && !hasPreflight(client) && client.observed === undefined,
   )
-  if (untested.length === 0) return ''
+  // A file states its own requests, so the remark is general unless one of its programs is known to send this one.
+  const isGeneral = workload.isBuiltIn !== true && untested.every((client) => findPreflight(client) === undefined)
+  if (untested.length === 0 || (isBrief && isGeneral)) return ''
   const request = `Some programs, such as "${command} kv", first ask ${PREFLIGHT_PATH}. That is not simulated`
   if (mayRefusePreflight(changed, best, workload))
     return `${request}, and a lagging standby ${name === 'openbao' ? 'refuses' : 'may refuse'} it for a new token.`

@@ -1,7 +1,16 @@
 /** Says why a row of the table has no tick, although no job in its sample failed or read a stale value. */
 
-import { judge, type ComparedMitigation, type Weakness, type Workload } from '@fourtwelve/comparison'
+import {
+  findNeededLimit,
+  isBaseline,
+  isOverloaded,
+  judge,
+  type ComparedMitigation,
+  type Weakness,
+  type Workload,
+} from '@fourtwelve/comparison'
 import { joinWords } from '@fourtwelve/text'
+import { formatDuration } from '@fourtwelve/protocol'
 
 /** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
 const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly condition: string }>> = {
@@ -42,4 +51,21 @@ export function listRowReasons(shown: readonly ComparedMitigation[], workload: W
     if (reason !== null) names.set(reason, [...(names.get(reason) ?? []), result.mitigation.name])
   }
   return Array.from(names, ([reason, rows]) => `${joinWords(rows)}: ${reason}.`)
+}
+
+/** Returns the legend for the rows that are marked with `?`, or an empty text if there are none. */
+export function explainQuestionMarks(shown: readonly ComparedMitigation[], workload: Workload): string {
+  const marginal = shown.filter((result) => judge(result, workload) === 'no-margin')
+  const tight = marginal.filter((result) => !isOverloaded(result, workload))
+  const change = tight.find(({ mitigation }) => !isBaseline(mitigation))
+  const needed =
+    change === undefined
+      ? ''
+      : `: a change must be safe above ${formatDuration(findNeededLimit(change.mitigation, workload))}`
+  const meanings = [
+    ...(marginal.length > tight.length ? ['overloads a node'] : []),
+    ...(shown.some((result) => judge(result, workload) === 'unconfirmed') ? ['is not confirmed to be safe'] : []),
+    ...(tight.length > 0 ? [`has no margin${needed}`] : []),
+  ]
+  return meanings.length === 0 ? '' : `(? = works here, but ${meanings.join(', or ')})`
 }
