@@ -13,6 +13,7 @@ import {
   isBaseline,
   isForHaproxy,
   judge,
+  missesThreshold,
   outdatedShare,
   parseMitigation,
   type ComparedMitigation,
@@ -121,7 +122,12 @@ function writeShortTable(
     const status = statuses[at - 1]
     return status === undefined ? line : formatMark(status, style) + line.slice(1)
   })
-  return [...marked, ...wrap(explainQuestionMarks(results, report.scenario), style).map(style.dim)]
+  const hasMiss = report.results.some((result) => missesThreshold(result) && judgeStatus(result, report) === 'pass')
+  const legends = [
+    hasMiss ? "(✓ = safe, but the row may still miss the file's thresholds)" : '',
+    explainQuestionMarks(results, report.scenario),
+  ]
+  return [...marked, ...legends.flatMap((legend) => wrap(legend, style)).map(style.dim)]
 }
 
 function writeFullTable(report: ComparisonReport, results: readonly ComparedMitigation[], style: TextStyle): Section {
