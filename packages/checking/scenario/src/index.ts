@@ -30,7 +30,12 @@ export type { FinishedJob, JobOutcome } from './evaluate/jobs.ts'
 export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
 export { describeFault, describeFaultRow } from './run/describe-fault.ts'
-export { type FlowRequest, type ReplyExpectation, type RequestTemplate } from './model/request-template.ts'
+export {
+  checksContent,
+  type FlowRequest,
+  type ReplyExpectation,
+  type RequestTemplate,
+} from './model/request-template.ts'
 export { fillPlaceholders, fillValue, namesUsedBy, placeholdersIn } from './schema/placeholders.ts'
 export { COUNT_NAMES, isCountName, METRIC_NAMES, METRICS, type CountName, type MetricName } from './model/metrics.ts'
 export {

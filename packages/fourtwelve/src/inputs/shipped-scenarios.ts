@@ -25,7 +25,7 @@ export async function findShipped(
 export function readScenario(file: string, readText: ReadText): ReturnType<ReadText> {
   const read = readText(file, INPUT_BYTES_MAX)
   if ('error' in read && read.error.includes('is a directory'))
-    return { error: `is a directory: name a scenario file, or run all of them with "${join(file, '*.yaml')}"` }
+    return { error: `is a directory: name a scenario file, or give \`run\` the pattern "${join(file, '*.yaml')}"` }
   if ('text' in read || !SHIPPED.test(file)) return read
   const shipped = new URL(basename(file), FOLDER)
   return existsSync(shipped) ? { text: readFileSync(shipped, 'utf8') } : read

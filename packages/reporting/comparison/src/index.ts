@@ -28,6 +28,7 @@ export {
   isLoading,
   judge,
   findNeededLimit,
+  countMisses,
   missesThreshold,
   recommend,
   type ComparedMitigation,

@@ -93,6 +93,7 @@ export {
   encodeServiceToken,
   hasValidMac,
   isConsistentToken,
+  LEGACY_SERVICE_PREFIX,
   namespaceOf,
   SERVICE_PREFIX,
   type ServiceToken,

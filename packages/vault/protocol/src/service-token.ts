@@ -20,6 +20,7 @@ import {
 import type { Epoch, WalIndex } from './wal.ts'
 
 export const SERVICE_PREFIX = 'hvs.'
+export const LEGACY_SERVICE_PREFIX = 's.'
 /** Vault's own test for a token with an index: longer than 5 + 24 + 4 (docs/vault/formats.md#service-token-format). */
 const CONSISTENT_TOKEN_LENGTH_OVER = 33
 const TOKEN_VERSION = 1

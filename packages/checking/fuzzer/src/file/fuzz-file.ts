@@ -1,7 +1,14 @@
 /** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
 import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
-import { findJobRate, interpretScenario, isAbsolute, isUncheckedStep, type Scenario } from '@fourtwelve/scenario'
+import {
+  checksContent,
+  findJobRate,
+  interpretScenario,
+  isAbsolute,
+  isUncheckedStep,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
 import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
@@ -177,10 +184,10 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
       (trial) => count(trial, 'jobs', name) > count(trial, 'wrong_jobs', name),
     ]),
     ...scenario.steps.flatMap((step, at): Goal[] =>
-      step.kind === 'request' && step.request.expect === null
+      step.kind === 'request' && !checksContent(step.request.expect)
         ? [
             [
-              `Step ${at + 1} has no \`expect\`, and succeeded in no run: see \`fourtwelve run\`.`,
+              `Step ${at + 1} expects no status, and succeeded in no run: see \`fourtwelve run\`.`,
               (trial) => hasSucceeded(trial, at),
             ],
           ]

@@ -11,7 +11,7 @@ import {
   type VaultReply,
 } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import { compilePattern, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
+import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
 import { valueAt } from '../requests/request.ts'
 
 /** Drops the `within` limit in a live run, whose timing depends on the machine. */
@@ -21,6 +21,7 @@ export const expectationFor = (runtime: Cluster['runtime'], expect: ReplyExpecta
 /** Returns a message for each way in which an operation's final response differs from `expect`. */
 export function checkReply(expect: ReplyExpectation, end: OperationEnd): readonly string[] {
   const { last } = end
+  if (last?.kind !== 'reply' && expect.status.includes(0)) return checkDuration(expect, end)
   if (last === null) return ['expected a response, but the client timed out']
   if (last.kind === 'lost') return [`expected a response, but got none: ${last.reason}`]
   const { reply, served } = last.value
@@ -82,7 +83,7 @@ function checkBody(item: BodyExpectation, body: JsonValue): readonly string[] {
     case 'absent':
       return value === null ? [] : [`expected no ${where} in the body, got ${got}`]
     case 'matching':
-      return value !== null && compilePattern(item.pattern).test(typeof value === 'string' ? value : got)
+      return value !== null && new RegExp(item.pattern).test(typeof value === 'string' ? value : got)
         ? []
         : [`expected ${where} to match ${item.pattern}, got ${value === null ? 'none' : got}`]
     case 'equal': {

@@ -1,24 +1,30 @@
 /** Names the causes of two failures that are correct, but surprise the author of a first scenario. */
 
-import { asObject, clusterOf, SERVICE_PREFIX, textsOf } from '@fourtwelve/protocol'
+import {
+  asObject,
+  clusterOf,
+  LEGACY_SERVICE_PREFIX,
+  SERVICE_PREFIX,
+  textsOf,
+  type JsonObject,
+} from '@fourtwelve/protocol'
 import type { Exchange } from './judge-read.ts'
 
-/** Explains a 403 if one of `writes` has created its token as a root token, and the node had not applied that write. */
-export function explainRootToken({ request, reply, served }: Exchange, writes: readonly Exchange[]): string | null {
-  if (reply.status !== 403 || request.token?.startsWith(SERVICE_PREFIX) !== true) return null
-  const isMissedCreation = (write: Exchange): boolean => {
-    const auth = asObject(write.reply.body?.['auth'])
-    return (
-      auth['client_token'] === request.token &&
-      textsOf(auth['policies']).join() === 'root' &&
-      clusterOf(write.served.servedBy) === clusterOf(served.servedBy) &&
-      served.applied < write.served.lastWritten
-    )
-  }
-  return writes.some(isMissedCreation)
+/** Explains a 403 if one of `writes` has created its token without an index, and the node lacked that write. */
+export function explainNewToken({ request, reply, served }: Exchange, writes: readonly Exchange[]): string | null {
+  const { token } = request
+  if (reply.status !== 403 || token === null) return null
+  const creation = writes.find((write) => readAuth(write)['client_token'] === token)
+  if (creation === undefined || clusterOf(creation.served.servedBy) !== clusterOf(served.servedBy)) return null
+  if (served.applied >= creation.served.lastWritten) return null
+  if (token.startsWith(LEGACY_SERVICE_PREFIX))
+    return `${served.servedBy} lacks this new token, and the tokens of these servers have no index.`
+  return token.startsWith(SERVICE_PREFIX) && textsOf(readAuth(creation)['policies']).join() === 'root'
     ? `${served.servedBy} lacks this new root token, and root tokens have no index for a 412. To get an ordinary token, create it with body: { policies: [default] }.`
     : null
 }
+
+const readAuth = ({ reply }: Exchange): JsonObject => asObject(reply.body?.['auth'])
 
 /** Explains why the `nodes` of a cluster cannot have an active node, if too few of them are `running`. */
 export function explainLostMajority(nodes: number, running: number): string | null {

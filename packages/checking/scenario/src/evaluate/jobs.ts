@@ -8,7 +8,7 @@
 import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
 import { judgeRead, type Exchange } from './judge-read.ts'
-import { explainRootToken } from './explain-failure.ts'
+import { explainNewToken } from './explain-failure.ts'
 
 /**
  * The outcomes of a job, from best to worst. `old-value` means that a read missed the job's own write, and
@@ -30,7 +30,7 @@ export interface FinishedJob {
   readonly wrongOperation?: number | undefined
   /**
    * Why `wrongOperation` failed, if its response alone does not show that: it did not match its `expect`, it lacked a
-   * value that the job had to save, or it used a new root token.
+   * value that the job had to save, or it used a new token without an index.
    */
   readonly failure?: string | undefined
 }
@@ -72,10 +72,10 @@ export class JobRecord {
    */
   operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean, submitsHanded: boolean = false): void {
     this.#operations.push(end.operation)
-    if (end.last?.kind !== 'reply') return this.failed()
+    if (end.last?.kind !== 'reply') return isSuccess ? undefined : this.failed()
     const exchange = { request, ...end.last.value }
     if (!isSuccess) {
-      const cause = explainRootToken(exchange, this.listWrites())
+      const cause = explainNewToken(exchange, this.listWrites())
       if (cause !== null) this.explainFailure(cause)
       return this.failed()
     }

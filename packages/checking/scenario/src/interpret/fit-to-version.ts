@@ -2,10 +2,10 @@
  * Removes the features that the stated version lacks, so that the simulated jobs do not fare better than the real ones.
  */
 
-import { CLIENT_PRESETS, type ClientPreset } from '@fourtwelve/client'
+import { CLIENT_PRESETS, type ClientPolicy, type ClientPreset } from '@fourtwelve/client'
 import { DEFAULT_SERVER_CONFIGS, dialectOf } from '@fourtwelve/protocol'
 import type { RequestTemplate } from '../model/request-template.ts'
-import type { Scenario } from '../model/scenario.ts'
+import type { RetryOverride, Scenario } from '../model/scenario.ts'
 import { findVersion, isOlder, isTooOld } from '../model/versions.ts'
 import { inferSwitch } from './infer-switch.ts'
 
@@ -33,14 +33,11 @@ function removeIndex(scenario: Scenario): Scenario {
     ...scenario,
     server: { ...server, listener: DEFAULT_SERVER_CONFIGS[dialectOf(server).name].listener },
     clients: clients.map((client) => ({
-      ...client,
-      mitigation: keepOnlyRetries(client.mitigation),
+      ...keepOnlyRetries(client),
       flow: client.flow.map(removeHeaders),
     })),
     steps: steps.map((step) =>
-      step.kind === 'request'
-        ? { ...step, mitigation: keepOnlyRetries(step.mitigation), request: removeHeaders(step.request) }
-        : step,
+      step.kind === 'request' ? { ...keepOnlyRetries(step), request: removeHeaders(step.request) } : step,
     ),
   }
 }
@@ -52,12 +49,24 @@ const removeHeaders = <Request extends RequestTemplate>(request: Request): Reque
   inconsistent: '',
 })
 
-/**
- * A preset that sends an index or asks for forwarding becomes `go` if it retries like the Go client, and `none`
- * otherwise. Other presets are unchanged.
- */
-function keepOnlyRetries(preset: ClientPreset): ClientPreset {
-  const { index, forward, retry } = CLIENT_PRESETS[preset]
-  if (index.kind === 'forget' && forward === 'never') return preset
-  return retry.kind === 'linear-jitter' ? 'go' : 'none'
+const sendsHeaders = ({ index, forward }: ClientPolicy): boolean => index.kind !== 'forget' || forward !== 'never'
+
+/** Replaces a preset that sends an index or asks for forwarding with one that only retries in the same way. */
+function keepOnlyRetries<Sender extends { readonly mitigation: ClientPreset; readonly retry?: RetryOverride }>(
+  sender: Sender,
+): Sender {
+  const policy = CLIENT_PRESETS[sender.mitigation]
+  if (!sendsHeaders(policy)) return sender
+  const { retry } = policy
+  const [twin] =
+    Object.entries(CLIENT_PRESETS).find(
+      ([, other]) => !sendsHeaders(other) && JSON.stringify(other.retry) === JSON.stringify(retry),
+    ) ?? []
+  // A preset without a twin is that of a sidecar, or retries only the 412s that these servers never send.
+  if (twin !== undefined || retry.kind !== 'linear-jitter') return { ...sender, mitigation: twin ?? 'none' }
+  return {
+    ...sender,
+    mitigation: 'go',
+    retry: { min: null, maxWait: null, ...sender.retry, max: sender.retry?.max ?? retry.max },
+  }
 }

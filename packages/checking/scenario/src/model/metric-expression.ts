@@ -87,7 +87,7 @@ export const isUpperLimit = ({ comparator, limit }: Threshold): boolean =>
 
 /** Formats a measured time. The time of failed jobs is infinite. */
 export const formatMeasuredTime = (time: number): string =>
-  Number.isFinite(time) ? formatDuration(micros(Math.round(time))) : 'never, as jobs failed'
+  Number.isFinite(time) ? formatDuration(micros(Math.round(time))) : 'no time, because jobs failed'
 
 const REFERENCE = /^\s*([A-Za-z0-9_-]+)\s*(?:\{\s*client\s*:\s*([A-Za-z0-9_-]+)\s*\})?\s*$/
 

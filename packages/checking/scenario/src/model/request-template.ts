@@ -59,7 +59,7 @@ export type BodyPath = readonly string[]
 
 /** The expected response. Null and empty values are not checked. */
 export interface ReplyExpectation {
-  /** The acceptable status codes. */
+  /** The acceptable status codes, in which 0 stands for no response. */
   readonly status: readonly number[]
   /** Text that one of the response's errors must contain. */
   readonly error: string | null
@@ -81,5 +81,6 @@ export type BodyExpectation =
   | { readonly path: BodyPath; readonly is: 'matching'; readonly pattern: string }
   | { readonly path: BodyPath; readonly is: 'present' | 'absent' }
 
-/** The flag `u` refuses the syntax of other languages, such as `\A`, which would otherwise match a plain letter. */
-export const compilePattern = (pattern: string): RegExp => new RegExp(pattern, 'u')
+/** An expectation of only the node or the duration says nothing about whether an error is acceptable. */
+export const checksContent = (expect: ReplyExpectation | null): boolean =>
+  expect !== null && (expect.status.length + expect.body.length > 0 || expect.error !== null || expect.warning !== null)

@@ -181,6 +181,8 @@ export type Step =
       readonly node: NodeId | LeaderRole
       readonly request: RequestTemplate
       readonly mitigation: ClientPreset
+      /** No key of a file sets `retry`. It keeps the retries of a preset that an old version has replaced. */
+      readonly retry?: RetryOverride
       readonly note: string | null
     }
   | { readonly kind: 'wait'; readonly for: Micros; readonly note: string | null }

@@ -37,7 +37,7 @@ export interface Servers {
  * Parses a version such as `2.6.2`, `v2.6` or `1.18.5+ent` into its major, minor and patch numbers. Returns null if the
  * text does not begin with a version.
  */
-function parseVersion(text: string): readonly number[] | null {
+export function parseVersion(text: string): readonly number[] | null {
   const match = /^v?(\d+)\.(\d+)(?:\.(\d+))?/.exec(text)
   return match === null ? null : [match[1], match[2], match[3] ?? 0].map(Number)
 }

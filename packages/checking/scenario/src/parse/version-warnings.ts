@@ -1,20 +1,35 @@
 /** Finds the settings that contradict the stated version of the servers. */
 
 import type { ServerConfig } from '@fourtwelve/protocol'
+import { exactJson } from '@fourtwelve/text'
 import { fitToVersion } from '../interpret/fit-to-version.ts'
 import type { Scenario } from '../model/scenario.ts'
-import { isCommunity, isTooOld, nameServers } from '../model/versions.ts'
+import { isCommunity, isTooOld, nameServers, parseVersion } from '../model/versions.ts'
 import type { Finding } from '../problems/problem.ts'
 
 const HEADERS = 'X-Vault-Index and the headers that ask for forwarding'
 
-/** Warns once if a scenario uses the consistency headers or their settings, although its version lacks them. */
+/** Warns if a scenario uses a feature that its version lacks, or if that version cannot be read. */
 export function findIgnoredFeatures(scenario: Scenario): readonly Finding[] {
-  if (!isTooOld(scenario, 'index')) return []
-  const listUses = ({ server, clients, steps }: Scenario): string => JSON.stringify([server.listener, clients, steps])
-  if (listUses(fitToVersion(scenario)) === listUses(scenario)) return []
-  const message = `${nameServers(scenario)} lacks ${HEADERS}, so the file's headers, presets and settings for them have no effect`
-  return [{ path: ['server', 'version'], at: 'value', message, suggestion: null }]
+  const message = describeIgnored(scenario)
+  return message === null ? [] : [{ path: ['server', 'version'], at: 'value', message, suggestion: null }]
+}
+
+function describeIgnored(scenario: Scenario): string | null {
+  const version = scenario.situation?.version
+  if (version === undefined) return null
+  if (parseVersion(version) === null)
+    return `"${version}" is no version number, so all features are simulated: write it as in 1.15.2+ent`
+  const fitted = fitToVersion(scenario)
+  const listUses = ({ server, clients, steps }: Scenario): string => exactJson([server.listener, clients, steps])
+  if (listUses(fitted) !== listUses(scenario))
+    return `${nameServers(scenario)} lacks ${HEADERS}, so the file's headers and settings for them have no effect, and its presets only retry`
+  const { switches, replication } = fitted.server
+  return isTooOld(scenario, 'token-index') &&
+    switches.consistent_tokens === 'off' &&
+    replication.allow_forwarding_via_token !== ''
+    ? `${nameServers(scenario)} lacks consistent tokens, so allow_forwarding_via_token has no effect`
+    : null
 }
 
 /** Outside scenarios, `version` is only reported, so a client could pass with a feature that its servers lack. */

@@ -5,7 +5,7 @@ import { isSuccessStatus, micros, type Micros } from '@fourtwelve/protocol'
 import { checkReply, expectationFor } from '../evaluate/check-reply.ts'
 import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
-import type { FlowRequest, ReplyExpectation } from '../model/request-template.ts'
+import { checksContent, type FlowRequest, type ReplyExpectation } from '../model/request-template.ts'
 import type { ClientLoad } from '../model/scenario.ts'
 import { runOperation, type OperationEnd, type RunCounters } from '../requests/operation.ts'
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
@@ -102,9 +102,9 @@ export function runJob(
   next(0)
 }
 
-/** Returns whether an operation's final response matches `expect`. If there is no `expect`, the status must be 2xx. */
+/** Returns whether an operation's final response matches `expect`. Unless that checks the content, it must be a 2xx. */
 function isExpected(expect: ReplyExpectation | null, end: OperationEnd): boolean {
-  if (expect !== null) return checkReply(expect, end).length === 0
+  if (expect !== null && checkReply(expect, end).length > 0) return false
   const status = end.last?.kind === 'reply' ? end.last.value.reply.status : 0
-  return isSuccessStatus(status)
+  return isSuccessStatus(status) || checksContent(expect)
 }

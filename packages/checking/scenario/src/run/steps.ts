@@ -3,7 +3,7 @@
  * The steps after a failed one run too, except requests with a value that was not saved.
  */
 
-import { CLIENT_PRESETS, type ClientPreset } from '@fourtwelve/client'
+import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { activeNode, faultTarget, MAX_LAG, type Cluster } from '@fourtwelve/runtime-contract'
 import {
   clusterOf,
@@ -34,8 +34,10 @@ import { expectationOf, initialValues, requestOf, saveFrom } from '../requests/r
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
 import { hasApplied, pollUntil } from './wait-until.ts'
-import { explainLostMajority, explainRootToken } from '../evaluate/explain-failure.ts'
+import { explainLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
+import { withRetry } from './sessions.ts'
+import { checksContent } from '../model/request-template.ts'
 
 export interface StepResult {
   /** Steps count from 1. */
@@ -55,7 +57,7 @@ export interface StepResult {
   readonly cause?: string | null
 }
 
-/** Returns whether a step without `expect` got an error or no response. Later steps may then prove nothing. */
+/** Returns whether a step got an error or no response that nothing checks. Later steps may then prove nothing. */
 export const isUncheckedStep = (
   step: Pick<StepResult, 'verdict'> & { readonly reply: Pick<StepReply, 'status'> | null },
 ): boolean => step.verdict === 'done' && step.reply !== null && !isSuccessStatus(step.reply.status)
@@ -104,7 +106,7 @@ export function runSteps(
   const sessions = new Map<string, Session>()
   const writes: Exchange[] = []
 
-  /** `target` is a node or a role in the cluster in question. Without a cluster's name, it is in the first cluster. */
+  /** Explains a lost majority in the target's cluster, which is the first cluster unless the target names another. */
   const explainOutage = (target: NodeId | LeaderRole | null): string | null => {
     const statuses = cluster.state()
     const [name] = target?.includes('/') === true ? target.split('/') : statuses.map(({ node }) => clusterOf(node))
@@ -117,9 +119,9 @@ export function runSteps(
   const noNode = (role: NodeId | LeaderRole): Partial<StepResult> =>
     failed(`no node is ${role} now`, role.endsWith('active') ? explainOutage(role) : null)
 
-  const sessionOf = (client: string, mitigation: ClientPreset): Session => {
+  const sessionOf = ({ client, mitigation, retry }: Extract<Step, { kind: 'request' }>): Session => {
     let session = sessions.get(client)
-    const policy = CLIENT_PRESETS[mitigation]
+    const policy = retry === undefined ? CLIENT_PRESETS[mitigation] : withRetry(CLIENT_PRESETS[mitigation], retry)
     if (session?.policy !== policy) {
       session = createSession(cluster, client, policy, session === undefined ? {} : { memory: session.memory })
       sessions.set(client, session)
@@ -204,7 +206,7 @@ export function runSteps(
     runOperation(
       cluster,
       counters,
-      sessionOf(client, step.mitigation),
+      sessionOf(step),
       route,
       request,
       (attempt) => measurements.attempt(client, attempt),
@@ -221,9 +223,10 @@ export function runSteps(
         if (reply.unsupported !== null) return end(action, { reply, verdict: 'inconclusive' })
         const exchange = ended.last?.kind === 'reply' ? { request, ...ended.last.value } : null
         if (exchange !== null && exchange.served.lastWritten > 0) writes.push(exchange)
-        if (expect !== null && failures.length === 0) return end(action, { reply, verdict: 'pass' })
+        const isChecked = isSuccessStatus(reply.status) ? expect !== null : checksContent(expect)
+        if (isChecked && failures.length === 0) return end(action, { reply, verdict: 'pass' })
         const isOutage = exchange === null || reply.status >= 500
-        const cause = isOutage ? explainOutage(node) : explainRootToken(exchange, writes)
+        const cause = isOutage ? explainOutage(node) : explainNewToken(exchange, writes)
         end(action, { reply, failures, cause, verdict: failures.length > 0 ? 'fail' : 'done' })
       },
     )

@@ -7,7 +7,7 @@ import { nodeName } from './names.ts'
 import type { SchemaContext } from './context.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { union } from './union.ts'
-import { compilePattern, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
+import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
 import { isMapping, jsonValue, addIssue, strictObject } from './strict-object.ts'
 
 export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpectation> {
@@ -24,7 +24,7 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
   const full = strictObject({
     status: union<number[]>([one, statuses], (value) => (Array.isArray(value) ? statuses : one))
       .optional()
-      .describe('The expected status code, or a list of acceptable status codes.'),
+      .describe('The expected status code, or a list of acceptable status codes. 0 stands for no response.'),
     error: z.string().min(1).optional().describe("Text that one of the response's errors must contain."),
     warning: z.string().min(1).optional().describe("Text that one of the response's warnings must contain."),
     body: z
@@ -37,7 +37,9 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
       .record(z.string().min(1), pattern)
       .refine((fields) => Object.keys(fields).length > 0, 'must not be empty: name a field and its pattern')
       .optional()
-      .describe('Maps fields of the body to regular expressions that they must match, in the syntax of JavaScript.'),
+      .describe(
+        'Maps fields of the body to regular expressions that they must match, in the syntax of JavaScript. Saved values are not inserted.',
+      ),
     served_by: nodeName(context)
       .optional()
       .describe('The node that must have handled the request, after any forwarding or redirect.'),
@@ -79,7 +81,8 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
   })
 }
 
-const status = z.int().min(100).max(599)
+const [noResponse, httpStatus] = [z.literal(0), z.int().min(100).max(599)]
+const status = union<number>([httpStatus, noResponse], (value) => (value === 0 ? noResponse : httpStatus))
 
 const PATTERN_LENGTH_MAX = 1_000
 
@@ -89,8 +92,7 @@ const pattern: z.ZodType<string> = z
   .max(PATTERN_LENGTH_MAX)
   .transform((text, zod) => {
     try {
-      compilePattern(text)
-      return text
+      return new RegExp(text).source
     } catch (error) {
       const reason = String(error).split(': ').at(-1)?.toLowerCase()
       return addIssue(zod, text, `"${text}" is not a regular expression (${reason}): use the syntax of JavaScript`)

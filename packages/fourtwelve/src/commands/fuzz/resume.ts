@@ -1,6 +1,12 @@
 /** Decides whether `fuzz FILE --save` keeps the seeds that an earlier release has run. */
 
-import { applyStatedSituation, interpretScenario, statesClients, type Scenario } from '@fourtwelve/scenario'
+import {
+  applyStatedSituation,
+  checksContent,
+  interpretScenario,
+  statesClients,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { isDeepStrictEqual } from 'node:util'
 import { FILE_RESULT_VERSION, type FileResult } from '../../fuzzing/file-result.ts'
 
@@ -34,7 +40,12 @@ export function resume(
 /** Names the part of the scenario that the runs of an older format ignored, or returns null if there is none. */
 function findIgnored({ version }: FileResult, scenario: Scenario): string | null {
   if (version < FORMAT_WITH_CLIENTS && statesClients(scenario)) return '`client` and `balancing`'
+  const { steps, clients } = scenario
+  const hasUncheckedErrors =
+    steps.some((step) => step.kind === 'request' && !checksContent(step.request.expect)) ||
+    clients.some(({ flow }) => flow.some(({ expect }) => expect !== null && !checksContent(expect)))
+  if (hasUncheckedErrors) return 'errors in requests that expect no status'
   return isDeepStrictEqual(interpretScenario(scenario), applyStatedSituation(scenario))
     ? null
-    : '`server.version`, `cores` or claims of jobs'
+    : '`server.version`, `cores` or JWT claims that differ for each job'
 }

@@ -109,10 +109,12 @@ function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   )
 }
 
+/** In all formats of `fuzz FILE` up to this one, a seed gives the same runs. */
+const LAST_EQUAL_FORMAT = 3
+
 function warnOfOlderSearches(parts: readonly FileResult[], io: Io): void {
   const older = parts.filter(({ version }) => version < FILE_RESULT_VERSION)
-  // Formats 1 to 3 all have the same runs.
-  const meanings = new Set(parts.map(({ version }) => Math.max(3, version)))
+  const meanings = new Set(parts.map(({ version }) => Math.max(LAST_EQUAL_FORMAT, version)))
   if (meanings.size > 1) warnOfParts(older, 'results', io)
 }
 

@@ -83,7 +83,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     lacksConsent = options.yes !== true
     if (lacksConsent) await requireConsent(io)
     lacksConsent = false
-    return await performAll(checked, interruption, io, (result, { simulated, run }, at) => {
+    return await performAll(checked, interruption, io, (result, { simulated, run }, at, seconds) => {
       const isStrict = options.strict === true
       const details = { isVerbose: options.verbose === true, isStrict, wrongJobs: run.listWrongJobs() }
       const text =
@@ -97,6 +97,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
         createSuite(
           result,
           unchecked.map((one) => createUncheckedCase(one, isStrict)),
+          seconds,
         ),
       )
       const isUnchecked = unchecked.length > 0 && result.verdict === 'pass'
@@ -188,7 +189,7 @@ async function performAll(
   files: readonly CheckedFile[],
   interruption: AbortController,
   io: Io,
-  deliver: (result: AgainstResult, file: CheckedFile, at: number) => FileEnding,
+  deliver: (result: AgainstResult, file: CheckedFile, at: number, seconds: number) => FileEnding,
 ): Promise<ExitCode> {
   let repeats = 0
   const mayExit = (): boolean => {
@@ -199,7 +200,7 @@ async function performAll(
   const endings: FileEnding[] = []
   for (const [at, file] of files.entries()) {
     const { run } = file
-    const line = startProgressLine(io)
+    const [began, line] = [io.now(), startProgressLine(io)]
     const printRemains = (): void => io.stderr.write(run.describeRemains() ?? '')
     process.once('exit', printRemains)
     try {
@@ -208,7 +209,7 @@ async function performAll(
         line.update(() => describeProgress(progress))
       })
       line.end()
-      endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, file, at))
+      endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, file, at, (io.now() - began) / 1000))
     } catch (error) {
       if (!(error instanceof UserError)) throw error
       line.end()

@@ -18,7 +18,14 @@ import {
   type Mitigation,
   type Workload,
 } from '@fourtwelve/comparison'
-import { listAssumptions, sweepJson, type Shard, type SweepHead, type SweepPoint } from '@fourtwelve/report'
+import {
+  listAssumptions,
+  sweepJson,
+  warnOfUncheckedStep,
+  type Shard,
+  type SweepHead,
+  type SweepPoint,
+} from '@fourtwelve/report'
 import { PARTS } from '@fourtwelve/scenario'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, textWidth, UserError, wrapLines } from '@fourtwelve/text'
@@ -189,6 +196,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
         run: shareRuns(async (...task) => {
           const totals = await pool.run(...task)
           for (const sentence of explainJwtDate(Object.keys(totals.rejections))) advice.add(sentence)
+          for (const sentence of warnOfUncheckedStep(totals)) advice.add(`warning: ${sentence}`)
           return totals
         }),
         known: [...points],

@@ -14,7 +14,7 @@ test.each([
   ["job_time: ['p(95)<100ms']", 'active-only', []],
   ["requests: ['count<50']", 'none', []],
   ["forwarded: ['count>1000'], http_412: ['count==1000']", 'none', []],
-  ["latency: ['max<500ms'], on_active_node: ['rate<0.1']", 'none', ['latency max<500ms', 'on_active_node rate<0.1']],
+  ["latency: ['max<500ms'], on_active_node: ['rate<0.1']", 'new-token-forwarding', ['on_active_node rate<0.1']],
 ])('for %s, it recommends %s, which misses %j', async (thresholds, mitigation, missed) => {
   const { recommendation, rows } = JSON.parse(await compare(writeFile(thresholds), ...ONLY, '--json'))
   expect(recommendation).toMatchObject({ mitigation, missed_thresholds: missed, unchecked_thresholds: [] })
@@ -44,4 +44,9 @@ test('run and compare give the same jobs the same time', async () => {
   const text = writeFile('wrong_jobs: [count==0]', 'lag: 400ms\nduration: 50s')
   const { rows } = JSON.parse(await compare(text, '--only', 'none', '--runs', '1', '--jobs', '1', '--json'))
   expect((await runJson(text)).job_time_ms).toEqual(rows[0].job_time_ms)
+})
+
+test('a percentile stays open if the run sees only a part of the lags', async () => {
+  const text = writeFile("job_time: ['p(95)<10s']", 'lag: 1ms..1s\nduration: 1s')
+  expect(await compare(text, '--only', 'none')).toContain("But The file's job_time p(95)<10s may be missed")
 })

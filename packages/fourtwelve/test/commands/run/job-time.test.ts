@@ -19,7 +19,7 @@ test.each([
 test.each(['p(95)<1h', 'avg<1h', 'max<1h'])('jobs that fail quickly do not meet %s', async (condition) => {
   const text = writeLogins(`lag: 5s\nduration: 2s\n${limit(condition)}`)
   expect(await runJson(text)).toMatchObject({ code: 3, job_time_ms: { p95: null }, thresholds: [{ value: null }] })
-  expect((await runOn(text, 'run')).out).toContain('never, as jobs failed')
+  expect((await runOn(text, 'run')).out).toContain('no time, because jobs failed')
 })
 
 test('a file without jobs cannot limit their time', async () => {

@@ -62,6 +62,7 @@ test.each([
   ['server: { version: 1.9.4+ent }', 4, true, 9, /name a new file/],
   ['server: { version: 1.9.4+ent }', 5, false, 9, /^$/],
   ['server: { version: 1.15.0+ent }', 4, false, 9, /^$/],
+  ['steps: [{ node: n0, get: sys/auth }]', 4, false, 0, /expect no status/],
   ['client: go', 4, false, 9, /^$/],
   ['client: go', 3, false, 0, /`client`/],
 ])('with %j, a part of fuzz in format %i (finished: %s) keeps %i seeds', (keys, version, finished, seeds, warning) => {
@@ -91,4 +92,23 @@ test('a served OpenBao 2.6 warns that it obeys X-Vault-Index', () => {
   expect(serve('{ dialect: openbao, version: 2.6.2 }').warnings).toEqual([
     expect.stringContaining('lacks X-Vault-Index'),
   ])
+})
+
+test.each(['read-your-writes', 'read-your-writes-retry-5', 'agent-retry'])(
+  '%s keeps its retries on a version without an index',
+  async (preset) => {
+    const text = `steps: [{ kill: n1 }, { node: n1, get: sys/auth, mitigation: ${preset} }]`
+    const [old, current] = [await runJson(text, '--set', 'server.version=1.6.0+ent'), await runJson(text)]
+    expect(old.steps[1].attempts).toBe(current.steps[1].attempts)
+  },
+)
+
+test.each([
+  ['version: Vault v1.9.4', 'is no version number'],
+  [
+    'version: 1.9.4+ent, replication: { allow_forwarding_via_token: new_token }',
+    'allow_forwarding_via_token has no effect',
+  ],
+])('a server with %s gets a warning', async (keys, warning) => {
+  expect((await runJson(writeJobs(`server: { ${keys} }`))).err).toContain(warning)
 })

@@ -1,8 +1,10 @@
 /** What `run` checks in the response of a step, and how it explains a surprise. */
 
 import { expect, test } from 'vitest'
+import { readTextFile } from '@fourtwelve/files'
 import { command } from '../../memory-io.ts'
-import { runJson, runOn } from './files.ts'
+import { runJson, runOn, writeLogins } from './files.ts'
+import { readScenario } from '../../../dist/inputs/shipped-scenarios.js'
 
 const CHECKED = '{ node: n0, get: sys/mounts, expect: 200 }'
 const REFUSED = '{ node: n0, put: secret/data/a, body: { color: red } }'
@@ -10,6 +12,7 @@ const flatten = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 test.each([
   [REFUSED, 'Step 31 got 400', /! .*PUT secret\/data\/a +400/],
+  ['{ node: n0, get: secret/data/a, expect: { within: 1s } }', 'Step 31 got 404', /! .*GET secret\/data\/a +404/],
   ['{ kill: n1 }, { node: n1, get: sys/auth }', 'Step 32 got no response', /! .*GET sys\/auth +no response/],
 ])('a long run with %s is unchecked, and shows that step', async (steps, verdict, row) => {
   const text = `steps: [${`${CHECKED}, `.repeat(30)}${steps}]`
@@ -38,7 +41,7 @@ test.each([
   expect(steps[0].failures).toEqual(failures)
 })
 
-test.each(["a: '(b'", "a: '\\Ab'", "a: ''", ''])('matches: { %s } is refused with its line', async (matches) => {
+test.each(["a: '(b'", "a: ''", ''])('matches: { %s } is refused with its line', async (matches) => {
   const { code, err } = await runOn(
     `steps:\n  - node: n0\n    get: sys/mounts\n    expect: { matches: { ${matches} } }`,
     'run',
@@ -77,4 +80,22 @@ test('a header in `save` gets the right form', async () => {
 test.each(['token', 'index'])('%s without decode names that word, and does not print the value', async (name) => {
   const { code, err } = await command([name, 's.secret'])
   expect([code, err.includes(`${name} decode`), err.includes('s.secret')]).toEqual([4, true, false])
+})
+
+test.each([
+  ['{ kill: n1 }', 0],
+  ['{ wait: 1s }', 1],
+])('after %s, a step that expects no response exits with %i', async (step, code) => {
+  expect((await runJson(`steps: [${step}, { node: n1, get: sys/auth, expect: 0 }]`, '--strict')).code).toBe(code)
+})
+
+test('a limit on the time of a request does not make its 412 a success', async () => {
+  const text = writeLogins('lag: 5s\nduration: 2s').replace('token: mine', 'token: mine, expect: { within: 5s }')
+  const { code, counters } = await runJson(text, '--strict')
+  expect([code, counters.failed_jobs]).toEqual([3, counters.failed_412])
+})
+
+test('a directory gets the pattern for its files', () => {
+  const read = readScenario('mine', () => readTextFile('.'))
+  expect(read.error).toMatch(/"mine.\*\.yaml"/)
 })

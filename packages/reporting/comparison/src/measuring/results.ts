@@ -2,7 +2,7 @@
 
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { micros, sumBy, type Micros } from '@fourtwelve/protocol'
-import type { ClientLoad, CountName, ScenarioRun } from '@fourtwelve/scenario'
+import { isUncheckedStep, type ClientLoad, type CountName, type ScenarioRun } from '@fourtwelve/scenario'
 import { addRejections, countRejections, NO_REJECTIONS, type Rejections } from './logged-requests.ts'
 import { estimateLoad, type Load } from './node-load.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -38,6 +38,8 @@ export interface JobTotals extends Load {
   readonly lagErrors: readonly Rejections[]
   /** The features that requests needed, but that are not simulated. */
   readonly unsupported: readonly string[]
+  /** The number of the first step that got an error which the file does not check. */
+  readonly uncheckedStep?: number | undefined
   /** Measured replication lags of all standbys, evenly spread over their distribution. */
   readonly lags: readonly Micros[]
   /** The fingerprint of a single simulated run. It is null for several runs, and for a live one. */
@@ -116,6 +118,7 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
     rejections,
     lagErrors: countRejections(run, workload),
     unsupported: measurements.unsupported(),
+    uncheckedStep: run.steps.find(isUncheckedStep)?.step,
     lags: sorted(
       lags.flatMap((lag) =>
         lag === null ? [] : LAG_PERCENTILES.map((percent) => micros(lag.lags.value({ kind: 'percentile', percent }))),
@@ -152,6 +155,7 @@ export function addTotals(a: JobTotals, b: JobTotals): JobTotals {
     rejections,
     lagErrors: b.lagErrors.map((counts, at) => addRejections(counts, a.lagErrors[at])),
     unsupported: [...new Set([...a.unsupported, ...b.unsupported])].sort(),
+    uncheckedStep: a.uncheckedStep ?? b.uncheckedStep,
     lags: sorted([...a.lags, ...b.lags]),
     fingerprint: a === NO_JOBS ? b.fingerprint : null,
   }

@@ -19,7 +19,7 @@ export interface MissedThreshold {
 
 export interface ThresholdCheck {
   readonly missed: readonly MissedThreshold[]
-  /** The `unchecked` thresholds could not be judged, for example because the file's run is too long. */
+  /** The `unchecked` thresholds are open, because the file's run is too long to repeat or too short for its lags. */
   readonly unchecked: readonly string[]
 }
 
@@ -36,10 +36,13 @@ const RUN_EVENTS_MAX = 2_000_000
 
 export const listUpperLimits = ({ expect }: Scenario): readonly Threshold[] => expect.thresholds.filter(isUpperLimit)
 
+const listUnjudged = (thresholds: readonly Threshold[]): readonly string[] =>
+  thresholds.flatMap(({ metric, text }) => (JUDGED_METRICS.has(metric.name) ? [] : text))
+
 /** `file` is the scenario as `run` simulates it. A comparison's sample would not do, because it has other jobs. */
 export function checkThresholds(mitigation: Mitigation, file: Scenario): ThresholdCheck {
   const thresholds = listUpperLimits(file)
-  const unchecked = thresholds.flatMap(({ metric, text }) => (JUDGED_METRICS.has(metric.name) ? [] : text))
+  const unchecked = listUnjudged(thresholds)
   const scenario = tryMitigation(mitigation, { ...file, crypto: 'fake', expect: { ...file.expect, thresholds } })
   if ('reason' in scenario) return { missed: [], unchecked }
   const isLean = thresholds.every(({ metric }) => metric.name !== 'write_outage')
@@ -48,6 +51,9 @@ export function checkThresholds(mitigation: Mitigation, file: Scenario): Thresho
   if (run === null) return { missed: [], unchecked }
   const missed = evaluateRun(scenario, run, [], false).thresholds.filter(({ holds }) => !holds)
   const open = missed.length === 0 ? assessRange(scenario, run, false) : null
-  const failure = open === null ? null : checkRange(scenario, started.simulation.events(), open).failure
-  return { missed: failure?.thresholds.map(({ text }) => ({ text, value: null })) ?? missed, unchecked: [] }
+  if (open === null) return { missed, unchecked: [] }
+  const range = checkRange(scenario, started.simulation.events(), open)
+  return range.failure === null
+    ? { missed: [], unchecked: listUnjudged(range.unchecked) }
+    : { missed: range.failure.thresholds.map(({ text }) => ({ text, value: null })), unchecked: [] }
 }

@@ -43,7 +43,9 @@ export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, '
   readonly thresholds?: ThresholdCheck | undefined
 }
 
-export const missesThreshold = ({ thresholds }: ComparedMitigation): boolean => (thresholds?.missed.length ?? 0) > 0
+export const countMisses = ({ thresholds }: ComparedMitigation): number => thresholds?.missed.length ?? 0
+
+export const missesThreshold = (result: ComparedMitigation): boolean => countMisses(result) > 0
 
 /**
  * The verdicts, from best to worst:
@@ -243,7 +245,9 @@ function preferChange(results: Results, workload: Workload): Results {
 
 function keepCorrect(results: Results, workload: Workload): Results {
   const graded = keepLowest(results, (result) => VERDICTS.indexOf(judge(result, workload)))
-  const meeting = keepLowest(graded, (result) => Number(missesThreshold(result) && judge(result, workload) === 'safe'))
+  const meeting = keepLowest(graded, (result) =>
+    missesThreshold(result) && judge(result, workload) === 'safe' ? countMisses(result) : 0,
+  )
   const reliable = keepLowest(meeting, ({ totals }) => failedShare(totals), TOLERANCE.share)
   // If every result has stale reads, small differences are chance, so those in which no job can fail are preferred.
   // An inferred 403 does not count here, because it would put a fixed wait before retries.

@@ -3,6 +3,7 @@
 import {
   addEffort,
   BUSY_MAX,
+  countMisses,
   estimateBusy,
   failedShare,
   findObstacle,
@@ -68,7 +69,9 @@ function explainWin(report: ComparisonReport, best: ComparedMitigation): string 
     estimateBusy(one, scenario) > Math.max(BUSY_MAX, estimateBusy(best, scenario))
   const meetsThresholds = !missesThreshold(best) && best.thresholds?.unchecked.length === 0
   const merits = [
-    ...(others.some(missesThreshold) && meetsThresholds ? ["meets the file's thresholds"] : []),
+    ...(others.some((one) => countMisses(one) > countMisses(best))
+      ? [meetsThresholds ? "meets the file's thresholds" : 'misses fewer thresholds']
+      : []),
     ...(asSmall.some(isLighter) || isBatch(best) ? ['spares the active node'] : []),
     ...(!isBatch(best) && asSmall.some(isBatch) ? ['keeps tokens revocable'] : []),
   ]

@@ -36,12 +36,12 @@ export function describeOpenThresholds(
   { best, verdict }: Recommendation,
 ): string {
   if (missesThreshold(best)) {
-    const others =
-      verdict === 'safe' && results.length > 1 ? ' No safe choice open to you meets all thresholds here.' : ''
+    if (verdict !== 'safe') return `This misses the file's ${joinWords(listMissedThresholds(best))}.`
+    const others = results.length > 1 ? ' Of the choices that you can use here, no safe one meets all thresholds.' : ''
     return `The jobs still miss the file's ${describeMisses(best, scenario)}.${others}`
   }
   const unchecked = best.thresholds?.unchecked ?? []
   return unchecked.length === 0
     ? ''
-    : `The file's ${joinWords(unchecked)} could not be checked in a short run: use run --mitigation ${best.mitigation.name}.`
+    : `The file's ${joinWords(unchecked)} may be missed, which a short run cannot show: check with run --mitigation ${best.mitigation.name}.`
 }

@@ -8,6 +8,7 @@ import {
   isBaseline,
   isOverloaded,
   listParts,
+  type JobTotals,
   type Recommendation,
 } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
@@ -21,6 +22,11 @@ import { needsRepair } from './unhealthy-lag.ts'
 export const STALLS_REMARK =
   'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.'
 
+export const warnOfUncheckedStep = ({ uncheckedStep }: JobTotals): readonly string[] =>
+  uncheckedStep === undefined
+    ? []
+    : [`Step ${uncheckedStep} of the file failed, so the jobs may not test what you meant: see \`fourtwelve run\`.`]
+
 export function listWarnings(
   { scenario, failsFromFaults }: ComparisonReport,
   { best, verdict, outOfReach }: Recommendation,
@@ -30,6 +36,7 @@ export function listWarnings(
   const busy = estimateBusy(best, scenario)
   const obstacle = findObstacle(best.mitigation, scenario)
   return [
+    ...warnOfUncheckedStep(best.totals),
     ...listServerWarnings(scenario),
     scenario.lagSamples === undefined
       ? ''

@@ -188,8 +188,9 @@ function listReasons(
     isBaseline(mitigation) && requirement !== null && verdict !== 'not-enough' ? `This relies on ${requirement}.` : ''
   // Advice to change nothing has no row for the cost, so its reason gives the capacity.
   const capacity = isBaseline(mitigation) && verdict !== 'not-enough' ? describeCapacity(best, scenario) : ''
+  const openThresholds = describeOpenThresholds(report, recommendation)
   const rows: Advice['reasons'] = [
-    ['But', describeOpenThresholds(report, recommendation)],
+    ['But', verdict === 'safe' ? openThresholds : ''],
     [
       'Why',
       join(
@@ -199,6 +200,7 @@ function listReasons(
         finding.isCaveat ? describeFinding(finding, best, scenario) : '',
         capacity,
         explainChange(report, recommendation),
+        verdict === 'safe' ? '' : openThresholds,
       ),
     ],
     ['Check', ...checks],

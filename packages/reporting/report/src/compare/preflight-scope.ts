@@ -27,8 +27,10 @@ export function describeUntestedPreflight(workload: Workload, best: Mitigation, 
   const untested = changed.clients.filter(
     (client) => maySend(client) && !hasPreflight(client) && client.observed === undefined,
   )
-  // A file states its own requests, so the remark is general unless one of its programs is known to send this one.
-  const isGeneral = workload.isBuiltIn !== true && untested.every((client) => findPreflight(client) === undefined)
+  // A file states its own requests, so the remark is general unless a program is known to send this one, or the server
+  // is known to refuse it.
+  const isGeneral =
+    name === 'vault' && workload.isBuiltIn !== true && untested.every((client) => findPreflight(client) === undefined)
   if (untested.length === 0 || (isBrief && isGeneral)) return ''
   const request = `Some programs, such as "${command} kv", first ask ${PREFLIGHT_PATH}. That is not simulated`
   if (mayRefusePreflight(changed, best, workload))

@@ -19,7 +19,7 @@ export type JunitSuite =
       readonly seconds: number
     }
   | { readonly kind: 'not-run'; readonly file: string; readonly why: string }
-  | { readonly kind: 'cases'; readonly name: string; readonly cases: readonly Case[] }
+  | { readonly kind: 'cases'; readonly name: string; readonly cases: readonly Case[]; readonly seconds?: number }
 
 export interface Case {
   readonly name: string
@@ -51,7 +51,8 @@ export function junitXml(suites: readonly JunitSuite[]): string {
 }
 
 function suiteOf(suite: JunitSuite): Suite {
-  if (suite.kind === 'cases') return { ...suite, seconds: sumBy(suite.cases, ({ seconds }) => seconds), hint: '' }
+  if (suite.kind === 'cases')
+    return { ...suite, seconds: suite.seconds ?? sumBy(suite.cases, ({ seconds }) => seconds), hint: '' }
   if (suite.kind === 'not-run') {
     const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message: suite.why }]
     return { name: suite.file, seconds: 0, cases, hint: '' }

@@ -28,8 +28,8 @@ export function describeUnchecked(
   const unchecked: Unchecked[] = []
   const [first, ...others] = steps.filter(isUncheckedStep)
   if (first !== undefined) {
-    const more = others.length === 0 ? '' : ` ${count(others.length, 'more step')} also failed without one.`
-    const text = `Step ${first.step} got ${first.reply?.status || 'no response'}, and has no \`expect\`.${more}`
+    const more = others.length === 0 ? '' : ` ${count(others.length, 'more step')} failed unchecked, too.`
+    const text = `Step ${first.step} got ${first.reply?.status || 'no response'}, and the file does not check that.${more}`
     unchecked.push({ kind: 'steps', text })
   }
   if (jobs.length > 0)
@@ -54,6 +54,6 @@ export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
 
 /** Returns the hint on how to add the missing check. It suggests `--strict` only if that flag is not already set. */
 export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
-  if (kind === 'steps') return 'correct the step, or state the status that it should get with `expect`'
+  if (kind === 'steps') return 'correct the step, or put its status into `expect` (0 for no response)'
   return isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict, or ${CHECK_ALL_JOBS}`
 }

@@ -1,7 +1,14 @@
 /** Leaves out of a scenario what only a simulation can do or see. */
 
 import { micros } from '@fourtwelve/protocol'
-import type { MetricName, ReplyExpectation, RequestTemplate, Scenario, Step } from '@fourtwelve/scenario'
+import {
+  checksContent,
+  type MetricName,
+  type ReplyExpectation,
+  type RequestTemplate,
+  type Scenario,
+  type Step,
+} from '@fourtwelve/scenario'
 
 /** The metrics that a real run lacks, because a real server reports neither which node answered nor what it stored. */
 const UNSEEN_METRICS: ReadonlySet<MetricName> = new Set([
@@ -34,10 +41,9 @@ export const listUnchecked = (expect: ReplyExpectation | null): readonly string[
 function keepSeen<Template extends RequestTemplate>(request: Template): Template {
   const { expect } = request
   if (expect === null) return request
-  const isEmpty = expect.status.length + expect.body.length === 0 && expect.error === null && expect.warning === null
   return {
     ...request,
-    expect: isEmpty ? null : { ...expect, servedBy: null, forwarded: null, after: null, within: null },
+    expect: checksContent(expect) ? { ...expect, servedBy: null, forwarded: null, after: null, within: null } : null,
   }
 }
 

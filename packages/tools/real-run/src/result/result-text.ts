@@ -252,7 +252,8 @@ function writeConditions(real: RealRun, { scenario, evaluation }: RunReport, sty
  */
 export function createSuite(
   { scenario, server, verdict, reason, real, remains }: AgainstResult,
-  more: readonly Case[] = [],
+  more: readonly Case[],
+  seconds: number,
 ): JunitSuite {
   const check = (name: string, holds: boolean, message: string, ms: number = 0) =>
     ({ name, outcome: holds ? 'passed' : 'failed', seconds: ms / 1000, message }) as const
@@ -275,5 +276,5 @@ export function createSuite(
     check('the run is conclusive', verdict !== 'inconclusive', reason),
     check('all that it created is removed', remains.length === 0, remains.map(({ what }) => what).join('\n')),
   ]
-  return { kind: 'cases', name: `${scenario} on ${server.name}`, cases }
+  return { kind: 'cases', seconds, name: `${scenario} on ${server.name}`, cases }
 }

@@ -9,6 +9,7 @@
 import {
   clampMicros,
   dialectOf,
+  LEGACY_SERVICE_PREFIX,
   micros,
   MICROS_PER_SECOND,
   NO_INDEX,
@@ -48,7 +49,6 @@ export interface MintedToken {
 
 /** The number of base62 characters in an accessor, and in a token id after its prefix. */
 const ID_LENGTH = 24
-const LEGACY_SERVICE_PREFIX = 's.'
 
 /**
  * Creates and stores a service token, which only the active node can do. `cubbyhole` has its initial cubbyhole values
