@@ -41,8 +41,10 @@ export interface IdleCluster {
 
 /** A run that exceeds this many events is aborted, because it is probably in an endless loop. */
 const EVENTS_MAX = 2_000_000_000
-/** Nothing is skipped before a run has been quiet for this long, so that most runs do not depend on skipping. */
+/** Skipping begins when a run has been quiet for this long, so that most runs do not depend on skipping. */
 const FIRST_QUIET_PERIOD = seconds(60)
+/** From this time on, skipping needs no such quiet period, which a client that polls never leaves. */
+const ALWAYS_SKIPS_FROM = seconds(3_600)
 
 /** Creates a kernel, which skips no time if `idle` is null. */
 export function createKernel(idle: IdleCluster | null = null): Kernel {
@@ -121,7 +123,7 @@ export function createKernel(idle: IdleCluster | null = null): Kernel {
     catchUp,
     disturb() {
       catchUp()
-      askAt = now + quietPeriod
+      askAt = now + (now < ALWAYS_SKIPS_FROM ? quietPeriod : interval)
     },
     post(delay, kind, node, detail, run) {
       const heap = kind === EVENT_KINDS.client ? ofClients : ofCluster

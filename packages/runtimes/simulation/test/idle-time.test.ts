@@ -100,3 +100,13 @@ test('a 412 whose duration depends on skipped canaries gets one warning, and a 4
     [412, 0],
   ])
 })
+
+test('a client that polls skips nothing in its first hour, and most of the time after it', () => {
+  const poll = (count: number) => ({
+    server: { election_timeout: '30s' },
+    steps: Array.from({ length: count }, () => [{ wait: '59s' }, HEALTH]).flat(),
+  })
+  const [firstHour, full] = runBoth(poll(60))
+  expect(firstHour.fingerprint).toBe(full.fingerprint)
+  expect(runFile(poll(120), true).events).toBeLessThan(1.6 * full.events)
+})
