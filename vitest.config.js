@@ -22,6 +22,7 @@ const BUSY = [
   'packages/tools/importer/test/real-log.slow.test.ts',
   'test/{oracle,statistics}/*.slow.test.ts',
   'test/corpus/simulate*.slow.test.ts',
+  'test/differential/lagging-standby.slow.test.ts',
   'test/random-faults.slow.test.ts',
   'test/releases/surface.slow.test.ts',
 ]

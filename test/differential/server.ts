@@ -97,7 +97,7 @@ async function setUp(connection: Connection, address: string): Promise<Server> {
   return { ...connection, version: textAt(health, 'version') ?? '', given: { root, unsealKey, address } }
 }
 
-function connect(address: string, stop: () => Promise<void>): Connection {
+export function connect(address: string, stop: () => Promise<void>): Connection {
   const agent = new Agent({ keepAlive: true })
   return {
     send: (request) => send(address, agent, request),

@@ -40,6 +40,10 @@ export function createCommittedReader(
       rootToken: cluster.initial.rootToken,
     }
     const crypto = options.crypto(createRandomStreams(options.seed).stream('committed'))
-    return readCommitted(source, request, micros(RUN_START + now()), crypto)
+    const current = readCommitted(source, request, micros(RUN_START + now()), crypto)
+    if (current.served.lastWritten === NO_INDEX) return current
+    // The read may have rotated a due transit key, to a version that the cluster will never have. At time 0, nothing
+    // is due, so a read returns what is stored.
+    return readCommitted(source, request, micros(0), crypto)
   }
 }

@@ -13,6 +13,8 @@
  * | write | the request is not a read; where a standby makes no RPCs, as for `rpc` |
  * | rpc | the request is not a read, or stored something: a wrapped response, a lease |
  * | always, plain-standby, unknown-entity | not checked, because the history does not say enough |
+ *
+ * The causes `primary` and `write` also allow a read of a transit key, which can change the key.
  */
 
 import type { CallRecord, ForwardCause, ReplyRecord, TokenRecord } from '@fourtwelve/protocol'
@@ -76,11 +78,9 @@ const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRec
     if (lifecycle === undefined) return 'unknown'
     return lifecycle.initialUses === 0 ? 'the token has no use limit' : null
   },
-  primary: (call) => (isRead(call) ? `a ${call.method} writes nothing` : null),
-  write(call, reply, { dialect }) {
-    if (!dialect.callsActive) return checkStored(call, reply)
-    return isRead(call) ? `a ${call.method} writes nothing` : null
-  },
+  primary: checkWrite,
+  write: (call, reply, { dialect }) =>
+    dialect.callsActive || TRANSIT_KEY.test(call.path) ? checkWrite(call, reply) : checkStored(call, reply),
   rpc: (call, reply, { dialect }) => (dialect.callsActive ? checkStored(call, reply) : 'OpenBao makes no RPCs'),
   always: () => 'unknown',
   'plain-standby': () => 'unknown',
@@ -93,6 +93,19 @@ const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRec
     if (call.forward === 'inconsistent') return 'it had X-Vault-Inconsistent'
     return call.index.every((value) => indexes.readUnsigned(value) === 'none') ? null : 'it had X-Vault-Index'
   },
+}
+
+/**
+ * Reading or exporting a transit key rotates it if it is due, and a backup is noted in the key. A history does not have
+ * the types of the mounts, so these paths are recognized by their ends.
+ */
+const TRANSIT_KEY = /\/(?:keys|backup|export\/[^/]+(?:\/[^/]+)?)\/[^/]+$/
+
+function checkWrite(call: CallRecord, reply: ReplyRecord): Problem {
+  if (!isRead(call)) return null
+  if (!TRANSIT_KEY.test(call.path)) return `a ${call.method} writes nothing`
+  // A node that lags also forwards the read if the key has just been rotated, and then nothing is stored.
+  return checkStored(call, reply) === null ? null : 'unknown'
 }
 
 function checkStored(call: CallRecord, reply: ReplyRecord): Problem {

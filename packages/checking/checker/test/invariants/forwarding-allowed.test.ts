@@ -54,6 +54,11 @@ describe('forwarding-allowed', () => {
     ),
   )
 
+  test.each(['write', 'primary'] as const)('cannot judge %s for a transit key that was not rotated', (cause) => {
+    expectNotExercised(forwarded(cause, { path: 'transit/keys/a' }))
+    expectViolated(forwarded(cause, { path: 'transit/cache-config' }), 'a GET writes nothing')
+  })
+
   test('is violated if the settings do not allow it', () => {
     expectViolated(forwarded('header', { forward: 'forward' }, OFF), 'allow_forwarding_via_header is off')
     const inconsistent = { forward: 'inconsistent', index: ['unknown'] } as const
