@@ -5,7 +5,7 @@ import { sampleRows } from '../long-tests.ts'
 import { runs } from '../random-runs.ts'
 import { CORRECT } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, storeResult } from './results.ts'
-import { findFalseFailure } from './simulate-client.ts'
+import { findFalseFailure, withEachReach } from './simulate-client.ts'
 
 vi.setConfig({ testTimeout: 1_200_000 })
 
@@ -15,9 +15,11 @@ vi.setConfig({ testTimeout: 1_200_000 })
  */
 const SEEDS = runs(IS_UPDATE ? 2 : 1, 2)
 
-test.each(IS_UPDATE ? CORRECT : sampleRows(16, CORRECT))('passes $name', async (client) => {
+const ROWS = withEachReach(CORRECT)
+
+test.each(IS_UPDATE ? ROWS : sampleRows(32, ROWS))('passes $name in $reach requests', async (client) => {
   if (!needsUpdate('simulate', client)) return
-  const failure = await findFalseFailure(client, SEEDS)
-  if (IS_UPDATE) storeResult('simulate', client.name, failure === null ? 'pass' : 'fail')
+  const failure = await findFalseFailure(client, SEEDS, client.reach)
+  if (IS_UPDATE && client.reach === 'numbered') storeResult('simulate', client.name, failure === null ? 'pass' : 'fail')
   expect(failure).toBeNull()
 })

@@ -4,9 +4,12 @@ import { simulate, startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { call, createToken, tokenStatus } from '../vault-calls.ts'
 
+/** A canary could put one standby ahead of the other. */
+const replication = { replication_canary_write_interval_seconds: 0 }
+
 let cluster: TestCluster
 beforeAll(async () => {
-  cluster = await startCluster({ lag: '0s', balancer: 'worst-case', config: { election_timeout: '30s' } })
+  cluster = await startCluster({ lag: '0s', balancer: 'worst-case', replication, config: { election_timeout: '30s' } })
 })
 afterAll(() => cluster.stop())
 beforeEach(async () => {
@@ -24,6 +27,20 @@ test('worst-case writes on the active node, and reads on the standby that is fur
   expect(await nodeOf('GET', 'secret/data/a')).toBe('n1')
   await cluster.condition('n1', 'sealed')
   expect(await nodeOf('GET', 'secret/data/a')).toBe('n0')
+})
+
+test('of standbys that are equally far behind, worst-case takes the slowest, live and simulated', async () => {
+  const listChoices = async (tested: Pick<TestCluster, 'url' | 'lag' | 'slowApply' | 'hold' | 'waitUntilApplied'>) => {
+    await tested.waitUntilApplied('all')
+    const choices = []
+    for (const change of [() => tested.lag('n2', '1s'), () => tested.slowApply('n1', '2s'), () => tested.hold('n2')]) {
+      await change()
+      choices.push((await fetch(`${tested.url}/v1/sys/leader`)).headers.get('x-fourtwelve-node'))
+    }
+    return choices
+  }
+  expect(await listChoices(cluster)).toEqual(['n2', 'n1', 'n2'])
+  expect(await simulate({ lag: '0s', replication }, listChoices)).toEqual(['n2', 'n1', 'n2'])
 })
 
 test('worst-case sends health checks to the active node, live and simulated', async () => {

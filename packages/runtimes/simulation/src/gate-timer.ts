@@ -10,6 +10,8 @@ export interface GateTimer {
   poll(): void
   /** Releases everything this much later than the gate allows. */
   delay(by: Micros): void
+  /** Returns the current lag, including all delays. */
+  findLag(): Micros
 }
 
 /** Each poll calls `release` with the highest index that is due, even if that index has not changed. */
@@ -38,6 +40,7 @@ export function createGateTimer(
   return {
     poll,
     gate: () => gate,
+    findLag: () => micros(gate.findLag(now()) + extraDelay),
     replace(changed) {
       gate = changed
       nextPoll = null

@@ -65,6 +65,8 @@ export interface Simulation extends Cluster {
   run(until: Micros, stop: () => boolean): void
   /** Answers a read from what the cluster has committed, whatever its lag and faults. This does not change the run. */
   readonly readCommitted: CommittedReader
+  /** Returns the current lag of a standby, including what faults add to it. */
+  findLag(this: void, node: NodeId): Micros
   events(): number
   fingerprint(): string
 }
@@ -295,6 +297,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       }
       requests.send(request, node.state.id, arrive, onResult)
     },
+    findLag: (id) => nodeOf(id).applying.findLag(),
     state() {
       kernel.catchUp()
       return Array.from(nodes.values(), ({ state }) => statusOf(state, !killed.has(state.id)))

@@ -4,7 +4,7 @@
  * Invariant: requests are handled one at a time, so that no result depends on which of two nodes responds first.
  */
 
-import type { HttpResponse, ProxyOptions } from '@fourtwelve/http'
+import { removeRedirectMark, writeRedirect, type HttpResponse, type ProxyOptions } from '@fourtwelve/http'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -14,7 +14,6 @@ import type { Difference } from './effects/difference.ts'
 import { Recorder, type Recording } from './effects/recording.ts'
 import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
 import { createLocator } from './gateway/positions.ts'
-import { removeRedirectMark, writeRedirect } from './gateway/redirects.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
 import { UntilWatch, type StartCheck, type UntilCompanion } from './until-command.ts'

@@ -122,3 +122,14 @@ test.each([
 ])('the path %s is an error, not a missing secret', async (path, message) => {
   await expect(simulate({ given }, ({ readCommitted }) => readCommitted(path))).rejects.toThrow(message)
 })
+
+test('a path that creates data is an error', async () => {
+  const connection = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgresql://db', allowed_roles: '*' }
+  const requests = [
+    { put: 'sys/mounts/database', body: { type: 'database' } },
+    { put: 'database/config/pg', body: connection },
+    { put: 'database/roles/app', body: { db_name: 'pg', creation_statements: 'CREATE ROLE ...' } },
+  ]
+  const run = simulate({ given: { requests } }, ({ readCommitted }) => readCommitted('database/creds/app'))
+  await expect(run).rejects.toThrow('this path creates data')
+})

@@ -114,7 +114,7 @@ test('a property warns once about requests that no fault reaches', async () => {
   const drawn = fc.sample(anyConditions({ faults: ['crash'], requests: 1 }), { seed: 1, numRuns: 50 })
   for (const conditions of drawn.filter(({ faults }) => faults.length === 0).slice(0, 2))
     await simulate({ ...conditions, given }, ({ url }) => readAsNewUser(url, 9))
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('Pass requests: 2 to anyConditions')]])
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("Pass requests: 'all' to anyConditions")]])
 })
 
 test.each([
@@ -159,4 +159,30 @@ test('a login that still sends a revoked token violates no invariant in a namesp
     await send('auth/token/revoke-self', {}, auth.client_token)
     expect((await send('auth/userpass/login/app', { password: 'pw' }, auth.client_token)).status).toBe(200)
   })
+})
+
+test.each(['vault', 'n0'])('the redirects of a request to %s lead to new URLs, and keep its query', (host) =>
+  simulate({ route: [], given, faults: [{ fault: 'redirect', request: 1 }] }, async ({ url, token }) => {
+    const visited = [`${url.replace('vault', host)}/v1/secret/data/app?version=1`]
+    const follow = () => fetch(visited.at(-1), { redirect: 'manual', headers: { 'X-Vault-Token': token } })
+    for (let count = 0; count < 2; count++) visited.push((await follow()).headers.get('location'))
+    expect(new Set(visited).size).toBe(3)
+    expect(visited[2]).toContain('?version=1&')
+    expect(await (await follow()).json()).toMatchObject({ data: { data: { count: 0 } }, warnings: null })
+  }),
+)
+
+test.each([
+  ['its repetition', '3s', 'secret/data/app', null, true],
+  ['the same request at the same time', '0s', 'secret/data/app', null, false],
+  ['another request', '3s', 'sys/mounts', null, false],
+  ['a repetition that is denied', '3s', 'secret/data/app', 'wrong', false],
+])('an open request is followed by %s', async (_, wait, path, otherToken, passes) => {
+  const faults = [{ fault: 'pause', request: 1, node: 'n1' }] as const
+  const run = simulate({ route: ['n1', 'n0'], given, faults }, async ({ url, token, sleep }) => {
+    void fetch(`${url}/v1/secret/data/app`, { headers: { 'X-Vault-Token': token } })
+    await sleep(wait)
+    await fetch(`${url}/v1/${path}`, { headers: { 'X-Vault-Token': otherToken ?? token } })
+  })
+  await (passes ? run : expect(run).rejects.toThrow('before request 1 (GET secret/data/app on n1) had a response'))
 })

@@ -33,6 +33,8 @@ export interface ApplyGate {
    * is waiting, or if a hold blocks it.
    */
   next(): Micros | null
+  /** Returns how long a commit that is made at `now` can wait, apart from a hold. */
+  findLag(now: Micros): Micros
   /** Returns a recent commit time such that the lag of all commits up to that time has passed at `at`. */
   findDueCommitTime(at: Micros): Micros
   /**
@@ -75,7 +77,10 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
     known = through
   }
 
+  const findLag = (now: Micros): Micros => micros(Math.ceil(rule.longestLag(now)) + delay)
+
   return {
+    findLag,
     learn(through, commitTime, now) {
       if (through > known) schedule(through, commitTime, now)
     },
@@ -95,7 +100,7 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
     findDueCommitTime(at) {
       let before = 0
       while (before < at) {
-        const lag = Math.ceil(rule.longestLag(micros(at - before))) + delay
+        const lag = findLag(micros(at - before))
         if (lag <= before) break
         // While a lag falls, each earlier commit has a longer lag. Doubling keeps that search short.
         before = Math.max(lag, 2 * before)

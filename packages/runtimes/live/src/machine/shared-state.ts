@@ -7,7 +7,7 @@
  */
 
 import { FAULTS, type NodeControlState, type NodeStatus } from '@fourtwelve/runtime-contract'
-import { term, walIndex, type JsonObject, type Term, type WalIndex } from '@fourtwelve/protocol'
+import { micros, term, walIndex, type JsonObject, type Micros, type Term, type WalIndex } from '@fourtwelve/protocol'
 import { createSharedNumbers, readShared, writeShared } from './shared-numbers.ts'
 
 /** Health checks are more frequent than in most load balancers (2 s or more), to keep tests fast. */
@@ -24,6 +24,7 @@ export interface PublishedState {
   readonly paused: boolean
   /** A node is held if a hold is in effect on a link to it. */
   readonly held: boolean
+  readonly lag: Micros
   /** `health` is the status of the health check, or null if the check gets no response. */
   readonly health: number | null
   readonly role: NodeStatus['role']
@@ -32,7 +33,7 @@ export interface PublishedState {
   readonly applied: WalIndex
 }
 
-const AT = { running: 0, paused: 1, held: 2, health: 3, role: 4, condition: 5, term: 6, applied: 7 } as const
+const AT = { running: 0, paused: 1, held: 2, health: 3, role: 4, condition: 5, term: 6, applied: 7, lag: 8 } as const
 const NO_RESPONSE = 0
 const ROLES: readonly PublishedState['role'][] = ['standby', 'performance-standby', 'active']
 const CONDITIONS: readonly PublishedState['condition'][] = FAULTS.condition.parameters.condition.values
@@ -45,6 +46,7 @@ export const createSharedState = (healthQuery: JsonObject): SharedState => ({
 export function writeState({ numbers }: SharedState, state: Omit<PublishedState, 'running'>): void {
   writeShared(numbers, AT.paused, Number(state.paused))
   writeShared(numbers, AT.held, Number(state.held))
+  writeShared(numbers, AT.lag, state.lag)
   writeShared(numbers, AT.term, state.term)
   writeShared(numbers, AT.applied, state.applied)
   writeShared(numbers, AT.role, ROLES.indexOf(state.role))
@@ -62,6 +64,7 @@ export function readState({ numbers }: SharedState): PublishedState {
     running,
     paused: readShared(numbers, AT.paused) === 1,
     held: readShared(numbers, AT.held) === 1,
+    lag: micros(readShared(numbers, AT.lag)),
     health: running && health !== NO_RESPONSE ? health : null,
     role: ROLES[readShared(numbers, AT.role)] ?? 'standby',
     condition: CONDITIONS[readShared(numbers, AT.condition)] ?? 'normal',

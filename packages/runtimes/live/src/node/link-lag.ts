@@ -19,6 +19,8 @@ export interface LinkLag {
   follows(link: LinkId): boolean
   /** Adds a delay to the lag of every entry. */
   slow(by: Micros): void
+  /** Returns the current lag, including all delays. */
+  findLag(): Micros
   /** Reports the entries that are due now, and sets the timer for the next. */
   poll(): void
   /** Stops following the log until the next call of `follow`. */
@@ -81,6 +83,7 @@ export function createLinkLag({ to, lag, faults, seed, startedAt, due, ...option
       poll()
     },
     follows: (link) => followed?.link === link,
+    findLag: () => micros((followed?.gate.findLag(micros(Math.max(0, clock()))) ?? 0) + applyDelay),
     slow(by) {
       applyDelay = by
       poll()

@@ -274,6 +274,7 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
     },
     slowDisk: (by) => log.slow(by),
     slowApply: (by) => lag.slow(by),
+    findLag: () => lag.findLag(),
     setSkew(by) {
       skew = by
       handle({ kind: 'clock', skew: by })

@@ -26,6 +26,8 @@ export interface LiveNode {
   slowDisk(by: Micros): void
   /** Adds a delay to the lag of every entry. */
   slowApply(by: Micros): void
+  /** Returns the current lag of this node as a standby, including what faults add to it. */
+  findLag(): Micros
   /** Shifts the node's clock. A positive skew puts the clock ahead. */
   setSkew(by: Micros): void
   handle(event: NodeEvent): void

@@ -53,6 +53,7 @@ export function createStatePublisher(
     writeState(shared, {
       paused: node.isPaused(),
       held: faults.all().some((fault) => fault.kind === 'hold' && linkEnds(fault.link)[1] === state.id),
+      lag: node.findLag(),
       health,
       role: reportedRole(state),
       condition: state.condition,

@@ -30,6 +30,7 @@ export interface ClusterEvent {
 interface FailedRun {
   readonly options: SimulateOptions
   readonly settings: Settings
+  readonly faults: readonly FaultPlan[]
   readonly log: readonly LoggedRequest[]
   readonly events: readonly ClusterEvent[]
   readonly endedAt: Micros
@@ -75,8 +76,8 @@ const shorten = (text: string, max: number): string => (text.length > max ? `${t
 
 const explainLag = (lag: LagModel): string => (lag.kind === 'raft' ? 'up to 100ms (raft)' : describeLag(lag))
 
-function listConditions({ options, settings }: FailedRun): readonly string[] {
-  const { lag, route, faults, seed } = settings
+function listConditions({ options, settings, faults }: FailedRun): readonly string[] {
+  const { lag, route, seed } = settings
   const { dialect, standbys, clusters, replication, switches, config, latency, healthCheck, skipIdleTime } = options
   const others = Object.entries({
     dialect,
@@ -111,7 +112,8 @@ const nameNode = (node: string): string => ({ active: 'the active node', standby
 
 const VERBS = { 'step-down': 'steps down', crash: 'crashes', pause: 'freezes', partition: 'is cut off' } as const
 
-function describeFault({ fault, request, after, node, for: lasts }: FaultPlan): string {
+function describeFault({ fault, request, requestKind, after, node, for: lasts }: FaultPlan): string {
+  if (requestKind !== null) return `No ${fault} is injected: from request ${request}, none is of kind ${requestKind}.`
   if (fault === 'lost-response') return `The response to request ${request} is lost.`
   if (fault === 'redirect') return `Requests ${request} and ${request + 1} get a 307.`
   if (!isNodeFault(fault)) {

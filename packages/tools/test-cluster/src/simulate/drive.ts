@@ -7,6 +7,7 @@
 import { performance } from 'node:perf_hooks'
 import { formatDuration, micros, seconds } from '@fourtwelve/protocol'
 import type { Simulation } from '@fourtwelve/simulation'
+import { findUnanswered } from './cluster/request-log.ts'
 import type { Servers } from './cluster/servers.ts'
 import { describeRequest } from './describe-run.ts'
 import { waitInRealTime, type EventLoop } from './process/event-loop.ts'
@@ -135,7 +136,8 @@ const explainRealWait = (real: string | null): string =>
  */
 function advance({ simulation, servers, timers, limits, status }: Run): string | null {
   const due = timers.nextDue() ?? Infinity
-  const [request] = servers.open
+  const [oldest] = servers.open
+  const request = findUnanswered(servers.open, servers.log) ?? oldest
   const tooLong = explainEndless(`it waits beyond ${formatDuration(limits.time)} of simulated time`, 'time')
   if (request === undefined && due > limits.time) return tooLong
   const patience = request === undefined || due <= limits.time ? Infinity : request.sentAt + RESPONSE_WAIT_MAX

@@ -10,7 +10,7 @@ import type { HistoryRecord } from '@fourtwelve/protocol'
 import { findAddress } from '../fixture/read-cluster-options.ts'
 import { testControl } from '../fixture/test-control.ts'
 import { createCommittedReaders } from './cluster/committed-data.ts'
-import { findAbandoned, publishRequests } from './cluster/request-log.ts'
+import { findAbandoned, findUnanswered, publishRequests } from './cluster/request-log.ts'
 import { createServers, type Servers } from './cluster/servers.ts'
 import { createCluster, type ClusterOfRun } from './cluster/simulated-cluster.ts'
 import { warnBeyondReach } from './conditions/reach.ts'
@@ -26,6 +26,7 @@ import { drive, endRun, type Run, type RunStatus } from './drive.ts'
 import type { Program, SimulatedCluster, SimulateOptions } from './options/options.ts'
 import { replaceClocks } from './process/clocks.ts'
 import { watchEventLoop } from './process/event-loop.ts'
+import { sleep, warnOfOverflow, watchOverflow } from './process/long-waits.ts'
 import { watchRealIo } from './process/real-io.ts'
 import {
   catchUncaught,
@@ -104,6 +105,7 @@ async function runProgram<Result>(
   replaceClocks(undo, { now, random: () => random.unit() })
   catchUncaught(undo, (what, error) => fail(`the program caused ${what}`, error))
   keepOutputOutside(undo)
+  const hasOverflowed = watchOverflow(undo)
 
   const run: Run = { simulation, servers, sockets, timers, io, loop, limits: settings.limits, status }
   const result = new Promise<Result>((resolve) => resolve(program(exposeCluster(cluster, run))))
@@ -116,11 +118,19 @@ async function runProgram<Result>(
     const failure = judge(cluster, run, settings, failures[0] ?? (endless === null ? null : { problem: endless }))
     if (failure === null) {
       runOutside(() => warnBeyondReach(options.faults, publishRequests(run.servers.log)))
+      if (hasOverflowed()) warnOfOverflow(program, now())
       return await result
     }
     if (isSkip(failure.cause)) throw failure.cause
     cluster.control.history(onFailure)
-    throw createRunError(failure, { options, settings, log: servers.log, events, endedAt: now() })
+    throw createRunError(failure, {
+      options,
+      settings,
+      faults: servers.listFaults(),
+      log: servers.log,
+      events,
+      endedAt: now(),
+    })
   } finally {
     status.hasEnded = true
     await endRun(run)
@@ -139,13 +149,16 @@ const PROGRAM_TIME = {
 
 function exposeCluster(
   { url, addresses, control, simulation }: ClusterOfRun,
-  { servers, status }: Run,
+  { servers, status, timers }: Run,
 ): SimulatedCluster {
+  const checkRunning = (): void => {
+    if (status.hasEnded) throw new Error('simulate: this run has ended: use its cluster only inside the program')
+  }
   const { reset: _, ...methods } = testControl(
     {
       ...control,
       state(done) {
-        if (status.hasEnded) throw new Error('simulate: this run has ended: use its cluster only inside the program')
+        checkRunning()
         control.state(done)
       },
     },
@@ -158,6 +171,10 @@ function exposeCluster(
     token: simulation.rootToken,
     addresses: Object.values(addresses),
     address: (node) => findAddress(addresses, node),
+    async sleep(duration) {
+      checkRunning()
+      await sleep(timers, duration)
+    },
     requests: () => publishRequests(servers.log),
     staleReads: () => publishRequests(servers.log).filter(({ stale }) => stale),
   }
@@ -178,7 +195,7 @@ function judge(cluster: ClusterOfRun, run: Run, settings: Settings, failure: Fai
   }.`
   if (failure !== null)
     return log.length === 0 && real !== '' ? { ...failure, problem: `${failure.problem}\nBesides, ${unused}` } : failure
-  const [unanswered] = open
+  const unanswered = findUnanswered(open, log)
   if (unanswered !== undefined)
     return { problem: `the program returned before ${describeRequest(unanswered)} had a response. Await it.` }
   // A refused connection to an unknown host is in the log too, but does not count as a request to the cluster.

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { isReadMethod, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
+import { isReadMethod, isSuccessStatus, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { tryJson } from '@fourtwelve/text'
 import type { SimulatedRequest } from '../options/options.ts'
 
@@ -102,9 +102,10 @@ export const publishRequests = (log: readonly LoggedRequest[]): readonly Simulat
 
 /** Returns whether the request `other` makes up for the request `failed`, for example as a successful retry. */
 function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly LoggedRequest[]): boolean {
+  if (other.hasFailed || other.endedAt === null) return false
   // An earlier request also counts if it was still open when `failed` was sent, because a client may send two attempts
   // at once and cancel the slower one.
-  if (other.hasFailed || (other.number < failed.number && (other.endedAt ?? 0) <= failed.sentAt)) return false
+  if (other.number < failed.number && other.endedAt <= failed.sentAt) return false
   // A refused connection has no path, so any later request that did not fail makes up for it.
   if (failed.method === '') return other.number > failed.number
   if (other.method === failed.method) return other.path === failed.path && isRetry(failed, other, log)
@@ -124,3 +125,28 @@ export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | un
     (request) =>
       request.hasFailed && request.path !== HEALTH_PATH && !log.some((other) => makesUpFor(request, other, log)),
   )
+
+/** A read of an absent secret is a success too, because the client has got its answer. */
+const hasSucceeded = (request: LoggedRequest): boolean =>
+  request.status !== null && (isSuccessStatus(request.status) || (request.status === 404 && !isWrite(request)))
+
+/**
+ * Returns whether the program has waited for an open request, and then repeated it with success. A client does that if
+ * its timeout does not abort the request. No timeout is shorter than 1 ms.
+ */
+const isRepeated = (open: LoggedRequest, log: readonly LoggedRequest[]): boolean =>
+  log
+    .slice(open.number)
+    .some(
+      (later) =>
+        later.sentAt - open.sentAt >= MICROS_PER_MS &&
+        later.method === open.method &&
+        hasSucceeded(later) &&
+        makesUpFor(open, later, log),
+    )
+
+/** Returns the first open request whose response the program still needs. */
+export const findUnanswered = (
+  open: ReadonlySet<LoggedRequest>,
+  log: readonly LoggedRequest[],
+): LoggedRequest | undefined => [...open].find((request) => !isRepeated(request, log))

@@ -3,7 +3,7 @@
  * `overload`, `redirect` and `lost-response`.
  */
 
-import { errorResponse, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
+import { errorResponse, writeRedirect, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
 import { activeNode } from '@fourtwelve/runtime-contract'
 import type { FaultPlan } from '../options/read-options.ts'
 import { HEALTH_PATH, isWrite, type LoggedRequest } from './request-log.ts'
@@ -23,7 +23,7 @@ export function findRefusal(
   { simulation, addresses, url }: ClusterOfRun,
   plans: readonly FaultPlan[],
   log: readonly LoggedRequest[],
-  { target }: HttpRequest,
+  received: HttpRequest,
 ): { readonly response: HttpResponse; readonly note: string } | null {
   const logged = log.at(-1)
   if (logged === undefined || logged.path === HEALTH_PATH) return null
@@ -41,7 +41,7 @@ export function findRefusal(
     if (fault === 'redirect' && logged.number < request + REDIRECTS) {
       const active = activeNode(simulation.state())
       const address = (active === null ? undefined : addresses[active]) ?? url
-      return { response: { status: 307, headers: ['Location', `${address}${target}`], body: null }, note: '' }
+      return { response: writeRedirect(address, received, logged.number), note: '' }
     }
   }
   return null

@@ -14,6 +14,7 @@ import {
   errorResponse,
   listNodeHeaders,
   listRankedNodes,
+  removeRedirectMark,
   RESPONSE_TIMEOUT_MS,
   type HttpRequest,
   type HttpResponse,
@@ -34,6 +35,7 @@ import {
 import { activeNode } from '@fourtwelve/runtime-contract'
 import { WORST_CASE } from '../conditions/conditions.ts'
 import type { Settings } from '../options/read-options.ts'
+import { createFaultPlacement, type FaultPlacement } from './fault-placement.ts'
 import { injectPlannedFaults } from './planned-faults.ts'
 import { isWrite, readFields, type LoggedRequest } from './request-log.ts'
 import { findRefusal, losesResponse } from './response-faults.ts'
@@ -43,6 +45,7 @@ export interface Servers {
   readonly log: readonly LoggedRequest[]
   /** The requests for which the client is still waiting for a response. */
   readonly open: ReadonlySet<LoggedRequest>
+  readonly listFaults: FaultPlacement['list']
   /** Hands a new connection to the server at `host`. Returns false if the host is unknown or its node is down. */
   accept(host: string, socket: Duplex): boolean
   observe(record: HistoryRecord): void
@@ -70,6 +73,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const log: LoggedRequest[] = []
   const open = new Set<LoggedRequest>()
   const sockets = new Map<Duplex, NodeId | null>()
+  const placement = createFaultPlacement(settings.faults)
   const staleReads = new StaleReads()
   const nodesByHost = new Map(simulation.nodes.map((node) => [new URL(addresses[node] ?? '').hostname, node]))
   /**
@@ -175,7 +179,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     const statuses = simulation.state()
     const name = wanted === 'active' ? activeNode(statuses) : wanted
     const named = statuses.find(({ node, running }) => running && node === name)
-    return (named ?? chooseWorstNode(listRankedNodes(cluster.state()), request))?.node ?? null
+    return (named ?? chooseWorstNode(listRankedNodes(cluster.state(), simulation.findLag), request))?.node ?? null
   }
 
   const balance = (request: HttpRequest, logged: LoggedRequest, respond: Respond): void => {
@@ -209,19 +213,21 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       admitSnapshot: () => node !== null,
       commonHeaders: [],
       timedOut: () => errorResponse(504, 'no response in time'),
-      handle(request, send) {
+      handle(received, send) {
+        const request = removeRedirectMark(received)
         const logged = begin(request.method, request.target.replace(/^\/v1\//, '').replace(/\?.*/, ''), node)
         current = logged
         if (isWrite(logged)) logged.fields = readFields(request.body)
         if (!sockets.has(socket)) end(logged, null, 'the connection was closed')
         if (logged.number > limits.requests) return
+        const faults = placement.place(logged)
         const respond: Respond = (response) => {
-          const sent = losesResponse(settings.faults, logged) ? null : response
+          const sent = losesResponse(faults, logged) ? null : response
           end(logged, sent?.status ?? null, sent === response ? '' : 'the response was lost')
           send(sent)
         }
-        injectPlannedFaults(cluster, settings.faults, logged.number)
-        const refusal = findRefusal(cluster, settings.faults, log, request)
+        injectPlannedFaults(cluster, faults, logged.number)
+        const refusal = findRefusal(cluster, faults, log, request)
         if (refusal !== null) {
           Object.assign(logged, { hasFailed: true, note: refusal.note })
           respond(refusal.response)
@@ -234,6 +240,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   return {
     log,
     open,
+    listFaults: placement.list,
     accept(host, socket) {
       const node = nodesByHost.get(host) ?? null
       const isUp = node === null ? host === new URL(cluster.url).hostname : !simulation.faults.get('kill', node)

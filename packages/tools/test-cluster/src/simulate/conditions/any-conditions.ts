@@ -24,7 +24,7 @@ export function anyConditions(bounds: Bounds = {}): FastCheck.Arbitrary<Conditio
   const reach: Reach = { requests: space.requests, hasWarned: false }
   const toValue = (shrunk: Shrunk): FastCheck.Value<Conditions> => {
     const conditions = writeConditions(space, shrunk.drawn)
-    if (space.faults.length > 0) REACHES.set(conditions.faults, reach)
+    if (space.faults.length > 0 && !space.reachesAll) REACHES.set(conditions.faults, reach)
     return new fc.Value(conditions, shrunk)
   }
 

@@ -29,6 +29,9 @@ export const hasDuration = (fault: PlannedFaultName): boolean =>
 
 export const WORST_CASE = 'worst-case'
 
+/** The kinds of requests are numbered up to this number, and then from 1 again. */
+export const REQUEST_KINDS_MAX = 30
+
 /** A fault that is injected when the program sends a particular request. */
 export interface PlannedFault {
   /**
@@ -38,6 +41,11 @@ export interface PlannedFault {
   readonly fault: PlannedFaultName | 'kill'
   /** The number of the request that triggers the fault. The program's first request is 1. */
   readonly request: number
+  /**
+   * Makes the fault wait, from `request` on, for a request of this kind. A kind is a method and a path, and kinds are
+   * numbered from 1 in the order in which the program first sends them.
+   */
+  readonly requestKind?: number
   /**
    * The delay between sending the request and injecting a `step-down`, `crash`, `pause` or `partition`, such as
    * `300us`. Other faults ignore it. By default, the fault is injected just before the request.
@@ -75,14 +83,20 @@ export interface Conditions {
 export interface Bounds {
   /** The range of each standby's lag. Default: `0s..5s`. */
   readonly lag?: string
-  /** Each run gets up to three faults of these kinds. `kill` is another name for `crash`. Default: none. */
+  /**
+   * Each run gets up to three faults of these kinds, or up to six with `requests: 'all'`. `kill` is another name for
+   * `crash`. Default: none.
+   */
   readonly faults?: readonly (PlannedFaultName | 'kill')[]
   /** The range of a fault's duration. Default: `0s..5s`. */
   readonly outage?: string
   /** The range of the time until the load balancer notices a crash. Default: `0s..2s`. */
   readonly healthCheck?: string
-  /** How many of the program's first requests can trigger a fault, including retries. Default: 10. */
-  readonly requests?: number
+  /**
+   * How many of the program's first requests can trigger a fault, including retries. With `all`, the faults are spread
+   * over the kinds of requests, however long the program runs. Default: 10.
+   */
+  readonly requests?: number | 'all'
   /** The number of performance standbys in each cluster. Default: 2. */
   readonly standbys?: number
   /** The number of clusters, which are connected by performance replication. Default: 1. */

@@ -6,16 +6,18 @@
 import {
   hasDuration,
   isNodeFault,
+  REQUEST_KINDS_MAX,
   WORST_CASE,
   type Conditions,
   type PlannedFault,
   type PlannedFaultName,
 } from './conditions.ts'
-import type { Range, Space } from './read-bounds.ts'
+import { REQUESTS_MAX, type Range, type Space } from './read-bounds.ts'
 
 export interface DrawnFault {
   readonly fault: PlannedFaultName
   readonly request: number
+  readonly requestKind: number | null
   /**
    * The delay between the request and the fault in microseconds, or null to inject the fault just before the request.
    */
@@ -23,6 +25,8 @@ export interface DrawnFault {
   readonly node: string
   readonly forMs: number
 }
+
+type Trigger = Pick<DrawnFault, 'request' | 'requestKind'>
 
 /** Generated conditions in their internal form, in which durations are numbers so that they can be shrunk. */
 export interface Drawn {
@@ -48,6 +52,13 @@ const FAULT_COUNTS = [0, 1, 1, 2, 2, 3, 3, 3]
  * fault is delayed by up to this long, so that it can hit in the middle of a write.
  */
 const WRITE_MICROS = [400, 1_300]
+/** A kind of request is drawn up to one of these numbers. Most programs have only a few kinds. */
+const KIND_COUNTS = [4, 10, 10, REQUEST_KINDS_MAX]
+/**
+ * A later fault begins to wait at a request up to one of these numbers, because the length of the program is unknown.
+ * Low numbers lose nothing in a long program: the fault waits until a rare request comes again.
+ */
+const PROGRAM_LENGTHS = [10, 10, 10, 20, 20, 50, 50, 200, 1_000, 5_000]
 
 export function draw(space: Space, integer: DrawInteger): Drawn {
   const isOneIn = (count: number): boolean => integer(1, count) === 1
@@ -65,18 +76,34 @@ export function draw(space: Space, integer: DrawInteger): Drawn {
     const choices = [WORST_CASE, 'active', ...space.standbys]
     return repeat(integer(2, ROUTE_LENGTH_MAX), () => pick(choices))
   }
-  const drawFault = (): DrawnFault => {
+  const drawEarlyRequest = (): Trigger => ({
+    // Favor the first four requests, because most programs send only a few.
+    request: integer(1, isOneIn(4) ? Math.min(4, space.requests) : space.requests),
+    requestKind: null,
+  })
+  // Some faults wait for no kind, so that they can follow each other through the retries of one call.
+  const drawKind = (): number | null => (isOneIn(4) ? null : integer(1, pick(KIND_COUNTS)))
+  const drawFirstOfKind = (): Trigger => {
+    const requestKind = drawKind()
+    return requestKind === null ? drawEarlyRequest() : { request: 1, requestKind }
+  }
+  const drawLaterOfKind = (): Trigger => ({
+    request: integer(2, isOneIn(20) ? REQUESTS_MAX >> integer(0, 6) : pick(PROGRAM_LENGTHS)),
+    requestKind: drawKind(),
+  })
+  const drawFault = (drawTrigger: () => Trigger): DrawnFault => {
     const fault = pick(space.faults)
     return {
       fault,
-      // Favor the first four requests, because most programs send only a few.
-      request: integer(1, isOneIn(4) ? Math.min(4, space.requests) : space.requests),
+      ...drawTrigger(),
       afterMicros: isNodeFault(fault) && isOneIn(3) ? integer(1, pick(WRITE_MICROS)) : null,
       node: isNodeFault(fault) && fault !== 'step-down' && isOneIn(4) ? pick(space.standbys) : 'active',
       forMs: hasDuration(fault) ? drawTime(space.outage) : space.outage.min,
     }
   }
-  const faults = space.faults.length === 0 ? [] : repeat(pick(FAULT_COUNTS), drawFault)
+  const count = space.faults.length === 0 ? 0 : pick(FAULT_COUNTS)
+  const triggers = space.reachesAll ? [drawFirstOfKind, drawLaterOfKind] : [drawEarlyRequest]
+  const faults = triggers.flatMap((drawTrigger) => repeat(count, () => drawFault(drawTrigger)))
   // Runs with faults often get the minimum lag. A long lag causes retries, which use up the request numbers that can
   // trigger a fault, so the program's later steps would never get one.
   const common = faults.length > 0 && isOneIn(3) ? space.lag.min : isOneIn(3) ? drawTime(space.lag) : null
@@ -111,9 +138,10 @@ export function writeConditions(
   }
 }
 
-const writeFault = ({ fault, request, afterMicros, node, forMs }: DrawnFault): PlannedFault => ({
+const writeFault = ({ fault, request, requestKind, afterMicros, node, forMs }: DrawnFault): PlannedFault => ({
   fault,
   request,
+  ...(requestKind === null ? {} : { requestKind }),
   ...(afterMicros === null ? {} : { after: `${afterMicros}us` }),
   ...(isNodeFault(fault) && fault !== 'step-down' ? { node } : {}),
   ...(hasDuration(fault) ? { for: writeMs(forMs) } : {}),

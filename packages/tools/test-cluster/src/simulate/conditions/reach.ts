@@ -32,6 +32,6 @@ export function warnBeyondReach(
   if (count <= reach.requests) return
   reach.hasWarned = true
   process.emitWarning(
-    `simulate: the program sends ${count} requests, but faults are injected only into the first ${reach.requests}. Pass requests: ${count} to anyConditions.`,
+    `simulate: the program sends ${count} requests, but faults are injected only into the first ${reach.requests}. Pass requests: 'all' to anyConditions.`,
   )
 }

@@ -24,7 +24,10 @@ export interface Space {
   readonly outage: Range
   readonly healthCheck: Range
   readonly faults: readonly PlannedFaultName[]
+  /** Faults are drawn for this many of the program's first requests. */
   readonly requests: number
+  /** With `requests: 'all'`, faults are also drawn for kinds of requests, and for later requests. */
+  readonly reachesAll: boolean
   /** The nodes of the first cluster that are standbys when a run starts. */
   readonly standbys: readonly string[]
   /** The replication links to all standbys and all secondary clusters. */
@@ -39,7 +42,7 @@ export interface Space {
 const KEYS: readonly (keyof Bounds)[] = ['lag', 'faults', 'outage', 'healthCheck', 'requests', 'standbys', 'clusters']
 const DEFAULT_HEALTH_CHECK = '0s..2s'
 const DEFAULT_REQUESTS = 10
-const REQUESTS_MAX = 1_000_000
+export const REQUESTS_MAX = 1_000_000
 
 /** Validates the bounds and fills in the defaults. Throws an Error with one line for each invalid bound. */
 export function readBounds(bounds: Bounds): Space {
@@ -48,9 +51,9 @@ export function readBounds(bounds: Bounds): Space {
   const problems = unknownKeys(bounds, KEYS).map((text) => `${text}. Options of the cluster go to simulate.`)
   const readCount = (key: 'requests' | 'standbys' | 'clusters', usual: number, max: number): number => {
     const count = bounds[key] ?? usual
-    if (!Number.isInteger(count) || count < 1 || count > max)
-      problems.push(`${key}: must be an integer from 1 to ${max}`)
-    return count
+    if (typeof count === 'number' && Number.isInteger(count) && count >= 1 && count <= max) return count
+    problems.push(`${key}: must be an integer from 1 to ${max}${key === 'requests' ? ", or 'all'" : ''}`)
+    return usual
   }
   const readRange = (key: 'lag' | 'outage' | 'healthCheck', usual = DEFAULT_RANGE): Range => {
     const range = parseTimeRange(bounds[key] ?? usual)
@@ -60,7 +63,8 @@ export function readBounds(bounds: Bounds): Space {
   }
   const [lag, outage] = [readRange('lag'), readRange('outage')]
   const healthCheck = readRange('healthCheck', DEFAULT_HEALTH_CHECK)
-  const requests = readCount('requests', DEFAULT_REQUESTS, REQUESTS_MAX)
+  const reachesAll = bounds.requests === 'all'
+  const requests = reachesAll ? DEFAULT_REQUESTS : readCount('requests', DEFAULT_REQUESTS, REQUESTS_MAX)
   const standbys = readCount('standbys', 2, STANDBYS_MAX)
   const clusters = readCount('clusters', 1, SERVE_CLUSTERS_MAX)
   const faults = bounds.faults ?? []
@@ -84,6 +88,7 @@ export function readBounds(bounds: Bounds): Space {
     healthCheck,
     faults: faults.map(normalizeFaultName),
     requests,
+    reachesAll,
     standbys: nodesOfCluster(primary).slice(1),
     links: [...inner, ...secondaries.map(({ name }) => clusterLink(primary.name, name))],
     size: {

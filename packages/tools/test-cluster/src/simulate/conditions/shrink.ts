@@ -66,6 +66,10 @@ const lowerLags: ShrinkStrategy = (drawn, { lag: { min } }) => {
 const simplifyFaults: ShrinkStrategy = (drawn, { outage }) =>
   drawn.faults.flatMap((fault, at) => {
     const changes: readonly Partial<DrawnFault>[] = [
+      // Until a program repeats a request, the number of a kind is also the number of its request.
+      ...(fault.requestKind === null
+        ? []
+        : [{ request: Math.max(fault.request, fault.requestKind), requestKind: null }]),
       ...listBelow(fault.request, 1).map((request) => ({ request })),
       ...(fault.afterMicros === null
         ? []
@@ -88,7 +92,8 @@ const POSITIONS_MAX = 50
 
 /**
  * Lists conditions that keep just one of the faults, moved to each request number in turn. The other faults, the route
- * or the lag may matter only because they cause retries, which shift the request numbers.
+ * or the lag may matter only because they cause retries, which shift the request numbers. A fault that waits for a kind
+ * of request is not moved, because retries do not shift the kinds.
  *
  * Each candidate has fewer faults, a shorter route or less lag than the original, so shrinking terminates.
  */
@@ -101,7 +106,9 @@ const isolateFault: ShrinkStrategy = (drawn, { lag, requests }) => {
     ...(isReducible ? [lagsMs] : []),
   ]
   const positions = Array.from({ length: Math.min(requests, POSITIONS_MAX) }, (_, at) => at + 1)
-  const moved = faults.flatMap((fault) => positions.map((request) => [{ ...fault, request }]))
+  const moved = faults.flatMap((fault) =>
+    fault.requestKind === null ? positions.map((request) => [{ ...fault, request }]) : [[fault]],
+  )
   return lags.flatMap((lower) =>
     routes.flatMap((plain) => moved.map((alone) => ({ ...drawn, lagsMs: lower, route: plain, faults: alone }))),
   )

@@ -79,6 +79,8 @@ export interface SimulatedCluster extends Omit<ControlMethods, 'reset'> {
   readonly addresses: readonly string[]
   /** Returns the URL of one node, such as `n1`. */
   address(this: void, node: string): string
+  /** Waits for a duration of simulated time, such as `40d`. Unlike a timer of Node.js, it can exceed 24.8 days. */
+  sleep(this: void, duration: string): Promise<void>
   /** Returns the requests that the program has sent so far, in order. */
   requests(this: void): readonly SimulatedRequest[]
   staleReads(this: void): readonly SimulatedRequest[]

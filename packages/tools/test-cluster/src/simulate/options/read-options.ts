@@ -6,12 +6,19 @@ import { createLagParser, normalizeFaultName, type ParsedLag, type ServeConfig }
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
 import { readClusterOptions, validateOptions, writeConfig } from '../../fixture/read-cluster-options.ts'
 import type { ClusterOptions } from '../../fixture/cluster-options.ts'
-import { PLANNED_FAULTS, WORST_CASE, type PlannedFault, type PlannedFaultName } from '../conditions/conditions.ts'
+import {
+  PLANNED_FAULTS,
+  REQUEST_KINDS_MAX,
+  WORST_CASE,
+  type PlannedFault,
+  type PlannedFaultName,
+} from '../conditions/conditions.ts'
 import type { SimulateOptions } from './options.ts'
 
 export interface FaultPlan {
   readonly fault: PlannedFaultName
   readonly request: number
+  readonly requestKind: number | null
   readonly after: Micros | null
   readonly node: string
   readonly for: Micros | null
@@ -47,7 +54,7 @@ const OPTIONS: Readonly<Record<Exclude<keyof SimulateOptions, keyof ClusterOptio
   skipIdleTime: true,
   limits: true,
 }
-const FAULT_KEYS: readonly (keyof PlannedFault)[] = ['fault', 'request', 'after', 'node', 'for']
+const FAULT_KEYS: readonly (keyof PlannedFault)[] = ['fault', 'request', 'requestKind', 'after', 'node', 'for']
 
 export function readOptions(options: SimulateOptions): Settings {
   if ('drawsConditions' in options)
@@ -70,8 +77,12 @@ export function readOptions(options: SimulateOptions): Settings {
   const readObject = <Fields extends object>(place: string, value: Fields, keys: readonly string[]): boolean =>
     check(isObject(value), place, `must be an object with the keys ${keys.join(', ')}`) &&
     unknownKeys(value, keys).every((problem) => check(false, place, problem))
-  const readCount = (place: string, count: number, min: number): number => {
-    check(Number.isSafeInteger(count) && count >= min, place, `must be an integer from ${min}`)
+  const readCount = (place: string, count: number, min: number, max = Infinity): number => {
+    check(
+      Number.isSafeInteger(count) && count >= min && count <= max,
+      place,
+      `must be an integer from ${min}${max === Infinity ? '' : ` to ${max}`}`,
+    )
     return count
   }
   const readTime = (place: string, text: string | undefined): Micros | null => {
@@ -91,6 +102,10 @@ export function readOptions(options: SimulateOptions): Settings {
       {
         fault: readWord(`${place}.fault`, normalizeFaultName(planned.fault), PLANNED_FAULTS),
         request: readCount(`${place}.request`, planned.request, 1),
+        requestKind:
+          planned.requestKind === undefined
+            ? null
+            : readCount(`${place}.requestKind`, planned.requestKind, 1, REQUEST_KINDS_MAX),
         after: readTime(`${place}.after`, planned.after),
         node: readWord(`${place}.node`, planned.node ?? 'active', ['active', 'standby', ...nodes]),
         for: readTime(`${place}.for`, planned.for),

@@ -75,7 +75,7 @@ export function intercept<T extends object>(
 }
 
 /** The real `process` object. Jest gives each test file a copy of `process`, which receives no events. */
-const realProcess = runInThisContext('process') as NodeJS.Process
+export const realProcess = runInThisContext('process') as NodeJS.Process
 
 /**
  * Passes the program's uncaught exceptions and unhandled rejections to `onError` instead of the test runner, which

@@ -19,6 +19,8 @@ export interface NodeTimeout extends NodeJS.Timeout {
 
 interface Timer {
   readonly delayMs: number
+  /** `delay` is the simulated wait. Node.js rounds `delayMs` down to whole milliseconds, but `sleep` does not. */
+  readonly delay: Micros
   /** The asynchronous context in which the timer was set, and in which its callback runs. */
   readonly context: AsyncResource
   readonly callers: readonly NodeJS.CallSite[]
@@ -44,6 +46,8 @@ interface TimerOptions {
 export interface Timers {
   /** Moves a timer that the program is creating into simulated time. */
   adopt(timeout: NodeTimeout): void
+  /** Waits on a timer of the program, whose delay may be shorter or longer than Node.js allows. */
+  sleep(delay: Micros): Promise<void>
   /**
    * Returns whether a timer from the global `setTimeout` ends up in simulated time. It does not if fake timers are
    * installed.
@@ -79,10 +83,9 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
   let fired = 0
 
   const schedule = (timeout: NodeTimeout, timer: Timer): void => {
-    const delay = micros(Math.trunc(timer.delayMs) * MICROS_PER_MS)
-    const due = micros(now() + delay)
+    const due = micros(now() + timer.delay)
     timer.due = due
-    after(delay, () => {
+    after(timer.delay, () => {
       if (pending.get(timeout) === timer && timer.due === due && !timeout._destroyed) fire(timeout, timer)
     })
   }
@@ -94,7 +97,9 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     if (owner === 'socket' && !isNew) return
     const context = new AsyncResource('SimulatedTimeout')
     const isBorrowed = !isNew && !timeout._destroyed
-    const timer: Timer = { delayMs: timeout._idleTimeout, context, callers, owner, isBorrowed, due: now() }
+    const delayMs = timeout._idleTimeout
+    const delay = micros(Math.trunc(delayMs) * MICROS_PER_MS)
+    const timer: Timer = { delayMs, delay, context, callers, owner, isBorrowed, due: now() }
     timeout._idleTimeout = PARKED_MS
     pending.set(timeout, timer)
     schedule(timeout, timer)
@@ -137,6 +142,21 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
 
   return {
     adopt,
+    sleep: (delay) =>
+      new Promise((done) => {
+        const timeout = runOutside(() => setTimeout(done, PARKED_MS)) as NodeTimeout
+        const timer: Timer = {
+          delayMs: delay / MICROS_PER_MS,
+          delay,
+          context: new AsyncResource('SimulatedTimeout'),
+          callers: listCallers(),
+          owner: 'program',
+          isBorrowed: false,
+          due: now(),
+        }
+        pending.set(timeout, timer)
+        schedule(timeout, timer)
+      }),
     fired: () => fired,
     isConnected() {
       const before = pending.size

@@ -1,9 +1,11 @@
 /**
- * Creates the 307 responses of the `redirect` trial. Each redirect leads back to the gateway at the same path, so it
- * adds a query parameter with the number of the attempt. Otherwise some HTTP libraries would report a redirect loop.
+ * Creates the 307 responses of an injected redirect. Such a redirect can lead to an address that the request has already
+ * visited, so it adds a query parameter with the number of the attempt. Otherwise some HTTP libraries would report a
+ * redirect loop.
  */
 
-import type { HttpRequest, HttpResponse } from '@fourtwelve/http'
+import type { HttpResponse } from './server/http-response.ts'
+import type { HttpRequest } from './server/request-reader.ts'
 
 const MARK = /[?&]fourtwelve-redirect=\d+$/
 
