@@ -34,7 +34,7 @@ const start = performance.now()
 await fc.assert(property, { seed: Number(seed), numRuns: 100 })
 console.log(performance.now() - start)`
 
-/** `LONG_PROGRAM` runs the property of docs/guides/long-tests.md, whose client renews its token twice a day. */
+/** `LONG_PROGRAM` runs a property whose client renews its token twice a day for 40 days. */
 const LONG_PROGRAM = `
 import { createRequire } from 'node:module'
 import fc from 'fast-check'

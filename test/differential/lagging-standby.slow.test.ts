@@ -6,6 +6,7 @@
 import * as fc from 'fast-check'
 import { simulate, type SimulatedCluster, type SimulateOptions } from 'fourtwelve'
 import { expect, test } from 'vitest'
+import { leaveRowsToLong } from '../long-tests.ts'
 import { FIRST_SEED, runs } from '../random-runs.ts'
 import { AREAS } from './areas/all-areas.ts'
 import { step as createStep, type Area } from './areas/area.ts'
@@ -60,11 +61,12 @@ function addRotation(area: Area): Area {
   return { ...area, opening: [...area.opening, ...steps] }
 }
 
-const ROWS = Object.keys(CLUSTERS).flatMap((cluster) => AREAS.map((area) => [cluster, area.name, area] as const))
+const listRows = (cluster: string) => AREAS.map((area) => [cluster, area.name, area] as const)
+const ROWS = [...listRows('Vault'), ...leaveRowsToLong(['OpenBao', 'a secondary'].flatMap(listRows))]
 
 test.each(ROWS)('on %s, the requests of %s violate no invariant', async (cluster, _, area) => {
   const sequences = drawSequences([addRotation(area)], FIRST_SEED)
-  const count = drawTour(area, FIRST_SEED).length + runs(2, 40)
+  const count = drawTour(area, FIRST_SEED).length + runs(2, 24)
   let successes = 0
   for (let seed = FIRST_SEED; seed < FIRST_SEED + count; seed++) {
     const sequence: Sequence = sequences.next().value

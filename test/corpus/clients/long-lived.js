@@ -1,5 +1,5 @@
 /**
- * The two clients of docs/guides/long-tests.md, which renew their token for 40 days. They are not in `CLIENTS`, because
+ * Two clients that renew their token for 40 days (docs/guides/long-tests.md). They are not in `CLIENTS`, because
  * `grade` runs a client in real time.
  */
 

@@ -39,3 +39,10 @@ export function writeExamples(project: string): readonly string[] {
     }),
   )
 }
+
+/** Converts a compiled example for vitest into CommonJS that uses the globals of Jest. */
+export const convertForJest = (code: string): string =>
+  code
+    .replace(/.*'vitest';\n/, '')
+    .replaceAll(/^import (?:\* as )?(.+) from (.+);$/gm, 'const $1 = require($2)')
+    .replaceAll(' as sleep', ': sleep')

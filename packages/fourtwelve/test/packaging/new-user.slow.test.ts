@@ -3,11 +3,11 @@
  * README and the manual, and run in empty projects.
  */
 
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { leaveRowsToLong, leaveToLong } from '../../../../test/long-tests.ts'
-import { PROPERTY_GUIDE, readExamples, readPage, writeExamples } from './manual-examples.ts'
+import { convertForJest, PROPERTY_GUIDE, readExamples, readPage, writeExamples } from './manual-examples.ts'
 import { cloneRepository, COMMAND_MS_MAX, folder, must, run } from './packed-package.ts'
 
 const OLD = {
@@ -160,6 +160,16 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
         )
         expect(await must('npx vitest run guide.test.ts', directory, path)).toContain(` ${tests.length} passed (`)
         expect(tests.length).toBeGreaterThanOrEqual(3)
+      })
+
+      test("of the guide to property tests run in Jest, with the guide's command", async () => {
+        const [, command] = /`(NODE_OPTIONS=\S+ npx jest)`/.exec(readPage(PROPERTY_GUIDE)) ?? []
+        const [example] = readExamples(PROPERTY_GUIDE)
+        writeFileSync(join(directory, 'recipe.ts'), example.replace('(property)', '(property, { numRuns: 10 })'))
+        await must('npx tsc --noCheck --target esnext --module esnext recipe.ts', directory, path)
+        const compiled = readFileSync(join(directory, 'recipe.js'), 'utf8')
+        writeFileSync(join(directory, 'recipe.test.js'), convertForJest(compiled))
+        expect(await must(`${command} recipe.test.js`, directory, path)).toMatch(/Tests: +1 passed, 1 total/)
       })
 
       // Without the types of the DOM, those of Node.js describe `fetch`, and they are stricter.

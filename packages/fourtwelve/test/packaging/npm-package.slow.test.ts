@@ -9,7 +9,7 @@ import { parse } from 'yaml'
 import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
 import { runs } from '../../../../test/random-runs.ts'
 import { lacks } from '../../../../test/skip.ts'
-import { PROPERTY_GUIDE, readExamples } from './manual-examples.ts'
+import { convertForJest, PROPERTY_GUIDE, readExamples, readPage } from './manual-examples.ts'
 import {
   COMMAND_MS_MAX,
   copyExample,
@@ -48,12 +48,9 @@ async function writePropertyTests(): Promise<void> {
   const example = readFileSync(join(folder, 'guide.js'), 'utf8')
   const once = example.slice(example.indexOf('const given')).replace('RETRIES = 6', 'RETRIES = 0')
   const both = `${example.replace('(property)', '(property, { numRuns: 20 })')}\n{\n${once}}\n`
-  const forJest = both
-    .replace(/.*'vitest';\n/, '')
-    .replaceAll(/^import (?:\* as )?(.+) from (.+);$/gm, 'const $1 = require($2)')
   writeFileSync(join(folder, 'property.test.js'), both)
   writeFileSync(join(folder, 'property.test.mjs'), both.replace("'vitest'", "'node:test'"))
-  writeFileSync(join(folder, 'property.test.cjs'), forJest.replaceAll(' as sleep', ': sleep'))
+  writeFileSync(join(folder, 'property.test.cjs'), convertForJest(both))
 }
 
 const MODULE_KINDS = sampleRows(3, [
@@ -174,6 +171,19 @@ test('the check of stored data in docs/guides/property-tests.md fails only for a
   const { out } = await run('npx vitest run stored.test.ts -t "one new version"')
   expect(out).toMatch(/Tests +1 failed \| 1 passed/)
   expect(out).toContain('3 !== 2')
+})
+
+test('the example of docs/guides/long-tests.md passes, and fails as shown without its second login', async () => {
+  const page = 'docs/guides/long-tests.md'
+  const example = readExamples(page)[0].replace(
+    'numRuns: 300',
+    `seed: 1, endOnFailure: true, numRuns: ${runs(10, 300)}`,
+  )
+  const broken = example.slice(example.indexOf('async function')).replace(/.*lease_duration.*\n/, '')
+  writeFileSync(join(folder, 'month.test.ts'), `${example}{\n${broken}}`)
+  const { out } = await run('npx vitest run month.test.ts')
+  expect(out).toMatch(/Tests +2 failed \| 2 passed/)
+  for (const shown of /^```text\n([^]*?)\n```/m.exec(readPage(page))[1].split('\n...\n')) expect(out).toContain(shown)
 })
 
 leaveToLong(() =>

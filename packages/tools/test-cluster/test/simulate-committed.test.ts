@@ -124,7 +124,11 @@ test.each([
 })
 
 test('a path that creates data is an error', async () => {
-  const connection = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgresql://db', allowed_roles: '*' }
+  const connection = {
+    plugin_name: 'postgresql-database-plugin',
+    connection_url: 'postgresql://db',
+    allowed_roles: '*',
+  }
   const requests = [
     { put: 'sys/mounts/database', body: { type: 'database' } },
     { put: 'database/config/pg', body: connection },

@@ -86,7 +86,9 @@ test('an invalid kind or bound is an error', async () => {
 test('a login after 1,500 renewals gets about as many faults as the first, and late renewals get some', () => {
   const drawn = fc.sample(anyConditions({ faults: ['crash'], requests: 'all' }), { seed: 1, numRuns: 2_000 })
   const count = (kind: number, from: number, to: number): number =>
-    drawn.filter(({ faults }) => faults.some(({ request, requestKind }) => requestKind === kind && request >= from && request <= to)).length
+    drawn.filter(({ faults }) =>
+      faults.some(({ request, requestKind }) => requestKind === kind && request >= from && request <= to),
+    ).length
   expect(count(1, 2, 1_502) / count(1, 1, 1)).toBeGreaterThan(0.6)
   expect(count(2, 100, 1_501)).toBeGreaterThan(20)
 })
@@ -101,7 +103,11 @@ test('a fault in a late request shrinks, and replays from JSON', async () => {
   const conditions = anyConditions({ lag: '0s..0s', outage: '0s..0s', faults: ['rate-limit'], requests: 'all' })
   const { counterexample } = await fc.check(fc.asyncProperty(conditions, run), { seed: 1 })
   const [replayed] = JSON.parse(JSON.stringify(counterexample))
-  expect(replayed).toEqual({ lag: '0ms', route: [], faults: [{ fault: 'rate-limit', request: 2, requestKind: 1, for: '0ms' }] })
+  expect(replayed).toEqual({
+    lag: '0ms',
+    route: [],
+    faults: [{ fault: 'rate-limit', request: 2, requestKind: 1, for: '0ms' }],
+  })
   await expect(run(replayed)).rejects.toThrow('From request 13, requests get a 429')
   expect(listWarnings()).toEqual([])
 })
