@@ -1,7 +1,7 @@
 /**
- * Creates the 307 responses of an injected redirect. Such a redirect can lead to an address that the request has already
- * visited, so it adds a query parameter with the number of the attempt. Otherwise some HTTP libraries would report a
- * redirect loop.
+ * Creates the 307 responses of an injected redirect. Such a redirect can lead to an address that the request has
+ * already visited, so it adds a query parameter with the number of the attempt. Otherwise some HTTP libraries would
+ * report a redirect loop.
  */
 
 import type { HttpResponse } from './server/http-response.ts'
