@@ -22,12 +22,14 @@ import { injectIntoNode } from './node-faults.ts'
 import { createNodeLinks } from './node-links.ts'
 import { createRecorder, type Recorder } from './recorder.ts'
 import { createStatePublisher } from './state-publisher.ts'
-import { diskWriteError, initDisk, loadNode } from '../setup/node-disk.ts'
+import { initDisk, loadNode } from '../setup/node-disk.ts'
 import type { LiveStatus, NodeCommand, NodeReport, NumberedCommand } from './node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
 import { createRealCrypto } from '../machine/real-crypto.ts'
 import { packPairs } from '../storage/rows.ts'
+import { endOnFailedWrite } from '../storage/write-errors.ts'
+import type { ExitGuard } from '../machine/exit-guard.ts'
 import { becomesIdle } from './idle-thread.ts'
 import { createStallWatch } from '../machine/running-time.ts'
 import { clockFrom, followJumps, type Clock } from '../machine/wall-clock.ts'
@@ -49,7 +51,7 @@ interface StopHooks {
   readonly onVacant: () => void
 }
 
-export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<NodeHost> {
+export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: ExitGuard): Promise<NodeHost> {
   const clock = clockFrom(setup.sharedClock)
   const recorder = createRecorder(setup.recording, (records, isCut) =>
     port.postMessage({ kind: 'records', records, isCut } satisfies NodeReport),
@@ -67,15 +69,11 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     return node
   }
   const flushed = (through: WalIndex): void => node?.flushed(through)
+  const stopWatchingWrites = endOnFailedWrite(setup.folder)
   const storage: NodeStorage =
     setup.folder === null || setup.storage === 'memory'
       ? createMemoryStorage(flushed)
-      : openLmdbStorage(setup.folder, setup.storage, flushed)
-  // A failed write must stop the node, because it could acknowledge what is not on the disk.
-  const throwRejection = (error: unknown): never => {
-    throw diskWriteError(error, setup.folder) ?? error
-  }
-  process.on('unhandledRejection', throwRejection)
+      : openLmdbStorage(setup.folder, setup.storage, flushed, exitGuard)
   const links = createNodeLinks(current)
   const publisher =
     setup.sharedState && createStatePublisher(setup.sharedState, setup.config, current, stalls.readMoment)
@@ -135,7 +133,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     recorder.discard()
     if (!(await becomesIdle())) process.exit()
     port.off('message', receive)
-    process.off('unhandledRejection', throwRejection).off('exit', withdraw)
+    stopWatchingWrites()
+    process.off('exit', withdraw)
     hooks?.onVacant()
   }
 
@@ -224,9 +223,16 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   }
 }
 
-/** Initializes the disks of nodes that do not run, which is the other task of a node's thread. */
+/**
+ * Initializes the disks of nodes that do not run, which is the other task of a node's thread. Leave a rejection
+ * unhandled, so that the thread ends with its cause.
+ */
 export async function initDisks(setups: readonly NodeSetup[]): Promise<void> {
-  for (const setup of setups) await initDisk(setup, clockFrom(setup.sharedClock))
+  for (const setup of setups) {
+    const stopWatchingWrites = endOnFailedWrite(setup.folder)
+    await initDisk(setup, clockFrom(setup.sharedClock))
+    stopWatchingWrites()
+  }
 }
 
 const statusOf = (state: NodeState, withCopy: boolean): LiveStatus => ({

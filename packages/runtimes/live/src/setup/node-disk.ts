@@ -11,7 +11,6 @@ import {
 } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { randomBytes } from 'node:crypto'
-import { statfsSync } from 'node:fs'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { NodeSetup } from './node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
@@ -80,18 +79,4 @@ export async function initDisk(setup: NodeSetup, clock: Clock): Promise<void> {
   } finally {
     await storage.close()
   }
-}
-
-/** LMDB's message for every write error of the operating system. */
-const COMMIT_FAILED = 'Commit failed'
-/** A disk with less free space than this counts as full, because LMDB allocates more than this at once. */
-const FULL_BYTES = 65_536
-
-/** Returns a clearer error for a failed LMDB write, or null for any other error. */
-export function diskWriteError(error: unknown, folder: string | null): Error | null {
-  if (folder === null || !(error instanceof Error) || !error.message.startsWith(COMMIT_FAILED)) return null
-  const { bavail, bsize } = statfsSync(folder)
-  const cause =
-    bavail * bsize < FULL_BYTES ? 'the disk is full: free some space' : `cannot write to the disk: check ${folder}`
-  return new Error(`${cause} (${Math.floor((bavail * bsize) / 1024)} KiB are free at ${folder})`)
 }

@@ -3,7 +3,7 @@
  * pages.
  */
 
-import { statfsSync } from 'node:fs'
+import { existsSync, statfsSync } from 'node:fs'
 import { tryIfSupported } from './file-system.ts'
 
 /**
@@ -17,18 +17,21 @@ const NEW_DISK_BYTES = 96 * 1024
  */
 const STATE_FACTOR = 2
 
+/** Returns null if the folder is gone, or its file system does not report its size. */
+export function readFreeBytes(folder: string): number | null {
+  const sizes = existsSync(folder) ? tryIfSupported(() => statfsSync(folder)) : null
+  if (sizes === null || sizes.blocks === 0) return null
+  // The root user may also use the blocks that the file system reserves.
+  return (process.getuid?.() === 0 ? sizes.bfree : sizes.bavail) * sizes.bsize
+}
+
 /**
  * Checks that `folder` has room for the storage of `disks` nodes, each with an initial state of `stateBytes`. Returns
  * an error message if it does not, and null if it does or if the free space is unknown.
  */
 export function describeMissingRoom(folder: string, disks: number, stateBytes = 0): string | null {
-  const sizes = tryIfSupported(() => statfsSync(folder))
-  if (sizes === null) return null
-  const { blocks, bfree, bavail, bsize } = sizes
-  // The root user may also use the blocks that the file system reserves.
-  const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize
+  const free = readFreeBytes(folder)
   const needed = disks * (NEW_DISK_BYTES + STATE_FACTOR * stateBytes)
-  // Skip the check on a file system that does not report its size.
-  if (blocks === 0 || free >= needed) return null
+  if (free === null || free >= needed) return null
   return `the disk of ${folder} is full: ${Math.floor(free / 1024)} KiB are free, but ${Math.ceil(needed / 1024)} KiB are needed. Free some space, or use another disk.`
 }

@@ -2,7 +2,9 @@
  * The disk of a node in LMDB: the log in rows, and checkpoints that alternate between two databases.
  *
  * Invariants:
- * - All writes are in one environment, in order, so a crash leaves a prefix of them.
+ * - All writes except the hard state are queued in order, so a crash leaves a prefix of them.
+ * - The hard state is written at once, so it can survive a crash without the writes that were queued before it. Raft
+ *   allows that: the node has not acknowledged those rows, and a term may be newer than the last entry.
  * - The record that names a checkpoint follows its slices, and old rows are removed only once it is flushed.
  * - Only the checkpoint that started last is written. An earlier one has no effect.
  */
@@ -10,6 +12,7 @@
 import { join } from 'node:path'
 import { walIndex, type WalIndex } from '@fourtwelve/protocol'
 import { countTokenKeys } from '@fourtwelve/vault-node'
+import { writeGuarded, type ExitGuard } from '../machine/exit-guard.ts'
 import { addChecksum } from './checksum.ts'
 import { loadState } from './load-state.ts'
 import type { CheckpointWriter, NodeStorage, LogPosition, StorageMode } from './node-storage.ts'
@@ -23,6 +26,7 @@ export function openLmdbStorage(
   folder: string,
   mode: Exclude<StorageMode, 'memory'>,
   flushed: (through: WalIndex) => void,
+  exitGuard?: ExitGuard,
 ): NodeStorage {
   const tables = openTables(join(folder, 'data.mdb'), mode)
   const { root, log, meta } = tables
@@ -97,7 +101,9 @@ export function openLmdbStorage(
       for (let index = after + 1; index <= last; index++) void log.remove(index)
     },
     saveHardState(hardState) {
-      meta.putSync('hard-state', addChecksum('meta', 'hard-state', packMeta(hardState)))
+      const write = (): void => meta.putSync('hard-state', addChecksum('meta', 'hard-state', packMeta(hardState)))
+      if (exitGuard === undefined) write()
+      else writeGuarded(exitGuard, write)
     },
     saveCommitIndex(index) {
       void meta.put('committed', addChecksum('meta', 'committed', packMeta(index)))

@@ -47,6 +47,13 @@ export const DISK_FORMAT: DiskFormat = {
 }
 
 /**
+ * Makes lmdb start its writer only when a turn of the event loop has ended. By default, the writer starts after 1,000
+ * operations or 4 MB, and waits for the rest of the turn. A thread that ends in that turn would never exit, because it
+ * waits for the writer. lmdb does not document this option, so `ending-threads.slow.test.ts` checks its effect.
+ */
+const WHOLE_TURNS = { batchStartThreshold: Number.POSITIVE_INFINITY }
+
+/**
  * Opens a node's LMDB file. The mode `existing` throws DiskDamage for a missing table, and the other modes create it.
  */
 export function openTables(path: string, mode: 'durable' | 'nosync' | 'existing'): Tables {
@@ -58,6 +65,7 @@ export function openTables(path: string, mode: 'durable' | 'nosync' | 'existing'
     noSubdir: true,
     encoding: 'binary',
     maxDbs: 8,
+    ...WHOLE_TURNS,
     ...(mode === 'nosync' ? { noSync: true } : { overlappingSync: false }),
   })
   const openTable = (name: TableName): Table => {

@@ -3,6 +3,7 @@
 import type { TransferListItem } from 'node:worker_threads'
 import type { HistoryRecord, LinkId } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
+import { createExitGuard, releaseExitGuard, terminateGuarded, type ExitGuard } from '../machine/exit-guard.ts'
 import { realTime } from '../machine/real-time.ts'
 import { removeDeadline } from '../machine/running-time.ts'
 import { markStopped } from '../machine/shared-state.ts'
@@ -38,11 +39,12 @@ export const BUSY_MACHINE_HINT: string =
 export interface NodeThreadData {
   readonly setup: NodeSetup
   readonly extra: unknown
+  readonly exitGuard: ExitGuard
 }
 
 export async function startNodeThread(
   entry: URL,
-  data: NodeThreadData,
+  data: Omit<NodeThreadData, 'exitGuard'>,
   observe: (records: readonly HistoryRecord[], isCut: boolean) => void,
   onRelease: (link: LinkId) => void,
   onAdopt: (adoption: Adoption) => Promise<void>,
@@ -51,7 +53,8 @@ export async function startNodeThread(
 ): Promise<NodeThread> {
   const thread = takeThread(entry)
   const { worker } = thread
-  worker.postMessage(data)
+  const exitGuard = createExitGuard()
+  worker.postMessage({ ...data, exitGuard } satisfies NodeThreadData)
   const pending = new Map<
     number,
     { readonly resolve: (status: LiveStatus) => void; readonly reject: (error: Error) => void }
@@ -61,9 +64,14 @@ export async function startNodeThread(
   let isKilled = false
 
   const exited = new Promise<void>((resolve) => worker.once('exit', () => resolve()))
+  const terminate = (): Promise<void> => {
+    terminateGuarded(exitGuard, worker)
+    return exited
+  }
   const end = (reason: string): void => {
     if (hasExited) return
     hasExited = true
+    releaseExitGuard(exitGuard)
     // A thread that is terminated, or runs out of memory, cannot withdraw its own deadline and shared state.
     removeDeadline(data.setup.runningTime)
     if (data.setup.sharedState !== undefined) markStopped(data.setup.sharedState)
@@ -82,7 +90,7 @@ export async function startNodeThread(
     const fail = (error: Error): void => {
       cancelTimeout()
       failure ??= error
-      void worker.terminate().finally(() => reject(failure))
+      void terminate().finally(() => reject(failure))
     }
     worker.on('message', (report: NodeReport) => {
       switch (report.kind) {
@@ -136,7 +144,7 @@ export async function startNodeThread(
     isKilled = true
     if (!hasExited) worker.postMessage({ order: ++commands, what: { kind: 'die' } satisfies NodeCommand })
     await Promise.race([exited, realTime.sleep(EXIT_TIMEOUT_MS)])
-    await worker.terminate()
+    await terminate()
     end(`${data.setup.id} was killed`)
   }
 

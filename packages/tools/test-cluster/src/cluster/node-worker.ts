@@ -9,7 +9,7 @@ import { parentPort, type MessagePort } from 'node:worker_threads'
 import type { SendResult, Subscriber } from '@fourtwelve/runtime-contract'
 import { createVaultServer, listNodeHeaders } from '@fourtwelve/http/vault-server'
 import type { DiskOrder, NodeThreadData } from '@fourtwelve/live'
-import { toReply } from '@fourtwelve/live/borrowed-thread'
+import type { ThreadReply } from '@fourtwelve/live/borrowed-thread'
 import { hostNode, initDisks, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
 import { callRecord, replyDraft, WARNING_HEADER, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
@@ -45,12 +45,13 @@ async function hostNextNode(): Promise<boolean> {
   const data = await receiveSetup(parentPort)
   if (data === NOT_NEEDED) return false
   if ('disks' in data) {
-    parentPort.postMessage(await toReply(initDisks(data.disks)))
+    await initDisks(data.disks)
+    parentPort.postMessage(null satisfies ThreadReply)
     return hostNextNode()
   }
-  const { setup, extra } = data
+  const { setup, extra, exitGuard } = data
   const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls, tokenLog } = extra as WorkerExtra
-  const node = await hostNode(setup, parentPort)
+  const node = await hostNode(setup, parentPort, exitGuard)
   const firstRequest = setup.firstRequest + starts * REQUESTS_PER_START
   const serve = withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls))
   const server = createVaultServer({

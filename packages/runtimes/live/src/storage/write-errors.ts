@@ -1,0 +1,46 @@
+/** Ends a thread whose write to LMDB has failed, with an error that names the cause. */
+
+import { readFreeBytes } from './disk-room.ts'
+
+/** A disk with less free space than this counts as full, because LMDB allocates more than this at once. */
+const FULL_BYTES = 65_536
+
+/**
+ * Makes every unhandled error end this thread, because a node could otherwise acknowledge what is not on its disk.
+ * Returns a function that undoes this.
+ */
+export function endOnFailedWrite(folder: string | null): () => void {
+  const end = (error: unknown): never => {
+    throw folder !== null && isFromLmdb(error) ? explainWriteError(error, folder) : error
+  }
+  const endWithCause = (error: unknown): void =>
+    void readCommitError(error).then((cause) => process.nextTick(end, cause))
+  process.on('unhandledRejection', endWithCause).on('uncaughtException', end)
+  return () => void process.off('unhandledRejection', endWithCause).off('uncaughtException', end)
+}
+
+/**
+ * Returns the cause of a failed commit, which lmdb attaches as a rejected promise, or else `error` itself. A cause that
+ * is still pending is not awaited, because the node must not handle another event.
+ */
+const readCommitError = (error: unknown): Promise<unknown> =>
+  Promise.race(error instanceof Error && 'commitError' in error ? [error.commitError, error] : [error]).catch(
+    (cause: unknown) => cause,
+  )
+
+/** The errors of lmdb have a number as their code, whereas those of Node.js have a name. */
+const isFromLmdb = (error: unknown): error is Error =>
+  error instanceof Error &&
+  error.name === 'Error' &&
+  ('commitError' in error || ('code' in error && typeof error.code === 'number'))
+
+/** The free space is added, because LMDB reports every partial write as "Input/output error". */
+function explainWriteError({ message }: Error, folder: string): Error {
+  const free = readFreeBytes(folder)
+  const details = free === null ? message : `${message}; ${Math.floor(free / 1024)} KiB are free`
+  return new Error(
+    free !== null && free < FULL_BYTES
+      ? `the disk is full: free some space at ${folder} (${details})`
+      : `cannot write to ${folder} (${details}): check the disk, its quota, and \`ulimit -f\``,
+  )
+}
