@@ -107,7 +107,8 @@ function forward(
   const passed = endToEnd(headers)
   const options: RequestOptions = {
     agent,
-    hostname,
+    // A URL has brackets around an IPv6 address, which a socket does not accept.
+    hostname: hostname.startsWith('[') ? hostname.slice(1, -1) : hostname,
     port,
     method,
     path: target,

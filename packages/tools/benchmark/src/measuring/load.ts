@@ -6,6 +6,7 @@
 
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { urlToHttpOptions } from 'node:url'
 import { watchCpu, type Process } from './cpu-time.ts'
 import { Latencies } from './latencies.ts'
 import { isStall } from './overload.ts'
@@ -115,7 +116,9 @@ function sendWhile(
 ): Promise<void> {
   const { address } = server
   const bytes = requestBytes(server, request)
-  const { hostname, port, protocol } = new URL(address)
+  const url = new URL(address)
+  const { port, protocol } = url
+  const hostname = urlToHttpOptions(url).hostname ?? ''
   const isTls = protocol === 'https:'
   return new Promise((resolve, reject) => {
     const to = { host: hostname, port: port === '' ? (isTls ? 443 : 80) : Number(port) }
