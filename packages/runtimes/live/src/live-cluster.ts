@@ -132,7 +132,8 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
 
   let onRelease: ((link: LinkId) => void) | null = null
-  let onAdopt: (adoption: Adoption) => Promise<void> = () => Promise.reject(new Error('the cluster is still starting'))
+  let watchAdoptions: LiveCluster['watchAdoptions'] = () => undefined
+  const adoptionListener = new Promise<(adoption: Adoption) => Promise<void>>((resolve) => (watchAdoptions = resolve))
   const start = async (id: NodeId): Promise<void> => {
     requireRunning()
     await threads.start(id, (onExit) =>
@@ -141,7 +142,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         { setup: setupOf(id), extra: options.extra(id) },
         options.observe,
         (link) => onRelease?.(link),
-        (adoption) => onAdopt(adoption),
+        async (adoption) => (await adoptionListener)(adoption),
         onExit,
         options.onLagNote,
       ),
@@ -241,8 +242,10 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     if (isCreating) await threads.broadcast(nodes, { kind: 'start', at: readRunningTime(runningTime) })
     isCreating = false
     isLinked = true
-    // The nodes of an existing cluster elect a leader.
-    if (stored !== null) await leaders()
+    if (stored !== null) {
+      await leaders()
+      await threads.broadcast(nodes, { kind: 'listen' })
+    }
   } catch (error) {
     // Stop all threads, because a remaining thread would keep the process alive.
     await stop()
@@ -272,7 +275,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),
     watchReleases: (listener) => void (onRelease = listener),
-    watchAdoptions: (listener) => void (onAdopt = listener),
+    watchAdoptions,
     collectRecords: () => threads.broadcast(nodes, { kind: 'history' }),
     async cut(link, oneWay) {
       if (!oneWay) return sendToBoth(link, 'cut')

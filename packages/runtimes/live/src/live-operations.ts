@@ -36,12 +36,12 @@ export interface LiveCluster {
   watchReleases(listener: (link: LinkId) => void): void
   /**
    * Sets the function that is called when a node has accepted a foreign snapshot. It must call `adopt`, and the node
-   * responds to its client when the returned promise settles.
+   * responds to its client when the returned promise settles. Earlier snapshots wait for this function.
    */
   watchAdoptions(listener: (adoption: Adoption) => Promise<void>): void
   /** Makes the nodes send their buffered history records to `observe`. */
   collectRecords(): Promise<void>
-  /** Returns the active node of each cluster. Waits for elections, and throws if one does not succeed. */
+  /** Returns the active node of each cluster. Waits until its running nodes follow it, or else throws. */
   leaders(): Promise<readonly NodeId[]>
   /** Cuts a link on the nodes that are running. For a stopped node, pass the cut to `restart`. */
   cut(link: LinkId, oneWay: boolean): Promise<void>

@@ -23,6 +23,8 @@ export type NodeCommand =
   | { readonly kind: 'pause' | 'resume' | 'status' | 'stop' | 'die' }
   /** Starts the node once all nodes of a new cluster are running. Timeouts count from the running time `at`. */
   | { readonly kind: 'start'; readonly at: Micros }
+  /** Opens the port of a node that has waited for the first election of a cluster from a data directory. */
+  | { readonly kind: 'listen' }
   /** Sends the history records that were kept until now. */
   | { readonly kind: 'history' }
   /** Returns the committed state. */
@@ -33,6 +35,8 @@ export type NodeCommand =
   | { readonly kind: 'reset'; readonly setup: NodeSetup }
 
 export interface LiveStatus extends NodeStatus {
+  /** `leader` is the Raft leader that the node follows in its term, which may be the node itself. */
+  readonly leader: NodeId | null
   readonly epoch: Epoch
   readonly condition: NodeState['condition']
   /** The role of the node's cluster in performance replication, or null. */

@@ -40,11 +40,13 @@ export interface NodeHost {
   isPermitted(request: VaultRequest): boolean
   readonly clock: Clock
   readonly record: Recorder['record']
-  /** Tells the cluster that the node accepts requests. Commands are executed from now on. */
-  ready(details: unknown, hooks: StopHooks): void
+  /** Starts the node, and reports that to the cluster. Commands are executed from then on. */
+  ready(details: unknown, hooks: ThreadHooks): Promise<void>
 }
 
-interface StopHooks {
+interface ThreadHooks {
+  /** Opens the node's port for clients. */
+  readonly listen: () => Promise<unknown>
   /** Closes what the thread has opened for the node, such as its server. */
   readonly close: () => Promise<void>
   /** This callback runs when the node has stopped, and the thread can host another. */
@@ -123,7 +125,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
     current().begin()
   }
 
-  let hooks: StopHooks | null = null
+  let hooks: ThreadHooks | null = null
   const stop = async (): Promise<void> => {
     current().stop('the cluster stops')
     adoptions.finish('the cluster stops')
@@ -170,6 +172,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
       case 'start':
         stalls.run()
         return current().start(command.at)
+      case 'listen':
+        return void (await hooks?.listen())
       case 'status':
       case 'copy':
         return
@@ -213,8 +217,11 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
     isPermitted: (request) => current().isPermitted(request),
     clock,
     record: recorder.record,
-    ready(details, stopHooks) {
-      hooks = stopHooks
+    async ready(details, threadHooks) {
+      hooks = threadHooks
+      // The first leader of a reopened cluster can be deposed at once, so no client may see it as healthy.
+      const awaitsElection = setup.isClusterStart && !setup.awaitsStart
+      if (!awaitsElection) await hooks.listen()
       port.on('message', receive)
       begin(setup)
       publisher?.start()
@@ -246,6 +253,7 @@ const nodeStatus = (state: NodeState): LiveStatus => ({
   running: true,
   role: reportedRole(state),
   term: state.raft.term,
+  leader: state.raft.leader,
   epoch: epochOf(state),
   condition: state.condition,
   replication: replicationRole(state),

@@ -20,7 +20,10 @@ export interface NodeThreads {
   start(id: NodeId, launch: (onExit: (reason: string) => void) => Promise<NodeThread>): Promise<void>
   /** Returns null if the node is not running, or exits before it replies. */
   status(id: NodeId): Promise<LiveStatus | null>
-  /** Returns which of these nodes is active. Waits for an election, and throws if none succeeds. */
+  /**
+   * Returns which of these nodes is active, once all that run follow it in its term. Until then, a candidate of a later
+   * term can still depose it. Throws if no election succeeds.
+   */
   leader(of: readonly NodeId[]): Promise<NodeId>
   /**
    * Waits until the active node has committed what it has on its disk now. Just after an election, that includes
@@ -98,15 +101,18 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
     },
     status,
     async leader(ids) {
-      for (let waited = 0; waited < ELECTION_TIMEOUT_MS; waited += LEADER_POLL_MS) {
-        const leaders = (await statuses(ids)).filter(({ role }) => role === 'active')
-        const [first] = leaders.toSorted((a, b) => b.term - a.term)
-        if (first !== undefined) return first.node
-        await realTime.sleep(LEADER_POLL_MS)
+      for (let waited = 0; waited < ELECTION_TIMEOUT_MS;) {
+        const running = await statuses(ids)
+        const active = running.find(({ role }) => role === 'active')
+        if (active !== undefined && running.every((each) => each.leader === active.node && each.term === active.term))
+          return active.node
+        const pause = active === undefined ? LEADER_POLL_MS : FOLLOWER_POLL_MS
+        await realTime.sleep(pause)
+        waited += pause
       }
       const hasMajority = ids.filter((id) => threads.has(id)).length > ids.length / 2
       const advice = hasMajority ? `. ${BUSY_MACHINE_HINT}` : ': a majority of the nodes must be running'
-      throw new UserError(`no node became active within ${ELECTION_TIMEOUT_MS / 1000} s${advice}`)
+      throw new UserError(`the nodes did not agree on an active node within ${ELECTION_TIMEOUT_MS / 1000} s${advice}`)
     },
     async untilCommitted(ids) {
       const findActive = async (): Promise<LiveStatus | undefined> =>
@@ -156,6 +162,8 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
 
 const ELECTION_TIMEOUT_MS = 60_000
 const LEADER_POLL_MS = 10
+/** Followers are polled more often, because they need only one message from a new leader. */
+const FOLLOWER_POLL_MS = 2
 
 async function nullIfExited<T>(reply: Promise<T> | undefined): Promise<T | null> {
   try {

@@ -1,7 +1,7 @@
 /**
  * Starts a live cluster behind HTTP: nodes, control API and load balancer. For `fourtwelve serve` and the test fixture.
  * Invariants:
- * - Once it has started, every port accepts requests.
+ * - Once it has started, every port accepts requests, and the running nodes of each cluster follow one leader.
  * - After a failed start or a stop, no node, port or temporary directory is left. Idle threads can remain for a few
  *   seconds, but do not keep the process alive.
  */
@@ -181,6 +181,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const rootToken = (): string | null => cluster.rootToken ?? givenToken
 
   let running: RunningCluster | null = null
+  let reportStart = (): void => undefined
   const control = createLiveControl({
     cluster,
     dialect: dialectOf(served.config),
@@ -189,6 +190,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     history,
     keepsLogs: folder !== null,
     rootToken: () => givenToken,
+    started: new Promise((resolve) => (reportStart = resolve)),
     onReset: () => {
       balancerThread?.forgetChecks()
       if (running !== null) options.onReset(running)
@@ -242,6 +244,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     isExisting,
     stop,
   }
+  reportStart()
   return running
 }
 

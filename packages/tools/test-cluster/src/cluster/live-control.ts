@@ -50,6 +50,8 @@ export interface LiveControlOptions {
   readonly keepsLogs: boolean
   /** The root token that the user gave, for a cluster that has only the hash. */
   readonly rootToken: () => string | null
+  /** A foreign snapshot waits for `started`, because it would seal the nodes that the start still uses. */
+  readonly started: Promise<void>
   readonly onReset: () => void
   readonly onAdoption: () => void
 }
@@ -213,7 +215,8 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   }
 
   let queue: Promise<unknown> = Promise.resolve()
-  cluster.watchAdoptions((adoption) => {
+  cluster.watchAdoptions(async (adoption) => {
+    await options.started
     const adopted = queue.then(async () => {
       await endFaults()
       await cluster.adopt(adoption)

@@ -1,8 +1,6 @@
 /**
  * Entry of the thread of a node. Its HTTP server is in the same thread, so that requests stay in it.
- * Invariants:
- * - The node reports that it is ready after its server listens.
- * - Every client request has a unique id.
+ * Invariant: every client request has a unique id.
  */
 
 import { parentPort, type MessagePort } from 'node:worker_threads'
@@ -66,8 +64,8 @@ async function hostNextNode(): Promise<boolean> {
     limits: { response: setup.config.max_request_duration },
     ...(tls === null ? {} : { tls }),
   })
-  await server.listen(port, host)
-  node.ready(null, {
+  await node.ready(null, {
+    listen: () => server.listen(port, host),
     close: () => server.close(0),
     onVacant() {
       reportStop()
