@@ -6,21 +6,13 @@
  * - A command resolves when every node that it concerns has executed it.
  * - `cluster.json` is written when every node has the cluster on its disk, and no node serves a cluster that is not in
  *   that file.
+ * - A failed restore or promotion either leaves the data unchanged, or halts all nodes until the next start.
  * - After `stop`, no thread is started.
  */
 
 import { connectedNodes, nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { createPauseTimes } from './node/snapshot-pause.ts'
-import {
-  clusterOf,
-  dialectOf,
-  epoch,
-  micros,
-  term,
-  type HistoryRecord,
-  type LinkId,
-  type NodeId,
-} from '@fourtwelve/protocol'
+import { clusterOf, dialectOf, type LinkId, type NodeId } from '@fourtwelve/protocol'
 import {
   databaseFile,
   clearClusterDir,
@@ -30,14 +22,24 @@ import {
   writeClusterDir,
 } from './setup/cluster-dir.ts'
 import { checkDiskForRestart } from './setup/disk-check.ts'
-import { snapshotEpoch, renumber, NOT_STORED } from './create-cluster.ts'
 import type { LiveCluster } from './live-operations.ts'
 import type { LiveOptions } from './live-options.ts'
 import type { Adoption } from './node/adoptions.ts'
 import type { NodeCommand } from './node/node-commands.ts'
 import type { NodeSetup } from './setup/node-setup.ts'
 import { openClusterDir, requireRoom } from './setup/open-cluster-dir.ts'
-import { adoptGroup, createGroups, groupSetup, openGroups, type RaftGroup } from './raft-group.ts'
+import {
+  adoptGroup,
+  createGroups,
+  groupSetup,
+  openGroups,
+  renumberGroup,
+  type NewLog,
+  type RaftGroup,
+} from './raft-group.ts'
+import { createOperationTracker } from './operation-tracker.ts'
+import { NotReplacedError, UnfinishedError, type Replacement } from './replacement-errors.ts'
+import { describeMissingRestoreRoom } from './storage/disk-room.ts'
 import { discardStagedDisks, stageDisks } from './setup/staged-disks.ts'
 import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
@@ -47,6 +49,7 @@ import { clockFrom, createSharedClock } from './machine/wall-clock.ts'
 
 export async function startLiveCluster(options: LiveOptions): Promise<LiveCluster> {
   const { folder } = options
+  const stagesDisks = folder !== null && options.isTemporary !== true
   const nodes = nodesOfTopology(options.topology)
   const sharedClock = createSharedClock()
   const clock = clockFrom(sharedClock)
@@ -107,7 +110,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
    * between, the next start finds the data in these copies.
    */
   const stageGroup = async (group: RaftGroup): Promise<void> => {
-    if (folder === null || options.isTemporary === true) return
+    if (!stagesDisks) return
     const identities = groups.map((each) => (each.name === group.name ? group : each).identity)
     await stageDisks(folder, nodes, identities, (staging) =>
       writeDisks(
@@ -117,25 +120,12 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     )
   }
 
-  let stopped: Promise<void> | null = null
-  const requireRunning = (): void => {
-    if (stopped !== null) throw new Error('the cluster is stopped')
-  }
-  /** The operations in progress. `stop` waits for them, so that no thread and no file is left behind. */
-  const operations = new Set<Promise<void>>()
-  const runOperation = async (work: () => Promise<void>): Promise<void> => {
-    requireRunning()
-    const operation = work()
-    operations.add(operation)
-    await operation.finally(() => operations.delete(operation))
-    requireRunning()
-  }
-
+  const operations = createOperationTracker(() => threads.end())
   let onRelease: ((link: LinkId) => void) | null = null
   let watchAdoptions: LiveCluster['watchAdoptions'] = () => undefined
   const adoptionListener = new Promise<(adoption: Adoption) => Promise<void>>((resolve) => (watchAdoptions = resolve))
   const start = async (id: NodeId): Promise<void> => {
-    requireRunning()
+    operations.requireRunning()
     await threads.start(id, (onExit) =>
       startNodeThread(
         options.entry,
@@ -165,19 +155,13 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     if (threads.isRunning(id)) await threads.kill(id)
   }
 
-  /** Replaces these clusters on all their nodes, and starts those that do not run. */
+  /**
+   * Replaces these clusters on all their nodes, and starts those that do not run. The directory must be marked as
+   * unfinished. The nodes must be paused, or a standby could append entries of the old active node to the new log.
+   */
   const replaceGroups = async (fresh: readonly RaftGroup[]): Promise<void> => {
     const own = fresh.flatMap((group) => group.nodes)
     const notRunning = (): readonly NodeId[] => own.filter((id) => !threads.isRunning(id))
-    // Pause first, or a standby could append entries of the old active node to the new log.
-    await threads.broadcast(own, { kind: 'pause' })
-    try {
-      if (folder !== null) markUnfinished(folder)
-    } catch (error) {
-      if (folder !== null) discardStagedDisks(folder)
-      await threads.broadcast(own, { kind: 'resume' })
-      throw error
-    }
     groups = groups.map((group) => fresh.find(({ name }) => name === group.name) ?? group)
     isCreating = true
     try {
@@ -206,15 +190,44 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
 
   /**
-   * Pauses all nodes, so that a new cluster's records are later than the last record of the old cluster. The nodes
-   * resume if `prepare` fails.
+   * Pauses these nodes, so that a new log's records are later than the last record of the old log. The nodes resume if
+   * `prepare` fails.
    */
-  const pauseFor = async <Result>(prepare: () => Promise<Result>): Promise<Result> => {
-    await threads.broadcast(nodes, { kind: 'pause' })
+  const pauseFor = async <Result>(paused: readonly NodeId[], prepare: () => Promise<Result>): Promise<Result> => {
+    await threads.broadcast(paused, { kind: 'pause' })
     return prepare().catch(async (error: unknown) => {
-      await threads.broadcast(nodes, { kind: 'resume' })
+      await threads.broadcast(paused, { kind: 'resume' })
       throw error
     })
+  }
+
+  const prepareReset = async (): Promise<readonly RaftGroup[]> => {
+    const fresh = createGroups(options, clock)
+    if (folder !== null) markUnfinished(folder)
+    return fresh
+  }
+
+  /** Gives the first cluster a new log. The point of no return is the end of `stageGroup`. */
+  const replaceLog = async (reason: Replacement, createLog: () => Promise<NewLog>): Promise<void> => {
+    const { group, records } = await pauseFor(primary().nodes, async () => {
+      const log = await createLog()
+      await stageGroup(log.group)
+      return log
+    }).catch((cause: unknown) => Promise.reject(new NotReplacedError(reason, cause)))
+    try {
+      // The observers of the records must forget the indexes of the old log.
+      options.observe(records, false)
+      if (folder !== null) markUnfinished(folder)
+      await replaceGroups([group])
+    } catch (cause) {
+      const error = new UnfinishedError(reason, cause, stagesDisks)
+      // Another operation could discard the staged disks, and the next start would discard any new write.
+      operations.refuseAll(error)
+      await threads.broadcast(nodes, { kind: 'halt', reason: error.message })
+      // The client of a restore gets no response if its node has crashed.
+      options.onNotice?.(error.message)
+      throw error
+    }
   }
 
   const snapshot = async (): Promise<Uint8Array> => {
@@ -225,12 +238,6 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
 
   const leaders = (): Promise<readonly NodeId[]> => Promise.all(groups.map((group) => threads.leader(group.nodes)))
-
-  const end = async (): Promise<void> => {
-    await Promise.allSettled(operations)
-    await threads.end()
-  }
-  const stop = (): Promise<void> => (stopped ??= end())
 
   const started = await Promise.allSettled(nodes.map(start))
   const failed = started.find((result) => result.status === 'rejected')
@@ -248,7 +255,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     }
   } catch (error) {
     // Stop all threads, because a remaining thread would keep the process alive.
-    await stop()
+    await operations.stop()
     throw error
   }
 
@@ -287,50 +294,31 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       await sendToBoth(link, 'connect')
     },
     kill: (id) =>
-      runOperation(async () => {
+      operations.run(async () => {
         // Collect the node's history while it still serves requests, because sending many records takes a while.
         await threads.send(id, { kind: 'history' })
         await threads.kill(id)
       }),
-    restart: (id, faults = []) => runOperation(() => restart(id, faults)),
-    reset: () => runOperation(async () => replaceGroups(await pauseFor(async () => createGroups(options, clock)))),
+    restart: (id, faults = []) => operations.run(() => restart(id, faults)),
+    reset: () => operations.run(async () => replaceGroups(await pauseFor(nodes, prepareReset))),
     snapshot: () => threads.untilCommitted(primary().nodes).then(snapshot),
+    async requireRoomFor(pairs, reason) {
+      operations.requireRunning()
+      if (folder === null) return
+      const copies = primary().nodes.length * (stagesDisks ? 2 : 1)
+      const missing = describeMissingRestoreRoom(folder, copies, (pairs ?? (await snapshot())).length)
+      if (missing !== null) throw new NotReplacedError(reason, missing)
+    },
     renumber: (backup, reason) =>
-      runOperation(async () => {
-        const group = primary()
-        if (backup === null) await threads.untilCommitted(group.nodes)
-        // Pausing the nodes ensures that the old log gets no more history records.
-        await threads.broadcast(group.nodes, { kind: 'pause' })
-        const { epoch: oldEpoch, term: lastTerm } = await threads.mostCommitted(group.nodes)
-        const isIncremented = reason === 'promote' || options.config.switches.epoch_on_restore === 'incremented'
-        const firstTerm = term(lastTerm + 1)
-        const state = backup ?? (await snapshot())
-        const previous = { ...(group.created ?? NOT_STORED), identity: group.identity }
-        const newEpoch = isIncremented ? epoch(oldEpoch + 1) : null
-        const fresh = renumber(group, options, previous, firstTerm, state, newEpoch, clock)
-        const next = { ...group, created: fresh, firstTerm, startsSealed: false }
-        await stageGroup(next).catch(async (error: unknown) => {
-          await threads.broadcast(group.nodes, { kind: 'resume' })
-          throw error
+      operations.run(async () => {
+        if (backup === null) await threads.untilCommitted(primary().nodes)
+        await replaceLog(reason, async () => {
+          const last = await threads.mostCommitted(primary().nodes)
+          return renumberGroup(primary(), { ...last, reason, pairs: backup ?? (await snapshot()) }, options, clock)
         })
-        const [{ t } = { t: clock() }] = fresh.records
-        const renumbered: HistoryRecord = { kind: 'renumber', t, reason, epoch: newEpoch ?? snapshotEpoch(state) }
-        options.observe([renumbered, ...fresh.records], false)
-        await replaceGroups([next])
       }),
     adopt: (adoption) =>
-      runOperation(async () => {
-        const next = await pauseFor(async () => {
-          // This record is earlier than the new log, so the history of the new cluster does not have it.
-          const renumbered = { kind: 'renumber', t: micros(clock() - 1), reason: 'restore' } as const
-          const group = adoptGroup(primary(), adoption, options, clock)
-          await stageGroup(group)
-          // The observers of the records must forget the indexes of the old log.
-          options.observe([{ ...renumbered, epoch: snapshotEpoch(adoption.pairs) }], false)
-          return group
-        })
-        await replaceGroups([next])
-      }),
-    stop,
+      operations.run(() => replaceLog('restore', async () => adoptGroup(primary(), adoption, options, clock))),
+    stop: operations.stop,
   }
 }

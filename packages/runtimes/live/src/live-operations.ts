@@ -3,6 +3,7 @@
 import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster } from '@fourtwelve/protocol'
 import type { Adoption } from './node/adoptions.ts'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
+import type { Replacement } from './replacement-errors.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
 export interface LiveCluster {
@@ -58,10 +59,15 @@ export interface LiveCluster {
   /** Returns the committed state of the first cluster as encoded key-value pairs. */
   snapshot(): Promise<Uint8Array>
   /**
+   * Throws NotReplacedError if the disk has no room to restore `pairs`, or else to promote the committed state. Call
+   * this before `renumber` and `adopt`, which throw the same error until their point of no return.
+   */
+  requireRoomFor(pairs: Uint8Array | null, reason: Replacement): Promise<void>
+  /**
    * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys stay,
    * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`.
    */
-  renumber(backup: Uint8Array | null, reason: 'promote' | 'restore'): Promise<void>
+  renumber(backup: Uint8Array | null, reason: Replacement): Promise<void>
   /**
    * Gives all nodes and `cluster.json` the id, keys and data of a foreign snapshot. A crash leaves either the old
    * cluster or the new one. All nodes start sealed, including those that were stopped.

@@ -4,12 +4,21 @@
  */
 
 import { nodesOfCluster, nodesOfTopology, type Topology } from '@fourtwelve/runtime-contract'
-import type { HistoryRecord, NodeId, Term } from '@fourtwelve/protocol'
+import { epoch, micros, term, type Epoch, type HistoryRecord, type NodeId, type Term } from '@fourtwelve/protocol'
 import { nodeDir } from './setup/cluster-dir.ts'
-import { createClusters, FIRST_TERM, NOT_STORED, renumber, type Members, type NewCluster } from './create-cluster.ts'
+import {
+  createClusters,
+  FIRST_TERM,
+  NOT_STORED,
+  renumber,
+  snapshotEpoch,
+  type Members,
+  type NewCluster,
+} from './create-cluster.ts'
 import type { LiveOptions } from './live-options.ts'
 import { decodeKeys } from './machine/real-crypto.ts'
 import type { Adoption } from './node/adoptions.ts'
+import type { Replacement } from './replacement-errors.ts'
 import type { ClusterIdentity, NodeSetup } from './setup/node-setup.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
@@ -46,14 +55,48 @@ export function createGroups(options: LiveOptions, clock: Clock): readonly RaftG
   })
 }
 
+/** A group after a restore or promotion, with the history records that announce its new log. */
+export interface NewLog {
+  readonly group: RaftGroup
+  readonly records: readonly HistoryRecord[]
+}
+
+/** The data of a new log, and the last epoch and term of the old one. */
+interface LogSource {
+  readonly reason: Replacement
+  readonly pairs: Uint8Array
+  readonly epoch: Epoch
+  readonly term: Term
+}
+
+/** Returns the group with its own keys and a new log. */
+export function renumberGroup(group: RaftGroup, source: LogSource, options: LiveOptions, clock: Clock): NewLog {
+  const { reason, pairs } = source
+  const isIncremented = reason === 'promote' || options.config.switches.epoch_on_restore === 'incremented'
+  const newEpoch = isIncremented ? epoch(source.epoch + 1) : null
+  const firstTerm = term(source.term + 1)
+  const previous = { ...(group.created ?? NOT_STORED), identity: group.identity }
+  const created = renumber(group, options, previous, firstTerm, pairs, newEpoch, clock)
+  const [{ t } = { t: clock() }] = created.records
+  return {
+    group: { ...group, created, firstTerm, startsSealed: false },
+    records: [{ kind: 'renumber', t, reason, epoch: newEpoch ?? snapshotEpoch(pairs) }, ...created.records],
+  }
+}
+
 /** Returns the group with the identity of a foreign snapshot, and a new log that holds the snapshot's data. */
-export function adoptGroup(group: RaftGroup, adoption: Adoption, options: LiveOptions, clock: Clock): RaftGroup {
+export function adoptGroup(group: RaftGroup, adoption: Adoption, options: LiveOptions, clock: Clock): NewLog {
+  // The record `renumber` is earlier than the new log, so the history of the new cluster does not have it.
+  const t = micros(clock() - 1)
   const { cluster, clusterName, keys, pairs } = adoption
   const identity = { ...group.identity, cluster, clusterName, keys: decodeKeys(keys) }
   const previous = { ...(group.created ?? NOT_STORED), identity }
   const created = renumber(group, options, previous, FIRST_TERM, pairs, null, clock)
   const records = appendResignation(created.records)
-  return { ...group, identity, created: { ...created, records }, firstTerm: FIRST_TERM, startsSealed: true }
+  return {
+    group: { ...group, identity, created: { ...created, records }, firstTerm: FIRST_TERM, startsSealed: true },
+    records: [{ kind: 'renumber', t, reason: 'restore', epoch: snapshotEpoch(pairs) }],
+  }
 }
 
 /** The records of a new log name its first node as the leader. That leadership ends if the node starts sealed. */

@@ -23,6 +23,8 @@ export interface CryptoPort {
    * Returns the keys that a live node last fetched from the source, if any. A simulation has no network to fetch them.
    */
   readonly findFetchedKeys?: (source: KeySource) => FetchedKeys | undefined
+  /** Returns an error message if the disk of a live cluster has no room for the changes of a restore. */
+  readonly describeMissingRoom?: (changes: readonly object[]) => string | null
 }
 
 /** Where another server publishes the keys of its tokens: as a key set, or by OpenID discovery. */

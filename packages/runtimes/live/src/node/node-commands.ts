@@ -31,6 +31,8 @@ export type NodeCommand =
   | { readonly kind: 'copy' }
   /** Answers the report `adopt`. `error` is null if the cluster was replaced. */
   | { readonly kind: 'adopted'; readonly error: string | null }
+  /** Makes the node drop all requests from now on. It still sends the response that waits for `adopted`. */
+  | { readonly kind: 'halt'; readonly reason: string }
   /** Replaces the state of the node by that of a new cluster. */
   | { readonly kind: 'reset'; readonly setup: NodeSetup }
 

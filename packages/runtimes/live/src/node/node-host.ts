@@ -22,7 +22,7 @@ import { injectIntoNode } from './node-faults.ts'
 import { createNodeLinks } from './node-links.ts'
 import { createRecorder, type Recorder } from './recorder.ts'
 import { createStatePublisher } from './state-publisher.ts'
-import { initDisk, loadNode } from '../setup/node-disk.ts'
+import { createRoomCheck, initDisk, loadNode } from '../setup/node-disk.ts'
 import type { LiveStatus, NodeCommand, NodeReport, NumberedCommand } from './node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
@@ -88,7 +88,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
   const adoptions = createAdoptions((request) => report({ kind: 'adopt', ...request }))
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
-    const crypto = createRealCrypto(own.identity.keys)
+    const crypto = { ...createRealCrypto(own.identity.keys), describeMissingRoom: createRoomCheck(own) }
     const loadedAt = stalls.readMoment()
     const { state, isRecovered } = await loadNode(storage, own, clock, crypto)
     if (isRecovered) {
@@ -190,6 +190,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
         node = await create(command.setup)
         begin(command.setup)
         return
+      case 'halt':
+        return current().stop(command.reason)
       case 'die':
         withdraw()
         recorder.flush()

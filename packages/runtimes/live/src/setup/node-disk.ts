@@ -1,6 +1,6 @@
 /** Loads the state of a node from its disk, or initializes both. */
 
-import type { CryptoPort } from '@fourtwelve/protocol'
+import { sumBy, type CryptoPort } from '@fourtwelve/protocol'
 import {
   appliedPosition,
   bootstrapNode,
@@ -11,6 +11,7 @@ import {
 } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { randomBytes } from 'node:crypto'
+import { describeMissingRestoreRoom } from '../storage/disk-room.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { NodeSetup } from './node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
@@ -68,6 +69,16 @@ export async function loadNode(
   await storage.install(appliedPosition(state.raft.log), state.store.entries())
   return { state, isRecovered: false }
 }
+
+/** Returns the check for a restore that is one log entry, which the nodes of all clusters store on the same disk. */
+export const createRoomCheck =
+  ({ folder, nodes, others }: NodeSetup) =>
+  (changes: readonly object[]): string | null => {
+    if (folder === null) return null
+    const copies = nodes.length + sumBy(others, (other) => other.nodes.length)
+    const bytes = sumBy(changes, (change) => Buffer.byteLength(JSON.stringify(change)))
+    return describeMissingRestoreRoom(folder, copies, bytes)
+  }
 
 /** Initializes the disk of a node that does not run. Its directory must be empty. */
 export async function initDisk(setup: NodeSetup, clock: Clock): Promise<void> {

@@ -18,6 +18,7 @@ import { loadState } from './load-state.ts'
 import type { CheckpointWriter, NodeStorage, LogPosition, StorageMode } from './node-storage.ts'
 import { packMeta, isToken, packSlice, type StoredPair } from './rows.ts'
 import { DISK_FORMAT, openTables, readMeta, TABLE_NAMES, type CheckpointRecord, type Slot } from './tables.ts'
+import { explainWriteError } from './write-errors.ts'
 
 /** The number of key-value pairs in each checkpoint slice when a snapshot is installed. */
 const INSTALL_SLICE_PAIRS = 1024
@@ -102,8 +103,12 @@ export function openLmdbStorage(
     },
     saveHardState(hardState) {
       const write = (): void => meta.putSync('hard-state', addChecksum('meta', 'hard-state', packMeta(hardState)))
-      if (exitGuard === undefined) write()
-      else writeGuarded(exitGuard, write)
+      try {
+        if (exitGuard === undefined) write()
+        else writeGuarded(exitGuard, write)
+      } catch (error) {
+        throw explainWriteError(error, folder)
+      }
     },
     saveCommitIndex(index) {
       void meta.put('committed', addChecksum('meta', 'committed', packMeta(index)))

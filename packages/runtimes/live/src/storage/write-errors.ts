@@ -6,17 +6,17 @@ import { readFreeBytes } from './disk-room.ts'
 const FULL_BYTES = 65_536
 
 /**
- * Makes every unhandled error end this thread, because a node could otherwise acknowledge what is not on its disk.
+ * Makes every unhandled rejection end this thread, because a node could otherwise acknowledge what is not on its disk.
  * Returns a function that undoes this.
  */
 export function endOnFailedWrite(folder: string | null): () => void {
   const end = (error: unknown): never => {
-    throw folder !== null && isFromLmdb(error) ? explainWriteError(error, folder) : error
+    throw folder === null ? error : explainWriteError(error, folder)
   }
   const endWithCause = (error: unknown): void =>
     void readCommitError(error).then((cause) => process.nextTick(end, cause))
-  process.on('unhandledRejection', endWithCause).on('uncaughtException', end)
-  return () => void process.off('unhandledRejection', endWithCause).off('uncaughtException', end)
+  process.on('unhandledRejection', endWithCause)
+  return () => void process.off('unhandledRejection', endWithCause)
 }
 
 /**
@@ -34,8 +34,13 @@ const isFromLmdb = (error: unknown): error is Error =>
   error.name === 'Error' &&
   ('commitError' in error || ('code' in error && typeof error.code === 'number'))
 
-/** The free space is added, because LMDB reports every partial write as "Input/output error". */
-function explainWriteError({ message }: Error, folder: string): Error {
+/**
+ * Adds the free space to an error of LMDB, which reports every partial write as "Input/output error". Other errors are
+ * returned unchanged.
+ */
+export function explainWriteError(error: unknown, folder: string): unknown {
+  if (!isFromLmdb(error)) return error
+  const { message } = error
   const free = readFreeBytes(folder)
   const details = free === null ? message : `${message}; ${Math.floor(free / 1024)} KiB are free`
   return new Error(

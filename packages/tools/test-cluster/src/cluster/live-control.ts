@@ -29,11 +29,13 @@ import {
 } from '@fourtwelve/runtime-contract'
 import {
   CLUSTER_FAULTS,
+  NotReplacedError,
   type ClusterFaultName,
   type LiveCluster,
   type LiveStatus,
   type NodeCommand,
   type NodeFault,
+  type Replacement,
 } from '@fourtwelve/live'
 import { linkEnds, type Dialect, type LinkId, type NodeId } from '@fourtwelve/protocol'
 import { describeNode, listLinks } from './control-state.ts'
@@ -129,9 +131,29 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     if (await startStoppedNodes()) await replaceCluster()
   }
 
-  const renumber = async (copy: Uint8Array | null, why: 'promote' | 'restore'): Promise<void> => {
+  /** Ends the faults for a restore or promotion. They stay in effect if it fails without changing the data. */
+  const replaceData = async (
+    pairs: Uint8Array | null,
+    why: Replacement,
+    replace: () => Promise<void>,
+  ): Promise<void> => {
+    await cluster.requireRoomFor(pairs, why)
+    const faults = active.all()
     await endFaults()
-    await cluster.renumber(copy, why)
+    try {
+      await replace()
+    } catch (error) {
+      if (error instanceof NotReplacedError) for (const fault of faults) await reinstate(fault)
+      throw error
+    }
+  }
+
+  /** Of the faults of a process, a failed restore ends only a pause. */
+  const reinstate = async (fault: Fault): Promise<void> =>
+    faultSpec(fault.kind).target === 'process' && fault.kind !== 'pause' ? active.add(fault) : inject(fault)
+
+  const renumber = async (copy: Uint8Array | null, why: Replacement): Promise<void> => {
+    await replaceData(copy, why, () => cluster.renumber(copy, why))
     await startStoppedNodes()
   }
 
@@ -218,8 +240,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   cluster.watchAdoptions(async (adoption) => {
     await options.started
     const adopted = queue.then(async () => {
-      await endFaults()
-      await cluster.adopt(adoption)
+      await replaceData(adoption.pairs, 'restore', () => cluster.adopt(adoption))
       // The new keys cannot open the tokens and logins of the backup.
       backup = null
       history.begin(cluster)

@@ -60,14 +60,11 @@ function restore(context: RequestContext, force: boolean): Outcome {
   const { sealId, identity, values } = decoded.value
   const hasOtherKeys = isForeign(node, decoded.value, tokenOf(context).entry)
   if (!force && (hasOtherKeys || sealId !== sealIdOf(node))) return errorOutcome(400, OTHER_KEYS)
-  if (!hasOtherKeys) {
-    replaceValues(context, values)
-    return { kind: 'done' }
-  }
+  if (!hasOtherKeys) return replaceValues(context, values, { kind: 'done' })
   if (node.others.length > 0) return errorOutcome(400, SHARED_KEYS)
   if (identity === null || node.keys === null) {
-    replaceValues(context, withOwnAccess(node, values))
-    return { kind: 'done', note: `${identity === null ? SNAPSHOT_LACKS_KEYS : CANNOT_ADOPT}, ${LOGINS_LOST}` }
+    const note = `${identity === null ? SNAPSHOT_LACKS_KEYS : CANNOT_ADOPT}, ${LOGINS_LOST}`
+    return replaceValues(context, withOwnAccess(node, values), { kind: 'done', note })
   }
   const foreign = { ...identity, values: listAdoptedValues(values, nextEpoch(node, values)) }
   turn.effects.push({ kind: 'adopt', id: request.id, foreign })
@@ -82,10 +79,13 @@ const CANNOT_ADOPT = 'the snapshot is from another cluster, whose keys a simulat
 const LOGINS_LOST =
   'so its tokens and logins are lost: use the root token and the unseal keys of this cluster, and set passwords, role IDs and secret IDs again'
 
-function replaceValues({ turn, request }: RequestContext, values: JsonObject): void {
+function replaceValues({ turn, request }: RequestContext, values: JsonObject, success: Outcome): Outcome {
   const { node } = turn
   const changes = changesTo(node, values).filter((change) => mayRestore(node, change))
+  const missingRoom = turn.crypto.describeMissingRoom?.(changes) ?? null
+  if (missingRoom !== null) return errorOutcome(500, `the restore failed, and the data is unchanged: ${missingRoom}`)
   writeBatch(turn, request.id, [...changes, { key: GENERATION_KEY, value: nextEpoch(node, values) }])
+  return success
 }
 
 /** A secondary restores only its local data, and keeps following its primary for the rest. */
