@@ -11,6 +11,7 @@ import { createFolder } from '../kit/folders.ts'
 import { startRealCluster, VAULT } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
+import { restore, save, type Access } from '../kit/snapshots.ts'
 import { eventually } from '../kit/waiting.ts'
 import { IS_LONG } from '../random-runs.ts'
 import { readRecorded, readRecording } from '../releases/recorded-data.ts'
@@ -24,7 +25,6 @@ interface Vault {
   readonly unsealKey: string
 }
 
-const SNAPSHOT = 'sys/storage/raft/snapshot'
 const QUICK = { switches: { failover: 'quick' } } as const
 
 async function serveVault(...flags: readonly string[]) {
@@ -39,19 +39,6 @@ async function startRealVault(): Promise<Vault> {
   const { addresses, active, unsealKey } = cluster
   return { addresses, url: active.address, token: active.token, unsealKey }
 }
-
-type Access = Pick<Vault, 'url' | 'token'>
-
-const save = async ({ url, token }: Access): Promise<Uint8Array> =>
-  new Uint8Array(await (await fetch(`${url}/v1/${SNAPSHOT}`, { headers: { 'X-Vault-Token': token } })).arrayBuffer())
-
-/** A standby redirects this request, and the `fetch` of Node.js 20 can send bytes again only from a Blob. */
-const restore = ({ url, token }: Access, snapshot: Uint8Array, force: '' | '-force'): Promise<Response> =>
-  fetch(`${url}/v1/${SNAPSHOT}${force}`, {
-    method: 'POST',
-    headers: { 'X-Vault-Token': token },
-    body: new Blob([snapshot]),
-  })
 
 const unseal = (url: string, key: string) => send(url, 'sys/unseal', '', { key })
 const statusOf = async (url: string, path: string, token = ''): Promise<number> => (await send(url, path, token)).status

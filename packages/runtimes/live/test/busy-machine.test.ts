@@ -51,3 +51,21 @@ test.each([
   expect(await failed).toBeInstanceOf(UserError)
   expect((await failed).message).toContain(advice)
 })
+
+test.each([
+  ['is a candidate in a later term', { term: 4, leader: null }],
+  ['has not heard from it', { term: 3, leader: null }],
+  ['follows it in an earlier term', { term: 2, leader: 'n1' }],
+])('an active node is not reported while another node %s', async (_, late) => {
+  const nodes = ['n0', 'n1', 'n2']
+  const follow = (leader: string, term: number) =>
+    nodes.map((node) => ({ node, term, leader, role: node === leader ? 'active' : 'standby' }))
+  let statuses = follow('n1', 3).with(0, { node: 'n0', role: 'standby', ...late })
+  const threads = createNodeThreads([...nodes, 'n3'], ignore)
+  for (const [at, id] of nodes.entries()) await threads.start(id, async () => ({ send: async () => statuses[at] }))
+  const leader = threads.leader([...nodes, 'n3'])
+  await vi.advanceTimersByTimeAsync(20)
+  statuses = follow('n0', 4)
+  await vi.advanceTimersByTimeAsync(20)
+  expect(await leader).toBe('n0')
+})

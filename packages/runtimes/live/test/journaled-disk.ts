@@ -12,7 +12,7 @@ type Write =
   | { readonly kind: 'truncate'; readonly after: WalIndex; readonly to: (disk: Disk) => unknown }
   | { readonly kind: 'install'; readonly index: WalIndex; readonly to: (disk: Disk) => unknown }
   | { readonly kind: 'committed'; readonly index: WalIndex; readonly to: (disk: Disk) => unknown }
-  | { readonly kind: 'other'; readonly to: (disk: Disk) => unknown }
+  | { readonly kind: 'hard-state' | 'other'; readonly to: (disk: Disk) => unknown }
 
 interface Disk {
   readonly storage: NodeStorage
@@ -25,8 +25,11 @@ export interface JournaledDisk {
   writes(): number
   /** Finished checkpoints. */
   checkpoints(): number
-  /** What a node loads after a crash that follows the first `writes` writes. */
-  crashed(folder: string, writes: number): Promise<LoadedState | null>
+  /**
+   * Returns what a node loads after a crash that follows the first `writes` writes. With `isOvertaken`, the later hard
+   * states are on the disk too, because they do not wait for queued writes.
+   */
+  crashed(folder: string, writes: number, isOvertaken: boolean): Promise<LoadedState | null>
   /** The last index of the log and the saved commit index after these writes. */
   after(writes: number): { readonly head: number; readonly committed: number }
 }
@@ -42,7 +45,7 @@ export function createJournaledDisk(): JournaledDisk {
     truncate: (after, last) =>
       void journal.push({ kind: 'truncate', after, to: (disk) => disk.storage.truncate(after, last) }),
     saveHardState: (hardState) =>
-      void journal.push({ kind: 'other', to: (disk) => disk.storage.saveHardState(hardState) }),
+      void journal.push({ kind: 'hard-state', to: (disk) => disk.storage.saveHardState(hardState) }),
     saveCommitIndex: (index) =>
       void journal.push({ kind: 'committed', index, to: (disk) => disk.storage.saveCommitIndex(index) }),
     beginCheckpoint(at) {
@@ -75,9 +78,9 @@ export function createJournaledDisk(): JournaledDisk {
     storage,
     writes: () => journal.length,
     checkpoints: () => finished,
-    async crashed(folder, writes) {
+    async crashed(folder, writes, isOvertaken) {
       const disk: Disk = { storage: openLmdbStorage(folder, 'nosync', () => undefined), writers: new Map() }
-      for (const write of journal.slice(0, writes)) {
+      for (const write of journal.filter(({ kind }, at) => at < writes || (isOvertaken && kind === 'hard-state'))) {
         const done = write.to(disk)
         // A snapshot is waited for, as the first disk of a node is; a checkpoint is not.
         if (write.kind === 'install') await done

@@ -147,9 +147,14 @@ async function runOnDisks(
 }
 
 /** Restarts a node from its disk after `writes` writes, and checks its log and state. */
-async function checkRecovery({ state, disk }: StoredNode, writes: number, logs: KnownLogs): Promise<void> {
+async function checkRecovery(
+  { state, disk }: StoredNode,
+  writes: number,
+  logs: KnownLogs,
+  isOvertaken = false,
+): Promise<NodeState> {
   const folder = join(root, String(++dirs))
-  const loaded = await disk.crashed(folder, writes)
+  const loaded = await disk.crashed(folder, writes, isOvertaken)
   rmSync(folder, { recursive: true })
   if (loaded === null) throw new Error(`after ${writes} writes there is no checkpoint`)
   const expected = disk.after(writes)
@@ -174,6 +179,7 @@ async function checkRecovery({ state, disk }: StoredNode, writes: number, logs: 
   const rest = [...loaded.entries].filter(({ index }) => index > recovered.raft.log.applied)
   const end = rest.reduce((chain, { digest }) => mixNumber(chain, digest), recovered.raft.log.chain)
   expect(logs.at(end).index).toBe(recovered.raft.log.lastIndex)
+  return recovered
 }
 
 /** Enough writes for several checkpoints, at one every four entries. */
@@ -214,6 +220,20 @@ test('a crash between any two writes leaves exactly the state at some index', as
   if (process.env['FOURTWELVE_PROPERTY'] === undefined) expect(checkpoints).toBeGreaterThan(0)
 })
 
+test('a hard state that overtakes queued rows leaves the state at some index, and the last vote', async () => {
+  const actions = WRITES.actions.slice(0, 16).with(10, { at: 50, target: 0, nodeFault: 'step-down' })
+  const plan: Plan = { ...WRITES, standbys: 2, switches: { failover: 'quick' }, actions }
+  const { nodes, logs } = await runOnDisks(plan, 4)
+  for (const stored of nodes) {
+    const { term, votedFor } = stored.state.raft
+    expect(term).toBeGreaterThan(1)
+    for (const writes of [1, Math.floor(stored.disk.writes() / 2)]) {
+      const { raft } = await checkRecovery(stored, writes, logs, true)
+      expect(raft).toMatchObject({ term, votedFor, role: 'follower' })
+    }
+  }
+})
+
 test('a disk that loses one write is detected', async () => {
   const { nodes, logs } = await runOnDisks(WRITES, 1_000)
   const [stored] = nodes
@@ -222,7 +242,7 @@ test('a disk that loses one write is detected', async () => {
   const broken: JournaledDisk = {
     ...disk,
     async crashed(folder, writes) {
-      const complete = await disk.crashed(folder, writes)
+      const complete = await disk.crashed(folder, writes, false)
       if (complete === null) return null
       // One entry has the changes of another.
       const [first, second, ...rest] = complete.entries

@@ -35,7 +35,7 @@ import { createLiveControl } from './live-control.ts'
 import { createLiveHistory, type LiveHistory } from './live-history.ts'
 import type { WorkerExtra } from './node-worker.ts'
 import { WORKER_ENTRY } from './worker-entry.ts'
-import { freePorts, hostOfNodes, wantedPorts, type Listening } from './free-ports.ts'
+import { freePorts, hostOfNodes, toUrl, wantedPorts, type Listening } from './free-ports.ts'
 import { checkRootToken } from './root-token-check.ts'
 import type { TlsFiles } from './self-signed-certificate.ts'
 
@@ -255,14 +255,6 @@ function listBalancedNodes({ served, balancer }: ServeOptions, backends: readonl
   return backends
     .filter(({ node }) => clusterOf(node) === served.topology[0].name)
     .map((backend) => ({ ...backend, shared: createSharedState(healthQuery) }))
-}
-
-const toUrl = (scheme: string, host: string, port = 0): string => `${scheme}://${urlHost(host)}:${port}`
-
-/** The host in URLs. A server that listens on all addresses is reached on the loopback. */
-function urlHost(host: string): string {
-  if (host === '0.0.0.0' || host === '::') return CONTROL_HOST
-  return host.includes(':') ? `[${host}]` : host
 }
 
 /** Returns the data directory, which may be a new temporary one, or null if the cluster writes nothing to disk. */

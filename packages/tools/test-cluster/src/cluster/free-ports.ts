@@ -30,6 +30,14 @@ export interface Listening {
 
 export const hostOfNodes = ({ host, hasOnePort }: Listening): string => (hasOnePort === true ? CONTROL_HOST : host)
 
+export const toUrl = (scheme: string, host: string, port = 0): string => `${scheme}://${urlHost(host)}:${port}`
+
+/** The host in URLs. A server that listens on all addresses is reached on the loopback. */
+function urlHost(host: string): string {
+  if (host === '0.0.0.0' || host === '::') return CONTROL_HOST
+  return host.includes(':') ? `[${host}]` : host
+}
+
 /** Lists the ports of the nodes, the control API and the load balancer, in this order. */
 export function wantedPorts(listening: Listening, nodes: readonly NodeId[]): WantedPort[] {
   const { host, port, controlPort, balancer } = listening

@@ -46,6 +46,18 @@ describe('a snapshot', () => {
     expect(node.ask('GET', 'sys/key-status').status).toBe(200)
   })
 
+  it('that the disk has no room for changes nothing', () => {
+    const group = new NodeGroup()
+    const snapshot = JSON.parse(group.ask(0, 'GET', SNAPSHOT).reply.text?.body ?? '') as JsonObject
+    Object.assign(group.crypto, { describeMissingRoom: () => 'the disk is full' })
+    const { lastIndex } = group.node(0).raft.log
+    expect(group.ask(0, 'POST', SNAPSHOT, { body: { kind: 'json', value: snapshot } }).reply).toMatchObject({
+      status: 500,
+      body: { errors: ['the restore failed, and the data is unchanged: the disk is full'] },
+    })
+    expect(group.node(0).raft.log.lastIndex).toBe(lastIndex)
+  })
+
   it('comes from the active node: a standby redirects there', () => {
     const group = new NodeGroup()
     expect(group.ask(1, 'GET', SNAPSHOT).reply).toMatchObject({ status: 307, redirectTo: 'n0' })
