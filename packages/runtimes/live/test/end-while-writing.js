@@ -6,6 +6,7 @@ import { isMainThread, parentPort } from 'node:worker_threads'
 import { createRunningTime } from '../dist/machine/running-time.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
 import { packRow } from '../dist/storage/rows.js'
+import { endOnFailedWrite } from '../dist/storage/write-errors.js'
 import { startNodeThread } from '../dist/threads/node-thread.js'
 
 const LARGE = 'x'.repeat(900_000)
@@ -29,18 +30,28 @@ const WORKS = {
     storage.append(rowAt(1, ''))
     storage.saveHardState({ term: 2, votedFor: 'n1' })
   },
+  async 'small rows around a large one'(storage) {
+    const large = rowAt(5, LARGE.repeat(10))
+    for (let index = 1; ; index++) {
+      storage.append(index === 5 ? large : rowAt(index, ''))
+      await nextTurn()
+    }
+  },
   // This thread ignores the command to exit, as one in a long turn does, so it is terminated.
   async 'votes between large writes'(storage) {
     const row = rowAt(1, LARGE)
     for (let term = 1; ; term++) {
       storage.append(row)
+      // lmdb starts its writer between these turns.
       await nextTurn()
-      if (term % 3 === 0) storage.saveHardState({ term, votedFor: null })
+      await nextTurn()
+      storage.saveHardState({ term, votedFor: null })
     }
   },
 }
 
 async function write({ extra: { folder, work, ending }, exitGuard }) {
+  endOnFailedWrite(folder)
   const storage = openLmdbStorage(folder, 'durable', ignore, exitGuard)
   await storage.install(place(0), [])
   parentPort.postMessage({ kind: 'ready' })
@@ -51,10 +62,10 @@ async function write({ extra: { folder, work, ending }, exitGuard }) {
 
 async function runThread(extra) {
   const setup = { id: 'n0', runningTime: { numbers: createRunningTime(1), thread: 0 } }
-  return startNodeThread(new URL(import.meta.url), { setup, extra }, ignore, ignore, ignore, ignore).catch((error) => {
-    // The error of a thread can overtake its message that it is ready.
-    if (error.message !== 'a crash') throw error
-  })
+  // The error of a thread can overtake its message that it is ready, so both ways of ending are printed.
+  return startNodeThread(new URL(import.meta.url), { setup, extra }, ignore, ignore, ignore, console.log).catch(
+    console.log,
+  )
 }
 
 if (isMainThread) {

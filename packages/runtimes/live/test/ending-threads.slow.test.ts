@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { launchForTest } from '../../../../test/kit/programs.ts'
 import { runs } from '../../../../test/random-runs.ts'
+import { lacksOnWindows } from '../../../../test/skip.ts'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
 import type { NodeStorage } from '../dist/storage/node-storage.js'
 import { stateOnDisk } from './disk-state.ts'
@@ -16,6 +17,10 @@ async function endDuring(work: string, ending: string, threads = 1): Promise<Nod
   const folder = createFolder('fourtwelve-ending-')
   const { ended } = launchForTest([process.execPath, PROGRAM, folder, work, ending, `${threads}`])
   expect(await ended).toMatchObject({ code: 0, errors: '' })
+  return openFirstDisk(folder)
+}
+
+function openFirstDisk(folder: string): NodeStorage {
   const storage = openLmdbStorage(join(folder, '0'), 'nosync', () => undefined)
   onTestFinished(() => storage.close())
   return storage
@@ -34,6 +39,14 @@ test.each([
 test.each(['is killed', 'ends with its process'])('a thread that %s while it saves a vote ends', async (ending) => {
   for (let round = 0; round < runs(1, 10); round++)
     expect(stateOnDisk(await endDuring('votes between large writes', ending, 4))).not.toBeNull()
+})
+
+test.skipIf(lacksOnWindows('ulimit'))('a failed commit names its cause, and no later row is written', async () => {
+  const folder = createFolder('fourtwelve-ending-')
+  const command = [process.execPath, PROGRAM, folder, 'small rows around a large one', 'fails', '1']
+  const { out } = await launchForTest(['sh', '-c', 'ulimit -f 8001; exec "$@"', 'sh', ...command]).ended
+  expect(out).toMatch(/cannot write to .* \((Input\/output error|File too large)/)
+  expect(stateOnDisk(openFirstDisk(folder))?.head).toBeLessThan(5)
 })
 
 test('the hard state survives a crash without the row that was queued before it', async () => {

@@ -2,7 +2,7 @@
  * The disk of a node in LMDB: the log in rows, and checkpoints that alternate between two databases.
  *
  * Invariants:
- * - All writes except the hard state are queued in order, so a crash leaves a prefix of them.
+ * - All writes except the hard state are queued in order, so a crash or a failed write leaves a prefix of them.
  * - The hard state is written at once, so it can survive a crash without the writes that were queued before it. Raft
  *   allows that: the node has not acknowledged those rows, and a term may be newer than the last entry.
  * - The record that names a checkpoint follows its slices, and old rows are removed only once it is flushed.
@@ -17,8 +17,17 @@ import { addChecksum } from './checksum.ts'
 import { loadState } from './load-state.ts'
 import type { CheckpointWriter, NodeStorage, LogPosition, StorageMode } from './node-storage.ts'
 import { packMeta, isToken, packSlice, type StoredPair } from './rows.ts'
-import { DISK_FORMAT, openTables, readMeta, TABLE_NAMES, type CheckpointRecord, type Slot } from './tables.ts'
+import {
+  DISK_FORMAT,
+  openTables,
+  readMeta,
+  TABLE_NAMES,
+  type CheckpointRecord,
+  type Slot,
+  type TableName,
+} from './tables.ts'
 import { explainWriteError } from './write-errors.ts'
+import { createWriteQueue } from './write-queue.ts'
 
 /** The number of key-value pairs in each checkpoint slice when a snapshot is installed. */
 const INSTALL_SLICE_PAIRS = 1024
@@ -31,6 +40,11 @@ export function openLmdbStorage(
 ): NodeStorage {
   const tables = openTables(join(folder, 'data.mdb'), mode)
   const { root, log, meta } = tables
+  const writes = createWriteQueue(root)
+  const put = (table: TableName, key: string | number, bytes: Uint8Array): void => {
+    const value = addChecksum(table, key, bytes)
+    writes.add(() => tables[table].put(key, value))
+  }
   let lastAppended = 0
   let isFlushing = false
   /** The lowest index that the log was truncated to since the current flush started. */
@@ -49,7 +63,7 @@ export function openLmdbStorage(
     const through = lastAppended
     truncatedTo = Number.POSITIVE_INFINITY
     const started = generation
-    await (mode === 'nosync' ? root.committed : root.flushed)
+    await writes.flushed()
     if (started !== generation) return
     isFlushing = false
     const durable = Math.min(through, truncatedTo)
@@ -64,26 +78,26 @@ export function openLmdbStorage(
     const slot: Slot = before?.place === 'state-a' ? 'state-b' : 'state-a'
     let slices = 0
     let written = 0
-    void tables[slot].clearAsync()
+    writes.add(() => tables[slot].clearAsync())
     return {
       slice(parts) {
         if (number !== lastCheckpoint) return
-        void tables[slot].put(slices, addChecksum(slot, slices, packSlice(parts)))
+        put(slot, slices, packSlice(parts))
         slices += 1
         for (const part of parts) written += isToken(part) ? countTokenKeys(part) : 1
       },
       async finish() {
         if (number !== lastCheckpoint) return
         const record: CheckpointRecord = { place: slot, slices, pairs: written, index, term, chain }
-        void meta.put('checkpoint', addChecksum('meta', 'checkpoint', packMeta(record)))
+        put('meta', 'checkpoint', packMeta(record))
         current = record
-        await root.flushed
+        await writes.flushed()
         if (started !== generation) return
         // Clear the previous checkpoint's table, unless a newer checkpoint is already being written to it.
-        if (number === lastCheckpoint && before !== null) void tables[before.place].clearAsync()
+        if (number === lastCheckpoint && before !== null) writes.add(() => tables[before.place].clearAsync())
         // The row with `index` may have later entries, so it is kept.
         const keys = [...log.getKeys({ end: index + 1 })]
-        for (const key of keys.slice(0, -1)) void log.remove(key)
+        for (const key of keys.slice(0, -1)) writes.add(() => log.remove(key))
       },
     }
   }
@@ -93,13 +107,13 @@ export function openLmdbStorage(
     lastCheckpoint: () => current,
     append(row) {
       lastAppended = row.last
-      void log.put(row.first, addChecksum('log', row.first, row.bytes))
+      put('log', row.first, row.bytes)
       if (!isFlushing) void flush()
     },
     truncate(after, last) {
       lastAppended = Math.min(lastAppended, after)
       truncatedTo = Math.min(truncatedTo, after)
-      for (let index = after + 1; index <= last; index++) void log.remove(index)
+      for (let index = after + 1; index <= last; index++) writes.add(() => log.remove(index))
     },
     saveHardState(hardState) {
       const write = (): void => meta.putSync('hard-state', addChecksum('meta', 'hard-state', packMeta(hardState)))
@@ -111,7 +125,7 @@ export function openLmdbStorage(
       }
     },
     saveCommitIndex(index) {
-      void meta.put('committed', addChecksum('meta', 'committed', packMeta(index)))
+      put('meta', 'committed', packMeta(index))
     },
     beginCheckpoint,
     async install(at, pairs) {
@@ -130,21 +144,21 @@ export function openLmdbStorage(
       if (started !== generation) return
       // The snapshot replaces the whole log before it.
       const keys = Array.from(log.getKeys({ end: index + 1 }))
-      for (const key of keys) void log.remove(key)
-      await root.flushed
+      for (const key of keys) writes.add(() => log.remove(key))
+      await writes.flushed()
     },
     async clear() {
-      for (const name of TABLE_NAMES) void tables[name].clearAsync()
+      for (const name of TABLE_NAMES) writes.add(() => tables[name].clearAsync())
       lastAppended = 0
       generation += 1
       lastCheckpoint += 1
       current = null
       isFlushing = false
-      await root.flushed
+      await writes.flushed()
     },
     async close() {
       generation += 1
-      await root.flushed
+      await writes.flushed()
       await root.close()
     },
   }

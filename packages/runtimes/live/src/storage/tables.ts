@@ -10,7 +10,7 @@ import type { LogPosition } from './node-storage.ts'
 import { decodeRow, readSpan, unpackMeta, unpackSlice } from './rows.ts'
 
 export const TABLE_NAMES = ['log', 'state-a', 'state-b', 'meta'] as const
-type TableName = (typeof TABLE_NAMES)[number]
+export type TableName = (typeof TABLE_NAMES)[number]
 export type Slot = 'state-a' | 'state-b'
 
 /** The keys of `meta` are names, and all others are numbers. */

@@ -51,7 +51,7 @@ describe('a snapshot', () => {
     const snapshot = JSON.parse(group.ask(0, 'GET', SNAPSHOT).reply.text?.body ?? '') as JsonObject
     Object.assign(group.crypto, { describeMissingRoom: () => 'the disk is full' })
     const { lastIndex } = group.node(0).raft.log
-    expect(group.ask(0, 'POST', SNAPSHOT, { body: { kind: 'json', value: snapshot } }).reply).toMatchObject({
+    expect(group.ask(0, 'POST', SNAPSHOT, { json: snapshot }).reply).toMatchObject({
       status: 500,
       body: { errors: ['the restore failed, and the data is unchanged: the disk is full'] },
     })
