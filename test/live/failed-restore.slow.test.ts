@@ -110,13 +110,14 @@ leaveToLong(() =>
     const empty = await save(source)
     await write(source, 'large', LARGE)
     // Tokens take more room in a restored state than in the log.
-    for (let nth = 0; nth < 2000; nth++) await send(source.url, 'auth/token/create', 'root', { ttl: '1h' })
+    const createToken = () => send(source.url, 'auth/token/create', 'root', { ttl: '1h' })
+    for (let batch = 0; batch < 20; batch++) await Promise.all(Array.from({ length: 50 }, createToken))
     const snapshot = await save(source)
     expect((await restore(source, empty, '')).status).toBe(204)
     let refusals = 0
     for (; ; refusals++) {
       const { blocks, bfree, bsize } = fs.statfsSync(disk)
-      execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + (refusals + 2) * 2 ** 19}`, disk])
+      execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + (refusals + 2) * 2 ** 20}`, disk])
       const response = await restore(cluster, snapshot, '-force')
       if (response.status === 204) break
       expect(await response.text()).toMatch(FULL)

@@ -23,10 +23,10 @@ export function endOnFailedWrite(folder: string | null): () => void {
  * Returns the cause of a failed commit, which lmdb attaches as a rejected promise, or else `error` itself. A cause that
  * is still pending is not awaited, because the node must not handle another event.
  */
-const readCommitError = (error: unknown): Promise<unknown> =>
-  Promise.race(error instanceof Error && 'commitError' in error ? [error.commitError, error] : [error]).catch(
-    (cause: unknown) => cause,
-  )
+async function readCommitError(error: unknown): Promise<unknown> {
+  if (!(error instanceof Error && 'commitError' in error && error.commitError instanceof Promise)) return error
+  return Promise.race([error.commitError, Promise.resolve(error)]).catch((cause: unknown) => cause)
+}
 
 /** The errors of lmdb have a number as their code, whereas those of Node.js have a name. */
 const isFromLmdb = (error: unknown): error is Error =>
