@@ -40,6 +40,7 @@ test('every kill and a stop return', async () => {
       expect(data['keys']).toEqual(expect.arrayContaining([...written]))
     })
     await control('reset', {})
+    if (kill % 10 === 9) console.info(`${kill + 1} of ${KILLS} kills have returned`)
   }
   await interruptWrites(ready.vault_addr, async () => expect(await end('SIGTERM')).toBe(0))
 })
