@@ -3,6 +3,7 @@
 import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster } from '@fourtwelve/protocol'
 import type { Adoption } from './node/adoptions.ts'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
+import type { Replacement } from './replacement-errors.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
 export interface LiveCluster {
@@ -36,12 +37,12 @@ export interface LiveCluster {
   watchReleases(listener: (link: LinkId) => void): void
   /**
    * Sets the function that is called when a node has accepted a foreign snapshot. It must call `adopt`, and the node
-   * responds to its client when the returned promise settles.
+   * responds to its client when the returned promise settles. Earlier snapshots wait for this function.
    */
   watchAdoptions(listener: (adoption: Adoption) => Promise<void>): void
   /** Makes the nodes send their buffered history records to `observe`. */
   collectRecords(): Promise<void>
-  /** Returns the active node of each cluster. Waits for elections, and throws if one does not succeed. */
+  /** Returns the active node of each cluster. Waits until its running nodes follow it, or else throws. */
   leaders(): Promise<readonly NodeId[]>
   /** Cuts a link on the nodes that are running. For a stopped node, pass the cut to `restart`. */
   cut(link: LinkId, oneWay: boolean): Promise<void>
@@ -58,10 +59,15 @@ export interface LiveCluster {
   /** Returns the committed state of the first cluster as encoded key-value pairs. */
   snapshot(): Promise<Uint8Array>
   /**
+   * Throws NotReplacedError if the disk has no room to restore `pairs`, or else to promote the committed state. Call
+   * this before `renumber` and `adopt`, which throw the same error until their point of no return.
+   */
+  requireRoomFor(pairs: Uint8Array | null, reason: Replacement): Promise<void>
+  /**
    * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys stay,
    * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`.
    */
-  renumber(backup: Uint8Array | null, reason: 'promote' | 'restore'): Promise<void>
+  renumber(backup: Uint8Array | null, reason: Replacement): Promise<void>
   /**
    * Gives all nodes and `cluster.json` the id, keys and data of a foreign snapshot. A crash leaves either the old
    * cluster or the new one. All nodes start sealed, including those that were stopped.

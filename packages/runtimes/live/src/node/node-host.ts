@@ -22,12 +22,14 @@ import { injectIntoNode } from './node-faults.ts'
 import { createNodeLinks } from './node-links.ts'
 import { createRecorder, type Recorder } from './recorder.ts'
 import { createStatePublisher } from './state-publisher.ts'
-import { diskWriteError, initDisk, loadNode } from '../setup/node-disk.ts'
+import { createRoomCheck, initDisk, loadNode } from '../setup/node-disk.ts'
 import type { LiveStatus, NodeCommand, NodeReport, NumberedCommand } from './node-commands.ts'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { createMemoryStorage, type NodeStorage } from '../storage/node-storage.ts'
 import { createRealCrypto } from '../machine/real-crypto.ts'
 import { packPairs } from '../storage/rows.ts'
+import { endOnFailedWrite } from '../storage/write-errors.ts'
+import type { ExitGuard } from '../machine/exit-guard.ts'
 import { becomesIdle } from './idle-thread.ts'
 import { createStallWatch } from '../machine/running-time.ts'
 import { clockFrom, followJumps, type Clock } from '../machine/wall-clock.ts'
@@ -38,18 +40,20 @@ export interface NodeHost {
   isPermitted(request: VaultRequest): boolean
   readonly clock: Clock
   readonly record: Recorder['record']
-  /** Tells the cluster that the node accepts requests. Commands are executed from now on. */
-  ready(details: unknown, hooks: StopHooks): void
+  /** Starts the node, and reports that to the cluster. Commands are executed from then on. */
+  ready(details: unknown, hooks: ThreadHooks): Promise<void>
 }
 
-interface StopHooks {
+interface ThreadHooks {
+  /** Opens the node's port for clients. */
+  readonly listen: () => Promise<unknown>
   /** Closes what the thread has opened for the node, such as its server. */
   readonly close: () => Promise<void>
   /** This callback runs when the node has stopped, and the thread can host another. */
   readonly onVacant: () => void
 }
 
-export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<NodeHost> {
+export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: ExitGuard): Promise<NodeHost> {
   const clock = clockFrom(setup.sharedClock)
   const recorder = createRecorder(setup.recording, (records, isCut) =>
     port.postMessage({ kind: 'records', records, isCut } satisfies NodeReport),
@@ -67,15 +71,11 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     return node
   }
   const flushed = (through: WalIndex): void => node?.flushed(through)
+  const stopWatchingWrites = endOnFailedWrite(setup.folder)
   const storage: NodeStorage =
     setup.folder === null || setup.storage === 'memory'
       ? createMemoryStorage(flushed)
-      : openLmdbStorage(setup.folder, setup.storage, flushed)
-  // A failed write must stop the node, because it could acknowledge what is not on the disk.
-  const throwRejection = (error: unknown): never => {
-    throw diskWriteError(error, setup.folder) ?? error
-  }
-  process.on('unhandledRejection', throwRejection)
+      : openLmdbStorage(setup.folder, setup.storage, flushed, exitGuard)
   const links = createNodeLinks(current)
   const publisher =
     setup.sharedState && createStatePublisher(setup.sharedState, setup.config, current, stalls.readMoment)
@@ -88,7 +88,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   const adoptions = createAdoptions((request) => report({ kind: 'adopt', ...request }))
 
   const create = async (own: NodeSetup): Promise<LiveNode> => {
-    const crypto = createRealCrypto(own.identity.keys)
+    const crypto = { ...createRealCrypto(own.identity.keys), describeMissingRoom: createRoomCheck(own) }
     const loadedAt = stalls.readMoment()
     const { state, isRecovered } = await loadNode(storage, own, clock, crypto)
     if (isRecovered) {
@@ -125,7 +125,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     current().begin()
   }
 
-  let hooks: StopHooks | null = null
+  let hooks: ThreadHooks | null = null
   const stop = async (): Promise<void> => {
     current().stop('the cluster stops')
     adoptions.finish('the cluster stops')
@@ -135,7 +135,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     recorder.discard()
     if (!(await becomesIdle())) process.exit()
     port.off('message', receive)
-    process.off('unhandledRejection', throwRejection).off('exit', withdraw)
+    stopWatchingWrites()
+    process.off('exit', withdraw)
     hooks?.onVacant()
   }
 
@@ -171,6 +172,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
       case 'start':
         stalls.run()
         return current().start(command.at)
+      case 'listen':
+        return void (await hooks?.listen())
       case 'status':
       case 'copy':
         return
@@ -187,6 +190,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
         node = await create(command.setup)
         begin(command.setup)
         return
+      case 'halt':
+        return current().stop(command.reason)
       case 'die':
         withdraw()
         recorder.flush()
@@ -214,8 +219,11 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
     isPermitted: (request) => current().isPermitted(request),
     clock,
     record: recorder.record,
-    ready(details, stopHooks) {
-      hooks = stopHooks
+    async ready(details, threadHooks) {
+      hooks = threadHooks
+      // The first leader of a reopened cluster can be deposed at once, so no client may see it as healthy.
+      const awaitsElection = setup.isClusterStart && !setup.awaitsStart
+      if (!awaitsElection) await hooks.listen()
       port.on('message', receive)
       begin(setup)
       publisher?.start()
@@ -224,9 +232,16 @@ export async function hostNode(setup: NodeSetup, port: MessagePort): Promise<Nod
   }
 }
 
-/** Initializes the disks of nodes that do not run, which is the other task of a node's thread. */
+/**
+ * Initializes the disks of nodes that do not run, which is the other task of a node's thread. Leave a rejection
+ * unhandled, so that the thread ends with its cause.
+ */
 export async function initDisks(setups: readonly NodeSetup[]): Promise<void> {
-  for (const setup of setups) await initDisk(setup, clockFrom(setup.sharedClock))
+  for (const setup of setups) {
+    const stopWatchingWrites = endOnFailedWrite(setup.folder)
+    await initDisk(setup, clockFrom(setup.sharedClock))
+    stopWatchingWrites()
+  }
 }
 
 const statusOf = (state: NodeState, withCopy: boolean): LiveStatus => ({
@@ -240,6 +255,7 @@ const nodeStatus = (state: NodeState): LiveStatus => ({
   running: true,
   role: reportedRole(state),
   term: state.raft.term,
+  leader: state.raft.leader,
   epoch: epochOf(state),
   condition: state.condition,
   replication: replicationRole(state),

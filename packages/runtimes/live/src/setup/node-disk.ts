@@ -1,6 +1,6 @@
 /** Loads the state of a node from its disk, or initializes both. */
 
-import type { CryptoPort } from '@fourtwelve/protocol'
+import { sumBy, type CryptoPort } from '@fourtwelve/protocol'
 import {
   appliedPosition,
   bootstrapNode,
@@ -11,7 +11,7 @@ import {
 } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 import { randomBytes } from 'node:crypto'
-import { statfsSync } from 'node:fs'
+import { describeMissingRestoreRoom } from '../storage/disk-room.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { NodeSetup } from './node-setup.ts'
 import type { NodeStorage } from '../storage/node-storage.ts'
@@ -70,6 +70,16 @@ export async function loadNode(
   return { state, isRecovered: false }
 }
 
+/** Returns the check for a restore that is one log entry, which the nodes of all clusters store on the same disk. */
+export const createRoomCheck =
+  ({ folder, nodes, others }: NodeSetup) =>
+  (changes: readonly object[]): string | null => {
+    if (folder === null) return null
+    const copies = nodes.length + sumBy(others, (other) => other.nodes.length)
+    const bytes = sumBy(changes, (change) => Buffer.byteLength(JSON.stringify(change)))
+    return describeMissingRestoreRoom(folder, copies, bytes)
+  }
+
 /** Initializes the disk of a node that does not run. Its directory must be empty. */
 export async function initDisk(setup: NodeSetup, clock: Clock): Promise<void> {
   const { folder, storage: mode, identity } = setup
@@ -80,18 +90,4 @@ export async function initDisk(setup: NodeSetup, clock: Clock): Promise<void> {
   } finally {
     await storage.close()
   }
-}
-
-/** LMDB's message for every write error of the operating system. */
-const COMMIT_FAILED = 'Commit failed'
-/** A disk with less free space than this counts as full, because LMDB allocates more than this at once. */
-const FULL_BYTES = 65_536
-
-/** Returns a clearer error for a failed LMDB write, or null for any other error. */
-export function diskWriteError(error: unknown, folder: string | null): Error | null {
-  if (folder === null || !(error instanceof Error) || !error.message.startsWith(COMMIT_FAILED)) return null
-  const { bavail, bsize } = statfsSync(folder)
-  const cause =
-    bavail * bsize < FULL_BYTES ? 'the disk is full: free some space' : `cannot write to the disk: check ${folder}`
-  return new Error(`${cause} (${Math.floor((bavail * bsize) / 1024)} KiB are free at ${folder})`)
 }

@@ -1,7 +1,7 @@
 /**
  * Starts a live cluster behind HTTP: nodes, control API and load balancer. For `fourtwelve serve` and the test fixture.
  * Invariants:
- * - Once it has started, every port accepts requests.
+ * - Once it has started, every port accepts requests, and the running nodes of each cluster follow one leader.
  * - After a failed start or a stop, no node, port or temporary directory is left. Idle threads can remain for a few
  *   seconds, but do not keep the process alive.
  */
@@ -35,7 +35,7 @@ import { createLiveControl } from './live-control.ts'
 import { createLiveHistory, type LiveHistory } from './live-history.ts'
 import type { WorkerExtra } from './node-worker.ts'
 import { WORKER_ENTRY } from './worker-entry.ts'
-import { freePorts, hostOfNodes, wantedPorts, type Listening } from './free-ports.ts'
+import { freePorts, hostOfNodes, toUrl, wantedPorts, type Listening } from './free-ports.ts'
 import { checkRootToken } from './root-token-check.ts'
 import type { TlsFiles } from './self-signed-certificate.ts'
 
@@ -181,6 +181,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
   const rootToken = (): string | null => cluster.rootToken ?? givenToken
 
   let running: RunningCluster | null = null
+  let reportStart = (): void => undefined
   const control = createLiveControl({
     cluster,
     dialect: dialectOf(served.config),
@@ -189,6 +190,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     history,
     keepsLogs: folder !== null,
     rootToken: () => givenToken,
+    started: new Promise((resolve) => (reportStart = resolve)),
     onReset: () => {
       balancerThread?.forgetChecks()
       if (running !== null) options.onReset(running)
@@ -242,6 +244,7 @@ async function start(options: ServeOptions, undo: Undo, stop: () => Promise<void
     isExisting,
     stop,
   }
+  reportStart()
   return running
 }
 
@@ -252,14 +255,6 @@ function listBalancedNodes({ served, balancer }: ServeOptions, backends: readonl
   return backends
     .filter(({ node }) => clusterOf(node) === served.topology[0].name)
     .map((backend) => ({ ...backend, shared: createSharedState(healthQuery) }))
-}
-
-const toUrl = (scheme: string, host: string, port = 0): string => `${scheme}://${urlHost(host)}:${port}`
-
-/** The host in URLs. A server that listens on all addresses is reached on the loopback. */
-function urlHost(host: string): string {
-  if (host === '0.0.0.0' || host === '::') return CONTROL_HOST
-  return host.includes(':') ? `[${host}]` : host
 }
 
 /** Returns the data directory, which may be a new temporary one, or null if the cluster writes nothing to disk. */
