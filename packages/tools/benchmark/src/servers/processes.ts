@@ -48,9 +48,10 @@ export function startProcess(
   words: readonly string[],
   stderr: 'inherit' | 'ignore' = 'inherit',
   env: NodeJS.ProcessEnv = process.env,
+  cwd?: string,
 ): Child {
   cleanUpAtExit()
-  const child = spawn(file, words, { stdio: ['ignore', 'pipe', stderr], env })
+  const child = spawn(file, words, { stdio: ['ignore', 'pipe', stderr], env, cwd })
   running.add(child)
   child.stdout.resume()
   return child.on('exit', () => running.delete(child))

@@ -11,7 +11,7 @@ import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
+import { basename, join, resolve as resolvePath } from 'node:path'
 import { startDelayProxy, type DelayProxy } from './delay-proxy.ts'
 import type { Server } from '../measuring/load.ts'
 import { newFolder, startProcess, stopProcess } from './processes.ts'
@@ -60,6 +60,8 @@ export interface RealClusterOptions {
  * `delay` and `hold` affect all that the leader sends to this node. After a hold of over 5 s, the node has no leader.
  */
 interface RealNode extends Server, Pick<DelayProxy, 'delay' | 'hold' | 'release'> {
+  /** The node's working directory. An audit device with a relative path writes each node's log there. */
+  readonly folder: string
   kill(): Promise<void>
   /** Starts and unseals a killed node. Resolves when the node serves requests. */
   restart(): Promise<void>
@@ -149,9 +151,10 @@ async function createNode(binary: string, at: number, options: RealClusterOption
   writeFileSync(hcl, options.hcl?.(at) ?? '')
   const files = options.hcl === undefined ? [config] : [config, hcl]
   const env = { PATH: process.env['PATH'], HOME: folder }
+  const program = basename(binary) === binary ? binary : resolvePath(binary)
+  const words = ['server', ...files.map((file) => `-config=${file}`), '-log-level=error']
   // The server's stderr is ignored, because it logs errors about its lock at every start and stop.
-  const spawn = (): ReturnType<typeof startProcess> =>
-    startProcess(binary, ['server', ...files.map((file) => `-config=${file}`), '-log-level=error'], 'ignore', env)
+  const spawn = (): ReturnType<typeof startProcess> => startProcess(program, words, 'ignore', env, folder)
   let child = spawn()
   const server = { pid: child.pid ?? null, address, token: '' }
   const kill = (): Promise<void> => stopProcess(child, 'SIGKILL')
@@ -161,6 +164,7 @@ async function createNode(binary: string, at: number, options: RealClusterOption
   }
   return {
     ...server,
+    folder,
     delay: (ms) => needProxy().delay(ms),
     hold: () => needProxy().hold(),
     release: () => needProxy().release(),
