@@ -110,6 +110,7 @@ export {
   type ClusterCosts,
 } from './measuring/service-times.ts'
 export { findDependencies } from './lag-limits/dependencies.ts'
+export { needsAccessChange } from './lag-limits/access-changes.ts'
 export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'
 export { hasStandbyReads } from './mitigations/standby-reads.ts'
 export { isCovered } from './evidence/covered-requests.ts'

@@ -50,19 +50,21 @@ test.each([
   expect(conclusion).toMatch(/Scope .*same token, address and User-Agent.*parallel job of its role/)
 })
 
-test('a healthy log leads with that, then names the read, and then the change that is safe either way', async () => {
+test('a log without known harm leads with the doubt, then names the read, and then the change that is safe either way', async () => {
   const { limits, conclusion, recommendation } = await advise('none,index-forward,active-only', {
     unsimulated_reads: [READ],
   })
   expect([limits['index-forward'], recommendation.mitigation]).toEqual(['unconfirmed', 'active-only'])
   for (const text of [conclusion, recommendation.text])
-    expect(text).toMatch(/^No harm seen.*GET pki\/cert\/ca after POST pki\/issue\/web.*Safe either way: active-only/)
+    expect(text).toMatch(
+      /^The logs cannot tell.*GET pki\/cert\/ca after POST pki\/issue\/web.*Safe either way: active-only/,
+    )
 })
 
 test('a healthy log gets no unconfirmed change, and help is not denied', async () => {
   const { conclusion, recommendation } = await advise('none,index-forward', { unsimulated_reads: [READ] })
   expect(recommendation).toMatchObject({ mitigation: 'none', verdict: 'unconfirmed' })
-  expect(conclusion).toMatch(/^No harm seen(?!.*(nothing that|Safe either way))/)
+  expect(conclusion).toMatch(/^The logs cannot tell(?!.*(nothing that|Safe either way))/)
 })
 
 test.each([

@@ -24,6 +24,29 @@ test('a log without the predicted stale reads names routing and headers, and sta
     expect(await advise({ ...ALL_FRESH, ...stated })).toMatch(/^(?!.*disagrees).* none \(today\) none of/)
 })
 
+test('routing is no explanation if the log has reads of the client on a standby', async () => {
+  const unsimulated_reads = [{ client: 'app', request: 'GET secret/data/*', after: 'POST secret/data/*', pause: '1s' }]
+  expect(await advise(ALL_FRESH, { unsimulated_reads })).toContain('The real client may send X-Vault-Index')
+  expect(await advise(ALL_FRESH, { unsimulated_reads, guessed: ['nodes'] })).toContain('`routing: active-only`')
+})
+
+test.each([
+  ['needed', false],
+  ['unused', true],
+])('the scope counts the hand-over of a policy only if the reader needs it: %s', async (name, isUntested) => {
+  const policy = 'path "sys/mounts" { capabilities = ["read"] }'
+  const grant = { put: `sys/policies/acl/${name}`, body: { policy }, hand_over: 'grant' }
+  const create = { post: 'auth/token/create', body: { policies: ['needed'] }, save: { tok: 'auth.client_token' } }
+  const read = { get: isUntested ? 'auth/token/lookup-self' : 'sys/mounts', token: 'tok', after: 'grant' }
+  const clients = [
+    { name: 'portal', arrival: { rate: '2/s' }, flow: [grant] },
+    { name: 'app', arrival: { per_hand_over: 1 }, routing: 'random', flow: [create, read] },
+  ]
+  const text = await advise({}, { clients })
+  expect(text.includes('read nothing that another job has just written')).toBe(isUntested)
+  expect(/Not tested:[^.]*another job's write/.test(text)).toBe(isUntested)
+})
+
 test('errors that are only likely are not called cured, and the advice says how to drop them', async () => {
   const row = { client: 'app', request: 'POST transit/decrypt/k', errors: 24, requests: 36 }
   const likely = await advise({}, { lag_errors: [{ ...row, certain: false }] })

@@ -23,6 +23,7 @@ import {
   findDefaultLag,
   findLongestLag,
   findMedianLag,
+  GUESSED_WORST_LAGS,
   needsRaftModel,
 } from './scenario/probed-lag.ts'
 import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD } from './scenario/servers.ts'
@@ -66,10 +67,9 @@ export async function importFiles(
   )
   // An empty file is taken to be the log of a standby that got no requests.
   if (log !== null) log.hasIdleStandbys = findsForwarding(probe) || files.some(({ kind }) => kind === 'empty')
+  const worstLag = { measured: findLongestLag(probe), guessed: GUESSED_WORST_LAGS[dialect] }
   const workload =
-    log === null
-      ? createExampleWorkload(dialect)
-      : findWorkload(log, clientsMax, findHolding(dialect, probe), findLongestLag(probe))
+    log === null ? createExampleWorkload(dialect) : findWorkload(log, clientsMax, findHolding(dialect, probe), worstLag)
   if (workload.clients.length === 0)
     throw new UserError('the audit log has no login, and no successful request with a token: take a longer one')
   const lagCount = workload.log === null ? null : countLagErrors(workload.log, files)

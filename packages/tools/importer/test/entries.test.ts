@@ -8,7 +8,7 @@ import { importLines, logIn, makeToken, readSecret, repeat, send, writeJob, writ
 function read(lines: readonly (readonly string[])[], holding: number | null = null) {
   const log = new RequestLog(5000)
   for (const line of lines.flat()) log.add(JSON.parse(line))
-  return findWorkload(log, 10, holding)
+  return findWorkload(log, 10, holding, { measured: 0, guessed: 100 })
 }
 
 const [writer, reader] = [makeToken('writer'), makeToken('reader')]

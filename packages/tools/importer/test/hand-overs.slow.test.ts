@@ -151,7 +151,11 @@ test('a writer gets a client beyond the limit', async () => {
   const lines = each((at, nth) => [writeSecret(rotator, at, 'db', nth + 2), readSecret(deployer, at + 22, 'db', 1)])
   const log = new RequestLog(5000)
   for (const line of [...others, ...lines]) log.add(JSON.parse(line))
-  expect(findWorkload(log, 2, null).clients.map(({ name }) => name)).toEqual(['deployer', 'agent-0', 'rotator'])
+  expect(findWorkload(log, 2, null, { measured: 0, guessed: 100 }).clients.map(({ name }) => name)).toEqual([
+    'deployer',
+    'agent-0',
+    'rotator',
+  ])
 })
 
 function writePolls(writes: readonly number[], polls: readonly number[], keys = 1) {
@@ -173,7 +177,8 @@ test('a poller is not linked, whether it and the writer are on timers or not', {
     const polls = draw([100, 250, 500, 700, 2000][seed % 5] ?? 0, random() < 0.7)
     const log = new RequestLog(5000)
     for (const line of writePolls(writes, polls, random() < 0.7 ? 1 : 7)) log.add(JSON.parse(line))
-    if (findWorkload(log, 10, null).clients.some(({ kind }) => kind.wait !== null)) linked.push(seed)
+    if (findWorkload(log, 10, null, { measured: 0, guessed: 100 }).clients.some(({ kind }) => kind.wait !== null))
+      linked.push(seed)
   }
   // The decision is statistical, so chance passes it now and then.
   expect(linked.length, `seeds ${linked.join()}`).toBeLessThanOrEqual(logs / 50)

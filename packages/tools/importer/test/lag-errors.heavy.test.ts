@@ -26,11 +26,11 @@ const forJobs = (jobs: number, write: (at: number, node: number, name: string) =
 const toFiles = (logged: readonly Logged[]) =>
   [0, 1, 2].map((node) => logged.flatMap(([own, lines]) => (own === node ? lines : [])).join('\n'))
 
-async function countIn(texts: readonly string[]) {
+async function countIn(texts: readonly string[], measured = 300) {
   const inputs = texts.map((text, at) => ({ name: `n${at}.log`, chunks: [Buffer.from(text)] }))
   const { log, files } = await readInputs(inputs, () => {})
   if (log !== null) log.hasIdleStandbys = texts.includes('')
-  const summary = log && findWorkload(log, 10, null).log
+  const summary = log && findWorkload(log, 10, null, { measured, guessed: 0 }).log
   if (summary === null) throw new Error('there is no log')
   const { certain, likely, kinds } = countLagErrors(summary, files)
   return { certain, likely, kinds: kinds.map((kind) => ({ ...kind, request: describeRequest(kind) })) }
@@ -217,7 +217,9 @@ test('a standby that logs an error and then forwards has refused nothing, unless
       ...(node === 2 ? [[2, via(1002, readCode(at + 50, name, INVALID))] as const] : []),
       [node % 2, via(secondPort, readCode(at + 50 + delay, name, FOUND))],
     ])
-  expect(await countErrors(write(1002, 1_600))).toMatchObject({ certain: 0, likely: 0 })
+  // A slow match is doubtful, which matters only if the lag reaches from the write to the error.
+  expect(await countIn(toFiles(write(1002, 1_600)), 20)).toMatchObject({ certain: 0, likely: 0 })
+  expect(await countErrors(write(1002, 1_600))).toMatchObject({ certain: 0, likely: 10 })
   expect(await countErrors(write(1000, 1_600))).toMatchObject({ certain: 10 })
   expect(await countErrors(write(1002, 10_100))).toMatchObject({ certain: 10 })
   expect(await countErrors(write(1002))).toMatchObject({ certain: 0, likely: 0 })

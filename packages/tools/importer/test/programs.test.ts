@@ -13,7 +13,7 @@ const PREFLIGHT = { path: 'sys internal/ui/mounts/secret/a', engine: 'system', r
 function findPrograms(lines: readonly string[]): readonly (string | null)[] {
   const log = new RequestLog(100)
   for (const line of lines) log.add(JSON.parse(line))
-  return findWorkload(log, 10, null).clients.map(({ kind }) => kind.program)
+  return findWorkload(log, 10, null, { measured: 0, guessed: 100 }).clients.map(({ kind }) => kind.program)
 }
 
 function writeRead(agent: string): readonly string[] {

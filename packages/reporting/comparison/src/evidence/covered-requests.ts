@@ -3,7 +3,7 @@
  * then do the simulated jobs show which mitigations protect that request.
  */
 
-import { micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import { asObject, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
 import {
   findFirstWriter,
   listChain,
@@ -84,11 +84,12 @@ function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, la
     longerPauses: undefined,
   })
   // The standby would refuse a token that may be newer than the change, whether or not the request needs that change.
+  // A batch token is not stored, so every standby accepts it.
   const hasNewToken = ({ token }: FlowRequest): boolean =>
     token.kind === 'saved' &&
     reader.flow
       .slice(writer === reader ? write + 1 : 0)
-      .some(({ save }) => save.some(({ name }) => name === token.name))
+      .some(({ save, body }) => asObject(body)['type'] !== 'batch' && save.some(({ name }) => name === token.name))
   const isPrepared = listPrepared(scenario).has(findFirstWriter(reader, scenario.clients).name)
   const plan = (client: ClientLoad): ClientLoad => {
     const { arrival } = client

@@ -44,8 +44,8 @@ const listRequests = (risks: readonly RemainingRisk[]): readonly RemainingRisk[]
 const lacksLog = (risks: readonly RemainingRisk[]): boolean => risks.some(({ gap }) => gap === 'missing-log')
 
 export function writeHarmlessHeadline(risks: readonly RemainingRisk[]): string {
-  if (lacksLog(risks)) return "No harm seen, but a node's audit log is missing"
-  return `No harm seen in the audit log, but check ${count(listRequests(risks).length, 'read')}`
+  if (lacksLog(risks)) return "The logs cannot tell whether lag does harm: a node's log is missing"
+  return `The logs cannot tell whether lag does harm: check ${count(listRequests(risks).length, 'read')}`
 }
 
 function describeRisk({ client, request, after, harm }: RemainingRisk): string {

@@ -9,11 +9,12 @@ import {
   isBaseline,
   leavesReadsToStandbys,
   listRemainingRisks,
+  needsAccessChange,
   type ReadOutage,
   type Recommendation,
 } from '@fourtwelve/comparison'
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { hasHandOver } from '@fourtwelve/scenario'
+import { hasHandOver, listChain } from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import { listGapLimits, reliesOnIndex } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
@@ -32,18 +33,25 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
   if (missed.length > 0 && risks.length === 0 && best.isUnconfirmed !== true)
     return `The active node never lags, so this also covers ${missed.some(({ isSilent }) => isSilent) ? 'those requests' : 'the errors'} in the log${condition}.`
   const dependencies = findDependencies(scenario)
+  const needsOwn =
+    dependencies.some(({ own }) => own.length > 0) ||
+    scenario.clients.some((client) => needsAccessChange(scenario, client, [client]))
+  const needsHanded = scenario.clients.map(
+    (client, at) =>
+      dependencies[at]?.handed.length !== 0 || needsAccessChange(scenario, client, listChain(client, scenario.clients)),
+  )
   const sendsSavedToken = scenario.clients.some(({ flow }) => flow.some(({ token }) => token.kind === 'saved'))
   const kinds: readonly (readonly [words: string, isCovered: boolean])[] = [
     ['new tokens', sendsSavedToken && (hasStep(scenario, 'login') || hasStep(scenario, 'child'))],
-    ['jobs that read their own writes', dependencies.some(({ own }) => own.length > 0) || risks.some(reliesOnIndex)],
-    ["jobs that read another job's write", dependencies.some(({ handed }) => handed.length > 0)],
+    ['jobs that read their own writes', needsOwn || risks.some(reliesOnIndex)],
+    ["jobs that read another job's write", needsHanded.includes(true)],
   ]
   const list = (wanted: boolean): readonly string[] =>
     kinds.flatMap(([words, isCovered]) => (isCovered === wanted ? [words] : []))
   const how = scenario.isBuiltIn === true ? '--flow hand-over' : 'add a hand_over'
   const hint = hasHandOver(scenario.clients) ? '' : ` (${how})`
   const idle = scenario.clients.filter(
-    ({ arrival }, at) => arrival.kind === 'per-hand-over' && dependencies[at]?.handed.length === 0,
+    ({ arrival }, at) => arrival.kind === 'per-hand-over' && needsHanded[at] === false,
   )
   const { staleReads, operations } = best.totals
   const covered = list(true).length === 0 ? 'only jobs that depend on no recent write' : joinWords(list(true))

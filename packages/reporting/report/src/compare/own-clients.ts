@@ -7,6 +7,7 @@ import {
   countHarm,
   describeRead,
   findGaps,
+  getSituation,
   isBaseline,
   listReadsWithinLag,
   type ComparedMitigation,
@@ -15,6 +16,7 @@ import {
   wrongShare,
   type JobTotals,
   type LogCheck,
+  type Workload,
 } from '@fourtwelve/comparison'
 import { sumBy, type DialectName } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
@@ -188,18 +190,37 @@ function describeAccessDoubt({ scenario: { observed }, results }: ComparisonRepo
 /** The client preset that the advice suggests, for each dialect, to simulate a client that sends X-Vault-Index. */
 const INDEX_PRESETS: Readonly<Record<DialectName, string>> = { vault: 'read-your-writes', openbao: 'bao-forward' }
 
-/**
- * Returns the likely reasons why the audit log has more or fewer stale reads than predicted, such as a different lag or
- * routing. It is used when the difference does not suggest that the scenario lacks a dependency between jobs.
- */
-function explainDifference(differing: readonly LogCheck[], dialect: DialectName): string {
+/** Whether a row of `lag_errors` or `unsimulated_reads` is about a client. The role `ci` has clients like `ci-2`. */
+const concerns = ({ client }: { readonly client: string }, { name }: LogCheck): boolean =>
+  `${name}-`.startsWith(`${client}-`)
+
+/** Whether the log shows that a client reaches standbys. `import` writes no rows for the active node's answers. */
+function usesStandbys(check: LogCheck, scenario: Workload): boolean {
+  const { lagErrors = [], unsimulatedReads = [] } = scenario
+  const knowsNodes = getSituation(scenario).guessed?.includes('nodes') !== true
+  return knowsNodes && [...lagErrors, ...unsimulatedReads].some((row) => concerns(row, check))
+}
+
+/** Returns the likely reasons why the audit log has more or fewer stale reads than predicted. */
+function explainDifference(differing: readonly LogCheck[], scenario: Workload): string {
+  const higher = differing.filter(({ differs }) => differs === 'more')
+  const needsActive = differing.some(({ isUnexplained, observed }) => isUnexplained && observed.isOwnWrite !== true)
+  const open = listReadsWithinLag(scenario).find((row) => higher.some((check) => concerns(row, check)))
+  if (open !== undefined)
+    return `The log has ${open.request} after ${open.after}, and this pair is not simulated.${needsActive ? ` ${ONLY_ACTIVE_IS_SAFE}` : ''}`
+  if (needsActive)
+    return `Either the file lacks a hand-over (one job reads what another has just written), or its lag or stalls are too low. ${ONLY_ACTIVE_IS_SAFE}`
   const probe = '`fourtwelve probe` measures it'
-  if (differing.every(({ differs }) => differs === 'more'))
+  if (higher.length === differing.length)
     return `Most likely, the lag of your cluster was higher than the one used here: ${probe}.`
-  const cause = differing.some((check) => countSeen(check) === 0)
-    ? 'The real client may use only the active node (give it `routing: active-only` in the file), or send ' +
-      `X-Vault-Index (\`mitigation: ${INDEX_PRESETS[dialect]}\`).`
-    : 'More real reads may have reached the active node, through `routing`, X-Vault-Index or a standby that forwards.'
+  const unharmed = differing.filter((check) => countSeen(check) === 0)
+  const routing = unharmed.some((check) => usesStandbys(check, scenario))
+    ? ''
+    : 'use only the active node (give it `routing: active-only` in the file), or '
+  const cause =
+    unharmed.length > 0
+      ? `The real client may ${routing}send X-Vault-Index (\`mitigation: ${INDEX_PRESETS[scenario.server.dialect]}\`).`
+      : 'More real reads may have reached the active node, through `routing`, X-Vault-Index or a standby that forwards.'
   return `${cause} Otherwise the real lag was lower: ${probe}.`
 }
 
@@ -213,8 +234,6 @@ function describeAuditDoubt({ logChecks, scenario }: ComparisonReport): string {
     return `${check.name} had ${seen === 0 ? 'no old or missing read' : count(seen, 'old or missing read')} in ${count(check.observed.jobs, 'job')}, but the simulation predicts ${predicted}`
   })
   const more = differing.length - facts.length
-  const advice = differing.some(({ isUnexplained, observed }) => isUnexplained && observed.isOwnWrite !== true)
-    ? `Either the file lacks a hand-over (one job reads what another has just written), or its lag or stalls are too low. ${ONLY_ACTIVE_IS_SAFE}`
-    : explainDifference(differing, scenario.server.dialect)
+  const advice = explainDifference(differing, scenario)
   return `The audit log disagrees with this prediction: ${facts.join('; ')}${more > 0 ? `. The same goes for ${count(more, 'more client')}` : ''}. ${advice}`
 }

@@ -2,7 +2,7 @@
 
 import { scaleServiceTimes } from '@fourtwelve/comparison'
 import { MICROS_PER_SECOND, sum, sumBy, type DialectName } from '@fourtwelve/protocol'
-import { findLagErrors, type LagErrors } from '../lag/lag-errors.ts'
+import { findLagErrors, type LagErrors, type WorstLag } from '../lag/lag-errors.ts'
 import { isRead, type Action, type Operation } from '../log/operation.ts'
 import type { RequestLog, Settled } from '../log/request-log.ts'
 import { addObserved, countStale, NOT_OBSERVED, type Observed } from '../reads/observed.ts'
@@ -48,8 +48,13 @@ export interface LoggedWorkload {
 const PEAK = { window: 600_000, factorMin: 1.5, requestsMin: 100 }
 const LOG_TIME_MIN = 1_000
 
-/** Returns no clients if the log has no job, or only failed requests. `worstLag` is in milliseconds. */
-export function findWorkload(log: RequestLog, clientsMax: number, holding: Holding, worstLag: number): LoggedWorkload {
+/** Returns no clients if the log has no job, or only failed requests. */
+export function findWorkload(
+  log: RequestLog,
+  clientsMax: number,
+  holding: Holding,
+  worstLag: WorstLag,
+): LoggedWorkload {
   const { rows, failedRows, ...settled } = settleAndBlame(log, worstLag)
   if (rows.length === 0) return { clients: [], addedWriters: [], log: null }
   const times = new Float64Array(rows.length)
@@ -91,7 +96,7 @@ export function findWorkload(log: RequestLog, clientsMax: number, holding: Holdi
   }
 }
 
-function settleAndBlame(log: RequestLog, worstLag: number): Omit<Settled, 'history'> & Pick<LogSummary, 'lagErrors'> {
+function settleAndBlame(log: RequestLog, worstLag: WorstLag): Omit<Settled, 'history'> & Pick<LogSummary, 'lagErrors'> {
   const { history, ...settled } = log.settle()
   return { ...settled, lagErrors: findLagErrors(log, history, worstLag) }
 }

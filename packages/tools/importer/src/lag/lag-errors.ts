@@ -106,19 +106,32 @@ interface Sources {
   readonly roleOf: (request: LoggedRequest) => NodeRole
   readonly tokens: TokenUses
   readonly chanceMax: number
+  readonly doubtful: History['doubtful']
+  readonly worstLag: number
+}
+
+/** The longest lag of a standby, in milliseconds. */
+export interface WorstLag {
+  /** This lag is 0 without a probe. */
+  readonly measured: number
+  /** The scenario has this lag if none was measured. */
+  readonly guessed: number
 }
 
 /** Finds the errors that lag has caused, and sets `blame` and `followsOwnWrite` of the requests in the log. */
-export function findLagErrors(log: RequestLog, history: History, worstLag: number): LagErrors {
-  const rows = history.answered
+export function findLagErrors(log: RequestLog, history: History, lag: WorstLag): LagErrors {
+  const { all, answered: rows, twins, doubtful } = history
   const nodes = new ActiveNodes(log, history)
   const roleOf = ({ row, began, isForwarded }: LoggedRequest): NodeRole =>
     isForwarded ? 'active' : nodes.roleOf(log.detailsAt(row).node, began)
-  const requestKinds = groupRequests(log, rows, ({ refusal }) => refusal !== null)
+  const mayBeAnswer = (row: number): boolean =>
+    twins.has(row) ? doubtful.has(row) : log.detailsAt(row).outcome !== OUTCOME.forwarded
+  const judged = doubtful.size === 0 ? rows : all.filter(mayBeAnswer)
+  const requestKinds = groupRequests(log, judged, ({ refusal }) => refusal !== null)
   const refused = requestKinds.flatMap((kind) => kind.rows.filter((row) => log.at(row).refusal !== null))
   const writes = new RelatedWrites(log, rows, refused)
   const senders = new Senders(log, rows)
-  const pairing = { roleOf, writes, senders, worstLag }
+  const pairing = { roleOf, writes, senders, worstLag: lag.measured }
   const changeRows = pairWithChanges(log, history, pairing)
   markOwnWrites(log, changeRows, senders)
   const sources: Sources = {
@@ -127,6 +140,8 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
     roleOf,
     tokens: new TokenUses(log, rows, refused),
     chanceMax: CHANCE_MAX.alone / requestKinds.length,
+    doubtful,
+    worstLag: lag.measured || lag.guessed,
   }
   const kinds: LagErrorKind[] = []
   for (const kind of requestKinds) {
@@ -145,9 +160,15 @@ export function findLagErrors(log: RequestLog, history: History, worstLag: numbe
 }
 
 function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Refused[]; likely: readonly Refused[] } {
-  const { log, writes, roleOf, tokens, chanceMax } = sources
+  const { log, writes, roleOf, tokens, chanceMax, doubtful, worstLag } = sources
   const lacksToken = (request: LoggedRequest): boolean => writes.lacksNewToken(request) && !tokens.mayBeSpent(request)
-  const isBroken = findBrokenSenders(kind, log)
+  // Without a known node, the active node's answers cannot rule lag out, so any related write counts.
+  const mayLackWrite = (request: LoggedRequest): boolean =>
+    roleOf(request) === 'unknown' || doubtful.has(request.row)
+      ? writes.followsAnyWrite(request, worstLag)
+      : roleOf(request) === 'standby' && writes.followsDecidingWrite(request, worstLag)
+  const isBroken = findBrokenSenders(kind, log, mayLackWrite)
+  const setAside: Refused[] = []
   // A forwarded request counts for the standby that received it. Otherwise the active node would seem to get all
   // accepted writes, and the standbys only the refused ones.
   const arrivals = { active: 0, standby: 0, unknown: 0 }
@@ -156,6 +177,10 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
   for (const row of kind.rows) {
     const request = log.at(row)
     const role = roleOf(request)
+    if (doubtful.has(row)) {
+      if (mayLackWrite(request)) setAside.push({ request, role, write: writes.find(request) })
+      continue
+    }
     if (request.refusal === null) accepted += 1
     else if (request.refusal === 'quota' || writes.isAbsent(request)) continue
     else if (isBroken(request) && !writes.isPresent(request) && !lacksToken(request)) continue
@@ -184,7 +209,7 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     one.role === 'standby' && showsLack(one) && (accepted > 0 || !lacksToken(one.request))
 
   const certain: Refused[][] = []
-  const likely: Refused[][] = []
+  const likely: Refused[][] = [setAside]
   /**
    * Adds the refusals of a group that lag explains to `certain` or `likely`. `isShared` says whether the active node
    * returns the same error, too.
@@ -208,8 +233,13 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     // of its own, such as a database that it cannot reach.
     const explained = new Set(surplus.filter(({ write }) => isCertain && write !== null))
     const inSurplus = new Set(surplus)
+    // The refusal of a forwarded request shows no other cause, because a standby may have lost the change before it.
+    const hasOtherCause = group.some(({ role, request }) => role === 'active' && !request.isForwarded)
     const isSuspect = (one: Refused): boolean =>
-      inSurplus.has(one) || showsLack(one) || (!isShared && accepted > 0 && followsWrites && isClose(one))
+      inSurplus.has(one) ||
+      showsLack(one) ||
+      (!isShared && accepted > 0 && followsWrites && isClose(one)) ||
+      ((!hasOtherCause || one.role === 'unknown') && mayLackWrite(one.request))
     certain.push(proven, [...explained])
     likely.push(unproven.filter((one) => !explained.has(one) && isSuspect(one)))
   }
@@ -230,9 +260,13 @@ const isClose = ({ write }: Refused): boolean => write?.isClose === true
 
 /**
  * Returns a function that checks whether a request's token, address or path is refused repeatedly and never accepted.
- * Lag is temporary, so it cannot explain such refusals.
+ * Lag is temporary, so it cannot explain such refusals, unless each of them follows a new write.
  */
-function findBrokenSenders({ rows }: RequestKind, log: RequestLog): (request: LoggedRequest) => boolean {
+function findBrokenSenders(
+  { rows }: RequestKind,
+  log: RequestLog,
+  mayLackWrite: (request: LoggedRequest) => boolean,
+): (request: LoggedRequest) => boolean {
   const listSenders = (request: LoggedRequest): readonly string[] => {
     const { row, token, path } = request
     const { address, body, name } = log.detailsAt(row)
@@ -242,7 +276,7 @@ function findBrokenSenders({ rows }: RequestKind, log: RequestLog): (request: Lo
   const senders = new Map<string, { readonly from: number; to: number; refusals: number }>()
   for (const row of rows) {
     const request = log.at(row)
-    if (request.refusal === null) continue
+    if (request.refusal === null || mayLackWrite(request)) continue
     for (const name of listSenders(request)) {
       const sender = senders.get(name) ?? { from: request.began, to: 0, refusals: 0 }
       senders.set(name, sender)

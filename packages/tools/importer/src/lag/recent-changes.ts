@@ -4,8 +4,10 @@
  * each other.
  */
 
+import { findChangedPolicies } from '../log/changed-policies.ts'
 import { NO_TOKEN } from '../log/digest.ts'
 import {
+  findChangedPolicy,
   findStoredPath,
   isDeletion,
   isKv,
@@ -64,6 +66,7 @@ export class RecentChanges {
   readonly #window: number
   readonly #changes: RecentWrites
   readonly #tokensByAccessor: ReadonlyMap<number, number>
+  readonly #changedPolicies: ReadonlySet<string>
 
   /** A change counts for `window` milliseconds after its response. */
   constructor(log: RequestLog, rows: Uint32Array, window: number) {
@@ -71,6 +74,7 @@ export class RecentChanges {
     this.#window = window
     this.#changes = new RecentWrites(window)
     this.#tokensByAccessor = resolveAccessors(log, rows)
+    this.#changedPolicies = new Set(findChangedPolicies(log, rows).keys())
   }
 
   /** Changes must be added in the order of time. */
@@ -84,6 +88,8 @@ export class RecentChanges {
       [`${mount} ${change.path}`, ...above.map((name) => `${mount} folder ${name}`), ...revoked],
       change,
     )
+    const policy = findChangedPolicy(change.operation)
+    if (policy !== null && this.#changedPolicies.has(policy)) this.#changes.add([`policy ${policy}`], change)
     for (const subject of new Set([this.#nameSubject(change), mount, ...listings.map((path) => `${mount} ${path}`)])) {
       const { latest, otherStep, ofSender, ofToken, ofName } = this.#listKeys(subject, change)
       const replaced = this.#changes.find([latest], (earlier) => !isSameStep(earlier, change))
@@ -115,7 +121,10 @@ export class RecentChanges {
     const ofFolder = `${nameMount(request)} folder ${findStoredPath(request.operation)}`
     const ofListing = request.operation.action === 'list' ? [ofSender, ofToken, ofFolder] : []
     const keys = [...Object.values(this.#listKeys(this.#nameSubject(request), request)), this.#nameIssued(request)]
-    const changes = this.#lookUp([...keys, ...ofListing, `revoked ${request.token}`], request)
+    // A standby that lacks a revocation or a stricter policy accepts what the active node refuses.
+    const policies = request.policies.filter((name) => this.#changedPolicies.has(name))
+    const ofAccess = [`revoked ${request.token}`, ...policies.map((name) => `policy ${name}`)]
+    const changes = this.#lookUp([...keys, ...ofListing, ...ofAccess], request)
       .concat(related.filter((change) => this.#isRecent(change, request)))
       .toSorted((a, b) => b.ended - a.ended)
     const own = changes.find((change) => haveSameSender(change, request))

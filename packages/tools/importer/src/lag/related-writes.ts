@@ -1,6 +1,6 @@
 /** Finds the write that a standby may have lacked when it refused a request. */
 
-import { isDeletion, isKv, isRead } from '../log/operation.ts'
+import { findChangedPolicy, isDeletion, isKv, isRead } from '../log/operation.ts'
 import { NO_TOKEN } from '../log/digest.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { hideIds } from '../log/safe-text.ts'
@@ -40,6 +40,10 @@ const ACCESS_RULES = 'access rules'
 const isEarlierLease = (write: LoggedRequest, request: LoggedRequest): boolean =>
   write.operation.action === 'lease' && write.path === request.path
 
+/** Lists what decides most directly about a refusal: the token's policies for a 403, and otherwise the path. */
+const listDeciding = ({ refusal, policies, path }: LoggedRequest): readonly Subject[] =>
+  refusal === 'permission denied' ? policies.map((name) => `policy ${name}`) : [path]
+
 export class RelatedWrites {
   readonly #log: RequestLog
   readonly #logTime: number
@@ -53,7 +57,10 @@ export class RelatedWrites {
   constructor(log: RequestLog, rows: Uint32Array, refused: readonly number[]) {
     this.#log = log
     this.#logTime = Math.max(1, log.at(rows.at(-1) ?? 0).ended - log.at(rows[0] ?? 0).began)
-    for (const row of refused) for (const subject of this.#listNeeded(log.at(row))) this.#writes.set(subject, [])
+    for (const row of refused) {
+      const request = log.at(row)
+      for (const subject of [...this.#listNeeded(request), ...listDeciding(request)]) this.#writes.set(subject, [])
+    }
     for (const row of refused.length === 0 ? [] : rows)
       for (const subject of this.#listWritten(log.at(row))) this.#writes.get(subject)?.push(row)
   }
@@ -86,6 +93,27 @@ export class RelatedWrites {
     return this.#listNeeded(request)
       .flatMap((subject) => this.#findAround(subject, request.began).before ?? [])
       .filter((write) => !isEarlierLease(write, request))
+  }
+
+  /** Whether a request came within `lag` milliseconds of a related write. */
+  followsAnyWrite(request: LoggedRequest, lag: number): boolean {
+    const subjects = new Set(this.#listNeeded(request))
+    // A node that knows a token has its login, and no policy applies to a request without a token.
+    if (this.#log.detailsAt(request.row).isTokenKnown) subjects.delete(request.token)
+    if (request.token === NO_TOKEN) subjects.delete(ACCESS_RULES)
+    return this.#follows(request, [...subjects], lag)
+  }
+
+  /** Whether a request came within `lag` milliseconds of a write to its path, or for a 403, to one of its policies. */
+  followsDecidingWrite(request: LoggedRequest, lag: number): boolean {
+    return this.#follows(request, listDeciding(request), lag)
+  }
+
+  #follows(request: LoggedRequest, subjects: readonly Subject[], lag: number): boolean {
+    return subjects.some((subject) => {
+      const { before } = this.#findAround(subject, request.began)
+      return before !== null && request.began - before.ended <= lag && !isEarlierLease(before, request)
+    })
   }
 
   /** Whether the token, path or mount that a write changed was written again before `time`. */
@@ -158,6 +186,8 @@ export class RelatedWrites {
     subjects.push(path, ...folders, this.#log.detailsAt(row).name, `in ${namespace} ${mount}`)
     // A request below `sys/leases` needs the lease that another mount has issued.
     if (action === 'lease') subjects.push(`in ${namespace} sys`)
+    const policy = findChangedPolicy(operation)
+    if (policy !== null) subjects.push(`policy ${policy}`)
     const mounted = mount === 'sys' ? /^(?:mounts\/|(?=auth\/))(.+?)(?:\/tune)?$/.exec(key)?.[1] : undefined
     if (mounted !== undefined) subjects.push(`mounted ${namespace} ${mounted}`)
     else if (engine === 'identity' || (mount === 'sys' && !key.startsWith('wrapping/'))) subjects.push(ACCESS_RULES)

@@ -8,6 +8,7 @@ import { isDeletion, isRead, isWrite, type Action, type Operation } from '../log
 import { OUTCOME, type Method } from '../log/outcome.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
+import { showsInVersion } from '../log/versions.ts'
 import type { NodeRole } from './active-nodes.ts'
 import { findPolledPaths, type ReadAfterChange } from './polls.ts'
 import { classifyChange, nameMount, nameOwnData, RecentChanges, storesSecrets } from './recent-changes.ts'
@@ -147,6 +148,9 @@ function identifyWriter(change: LoggedRequest, request: LoggedRequest): Writer {
   return request.token !== NO_TOKEN && change.token === request.token ? 'same-token' : 'other'
 }
 
+/** Whether the version in the response to a read already shows if that read was stale. */
+const showsResult = ({ request, change }: Pair): boolean => !Number.isNaN(request.version) && showsInVersion(change)
+
 /** Whether a pair is evidence of its own, which holds for every accepted request and for few refused ones. */
 function isEvidence({ request, change, writer }: Pair): boolean {
   if (request.blame === null) return true
@@ -177,10 +181,9 @@ export function findSilentRequests(
     })
   }
   const isSoon = ({ pause, isLost }: Pair): boolean => pause <= Math.max(worstLag, AGE_MAX[isLost ? 'change' : 'read'])
-  // The version in the response to a read of KV version 2 already shows whether that read was stale.
-  const isSilent = ({ request }: Pair): boolean =>
-    request.refusal === null && Number.isNaN(request.version) && mayBeOnStandby(request, roleOf(request), history)
-  // For the same reason, such a read counts as following a change only within the lag, if that was measured.
+  const isSilent = (pair: Pair): boolean =>
+    pair.request.refusal === null && !showsResult(pair) && mayBeOnStandby(pair.request, roleOf(pair.request), history)
+  // A read of KV version 2 counts as following a change only within the lag, if that was measured.
   const isFollowing = (pair: Pair): boolean =>
     worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
 

@@ -45,6 +45,11 @@ const SKEW_WEIGHT = 4
  * how many equal requests can be in flight at once and still be matched.
  */
 const TWINS_MAX = 256
+/**
+ * A standby forwards a request at once. If a success follows its error by more than this many milliseconds, then either
+ * a node has stalled, or the client has got the error and retried.
+ */
+const PROMPT_TIME_MAX = 50
 
 const mayBeAttempt = ({ outcome, isMarked }: Call): boolean =>
   outcome === OUTCOME.forwarded ||
@@ -57,14 +62,32 @@ const mayBeAttempt = ({ outcome, isMarked }: Call): boolean =>
 const mayHideForwarding = ({ outcome, isMarked, port }: Call): boolean =>
   outcome >= OUTCOME.failedOrForwarded && !isMarked && port !== 0
 
-function isTwin(attempt: Call, other: Call, isLater: boolean): boolean {
+/**
+ * Both records of a forwarded request have the same port and body. A retry on another node has another port, and a
+ * request of another job has another body.
+ */
+const isSameRequest = (a: Call, b: Call): boolean => a.port === b.port && a.body === b.body
+
+type TwinTest = (attempt: Call, other: Call, isLater: boolean) => boolean
+
+const isTwin: TwinTest = (attempt, other, isLater) => {
   if (attempt.outcome < OUTCOME.failedOrForwarded) return !mayBeAttempt(other)
-  // Both records of a forwarded request have the same port and body. A retry on another node has another port, and a
-  // request of another job has another body.
-  if (other.body !== attempt.body || other.port !== attempt.port) return false
+  if (!isSameRequest(attempt, other)) return false
   if (mayBeAttempt(attempt) && !mayBeAttempt(other)) return true
   return mayHideForwarding(attempt) && other.node !== attempt.node && (isLater || other.outcome === OUTCOME.succeeded)
 }
+
+/** An earlier error in the attempt's own file is no twin, because the attempt may be the retry after that error. */
+const isExactTwin: TwinTest = (attempt, other, isLater) =>
+  isSameRequest(attempt, other) &&
+  isTwin(attempt, other, isLater) &&
+  (isLater || other.node !== attempt.node || other.outcome === OUTCOME.succeeded)
+
+/** Whether the client may have got the error of an attempt, in which case the supposed twin is its retry. */
+export const isDoubtful = (attempt: Call, twin: Call): boolean =>
+  attempt.outcome >= OUTCOME.failedOrForwarded &&
+  twin.outcome === OUTCOME.succeeded &&
+  twin.began - attempt.ended > PROMPT_TIME_MAX
 
 /**
  * Finds the forwarded requests that were logged twice, and returns a map from the standby's row to the active node's
@@ -73,12 +96,13 @@ function isTwin(attempt: Call, other: Call, isLater: boolean): boolean {
 export function findAttempts(rows: Uint32Array, read: (row: number) => Call): ReadonlyMap<number, number> {
   const twins = new Map<number, number>()
   const joined = new Uint8Array(rows.length)
+  let twinsInOneFile = 0
   const findTwin = (
     at: number,
     attempt: Call,
     step: number,
     limit: number,
-    isWanted: (other: Call) => boolean = () => true,
+    matches: TwinTest,
   ): { row: number; time: number } | null => {
     for (let nth = 1; nth <= TWINS_MAX; nth += 1) {
       const row = rows[at + step * nth]
@@ -86,12 +110,26 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
       const other = read(row)
       const time = Math.abs(other.began - attempt.ended)
       if (other.call !== attempt.call || time >= limit) break
-      if (joined[row] === 0 && isTwin(attempt, other, step > 0) && isWanted(other)) return { row, time }
+      if (joined[row] === 0 && matches(attempt, other, step > 0)) return { row, time }
     }
     return null
   }
-  const unmatched: number[] = []
-  let twinsInOneFile = 0
+  /** Joins the attempts at these positions of `rows` to their twins, and returns the positions that have found none. */
+  const join = (positions: readonly number[], limit: number, matches: TwinTest): readonly number[] =>
+    positions.filter((at) => {
+      const own = read(rows[at] ?? 0)
+      if (joined[own.row] === 1) return false
+      const before = findTwin(at, own, -1, FORWARDING_TIME.usual, matches)
+      const after = findTwin(at, own, 1, limit, matches)
+      const twin = before !== null && (after === null || SKEW_WEIGHT * before.time < after.time) ? before : after
+      if (twin === null) return true
+      twins.set(own.row, twin.row)
+      joined[own.row] = joined[twin.row] = 1
+      if (read(twin.row).node === own.node) twinsInOneFile += 1
+      return false
+    })
+
+  const [forwarded, unanswered, failed]: [number[], number[], number[]] = [[], [], []]
   const issuers = new Map<number, number>()
   for (const [at, row] of rows.entries()) {
     const own = read(row)
@@ -100,31 +138,18 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
     const first = issuers.get(own.issued)
     if (first !== undefined && own.began <= read(first).ended) twins.set(row, first)
     else if (own.issued !== 0) issuers.set(own.issued, row)
-    if (!mayBeAttempt(own) && !mayHideForwarding(own)) continue
-    const { usual, max } = FORWARDING_TIME
-    const before = findTwin(at, own, -1, usual)
-    const after = findTwin(at, own, 1, own.outcome === OUTCOME.forwarded ? max : usual)
-    const twin = before !== null && (after === null || SKEW_WEIGHT * before.time < after.time) ? before : after
-    if (twin === null) {
-      unmatched.push(at)
-      continue
-    }
-    twins.set(row, twin.row)
-    joined[twin.row] = 1
-    if (read(twin.row).node === own.node) twinsInOneFile += 1
+    if (own.outcome === OUTCOME.forwarded) forwarded.push(at)
+    else if (own.outcome === OUTCOME.unanswered && !own.isMarked) unanswered.push(at)
+    else if (mayBeAttempt(own) || mayHideForwarding(own)) failed.push(at)
   }
-  // Slow forwards are matched last, so that a real error cannot take the twin of its own retry. A later record of the
-  // same node is a retry on the same connection, unless the file mixes the records of several nodes.
+  // The surest matches come first, so that a real error cannot take the twin of its own retry or of the next job.
+  const { usual, max } = FORWARDING_TIME
+  join(join(forwarded, max, isExactTwin), max, isTwin)
+  const slow = [...join(join(unanswered, usual, isExactTwin), usual, isTwin), ...join(failed, usual, isTwin)]
+  // A later record of the same node is a retry on the same connection, unless the file mixes several nodes.
   const isMixed = twinsInOneFile > twins.size / 2
-  for (const at of unmatched) {
-    const own = read(rows[at] ?? 0)
-    if (own.port === 0 || joined[own.row] === 1) continue
-    const isSameRequest = ({ row, port, body, node }: Call): boolean =>
-      port === own.port && body === own.body && (isMixed || node !== own.node) && !twins.has(row)
-    const twin = findTwin(at, own, 1, FORWARDING_TIME.max, isSameRequest)
-    if (twin === null) continue
-    twins.set(own.row, twin.row)
-    joined[twin.row] = 1
-  }
+  const isSlowTwin: TwinTest = (own, other, isLater) =>
+    isLater && own.port !== 0 && (isMixed || other.node !== own.node) && isExactTwin(own, other, isLater)
+  join(slow, max, isSlowTwin)
   return twins
 }

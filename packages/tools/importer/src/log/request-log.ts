@@ -4,7 +4,7 @@
  */
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
-import { findAttempts, type Call } from './attempts.ts'
+import { findAttempts, isDoubtful, type Call } from './attempts.ts'
 import { digest } from './digest.ts'
 import { LogSources } from './log-sources.ts'
 import type { LagBlame, LoggedRequest, RequestDetails } from './logged-request.ts'
@@ -28,6 +28,8 @@ export interface History {
   readonly answered: Uint32Array
   /** Maps the row that a standby logged for a forwarded request to the active node's row for the same request. */
   readonly twins: ReadonlyMap<number, number>
+  /** The keys of `twins` whose error may have reached the client, because their twin may be a retry. */
+  readonly doubtful: ReadonlySet<number>
 }
 
 export interface Settled {
@@ -130,7 +132,12 @@ export class RequestLog {
     const attempts = new Uint8Array(all.length)
     const byCall = all.toSorted((a, b) => this.#cell(a, COLUMN.call) - this.#cell(b, COLUMN.call) || byTime(a, b))
     const twins = findAttempts(byCall, (row) => this.#readCall(row))
+    const doubtful = new Set<number>()
     for (const [attempt, twin] of twins) {
+      if (isDoubtful(this.#readCall(attempt), this.#readCall(twin))) {
+        doubtful.add(attempt)
+        this.#codec.copyCaller(twin, attempt)
+      }
       attempts[attempt] = 1
       const began = Math.min(this.#cell(attempt, COLUMN.began), this.#cell(twin, COLUMN.began))
       this.#cells[twin * WIDTH + COLUMN.began] = began
@@ -154,7 +161,7 @@ export class RequestLog {
       rows,
       failedRows,
       failures,
-      history: { all: inOrder, answered, twins },
+      history: { all: inOrder, answered, twins, doubtful },
       forwarded,
       forwardedAway,
       sources: this.#sources.countNodes(),

@@ -2,7 +2,7 @@
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
 import { readCaller, type Caller } from './caller.ts'
-import { digest, digestToken, NO_TOKEN } from './digest.ts'
+import { digest, digestBody, digestToken, NO_TOKEN } from './digest.ts'
 import type { LagBlame, LoggedRequest, RequestDetails } from './logged-request.ts'
 import { Numbering } from './numbering.ts'
 import {
@@ -214,15 +214,4 @@ export class RowCodec {
   #cell(row: number, column: number): number {
     return this.#cells[row * WIDTH + column] ?? 0
   }
-}
-
-/**
- * Returns a digest of the top-level keys and values of a body. The order of the keys does not change the digest, and
- * neither does the content of a nested object or array.
- */
-function digestBody(body: JsonObject): number {
-  let sum = 0
-  for (const [key, value] of Object.entries(body))
-    sum += digest(`${key} ${typeof value === 'object' ? '' : value}`) % 2 ** 40
-  return sum
 }

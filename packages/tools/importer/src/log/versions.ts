@@ -2,7 +2,8 @@
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
 import { digest } from './digest.ts'
-import { isVersionedData, type Operation } from './operation.ts'
+import type { LoggedRequest } from './logged-request.ts'
+import { isKv, isUndeletion, isVersionedData, type Operation } from './operation.ts'
 
 /** The value that replaces the version number of a response if the read found no secret. */
 export const NOTHING_FOUND = -1
@@ -31,6 +32,13 @@ export function readVersion(entry: JsonObject, operation: Operation): number {
   // has metadata, and a wrapped response has no data although the secret exists.
   return isRead && Object.keys(data).length === 0 && response['wrap_info'] == null ? NOTHING_FOUND : NaN
 }
+
+/**
+ * Whether the version that a later read of the secret returns shows if that read has seen a change. A write of
+ * metadata, for example, leaves the version as it is.
+ */
+export const showsInVersion = ({ version, operation }: Pick<LoggedRequest, 'version' | 'operation'>): boolean =>
+  version > 0 || (operation.action === 'delete' && isKv(operation)) || isUndeletion(operation)
 
 /**
  * Works out which version a read asked for. OpenBao logs the 3 of `?version=3` only as a hash, but the response to any

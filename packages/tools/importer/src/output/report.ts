@@ -53,7 +53,7 @@ type Log = NonNullable<Imported['log']>
 const HAND_OVERS_SHOWN_MAX = 10
 
 const CANNOT_TELL =
-  'The log cannot tell whether reads were stale, because it has no KV version 2 read with a version number.'
+  'The log cannot tell whether reads were stale, because no version number of KV version 2 shows that.'
 
 function describeObserved({ reads, oldReads, missingReads }: Observed): string {
   const all = `${count(reads, 'read')} of KV version 2`

@@ -83,7 +83,7 @@ function listFindings({ log, lagCount, accessLog, dialect }: Imported): readonly
     [
       'stale reads',
       observed.reads === 0
-        ? 'unknown: the log has no read with a KV version number'
+        ? 'unknown: no KV version number shows whether a read was stale'
         : `${countOutOf(stale, observed.reads, 'read')} of KV version 2${scope}; others unknown`,
     ],
     ofAccessLog ?? [`${status}s`, "unknown: never in an audit log; add your load balancer's log"],

@@ -4,8 +4,8 @@
  */
 
 import { sumBy } from '@fourtwelve/protocol'
-import { findChangedPolicy, isDeletion, isLoginAttempt, maskKey, needsWrite } from '../log/operation.ts'
-import { NO_VALUE } from '../log/references.ts'
+import { isDeletion, isLoginAttempt, maskKey, needsWrite } from '../log/operation.ts'
+import { findChangedPolicies } from '../log/changed-policies.ts'
 import type { RequestLog } from '../log/request-log.ts'
 import { LATEST } from '../log/versions.ts'
 import { isEven } from './even-times.ts'
@@ -100,22 +100,7 @@ export function samplePolicyUses(
   rows: Uint32Array,
   writes: WriteIndex,
 ): readonly (readonly Sample[])[] {
-  /**
-   * Maps the name of each written policy to the path of its writes, the digests of its texts, and its number of writes.
-   */
-  const changed = new Map<string, { readonly path: number; readonly texts: Set<number>; count: number }>()
-  for (const row of rows) {
-    const { operation, path, named, refusal } = log.at(row)
-    const name = refusal === null ? findChangedPolicy(operation) : null
-    if (name === null) continue
-    const policy = changed.get(name) ?? { path, texts: new Set(), count: 0 }
-    changed.set(name, policy)
-    policy.texts.add(named)
-    policy.count += 1
-  }
-  // A policy that is written again and again with the same text does not change.
-  for (const [name, { texts, count }] of changed)
-    if (count > 1 && texts.size === 1 && !texts.has(NO_VALUE)) changed.delete(name)
+  const changed = findChangedPolicies(log, rows)
   const pairs = new Map<string, Sample[]>()
   for (const row of changed.size === 0 ? [] : rows) {
     const request = log.at(row)

@@ -5,7 +5,7 @@
 
 import { isDeletion, isVersionedData } from '../log/operation.ts'
 import type { LoggedRequest } from '../log/request-log.ts'
-import { LATEST, NOTHING_FOUND } from '../log/versions.ts'
+import { LATEST, NOTHING_FOUND, showsInVersion } from '../log/versions.ts'
 import { findFirst, type WriteIndex } from './write-index.ts'
 
 export interface Observed {
@@ -33,6 +33,8 @@ const MISSING: Observed = { ...FRESH, missingReads: 1 }
  * The limit does not apply to a read that returns an older version.
  */
 const MISSING_TIME_MAX = 600_000
+/** For this many milliseconds after a change that keeps the version, the latest version does not prove a fresh read. */
+const UNPROVEN_TIME_MAX = 10_000
 
 export const addObserved = (a: Observed, b: Observed): Observed =>
   b.reads === 0
@@ -52,12 +54,21 @@ export function observeRead(read: LoggedRequest, writes: WriteIndex): Observed {
 }
 
 function judgeRead(read: LoggedRequest, writes: WriteIndex): Observed {
-  const { operation, version, wantedVersion } = read
-  // A 404 that was blamed on lag is a stale read. It is checked first, because the 404 for a version that a standby
-  // still considers deleted has no version number.
-  if (read.blame === 'lag' && read.refusal === 'not found' && operation.action === 'read' && isVersionedData(operation))
-    return MISSING
-  if (operation.action !== 'read' || Number.isNaN(version)) return NOT_OBSERVED
+  if (read.operation.action !== 'read' || !isVersionedData(read.operation)) return NOT_OBSERVED
+  const [change] = writes.listBefore(read)
+  // A 404 is checked first, because the 404 for a deleted version has no version number.
+  if (read.refusal === 'not found') {
+    if (read.blame === 'lag') return MISSING
+    if (change !== undefined && isDeletion(change.operation)) return FRESH
+  }
+  const observed = judgeVersion(read, writes)
+  const isUnproven = change !== undefined && !showsInVersion(change) && read.began - change.ended <= UNPROVEN_TIME_MAX
+  return observed === FRESH && isUnproven ? NOT_OBSERVED : observed
+}
+
+function judgeVersion(read: LoggedRequest, writes: WriteIndex): Observed {
+  const { version, wantedVersion } = read
+  if (Number.isNaN(version)) return NOT_OBSERVED
   if (version > 0 && wantedVersion === LATEST && isDeleted(read, writes)) return OLD
   const last = findFirst(writes.listBefore(read), (write) => write.version > 0)
   // Without an earlier write, an empty response is not counted, because the log may have been stripped of its data.

@@ -30,6 +30,9 @@ const SAME_LAG_SHARE = 0.8
 /** The margin of error is that of the median. A single sample can be off by up to this many margins. */
 const SAMPLE_ERROR_MARGINS = 4
 
+/** The worst lag that a scenario assumes without a probe. */
+export const GUESSED_WORST_LAGS: Readonly<Record<DialectName, number>> = { vault: 1_500, openbao: RAFT_LAG_MAX }
+
 type Lag = NonNullable<SavedProbe['lag']>
 
 /** Returns the median lag of the slowest standby in milliseconds, or 0 if no lag was measured. */

@@ -21,7 +21,14 @@ import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD, write
 import type { Sources } from './sources.ts'
 import { toObserved } from '../log/access-log.ts'
 import { writeFlows, type Flow, type OtherWrites } from './flows.ts'
-import { countFewSamples, findDefaultLag, findFasterLags, hasProbedRaftLag, needsRaftModel } from './probed-lag.ts'
+import {
+  countFewSamples,
+  findDefaultLag,
+  findFasterLags,
+  hasProbedRaftLag,
+  needsRaftModel,
+  GUESSED_WORST_LAGS,
+} from './probed-lag.ts'
 
 export interface WrittenScenario {
   readonly text: string
@@ -48,7 +55,10 @@ export const NOT_IN_LOG: Readonly<Record<DialectName, string>> = {
 
 const NAMES_ARE_COPIED = 'Paths and names are copied from the audit log. Read them before you share this file.'
 
-export const GUESSED_LAGS: Readonly<Record<DialectName, string>> = { vault: '1500ms', openbao: 'raft' }
+export const GUESSED_LAGS: Readonly<Record<DialectName, string>> = {
+  vault: `${GUESSED_WORST_LAGS.vault}ms`,
+  openbao: 'raft',
+}
 const STANDBYS_DEFAULT = 2
 /**
  * The target size of a simulated run. The scenario's duration is chosen to give about `jobs` jobs, but stays between
