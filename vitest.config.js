@@ -20,6 +20,7 @@ const BUSY = [
   'packages/{reporting/*,checking/*}/test/**/*.slow.test.ts',
   'packages/fourtwelve/test/**/{check-heap,compare,compare-warnings,fuzz-file,fuzz-wide,openbao-advice,reports,suggested-commands,sweep}.slow.test.ts',
   'packages/tools/importer/test/real-log.slow.test.ts',
+  'test/import/ground-truth/misses.slow.test.ts',
   'test/{oracle,statistics}/*.slow.test.ts',
   'test/corpus/simulate*.slow.test.ts',
   'test/random-faults.slow.test.ts',

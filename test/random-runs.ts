@@ -9,7 +9,7 @@ if (!(FACTOR > 0)) throw new Error(`FOURTWELVE_RUNS is "${process.env['FOURTWELV
 /** `npm run test:long` also runs the slow tests, and with this they go to their full depth. */
 export const IS_LONG: boolean = process.env['FOURTWELVE_LONG'] === '1'
 
-/** The first seed that tests give to the fuzzer. The nightly workflow sets FOURTWELVE_SEED, to try new scenarios. */
+/** The first seed of generated scenarios and workloads. The nightly workflow sets FOURTWELVE_SEED, to try new ones. */
 export const FIRST_SEED: number = Number(process.env['FOURTWELVE_SEED'] ?? 1)
 if (!Number.isSafeInteger(FIRST_SEED) || FIRST_SEED < 1)
   throw new Error(`FOURTWELVE_SEED is "${process.env['FOURTWELVE_SEED']}": expected a whole number above 0`)

@@ -1,0 +1,51 @@
+/** Imports and compares a recording, and checks the verdict against what its program counted. */
+
+import { compareMitigations, isBaseline, judge, parseMitigation, thinSample, totalsOf } from '@fourtwelve/comparison'
+import { describeImport, importFiles } from '@fourtwelve/importer'
+import { comparisonText } from '@fourtwelve/report'
+import { parseScenario } from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { PLAIN } from '@fourtwelve/text'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+const FILES = ['n0.log.gz', 'n1.log.gz', 'n2.log.gz', 'lag.json']
+
+export async function judgeRecording(folder: string) {
+  const imported = await importFiles(FILES.map((name) => ({ name, chunks: [readFileSync(join(folder, name))] })))
+  const parsed = parseScenario(imported.text, { file: 'mine.yaml' })
+  if ('problems' in parsed) throw new Error(`${folder} gives an invalid scenario: ${JSON.stringify(parsed.problems)}`)
+  const scenario = thinSample(parsed.scenario)
+  const comparison = await compareMitigations(scenario, {
+    mitigations: ['none', 'active-only'].map((name) => parseMitigation(name)),
+    runs: 1,
+    run: async (one) => totalsOf(runWorkload(one), one),
+  })
+  const setup = { scenario, workload: 'mine.yaml', runtime: 'simulation', acrossClusters: null, command: '' } as const
+  const screens = [
+    describeImport(imported, { output: 'mine.yaml', isVerbose: false }, PLAIN),
+    comparisonText({ ...comparison, ...setup }, PLAIN, { rows: 'named', isVerbose: false }),
+  ]
+  const printed = screens.join(' ').replaceAll(/\s+/g, ' ')
+  const today = comparison.results.find(({ mitigation }) => isBaseline(mitigation))
+  const verdict = judge(today, scenario)
+  const keepsSetup = comparison.recommendation?.best === today
+  const { workload, wrong } = JSON.parse(readFileSync(join(folder, 'truth.json'), 'utf8'))
+  const isHarmed = wrong.errors + wrong.silent > 0
+  // An unharmed workload with short pauses may only have been lucky, so any verdict is acceptable for it.
+  const isHealthy = !isHarmed && workload.pause === 'long'
+  return {
+    folder,
+    workload,
+    wrong,
+    printed,
+    verdict,
+    lagErrors: (imported.lagCount?.certain ?? 0) + (imported.lagCount?.likely ?? 0),
+    isHarmed,
+    isFalselySafe: isHarmed && (verdict === 'safe' || keepsSetup || /show no harm|no harm seen/i.test(printed)),
+    isHealthy,
+    isFalseAlarm: isHealthy && !keepsSetup,
+  }
+}
+
+export type Judged = Awaited<ReturnType<typeof judgeRecording>>

@@ -1,0 +1,58 @@
+/**
+ * Checks the verdicts of `import` and `compare` against what happened to workloads on a real OpenBao. See
+ * docs/development/testing.md#imports-of-real-workloads.
+ */
+
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { BAO } from '../../kit/real-servers.ts'
+import { FIRST_SEED, IS_LONG, runs } from '../../random-runs.ts'
+import { lacks } from '../../skip.ts'
+import { judgeRecording, type Judged } from './judge.ts'
+import { recordWorkloads } from './record.ts'
+import { describeWorkload, generateWorkload, type Workload } from './workloads.ts'
+
+const FOLDER = fileURLToPath(new URL('../../../tmp/import-recordings', import.meta.url))
+const FALSE_ALARM_SHARE_MAX = IS_LONG ? 0.1 : 0
+const TIMEOUT_MS = 3_600_000
+
+const USUAL = { client: 'same', token: 'old', connection: 'kept', retries: 0, secret: 'same', workers: 3, rest: 100 }
+const FIXED: readonly Workload[] = [
+  { change: 'erase', next: 'cas', pause: 'short' },
+  { change: 'metadata', next: 'read', pause: 'short', client: 'other', rest: 900 },
+  { change: 'grant', next: 'read', pause: 'short', client: 'other', secret: 'existing', retries: 2 },
+  { change: 'cas', next: 'patch', pause: 'long', token: 'new', connection: 'new', secret: 'new' },
+  { change: 'delete', next: 'read', pause: 'long', secret: 'existing' },
+].map((choices, at) => ({ ...USUAL, ...choices, seed: at + 1 }))
+
+const WORKLOADS = IS_LONG ? Array.from({ length: runs(60) }, (_, at) => generateWorkload(FIRST_SEED + at)) : FIXED
+
+const describeResult = ({ folder, workload, wrong, lagErrors, verdict }: Judged): string =>
+  `${folder}: ${describeWorkload(workload)} had ${JSON.stringify(wrong)}, and got ${lagErrors} lag errors and ${verdict}`
+
+test.skipIf(lacks(BAO, 'version'))(
+  'no harmed workload is called safe, and healthy workloads need no change',
+  { timeout: TIMEOUT_MS },
+  async () => {
+    const byFolder = new Map(WORKLOADS.map((workload) => [join(FOLDER, `seed-${workload.seed}`), workload]))
+    rmSync(FOLDER, { recursive: true, force: true })
+    await recordWorkloads(byFolder)
+    const results: Judged[] = []
+    for (const folder of byFolder.keys()) results.push(await judgeRecording(folder))
+    const list = (isWanted: (result: Judged) => boolean) => results.filter(isWanted).map(describeResult)
+    const [harmed, falselySafe] = [list((one) => one.isHarmed), list((one) => one.isFalselySafe)]
+    const [healthy, falseAlarms] = [list((one) => one.isHealthy), list((one) => one.isFalseAlarm)]
+    process.stderr.write(
+      `${results.length} workloads: ${harmed.length} harmed, ${falselySafe.length} falsely safe, ` +
+        `${healthy.length} healthy, ${falseAlarms.length} false alarms\n`,
+    )
+    // Lag cannot harm a job with long pauses, so a wrong result there is a mistake in the model of the programs.
+    expect.soft(list(({ isHarmed, workload }) => isHarmed && workload.pause === 'long')).toEqual([])
+    expect.soft(harmed).not.toEqual([])
+    expect.soft(falselySafe).toEqual([])
+    expect.soft(list(({ wrong, lagErrors }) => wrong.errors > 0 && lagErrors === 0)).toEqual([])
+    expect(falseAlarms.length, falseAlarms.join('\n')).toBeLessThanOrEqual(FALSE_ALARM_SHARE_MAX * healthy.length)
+  },
+)
