@@ -117,7 +117,7 @@ function describeCount({ certain, likely, kinds }: LagCount): readonly [string, 
     likely === 0
       ? []
       : [
-          `Lag has likely caused ${certain === 0 ? count(likely, 'error') : `${likely} more`}, but the log has too few such requests to be sure, or no write that explains them. A longer log may tell.`,
+          `Lag has likely caused ${certain === 0 ? count(likely, 'error') : `${likely} more`}, but the log does not rule out other causes. A longer log may tell.`,
         ]
   if (certain === 0) return [`The log ${likely === 0 ? 'shows' : 'proves'} no error that lag has caused.`, ...unsure]
   return [
