@@ -48,11 +48,12 @@ test.skipIf(lacks(BAO, 'version'))(
       `${results.length} workloads: ${harmed.length} harmed, ${falselySafe.length} falsely safe, ` +
         `${healthy.length} healthy, ${falseAlarms.length} false alarms\n`,
     )
+    for (const alarm of falseAlarms) process.stderr.write(`false alarm: ${alarm}\n`)
     // Lag cannot harm a job with long pauses, so a wrong result there is a mistake in the model of the programs.
     expect.soft(list(({ isHarmed, workload }) => isHarmed && workload.pause === 'long')).toEqual([])
     expect.soft(harmed).not.toEqual([])
     expect.soft(falselySafe).toEqual([])
     expect.soft(list(({ wrong, lagErrors }) => wrong.errors > 0 && lagErrors === 0)).toEqual([])
-    expect(falseAlarms.length, falseAlarms.join('\n')).toBeLessThanOrEqual(FALSE_ALARM_SHARE_MAX * healthy.length)
+    expect(falseAlarms.length).toBeLessThanOrEqual(FALSE_ALARM_SHARE_MAX * healthy.length)
   },
 )
