@@ -44,7 +44,7 @@ const listRequests = (risks: readonly RemainingRisk[]): readonly RemainingRisk[]
 const lacksLog = (risks: readonly RemainingRisk[]): boolean => risks.some(({ gap }) => gap === 'missing-log')
 
 export function writeHarmlessHeadline(risks: readonly RemainingRisk[]): string {
-  if (lacksLog(risks)) return "The logs cannot tell whether lag does harm: a node's log is missing"
+  if (lacksLog(risks)) return "The logs cannot tell whether lag does harm: a node's audit log is missing"
   return `The logs cannot tell whether lag does harm: check ${count(listRequests(risks).length, 'read')}`
 }
 
