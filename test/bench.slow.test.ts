@@ -37,9 +37,10 @@ test('the first read fails, is retried or is forwarded, as each mitigation says'
     ['active node only', 0, false, 0],
   ])
   expect(rows.map(({ simulated }) => simulated.rejections)).toEqual([1, 1, 5, 0, 1, 0, 0, 0])
+  expect(rows.map(({ distant }) => distant.rejections)).toEqual([1, 1, 5, 0, 1, 0, 0, 0])
   for (const { activeCpuMicros } of rows) expect(activeCpuMicros).toBeGreaterThan(0)
   expect(text).toContain('--part forwarding --only first-read --lags 1000ms --rate 50 --jobs 5 --standbys 1\n')
-  expect(text).toMatch(/no mitigation +never +never +never +100% +1\.00 +0% /)
+  expect(text).toMatch(/none +never +never +never +100% +1\.00 +0% /)
   expect(readFileSync(join(out, 'forwarding.svg'), 'utf8')).toContain('100% fail')
 })
 
@@ -85,9 +86,9 @@ test('capacity has no rate for retries that end before the lag does', async () =
     p95Ms: null,
     failed: expect.any(Number),
   })
-  expect(text).toMatch(/^the Go client's retries +- +\d+% fail$/m)
+  expect(text).toMatch(/^go +- +\d+% fail$/m)
   const chart = readFileSync(join(out, 'forwarding.svg'), 'utf8')
-  expect(chart).toMatch(/<title>Go's retries fail \d+% of the jobs; allow_forwarding_via_token allows \d+ jobs/)
+  expect(chart).toMatch(/<title>Model: go fails \d+% of the jobs; new-token-forwarding allows \d+ jobs/)
   expect(chart).not.toMatch(/NaN|null/)
 })
 
@@ -98,7 +99,7 @@ test('the costs of the model are those of the stored measurements', () => {
 test('--against measures any server, and reports a token that it rejects', async () => {
   const cluster = await startCluster({ standbys: 0 })
   onTestFinished(() => cluster.stop())
-  const against = `--against ${cluster.url} --rounds 1 --only lookup --token`
+  const against = `--against ${cluster.url} --rounds 1 --only nope,lookup --token`
   expect(await bench(`${against} ${cluster.token}`)).toMatch(/Lookups.*\n requests +[\d,.]+\/s\n/)
   await expect(bench(`${against} wrong`)).rejects.toThrow(/returned HTTP\/1.1 403 Forbidden: .*permission denied/)
 })

@@ -16,7 +16,7 @@ import {
 } from '@fourtwelve/runtime-contract'
 import { CLUSTER_COSTS, SERVICE_TIMES } from '@fourtwelve/comparison'
 import { formatDuration, FORWARD_CAUSES, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
-import { wrapLines } from '@fourtwelve/text'
+import { PLAIN, wrapLines } from '@fourtwelve/text'
 import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,11 +24,16 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import {
+  chooseMainLag,
   drawChart,
+  explainInvalid,
+  findGroup,
+  findMeasuredRow,
   formatCapacity,
   formatOneRequest,
   formatTokenTypes,
-  stateTradeOff,
+  MEASURED_COLUMNS,
+  tabulateRetryOrForward,
   type Forwarding,
 } from '@fourtwelve/benchmark'
 import type { TimesRow } from '../bench/dist/cluster-costs.js'
@@ -142,10 +147,31 @@ function measuredOn(name: string): string {
   return wrapLines(`\`npm run ${script}\` measured this ${describeOrigin(name)}:`, COLUMNS)
 }
 
+/** Maps each mitigation in the README's table to a few words that introduce it. */
+const HEADLINE_ROWS = {
+  none: '',
+  go: " (the Go client's retries)",
+  'fast-retry': ' (shorter waits)',
+  'new-token-forwarding': ' (`allow_forwarding_via_token`)',
+  batch: ' (batch tokens)',
+}
+
 /** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
 function writeHeadlineFigures(): string {
-  const text = stateTradeOff(FORWARDING.capacity).conclusion.replace('allow_forwarding_via_token', code)
-  return `${wrapLines(text, COLUMNS)}\n`
+  const { firstRead, capacity } = FORWARDING
+  const formats = Object.values(MEASURED_COLUMNS)
+  const rows = Object.entries(HEADLINE_ROWS).map(([name, words]) => [
+    code(name) + words,
+    ...formats.map((format) => format(findMeasuredRow(firstRead, chooseMainLag(), name))),
+  ])
+  const table = [['Mitigation', ...Object.keys(MEASURED_COLUMNS)], ['---', ...formats.map(() => '--:')], ...rows]
+  const [go, forwarding, batch] = ['go', 'new-token-forwarding', 'batch'].map(
+    (name) => findGroup(capacity, name).largest,
+  )
+  const sentence =
+    `In a model of another job (a login and ${capacity.reads} reads), a cluster with ${go.standbys} standbys serves up to ${go.jobsPerSecond} jobs a second ` +
+    `with \`go\`, ${forwarding.jobsPerSecond} with \`new-token-forwarding\`, and ${batch.jobsPerSecond} with \`batch\`.`
+  return `${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n${wrapLines(sentence, COLUMNS)}\n`
 }
 
 /** Maps each command to the page that explains it, relative to docs/reference/cli.md. */
@@ -207,15 +233,13 @@ const resultText = (name: string): string =>
 /** Removes the second table of `formatOneRequest`, which only checks two figures of the first against their targets. */
 const removeTargetTable = (text: string): string => text.replace(/^\n +rival +ratio +target\n[^]*/m, '')
 
-const FIRST_READ_ORIGIN =
-  `\`npm run bench -- --part forwarding\` measured the chart and the next two sections ${describeOrigin('forwarding')}. ` +
-  `Each mitigation ran ${FORWARDING.firstRead.jobs} jobs at each lag, at ${FORWARDING.firstRead.rate} a second, ` +
-  `with ${FORWARDING.firstRead.standbys} standbys.`
+const FIRST_READ_ORIGIN = `\`npm run bench -- --part forwarding\` measured the chart and the live tables of this benchmark ${describeOrigin('forwarding')}:`
+const FIRST_READ_TABLE = `${tabulateRetryOrForward(FORWARDING.firstRead, chooseMainLag(), PLAIN).join('\n')}\n`
 
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
   'headline figures': writeHeadlineFigures(),
-  'first read': `${wrapLines(FIRST_READ_ORIGIN, COLUMNS)}\n`,
+  'first read': `${wrapLines(FIRST_READ_ORIGIN, COLUMNS)}\n\n${fence(FIRST_READ_TABLE)}`,
   'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
   'token types': fence(formatTokenTypes(FORWARDING.tokenTypes)),
   capacity: fence(formatCapacity(FORWARDING.capacity)),
@@ -377,6 +401,10 @@ test.each(PAGES.filter((file) => readPage(file).includes('<!-- generated: ')))(
     await expect(text, `${file} is out of date. To rewrite its tables: ${REWRITE}`).toMatchFileSnapshot(path)
   },
 )
+
+test('the published figures of the forwarding benchmark come from a valid measurement', () => {
+  expect(explainInvalid(FORWARDING)).toBeUndefined()
+})
 
 test('the chart of the forwarding benchmark shows the stored result', async () => {
   const message = `docs/forwarding.svg is out of date. To draw it again: ${REWRITE}`

@@ -3,6 +3,7 @@
  * from this process, which competes with the servers for CPU: the ratio is more reliable than the absolute numbers.
  */
 
+import { splitOnly } from '@fourtwelve/benchmark/measuring/flag-values'
 import { CONNECTIONS, forMs, runRound, type Request, type Server } from '@fourtwelve/benchmark/measuring/load'
 import { BATCH, LOOKUP, SERVICE, withNewToken } from '@fourtwelve/benchmark/measuring/requests'
 import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
@@ -68,7 +69,9 @@ export async function measureServer(address: string, token: string, options: Liv
 
 async function runContests(contests: readonly Contest[], { rounds, only }: LiveOptions): Promise<readonly Section[]> {
   const sections: Section[] = []
-  for (const contest of contests.filter(({ title }) => title.toLowerCase().includes(only.toLowerCase())))
+  for (const contest of contests.filter(({ title }) =>
+    splitOnly(only).some((item) => title.toLowerCase().includes(item)),
+  ))
     sections.push(await runContest(contest, rounds))
   return sections
 }

@@ -96,7 +96,11 @@ function defineFlags(command: Command): Command {
   command
     .description('Takes about ten minutes, of which the part "forwarding" takes under three.')
     .addOption(new Option('--part <name>', 'measure one part').choices(Object.keys(PARTS)))
-    .option('--only <text>', `only the tables or rows with this in their name, such as ${TABLE_NAMES.join(', ')}`, '')
+    .option(
+      '--only <list>',
+      `only the tables or rows with one of these in their name, such as ${TABLE_NAMES.join(', ')}`,
+      '',
+    )
     .option('--rounds <n>', 'rounds of each row, except in first-read and capacity', count, DEFAULT_ROUNDS)
     .addOption(
       new Option('--out <dir>', 'directory for JSON and the chart; earlier ones there are replaced').default(

@@ -3,12 +3,12 @@
  * directly.
  */
 
-export { formatCapacity } from './forwarding/capacity-text.ts'
+export { findGroup, formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
 export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions } from './forwarding/measure.ts'
-export { addForwardingOptions, DEFAULT_ROUNDS } from './forwarding/options.ts'
+export { addForwardingOptions, chooseMainLag, DEFAULT_ROUNDS } from './forwarding/options.ts'
 export type { Forwarding } from './forwarding/result.ts'
-export { summarizeForwarding } from './forwarding/summary.ts'
+export { findMeasuredRow, MEASURED_COLUMNS, tabulateRetryOrForward } from './forwarding/retry-or-forward.ts'
+export { explainInvalid, summarizeForwarding } from './forwarding/summary.ts'
 export { formatOneRequest, formatTables, formatTokenTypes } from './forwarding/tables.ts'
-export { stateTradeOff } from './forwarding/trade-off.ts'
 export { listMissingRivals } from './servers/dev-vault.ts'

@@ -1,11 +1,13 @@
 /** The benchmark's arithmetic, and the causes that it names where the simulation differs. */
 
+import { parseMitigation } from '@fourtwelve/comparison'
 import { formatScreen, PLAIN } from '@fourtwelve/text'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { drawChart } from '../dist/forwarding/chart.js'
 import { explainGap } from '../dist/forwarding/gaps.js'
-import { MITIGATIONS } from '../dist/forwarding/mitigations.js'
+import { chooseTables, TABLE_NAMES } from '../dist/forwarding/measure.js'
+import { CAPACITY_MITIGATIONS, MITIGATIONS } from '../dist/forwarding/mitigations.js'
 import type { Forwarding, JobFigures } from '../dist/forwarding/result.js'
 import { simulateJobs } from '../dist/forwarding/simulated-jobs.js'
 import { summarizeForwarding } from '../dist/forwarding/summary.js'
@@ -40,8 +42,8 @@ test.each([
   ['less than 5 ms', job(4, 0), job(0.6, 0), job(1.4, 0), []],
   ['less than 20%', job(1400, 1), job(1200, 1), job(1200, 1), []],
   ['both fail', job(null, 1), job(null, 1), job(null, 1), []],
-  ['the race', job(3, 0.1), job(null, 1), job(1.4, 0), ['races']],
-  ['the race on a busy machine', job(9, 0.25), job(1200, 1), job(1.4, 0), ['races', 'processor']],
+  ['only the client without a delay differs', job(3, 0.1), job(null, 1), job(1.4, 0), []],
+  ['a busy machine without lag', job(9, 0.25), job(1200, 1), job(1.4, 0), ['processor']],
   ['a busy machine', job(190, 1.8), job(151, 2), job(152, 2), ['processor']],
   ['fewer 412s that the delay does not explain', job(20, 0.2), job(1200, 1), job(1200, 1), ['do not show why']],
   ['more 412s', job(150, 2), job(51, 1), job(52, 1), ['do not show why']],
@@ -75,27 +77,79 @@ const STORED = readFileSync(new URL('../../../../bench/results/forwarding.json',
 const changeStored = (field: RegExp, changed: unknown): Required<Forwarding> =>
   JSON.parse(STORED, (key, value: unknown) => (field.test(key) ? changed : value))
 
-const show = (result: Forwarding, isVerbose = false): string => {
+const show = (result: Forwarding, isVerbose = false, lagMs = 100): string => {
   const style = { ...PLAIN, columns: 80 }
-  return formatScreen({ ...summarizeForwarding(result, isVerbose, style), hints: ['chart', 'compare'] }, style)
+  return formatScreen(
+    { ...summarizeForwarding(result, { lagMs, isVerbose }, style), hints: ['chart', 'compare'] },
+    style,
+  )
 }
 
-test('the summary has every lag, and its last screen has the whole trade-off, even if all jobs of a cell fail', () => {
-  const text = show(changeStored(/^failed$/, 1))
-  expect(text).toMatch(/^mitigation +lag 0 +lag 10ms +lag 100ms +lag 1s +CPU\/job$/m)
-  expect(text.slice(text.indexOf('Model with')).split('\n').length).toBeLessThanOrEqual(23)
-  expect(show({ firstRead: changeStored(/^failed$/, 1).firstRead }).split('\n').length).toBeLessThanOrEqual(23)
-  expect(text).not.toContain('new tokens')
+const readConclusion = (text: string): string => text.split('\n\n').at(-1).replaceAll('\n', ' ').trim()
+
+test.each([0, 1])('the last screen has the whole measured table, if a share of %d fails', (failed) => {
+  const result = changeStored(/^failed$/, failed)
+  expect(show(result)).toMatch(/^mitigation +lag 0 +lag 10ms +lag 100ms +lag 1s +CPU\/job$/m)
+  for (const text of [show(result), show(result, true)]) {
+    expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([])
+    expect(text.split('\n').slice(-24).join('\n')).toMatch(/^Retry or forward\?[^]*#forwarded-reply-wait\n\nhint/m)
+  }
+  const rows = result.firstRead.rows.filter(({ lagMs }) => lagMs === 100)
+  expect(show({ firstRead: { ...result.firstRead, rows } }).split('\n').length).toBeLessThanOrEqual(24)
+})
+
+test('the last table and the conclusion have the measured figures of the chosen lag', () => {
+  const result = JSON.parse(STORED)
+  const [, go, fast, forwarding] = result.firstRead.rows.filter(({ lagMs }) => lagMs === 10)
+  Object.assign(go, { p50Ms: 1111, p99Ms: null, failed: 0.25, rejections: 1.5, forwarded: 0 })
+  Object.assign(fast, { p50Ms: 66 })
+  Object.assign(forwarding, { p50Ms: 7.5, p99Ms: 44, forwarded: 0.8 })
+  const text = show(result, false, 10)
+  expect(text).toMatch(/^mitigation +p50 +p99 +failed +412s\/job +forwarded$/m)
+  expect(text).toMatch(/^go +1,111 ms +never +25% +1\.50 +0%$/m)
+  expect(text).toMatch(/^new-token-forwarding +7\.5 ms +44 ms +0% +0\.00 +80%$/m)
+  expect(readConclusion(text)).toBe(
+    "At a lag of 10 ms, 25% of the jobs failed with go (the Go client's retries). The median job took 66 ms with " +
+      'fast-retry and 7.5 ms with new-token-forwarding. Forwarding sent 80% of these first reads to the active node.',
+  )
+})
+
+test('a conclusion from the model says so, in three sentences', () => {
+  const { capacity } = JSON.parse(STORED)
+  const failing = { jobsPerSecond: null, fullFirst: null, p95Ms: null, failed: 0.5 }
+  const rows = capacity.rows.map((row) => (row.mitigation === 'go' ? { ...row, ...failing } : row))
+  for (const table of [capacity, { ...capacity, rows }]) {
+    const conclusion = readConclusion(show({ capacity: table }))
+    expect(conclusion).toMatch(/^In the model, /)
+    expect(conclusion.split('. ')).toHaveLength(3)
+  }
 })
 
 test('the verdict quotes no figure of an overloaded machine', () => {
-  const result = changeStored(/^isOverloaded$/, false)
-  expect(show(result)).toMatch(/\n\nCompared with the Go client's retries, allow_forwarding_via_token [^]*FILE\.\n$/)
-  expect(show(result).replaceAll('\n', ' ')).toContain(
-    'ms. These figures come from the model, not from a live cluster.',
-  )
-  expect(show({ firstRead: result.firstRead })).toMatch(/\n\nAt a lag of 1 s, a job takes [^]*\.\n$/)
+  expect(show(changeStored(/^isOverloaded$/, false))).toMatch(/\n\nAt a lag of 100 ms, the median job took [^]*\.\n$/)
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
+})
+
+test("the column sim shows the simulation with a client's delay", () => {
+  expect(show(JSON.parse(STORED), true)).toMatch(/^Lag 0\n.*\n go +[\d.]+ +1\.4 /m)
+})
+
+test('the chart shows the measurement above the model', () => {
+  expect(drawChart(JSON.parse(STORED))).toMatch(/translate\(0 0\)[^]*Measured on a live[^]*come from a model/)
+})
+
+test.each([
+  ['', TABLE_NAMES],
+  ['first', ['first-read']],
+  ['re', ['first-read', 'one-request']],
+  ['first-read, Capacity,', ['first-read', 'capacity']],
+])('--only "%s" selects %j', (only, tables) => {
+  expect([...chooseTables(only)]).toEqual(tables)
+})
+
+test('--only refuses an item that matches no table', () => {
+  expect(() => chooseTables('capacity,nope')).toThrow('--only "nope" matches no table')
+  expect(() => chooseTables(',')).toThrow('--only "," matches no table')
 })
 
 test('a small share of failed jobs is escaped in the chart', () => {
@@ -104,11 +158,23 @@ test('a small share of failed jobs is escaped in the chart', () => {
   expect(chart).not.toContain('<1%')
 })
 
-test('every output has one name for fast-retry, and a unit for each rate', () => {
+test("every output shows the names that --mitigation takes, and Vault's setting below its row", () => {
   const result = JSON.parse(STORED)
-  for (const text of [show(result), show(result, true), drawChart(result)]) expect(text).not.toContain('quick retries')
+  const names = [...MITIGATIONS.map(({ name }) => name), ...CAPACITY_MITIGATIONS]
+  for (const name of names) expect(parseMitigation(name)).toMatchObject({ name })
+  const chartText = drawChart(result).replaceAll(/(<[^>]*>)+/g, '  \n')
+  for (const text of [show(result), show(result, true), chartText]) {
+    for (const name of names) expect(text).toMatch(new RegExp(`^ ?${name}  `, 'm'))
+    expect(text).not.toMatch(/quick retries|no mitigation|forward every request|active node only|X-Vault-Index,/)
+    for (const [, below] of text.matchAll(/^ ?new-token-forwarding {2}.*\n(.*)/gm))
+      expect(below.trim()).toBe('(allow_forwarding_via_token)')
+  }
+})
+
+test('the table of capacity has a unit for each rate, and names the node that limits it', () => {
+  const result = JSON.parse(STORED)
   expect(show(result)).toMatch(/^fast-retry +187 ms +129\/s +169\/s +189\/s$/m)
-  expect(show(result)).toContain('The limit is the active node, or all nodes with batch tokens.')
+  expect(show(result)).toContain('The limit is the active node, or all nodes with batch.')
 })
 
 test.each([
@@ -126,14 +192,14 @@ test.each([
   }
   for (const row of capacity.rows) if (row.standbys === 5) Object.assign(row, figures[row.mitigation])
   const text = show({ capacity }).replaceAll('\n', ' ')
-  expect(text).toContain(`allow_forwarding_via_token takes ${time} (`)
+  expect(text).toContain(`new-token-forwarding takes ${time} (`)
   expect(text).toContain(`against 1,000 ms, p95), and allows ${jobs} a second (`)
   expect(text).toContain(
-    'every request allows 30% more jobs (260 a second), and batch tokens allow 40% fewer jobs (120).',
+    'disable-performance-standby allows 30% more jobs (260 a second), and batch allows 40% fewer jobs (120).',
   )
   const chart = drawChart({ capacity })
-  expect(chart).toContain(`<title>allow_forwarding_via_token against Go's retries: ${time}, ${jobs}/s<`)
-  expect(chart).toContain('every request allows 30% more jobs, and batch tokens 40% fewer jobs')
+  expect(chart).toContain(`<title>Model of new-token-forwarding against go: ${time}, ${jobs}/s<`)
+  expect(chart).toContain('disable-performance-standby allows 30% more jobs, and batch 40% fewer jobs')
 })
 
 test.each(['oneRequest', 'tokenTypes'] as const)(

@@ -12,6 +12,6 @@ test('jobs that start faster than the cluster serves them create their tokens ov
   onTestFinished(() => void unsubscribe('undici:client:sendHeaders', record))
 
   const rows = await runLiveJobs(() => cluster, { rate: 1e9, jobs: 20 })
-  expect(rows.at(-1)).toMatchObject([{ name: 'active node only' }, { failed: 0 }])
+  expect(rows.at(-1)).toMatchObject([{ name: 'active-only' }, { failed: 0 }])
   expect(sockets.size).toBe(64)
 })

@@ -2,8 +2,10 @@
 
 import {
   addForwardingOptions,
+  chooseMainLag,
   DEFAULT_ROUNDS,
   drawChart,
+  explainInvalid,
   formatTables,
   listMissingRivals,
   listUsedFlags,
@@ -21,6 +23,7 @@ import type { Command } from 'commander'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { CommandContext } from '../../terminal/command.ts'
+import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
@@ -32,8 +35,8 @@ const EXAMPLE_LAG_MS = 1000
 
 const HELP = `
 Examples:
-  $ fourtwelve bench
-  $ fourtwelve bench --only first-read --lags 50ms,3s --rate 100 --jobs 200
+  $ fourtwelve bench --only first-read --lags 100ms --jobs 300
+  $ fourtwelve bench --only first-read,capacity --lags 50ms,3s --rate 100
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
 It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds. For your own jobs, use fourtwelve compare FILE.
@@ -41,16 +44,17 @@ It starts its own clusters on this machine, and contacts no other. If \`vault\` 
 
 interface BenchFlags extends ForwardingOptions {
   readonly out: string
+  readonly strict?: true
   readonly verbose?: true
 }
 
-export function addBenchCommand(program: Command, { io }: CommandContext): void {
+export function addBenchCommand(program: Command, { io, finish }: CommandContext): void {
   const command = program
     .command('bench')
     .description(
-      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve, and computes how many jobs a second each allows. It takes under three minutes, and writes a chart.',
+      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve, and computes how many jobs a second each allows. Without --only, it measures all tables in under three minutes. It also writes a chart.',
     )
-    .option('--only <text>', `only the tables with this in their name: ${TABLE_NAMES.join(', ')}`, '')
+    .option('--only <list>', `only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`, '')
   addForwardingOptions(command)
     .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
     .option(
@@ -58,16 +62,18 @@ export function addBenchCommand(program: Command, { io }: CommandContext): void 
       'directory for the chart, the tables and JSON; earlier ones are replaced',
       'fourtwelve-bench',
     )
+    .option('--strict', 'exit with 2 after UNKNOWN, which means that the machine was too busy for valid figures')
     .option('-v, --verbose', 'print all tables in full')
     .addHelpText('after', HELP)
-    .action((flags: BenchFlags) => bench(flags, io))
+    .action(async (flags: BenchFlags) => finish(await bench(flags, io)))
 }
 
-async function bench(flags: BenchFlags, io: Io): Promise<void> {
+async function bench(flags: BenchFlags, io: Io): Promise<ExitCode> {
   const problem = io.dirError(flags.out)
   if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
   const result = await measureWithProgress(flags, io)
-  const screen = summarizeForwarding(result, flags.verbose === true, textStyle(io.stdout, io.env))
+  const lagMs = chooseMainLag(flags.lags)
+  const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true }, textStyle(io.stdout, io.env))
   const repeat = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`
   const write = (name: string, text: string): string => {
     const file = io.createFile(join(flags.out, name), 'replace')
@@ -80,13 +86,14 @@ async function bench(flags: BenchFlags, io: Io): Promise<void> {
   const svg = drawChart(result)
   const chart = svg === null ? undefined : write('forwarding.svg', svg)
   const showsRivals = result.oneRequest !== undefined && (flags.verbose === true || result.firstRead === undefined)
-  const lag = milliseconds(flags.lags?.findLast((ms) => ms > 0) ?? EXAMPLE_LAG_MS)
+  const lag = milliseconds(lagMs > 0 ? lagMs : EXAMPLE_LAG_MS)
   const hints = [
     ...(showsRivals ? listMissingRivals() : []),
     chart === undefined ? `the tables are in ${tables}` : `open the chart ${chart}; the .txt has all tables`,
     `to choose a mitigation for your lag: npx fourtwelve compare --lag ${formatDuration(lag)}`,
   ]
   io.stdout.write(formatScreen({ ...screen, hints }, textStyle(io.stdout, io.env)))
+  return flags.strict === true && explainInvalid(result) !== undefined ? EXIT.inconclusive : EXIT.pass
 }
 
 async function measureWithProgress(flags: BenchFlags, io: Io): Promise<Forwarding> {

@@ -4,7 +4,7 @@ import { count, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@f
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded, WIDTH } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { CAPACITY_LABELS } from './mitigations.ts'
+import { CAPACITY_MITIGATIONS, listCaptions } from './mitigations.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
 export const MODEL_NOTE =
@@ -24,7 +24,7 @@ export const listStandbys = ({ rows }: CapacityTable): readonly number[] => [
 
 /** The rows of one mitigation, from the smallest cluster to the largest. */
 interface Group {
-  readonly label: string
+  readonly name: string
   readonly rows: readonly CapacityRow[]
   readonly largest: CapacityRow
 }
@@ -33,21 +33,21 @@ export function findGroup(table: CapacityTable, name: string): Group {
   const rows = table.rows.filter(({ mitigation }) => mitigation === name)
   const largest = rows.at(-1)
   if (largest === undefined) throw new Error(`the table capacity has no row for ${name}`)
-  return { label: CAPACITY_LABELS[name] ?? name, rows, largest }
+  return { name, rows, largest }
 }
 
 export const groupRows = (table: CapacityTable): readonly Group[] =>
-  Object.keys(CAPACITY_LABELS).map((name) => findGroup(table, name))
+  CAPACITY_MITIGATIONS.map((name) => findGroup(table, name))
 
 const OTHER_FULL_NODES = { both: 'all nodes', standby: 'a standby' } as const
 
 /** Says which node limits the rate. That is the active node in most rows, so only the other rows are named. */
 function describeFullNodes(table: CapacityTable): string {
   const exceptions = Object.entries(OTHER_FULL_NODES).flatMap(([kind, nodes]) => {
-    const names = groupRows(table).flatMap(({ label, rows }) => {
+    const names = groupRows(table).flatMap(({ name, rows }) => {
       const sizes = rows.filter(({ fullFirst }) => fullFirst === kind).map(({ standbys }) => count(standbys, 'standby'))
       if (sizes.length === 0) return []
-      return sizes.length === rows.length ? [label] : [`${label} (${sizes.join(', ')})`]
+      return sizes.length === rows.length ? [name] : [`${name} (${sizes.join(', ')})`]
     })
     return names.length === 0 ? [] : [`${nodes} with ${joinWords(names)}`]
   })
@@ -60,8 +60,9 @@ export function tabulateCapacity(table: CapacityTable, style: TextStyle): readon
     { title: 'p95', align: 'right', importance: 1 },
     ...listStandbys(table).map((standbys): Column => ({ title: count(standbys, 'standby'), align: 'right' })),
   ]
-  const lines = groupRows(table).map(({ label, rows, largest }) => ({
-    cells: [label, formatTime(largest), ...rows.map(formatRate)].map((text) => ({ text })),
+  const lines = groupRows(table).map(({ name, rows, largest }) => ({
+    cells: [name, formatTime(largest), ...rows.map(formatRate)].map((text) => ({ text })),
+    below: listCaptions(name),
   }))
   return [...textTable(columns, lines, { style }), ...wrapText(describeFullNodes(table), textWidth(style))]
 }

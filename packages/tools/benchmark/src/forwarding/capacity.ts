@@ -8,7 +8,8 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { LOG_IN, simulateLoad } from '../measuring/simulated-load.ts'
 import type { Host } from './host.ts'
-import { CAPACITY_LABELS, SECRET_PATH } from './mitigations.ts'
+import { CAPACITY_MITIGATIONS, SECRET_PATH } from './mitigations.ts'
+import { chooseMainLag } from './options.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
 export interface CapacityOptions {
@@ -20,7 +21,6 @@ export interface CapacityOptions {
 }
 
 const DEFAULT_STANDBY_COUNTS = [1, 3, 5]
-const DEFAULT_LAG_MS = 100
 const JOBS_MIN = 120
 /** At this number of jobs a second, even the longest jobs hardly queue. */
 const RATE = 4
@@ -62,11 +62,11 @@ function computeRow(
 
 export async function computeCapacity(options: CapacityOptions, { onStage }: Host): Promise<CapacityTable> {
   onStage('capacity')
-  const { reads, cores, lags = [DEFAULT_LAG_MS] } = options
-  const setup = { source: 'model', reads, cores, lagMs: Math.max(...lags) } as const
+  const { reads, cores, lags } = options
+  const setup = { source: 'model', reads, cores, lagMs: chooseMainLag(lags) } as const
   const sizes = options.standbys === undefined ? DEFAULT_STANDBY_COUNTS : [options.standbys]
   const rows: CapacityRow[] = []
-  for (const mitigation of Object.keys(CAPACITY_LABELS))
+  for (const mitigation of CAPACITY_MITIGATIONS)
     for (const standbys of sizes) {
       // Ctrl-C and the progress line need the event loop.
       await nextTurn()

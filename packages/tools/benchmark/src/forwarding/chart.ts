@@ -37,7 +37,7 @@ const addHeights = (parts: readonly ChartPart[]): number => sumBy(parts, ({ heig
 
 /** Returns null if the result has no table that the chart shows. */
 export function drawChart({ capacity, firstRead }: Forwarding): string | null {
-  const parts = [...(capacity ? [drawCapacity(capacity)] : []), ...(firstRead ? [drawFirstRead(firstRead)] : [])]
+  const parts = [...(firstRead ? [drawFirstRead(firstRead)] : []), ...(capacity ? [drawCapacity(capacity)] : [])]
   if (parts.length === 0) return null
   const height = addHeights(parts)
   const svg = [

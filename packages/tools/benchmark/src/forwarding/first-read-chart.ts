@@ -3,12 +3,13 @@
 import { count } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { labelMitigation } from './mitigations.ts'
+import { nameMitigation } from './mitigations.ts'
 import type { FirstRead, FirstReadRow } from './result.ts'
-import { drawBar, drawGroup, drawLabeledBar, drawText, GROUP_GAP, MARGIN, STEP, type ChartPart } from './svg.ts'
+import { FORWARDING_WAIT } from './retry-or-forward.ts'
+import { drawBar, drawGroup, drawLabeledBar, drawText, MARGIN, measureGroup, placeBar, type ChartPart } from './svg.ts'
 import { formatJobTime, formatWholeMicros } from './tables.ts'
 
-const TOP = 122
+const TOP = 140
 const LEGEND_STEP = 76
 /** The x position of the overload warning in pixels, which is to the right of the title. */
 const WARNING_X = 340
@@ -24,7 +25,7 @@ interface Panel {
 
 const TIME_PANEL: Panel = {
   title: 'Time for each job (median)',
-  x: 208,
+  x: 224,
   width: 220,
   valueOf: ({ p50Ms }) => p50Ms,
   labelOf: ({ p50Ms, failed }) =>
@@ -42,8 +43,8 @@ const CPU_PANEL: Panel = {
 
 export function drawFirstRead({ rate, jobs, standbys, rows }: FirstRead): ChartPart {
   const lags = [...new Set(rows.map(({ lagMs }) => lagMs))]
-  const mitigations = [...new Set(rows.map(({ mitigation }) => mitigation))]
-  const groupHeight = lags.length * STEP + GROUP_GAP
+  const mitigations = [...new Set(rows.map(nameMitigation))]
+  const groupHeight = measureGroup(lags.length)
   const topOf = (mitigation: string): number => TOP + mitigations.indexOf(mitigation) * groupHeight
   const height = TOP + mitigations.length * groupHeight + MARGIN / 2
   const hasCpu = rows.some(({ activeCpuMicros }) => activeCpuMicros !== null)
@@ -53,7 +54,7 @@ export function drawFirstRead({ rate, jobs, standbys, rows }: FirstRead): ChartP
     const longest = Math.max(...rows.map((row) => valueOf(row) ?? 0))
     const bars = rows.map((row) => {
       const lag = lags.indexOf(row.lagMs)
-      const y = topOf(row.mitigation) + GROUP_GAP / 2 + lag * STEP + 1
+      const y = topOf(nameMitigation(row)) + placeBar(lag, lags.length)
       const value = valueOf(row)
       const length = value === null ? 0 : Math.max(1, Math.round((width * value) / longest))
       return drawLabeledBar(x, y, length, `lag${lag}`, labelOf(row))
@@ -69,15 +70,16 @@ export function drawFirstRead({ rate, jobs, standbys, rows }: FirstRead): ChartP
       'label',
       'Measured on a live cluster of fourtwelve. These are not the figures of a real Vault.',
     ),
+    drawText(MARGIN, 83, 'label', FORWARDING_WAIT),
     ...(rows.some(({ isOverloaded }) => isOverloaded)
       ? [drawText(WARNING_X, 28, 'failed', 'The machine was overloaded, so these figures are not valid.')]
       : []),
-    drawText(MARGIN, 88, 'label', 'Lag'),
+    drawText(MARGIN, 106, 'label', 'Lag'),
     ...lags.map((lagMs, at) => {
       const x = MARGIN + 36 + at * LEGEND_STEP
-      return drawBar(x, 78, 14, `lag${at}`) + drawText(x + 19, 88, 'label', formatLag(lagMs))
+      return drawBar(x, 96, 14, `lag${at}`) + drawText(x + 19, 106, 'label', formatLag(lagMs))
     }),
-    ...mitigations.map((mitigation) => drawGroup(topOf(mitigation), groupHeight, labelMitigation(mitigation))),
+    ...mitigations.map((mitigation) => drawGroup(topOf(mitigation), groupHeight, mitigation)),
     ...(hasCpu ? [TIME_PANEL, CPU_PANEL] : [TIME_PANEL]).flatMap(drawPanel),
   ]
   return { title, height, shades: { name: 'lag', hue: 212, count: lags.length }, shapes }

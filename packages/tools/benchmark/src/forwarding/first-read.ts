@@ -3,7 +3,6 @@
  * mitigation and lag. The jobs run on a live cluster, and are then simulated for comparison.
  */
 
-import { DISTANT_CLIENT_MS, isGap } from './gaps.ts'
 import type { Host } from './host.ts'
 import { runLiveJobs, startJobCluster, stopJobCluster } from './live-jobs.ts'
 import type { JobSettings } from './mitigations.ts'
@@ -14,13 +13,18 @@ import { simulateJobs } from './simulated-jobs.ts'
  * The duration of a cluster's warm-up, as a multiple of the time that one row of the table takes to measure.
  * WARM_UP_MS_MAX caps it at the time that V8 needs to optimize the code.
  */
-const WARM_UP_ROWS = 4
+const WARM_UP_ROWS = 3
 const WARM_UP_MS_MAX = 6000
 /**
  * The most jobs that are simulated for one row. More would add little, because simulated jobs differ only in the random
  * waits between their retries.
  */
 const SIMULATED_JOBS_MAX = 200
+/**
+ * The one-way delay between a client and a node in the simulation `distant`, in milliseconds. The delay equals the
+ * default between nodes, `network.replication`.
+ */
+export const DISTANT_CLIENT_MS = 0.2
 
 export const DEFAULT_LAGS_MS: readonly number[] = [0, 10, 100, 1000]
 const DEFAULT_STANDBYS = 2
@@ -57,6 +61,6 @@ export async function measureFirstRead(
 function addSimulation(settings: JobSettings, live: LiveFigures): FirstReadRow {
   const shorter = { ...settings, jobs: Math.min(settings.jobs, SIMULATED_JOBS_MAX) }
   const simulated = simulateJobs(shorter)
-  const row = { mitigation: settings.mitigation.name, lagMs: settings.lagMs, ...live, simulated }
-  return isGap(live, simulated) ? { ...row, distant: simulateJobs(shorter, DISTANT_CLIENT_MS) } : row
+  const distant = simulateJobs(shorter, DISTANT_CLIENT_MS)
+  return { mitigation: settings.mitigation.jsonName, lagMs: settings.lagMs, ...live, simulated, distant }
 }

@@ -1,6 +1,7 @@
 /** Measures what forwarding, retries and batch tokens cost the client and the active node. */
 
 import { shellQuote, UserError } from '@fourtwelve/text'
+import { splitOnly } from '../measuring/flag-values.ts'
 import { RequestError } from '../measuring/load.ts'
 import { stopProcesses } from '../servers/processes.ts'
 import { computeCapacity, type CapacityOptions } from './capacity.ts'
@@ -13,40 +14,47 @@ import { measureTokenTypes } from './token-types.ts'
 export interface ForwardingOptions extends FirstReadOptions, CapacityOptions {
   readonly tokenStandbys: readonly number[]
   readonly rounds: number
-  /** Selects the tables whose name in TABLE_NAMES contains this text. The empty string selects all. */
+  /** Selects the tables whose name in TABLE_NAMES contains an item of this comma-separated list. */
   readonly only: string
 }
 
 export const TABLE_NAMES = ['first-read', 'one-request', 'token-types', 'capacity'] as const
 
-const isChosen = (table: (typeof TABLE_NAMES)[number], { only }: ForwardingOptions): boolean =>
-  table.includes(only.toLowerCase())
+type TableName = (typeof TABLE_NAMES)[number]
 
-/** Returns how often `measureForwarding` will call `onStage`. Throws UserError if `--only` matches no table. */
-function countStages(options: ForwardingOptions): number {
-  const stages =
-    (isChosen('first-read', options) ? (options.lags ?? DEFAULT_LAGS_MS).length + 2 : 0) +
-    (isChosen('one-request', options) ? 2 : 0) +
-    (isChosen('token-types', options) ? options.tokenStandbys.length : 0) +
-    (isChosen('capacity', options) ? 1 : 0)
-  if (stages === 0) throw new UserError(`--only "${options.only}" matches no table: use ${TABLE_NAMES.join(', ')}`)
-  return stages
+/** Returns the tables that `--only` selects. Throws UserError if an item of the list matches no table. */
+export function chooseTables(only: string): ReadonlySet<TableName> {
+  return new Set(
+    splitOnly(only).flatMap((item) => {
+      const tables = TABLE_NAMES.filter((table) => table.includes(item))
+      if (tables.length === 0) throw new UserError(`--only "${item}" matches no table: use ${TABLE_NAMES.join(', ')}`)
+      return tables
+    }),
+  )
 }
+
+/** Returns how often `measureForwarding` will call `onStage`. */
+const countStages = (tables: ReadonlySet<TableName>, options: ForwardingOptions): number =>
+  (tables.has('first-read') ? (options.lags ?? DEFAULT_LAGS_MS).length + 2 : 0) +
+  (tables.has('one-request') ? 2 : 0) +
+  (tables.has('token-types') ? options.tokenStandbys.length : 0) +
+  (tables.has('capacity') ? 1 : 0)
 
 /**
  * Measures the tables that `options.only` selects. Every process that it starts is stopped before it returns or throws.
  */
 export async function measureForwarding(options: ForwardingOptions, { bin, onStage }: Host): Promise<Forwarding> {
   const { rounds, tokenStandbys } = options
-  const stages = countStages(options)
+  const tables = chooseTables(options.only)
+  const stages = countStages(tables, options)
   let begun = 0
   const host: Host = { bin, onStage: (name) => onStage(`${++begun} of ${stages}, ${name}`) }
   try {
-    const firstRead = isChosen('first-read', options) && (await measureFirstRead(options, host))
-    const oneRequest = isChosen('one-request', options) && (await measureOneRequest(rounds, host))
+    const firstRead = tables.has('first-read') && (await measureFirstRead(options, host))
+    const oneRequest = tables.has('one-request') && (await measureOneRequest(rounds, host))
     await stopProcesses('SIGKILL')
-    const tokenTypes = isChosen('token-types', options) && (await measureTokenTypes(tokenStandbys, rounds, host))
-    const capacity = isChosen('capacity', options) && (await computeCapacity(options, host))
+    const tokenTypes = tables.has('token-types') && (await measureTokenTypes(tokenStandbys, rounds, host))
+    const capacity = tables.has('capacity') && (await computeCapacity(options, host))
     return {
       ...(firstRead && { firstRead }),
       ...(oneRequest && { oneRequest }),

@@ -4,9 +4,14 @@
  */
 
 import type { ClientPreset } from '@fourtwelve/client'
+import type { Cell } from '@fourtwelve/text/table'
+import type { FirstReadRow } from './result.ts'
 
 export interface Mitigation {
+  /** The name that `--mitigation` takes, which all tables and charts show. */
   readonly name: string
+  /** The value of `mitigation` in the JSON of the first-read table, which users' scripts compare. */
+  readonly jsonName: string
   readonly preset: ClientPreset
   /** Set if the cluster must be configured with `allow_forwarding_via_token`. */
   readonly forwardsNewTokens?: true
@@ -16,28 +21,32 @@ export interface Mitigation {
 }
 
 export const MITIGATIONS: readonly Mitigation[] = [
-  { name: 'no mitigation', preset: 'none' },
-  { name: "the Go client's retries", preset: 'go' },
-  { name: 'quick retries', preset: 'fast-retry' },
-  { name: 'allow_forwarding_via_token', preset: 'none', forwardsNewTokens: true },
-  { name: 'X-Vault-Index, retry', preset: 'read-your-writes' },
-  { name: 'X-Vault-Index, forward', preset: 'conditional-forward' },
-  { name: 'batch tokens', preset: 'none', tokenType: 'batch' },
-  { name: 'active node only', preset: 'none', reader: 'n0' },
+  { name: 'none', jsonName: 'no mitigation', preset: 'none' },
+  { name: 'go', jsonName: "the Go client's retries", preset: 'go' },
+  { name: 'fast-retry', jsonName: 'quick retries', preset: 'fast-retry' },
+  { name: 'new-token-forwarding', jsonName: 'allow_forwarding_via_token', preset: 'none', forwardsNewTokens: true },
+  { name: 'read-your-writes', jsonName: 'X-Vault-Index, retry', preset: 'read-your-writes' },
+  { name: 'conditional-forward', jsonName: 'X-Vault-Index, forward', preset: 'conditional-forward' },
+  { name: 'batch', jsonName: 'batch tokens', preset: 'none', tokenType: 'batch' },
+  { name: 'active-only', jsonName: 'active node only', preset: 'none', reader: 'n0' },
 ]
 
-/** Returns the name under which a row of the first-read table is shown. The JSON keeps the row's released name. */
-export const labelMitigation = (name: string): string => (name === 'quick retries' ? 'fast-retry' : name)
+export const CAPACITY_MITIGATIONS: readonly string[] = [
+  'go',
+  'fast-retry',
+  'new-token-forwarding',
+  'disable-performance-standby',
+  'active-only',
+  'batch',
+]
 
-/** The mitigations of the table `capacity`, by their names in `compare`. */
-export const CAPACITY_LABELS: Readonly<Record<string, string>> = {
-  go: "the Go client's retries",
-  'fast-retry': 'fast-retry',
-  'new-token-forwarding': 'allow_forwarding_via_token',
-  'disable-performance-standby': 'forward every request',
-  'active-only': 'active node only',
-  batch: 'batch tokens',
-}
+/** Returns the name that `--mitigation` takes for a row of the first-read table. */
+export const nameMitigation = ({ mitigation }: FirstReadRow): string =>
+  MITIGATIONS.find(({ jsonName }) => jsonName === mitigation)?.name ?? mitigation
+
+/** Returns the lines below a mitigation's name, which give the Vault setting that readers know the mitigation by. */
+export const listCaptions = (name: string): readonly Cell[] =>
+  name === 'new-token-forwarding' ? [{ text: '(allow_forwarding_via_token)' }] : []
 
 export const CREATE_PATH = 'auth/token/create'
 export const SECRET_PATH = 'secret/data/app'

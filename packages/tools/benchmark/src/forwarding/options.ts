@@ -11,12 +11,16 @@ const READS_MAX = 50
 const LAG_MS_MAX = 60_000
 
 export const DEFAULT_ROUNDS = 5
+const DEFAULT_MAIN_LAG_MS = 100
+
+/** Returns the lag of the two tables that have only one lag: "Retry or forward?" and capacity. */
+export const chooseMainLag = (lags: readonly number[] = [DEFAULT_MAIN_LAG_MS]): number => Math.max(...lags)
 
 export const addForwardingOptions = (command: Command): Command =>
   command
     .option(
       '--lags <list>',
-      'lags, separated by commas; capacity uses the highest (default: 0,10ms,100ms,1s, and 100ms in capacity)',
+      'lags, separated by commas; the last table and capacity use the highest (default: 0,10ms,100ms,1s, and 100ms there)',
       listOf(duration(LAG_MS_MAX)),
     )
     .option(

@@ -27,12 +27,13 @@ export interface LiveFigures extends JobFigures {
 export interface FirstReadRow extends LiveFigures {
   readonly mitigation: string
   readonly lagMs: number
+  /** The result of simulating the same jobs with a client that has no network delay. */
   readonly simulated: JobFigures
   /**
    * The result of a second simulation, in which the client has the same network delay as the nodes have between them.
-   * It is present only if the live and the simulated figures differ, and helps to explain why.
+   * The column `sim` shows this result, because a live client also has a delay.
    */
-  readonly distant?: JobFigures
+  readonly distant: JobFigures
 }
 
 export interface FirstRead {

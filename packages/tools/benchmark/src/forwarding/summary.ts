@@ -1,4 +1,4 @@
-/** Summarizes the result of the forwarding benchmark on one terminal screen. */
+/** Summarizes the result of the forwarding benchmark for the terminal. */
 
 import {
   count,
@@ -11,73 +11,70 @@ import {
   type TextStyle,
 } from '@fourtwelve/text'
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
-import { rounded } from '../measuring/row.ts'
 import { tabulateCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { labelMitigation } from './mitigations.ts'
+import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
+import { concludeFromMeasurement, tabulateRetryOrForward } from './retry-or-forward.ts'
 import { formatJobTime, formatMs, formatTables, formatWholeMicros, warnOfOverload, warnOfStall } from './tables.ts'
 import { stateTradeOff } from './trade-off.ts'
 
-/**
- * The mitigations that `quoteLongestLag` quotes, each with its wording in that sentence. There is one for each
- * approach: retrying, forwarding, and avoiding the standbys.
- */
-const QUOTED: Readonly<Record<string, string>> = {
-  "the Go client's retries": "the Go client's retries",
-  allow_forwarding_via_token: 'allow_forwarding_via_token',
-  'active node only': 'the active node only',
+interface SummaryOptions {
+  /** The lag of the last table and of the conclusion, which must be among the measured lags. */
+  readonly lagMs: number
+  readonly isVerbose: boolean
 }
 
+/** Returns why the measured figures are not valid, or undefined if they are. */
+export const explainInvalid = ({ firstRead, oneRequest = [], tokenTypes = [] }: Forwarding): string | undefined =>
+  [...warnOfOverload(firstRead?.rows ?? []), ...warnOfStall([...oneRequest, ...tokenTypes])][0]
+
 /**
- * Returns the screen that shows the benchmark's result. It has the main figures, or the full tables if `isVerbose` is
- * set or the first-read table was not measured.
+ * Returns the screen that shows the benchmark's result, which ends with the table "Retry or forward?". The other tables
+ * are shortened, unless `isVerbose` is set or the first read was not measured.
  */
-export function summarizeForwarding(result: Forwarding, isVerbose: boolean, style: TextStyle): Screen {
+export function summarizeForwarding(
+  result: Forwarding,
+  { lagMs, isVerbose }: SummaryOptions,
+  style: TextStyle,
+): Screen {
   const { firstRead, capacity, oneRequest = [], tokenTypes = [] } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  const rows = firstRead?.rows ?? []
-  const [whyInvalid] = [...warnOfOverload(rows), ...warnOfStall([...oneRequest, ...tokenTypes])]
-  const lacksCpu = [...rows, ...oneRequest, ...tokenTypes].some(({ activeCpuMicros }) => activeCpuMicros === null)
-  const others = [...summarizeRequests(oneRequest), ...summarizeTokens(tokenTypes)]
-  const hasLiveTable = rows.length + others.length > 0
-  const subject =
+  const liveRows = [...(firstRead?.rows ?? []), ...oneRequest, ...tokenTypes]
+  const whyInvalid = explainInvalid(result)
+  const lacksCpu = liveRows.some(({ activeCpuMicros }) => activeCpuMicros === null)
+  const others = formatLabeled([...summarizeRequests(oneRequest), ...summarizeTokens(tokenTypes)], style)
+  const model = capacity ? [...describeModel(capacity).flatMap(wrap), ...tabulateCapacity(capacity, style)] : []
+  const tables =
     firstRead === undefined || isVerbose
-      ? ["Live clusters of fourtwelve on this machine; these are not Vault's figures."]
-      : describeJobs(firstRead, lacksCpu)
-  const sentence = capacity === undefined ? firstRead && quoteLongestLag(firstRead) : concludeFromModel(capacity)
-  const answer = sentence === undefined ? formatLabeled(others, style) : wrap(sentence)
-  const second =
-    capacity === undefined
-      ? formatLabeled(others, style)
-      : [...describeModel(capacity).flatMap(wrap), ...tabulateCapacity(capacity, style)]
+      ? [formatTables(result, textWidth(style)).trimEnd().split('\n')]
+      : [tabulateLags(firstRead, style), others, model]
+  const conclusion = firstRead
+    ? concludeFromMeasurement(firstRead, lagMs)
+    : capacity && stateTradeOff(capacity).conclusion
+  const answer = conclusion === undefined ? others : wrap(conclusion)
   return {
-    subject: (hasLiveTable ? subject : ['No live cluster was measured.']).flatMap(wrap),
-    results:
-      firstRead === undefined || isVerbose
-        ? [formatTables(result, textWidth(style)).trimEnd().split('\n')]
-        : [tabulateLags(firstRead, style), second],
+    subject: wrap(
+      liveRows.length > 0
+        ? "Live clusters of fourtwelve on this machine; these are not Vault's figures."
+        : 'No live cluster was measured.',
+    ),
+    results: [...tables, firstRead ? tabulateRetryOrForward(firstRead, lagMs, style) : []],
     warnings: lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : [],
     verdict: whyInvalid === undefined ? answer : formatVerdict('unknown', whyInvalid, style),
   }
 }
 
-const concludeFromModel = (capacity: CapacityTable): string =>
-  `${stateTradeOff(capacity).conclusion} These figures come from the model, not from a live cluster. For other jobs, run fourtwelve compare FILE.`
-
-const describeJobs = ({ jobs, rate, standbys }: FirstRead, lacksCpu: boolean): Section => [
-  `Live fourtwelve (not Vault): ${count(standbys, 'standby')}, ${count(jobs, 'job')} a cell, ${rounded(rate)} a second`,
-  `Median time of a job (create a token, read with it)${lacksCpu ? '' : ", and the active node's CPU"}`,
-]
-
 const describeModel = ({ reads, cores, lagMs }: CapacityTable): Section => [
-  `Model with Vault's CPU times: ${count(cores, 'core')}, lag ${formatLag(lagMs)}, a login and ${count(reads, 'read')} a job`,
-  'Time of a job, and the most jobs a second',
+  `Capacity for another job (a login and ${count(reads, 'read')}): the most jobs a second`,
+  `From a model with Vault's CPU times: ${count(cores, 'core')}, lag ${formatLag(lagMs)}`,
 ]
 
+/** Returns the table of the medians at each lag. With one lag there is no such table, because the last table has them. */
 function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   const lags = [...new Set(rows.map(({ lagMs }) => lagMs))]
+  if (lags.length === 1) return []
   const columns: readonly Column[] = [
     { title: 'mitigation', align: 'left' },
     // A narrow terminal drops the shortest lags first.
@@ -88,12 +85,17 @@ function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
     })),
     { title: 'CPU/job', align: 'right' },
   ]
-  const lines = [...new Set(rows.map(({ mitigation }) => mitigation))].map((name) => {
-    const own = rows.filter(({ mitigation }) => mitigation === name)
+  const lines = [...new Set(rows.map(nameMitigation))].map((name) => {
+    const own = rows.filter((row) => nameMitigation(row) === name)
     const cpu = formatWholeMicros(own.at(-1)?.activeCpuMicros ?? null)
-    return { cells: [{ text: labelMitigation(name) }, ...own.map((row) => showJob(row, style)), { text: cpu }] }
+    return {
+      cells: [{ text: name }, ...own.map((row) => showJob(row, style)), { text: cpu }],
+      below: listCaptions(name),
+    }
   })
-  return textTable(columns, lines, { style })
+  const hasCpu = rows.some(({ activeCpuMicros }) => activeCpuMicros !== null)
+  const title = `Median time of a job (create a token, read with it)${hasCpu ? ", and the active node's CPU" : ''}`
+  return [...wrapText(title, textWidth(style)), ...textTable(columns, lines, { style })]
 }
 
 /**
@@ -118,16 +120,4 @@ function summarizeTokens(rows: readonly TokenRow[]): Labeled {
     .filter((row) => row.standbys === standbys)
     .map(({ type, entries }) => `${Math.round(entries)} for a ${type} token`)
   return [['log entries', costs.join(', ')]]
-}
-
-function quoteLongestLag({ rows }: FirstRead): string {
-  const longest = Math.max(...rows.map(({ lagMs }) => lagMs))
-  const quotes = rows
-    .filter(({ lagMs, mitigation }) => lagMs === longest && mitigation in QUOTED)
-    .map(({ mitigation, p50Ms, failed }, at, quoted) => {
-      const subject = quoted[at - 1]?.failed === 0 ? '' : 'a job takes '
-      const figure = failed > 0 ? `${formatShare(failed)} of jobs fail` : `${subject}${formatJobTime(p50Ms)} ms`
-      return `${figure} with ${QUOTED[mitigation]}`
-    })
-  return `At a lag of ${formatLag(longest)}, ${quotes.join(', ')}.`
 }

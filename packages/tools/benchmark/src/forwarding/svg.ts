@@ -1,10 +1,13 @@
 /** Provides the shapes and sizes that the parts of the chart share. All sizes are in pixels. */
 
+import { listCaptions } from './mitigations.ts'
+
 export const CHART_WIDTH = 820
 export const MARGIN = 16
 /** The vertical distance from one bar to the next. */
-export const STEP = 12
-export const GROUP_GAP = 10
+const STEP = 12
+const GROUP_GAP = 10
+const LINE_HEIGHT = 14
 
 export interface ChartPart {
   readonly title: string
@@ -23,5 +26,18 @@ export const drawBar = (x: number, y: number, width: number, kind: string): stri
 export const drawLabeledBar = (x: number, y: number, width: number, kind: string, label: string): string =>
   drawBar(x, y, width, kind) + drawText(x + width + 5, y + STEP - 3, 'value', label)
 
-export const drawGroup = (y: number, height: number, name: string): string =>
-  `<line x1="${MARGIN}" x2="${CHART_WIDTH - MARGIN}" y1="${y}" y2="${y}"/>${drawText(MARGIN, y + height / 2 + 4, 'label', name)}`
+/** Returns the height of a group of bars, which always has room for a name and its caption. */
+export const measureGroup = (bars: number): number => Math.max(bars * STEP, 2 * LINE_HEIGHT) + GROUP_GAP
+
+/** Returns the distance of a bar from the top of its group. */
+export const placeBar = (at: number, bars: number): number => (measureGroup(bars) - bars * STEP) / 2 + at * STEP + 1
+
+export function drawGroup(y: number, height: number, mitigation: string): string {
+  const captions = listCaptions(mitigation)
+  const baseline = y + (height - captions.length * LINE_HEIGHT) / 2 + 4
+  return [
+    `<line x1="${MARGIN}" x2="${CHART_WIDTH - MARGIN}" y1="${y}" y2="${y}"/>`,
+    drawText(MARGIN, baseline, 'label', mitigation),
+    ...captions.map(({ text }, at) => drawText(MARGIN, baseline + (at + 1) * LINE_HEIGHT, 'value', text)),
+  ].join('')
+}

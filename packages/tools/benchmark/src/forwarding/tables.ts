@@ -1,14 +1,15 @@
 /** Formats the tables of the forwarding benchmark as text, for the terminal and for the manual. */
 
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
-import { textTable } from '@fourtwelve/text/table'
+import { textTable, type Cell } from '@fourtwelve/text/table'
 import { CONNECTIONS } from '../measuring/load.ts'
 import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { formatCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
+import { DISTANT_CLIENT_MS } from './first-read.ts'
 import { explainGap } from './gaps.ts'
-import { labelMitigation } from './mitigations.ts'
+import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, LoadRow, RequestRow, TokenRow } from './result.ts'
 
@@ -39,11 +40,12 @@ interface Table<Item> {
   /** Maps the title of each column to the function that formats its cells. The first column has the name of the row. */
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
+  readonly below?: (item: Item) => readonly Cell[]
   readonly notes?: readonly string[]
 }
 
 function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: number): string {
-  const { intro, columns, groupOf, notes = [] } = table
+  const { intro, columns, groupOf, below = () => [], notes = [] } = table
   const [titles, ...lines] = textTable(
     Object.keys(columns).map((title, at) => ({ title, align: at === 0 ? 'left' : 'right' })),
     items.map((item) => ({
@@ -54,7 +56,9 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
   )
   const groups = [...new Set(items.map(groupOf))].flatMap((group) => [
     group,
-    ...lines.filter((_, at) => items.map(groupOf)[at] === group),
+    ...items.flatMap((item, at) =>
+      groupOf(item) === group ? [lines[at], ...below(item).map(({ text }) => `   ${text}`)] : [],
+    ),
   ])
   const paragraph = (text: string): string => wrapText(text, width).join('\n')
   return `${[paragraph(intro), [titles, ...groups].join('\n'), ...notes.map(paragraph)].join('\n\n')}\n`
@@ -62,7 +66,7 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
 
 function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: number = WIDTH): string {
   const causes = [...new Set(rows.flatMap((row) => explainGap(row)))]
-  const markOf = (cause: string): string => 'abc'.charAt(causes.indexOf(cause))
+  const markOf = (cause: string): string => 'ab'.charAt(causes.indexOf(cause))
   const listMarks = (row: FirstReadRow): string => explainGap(row).map(markOf).join('')
   const marksWidth = Math.max(0, ...rows.map((row) => listMarks(row).length))
   // Pads every cell of the column to leave room for the letters of the notes, so that the digits stay aligned.
@@ -73,11 +77,12 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
       'The first read with a new token, on a live cluster of fourtwelve. A job creates a token and reads with it. ' +
       `Each row has ${count(jobs, 'job')}, at ${rounded(rate)} a second, with ${count(standbys, 'standby')}. ` +
       'Times are in ms, and "never" means that too many jobs failed. "sim" is the p50 of the same jobs in a ' +
-      "simulation, with the letter of a note if the two differ. The 412s and the active node's CPU time are averages for one job.",
+      `simulation in which the client has a delay of ${DISTANT_CLIENT_MS} ms, with the letter of a note if the two differ. ` +
+      "The 412s and the active node's CPU time are averages for one job.",
     columns: {
-      '': ({ mitigation }) => labelMitigation(mitigation),
+      '': nameMitigation,
       p50: ({ p50Ms }) => formatJobTime(p50Ms),
-      [appendMarks('sim', '')]: (row) => appendMarks(formatJobTime(row.simulated.p50Ms), listMarks(row)),
+      [appendMarks('sim', '')]: (row) => appendMarks(formatJobTime(row.distant.p50Ms), listMarks(row)),
       p99: ({ p99Ms }) => formatJobTime(p99Ms),
       failed: ({ failed }) => formatShare(failed),
       '412s': ({ rejections }) => rejections.toFixed(2),
@@ -85,6 +90,7 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
       'CPU µs': ({ activeCpuMicros }) => formatCpu(activeCpuMicros, (known) => rounded(Math.round(known))),
     },
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
+    below: (row) => listCaptions(nameMitigation(row)),
     notes: [...warnOfOverload(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
   }
   return formatTable(rows, table, width)

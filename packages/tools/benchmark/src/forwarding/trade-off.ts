@@ -1,5 +1,5 @@
 /**
- * States the result of the table `capacity` in words, for the terminal, the chart and the README. Each mitigation is
+ * States the result of the table `capacity` in words, for the terminal and the chart. Each mitigation is
  * compared with the Go client's retries on the largest cluster. If those retries fail jobs, the figures stand alone.
  */
 
@@ -10,7 +10,7 @@ import { formatLag, formatShare } from './figures.ts'
 import type { CapacityRow, CapacityTable, WorkingRow } from './result.ts'
 
 export interface TradeOff {
-  /** Compares `allow_forwarding_via_token` with retries, in one line. */
+  /** Compares `new-token-forwarding` with retries, in one line. */
   readonly title: string
   /** Gives the rates with forwarding of every request and with batch tokens, in one line. */
   readonly subtitle: string
@@ -55,28 +55,28 @@ export function stateTradeOff(table: CapacityTable): TradeOff {
   const cluster = `${standbys} that ${retries.standbys === 1 ? 'lags' : 'lag'} by ${formatLag(table.lagMs)}`
   if (retries.jobsPerSecond === null) {
     const failed = `${formatShare(retries.failed)} of the jobs`
-    const others = `Forwarding every request allows ${quoteRate(everyRequest)} jobs a second, and batch tokens ${quoteRate(batch)}`
+    const others = `disable-performance-standby allows ${quoteRate(everyRequest)} jobs a second, and batch ${quoteRate(batch)}`
     return {
-      title: `Go's retries fail ${failed}; allow_forwarding_via_token allows ${quoteRate(newTokens)} jobs/s`,
+      title: `Model: go fails ${failed}; new-token-forwarding allows ${quoteRate(newTokens)} jobs/s`,
       subtitle: `${others}, all with ${standbys}.`,
       conclusion:
-        `The Go client's retries fail ${failed}, with ${cluster}. With allow_forwarding_via_token, none fails, ` +
-        `the p95 is ${formatTime(newTokens)}, and ${quoteRate(newTokens)} jobs a second are possible. ${others}. ${fastRetry}`,
+        `In the model, go (the Go client's retries) fails ${failed}, with ${cluster}. With new-token-forwarding, none fails, ` +
+        `the p95 is ${formatTime(newTokens)}, and ${quoteRate(newTokens)} jobs a second are possible. ${fastRetry}`,
     }
   }
   const time = describeRatio(newTokens.p95Ms / retries.p95Ms, TIME)
   const compareRate = (row: WorkingRow): string => describeRatio(row.jobsPerSecond / retries.jobsPerSecond, JOBS)
   const sentences = [
-    `Compared with the Go client's retries, allow_forwarding_via_token takes ${time} ` +
+    `In the model, compared with go (the Go client's retries), new-token-forwarding takes ${time} ` +
       `(${formatTime(newTokens)} against ${formatTime(retries)}, p95), and allows ${compareRate(newTokens)} a second ` +
       `(${quoteRate(newTokens)} against ${quoteRate(retries)}), with ${cluster}.`,
-    `Against those retries, forwarding every request allows ${compareRate(everyRequest)} (${quoteRate(everyRequest)} a second), ` +
-      `and batch tokens allow ${compareRate(batch)} (${quoteRate(batch)}).`,
+    `Against those retries, disable-performance-standby allows ${compareRate(everyRequest)} (${quoteRate(everyRequest)} a second), ` +
+      `and batch allows ${compareRate(batch)} (${quoteRate(batch)}).`,
     fastRetry,
   ]
   return {
-    title: `allow_forwarding_via_token against Go's retries: ${time}, ${compareRate(newTokens)}/s`,
-    subtitle: `Forwarding every request allows ${compareRate(everyRequest)}, and batch tokens ${compareRate(batch)}, all with ${standbys}.`,
+    title: `Model of new-token-forwarding against go: ${time}, ${compareRate(newTokens)}/s`,
+    subtitle: `disable-performance-standby allows ${compareRate(everyRequest)}, and batch ${compareRate(batch)}, all with ${standbys}.`,
     conclusion: sentences.join(' '),
   }
 }

@@ -28,6 +28,15 @@ export const duration =
     return ms
   }
 
+/** Splits the list of `--only` into lowercase items. A list without items stays whole, so that '' matches every name. */
+export function splitOnly(list: string): readonly string[] {
+  const items = list
+    .split(',')
+    .map((item) => item.trim().toLowerCase())
+    .filter((item) => item !== '')
+  return items.length === 0 ? [list] : items
+}
+
 const LIST_LENGTH_MAX = 8
 
 /**

@@ -1,0 +1,88 @@
+/** Answers the question "retry or forward?" with the figures that were measured at one lag. */
+
+import { DEFAULT_SERVER_CONFIG, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { count, joinWords, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
+import { textTable, type Column } from '@fourtwelve/text/table'
+import { rounded } from '../measuring/row.ts'
+import { formatLag, formatShare } from './figures.ts'
+import { listCaptions, nameMitigation } from './mitigations.ts'
+import type { FirstRead, FirstReadRow } from './result.ts'
+import { formatJobTime } from './tables.ts'
+
+const LONGEST_WAIT = formatLag(DEFAULT_SERVER_CONFIG.replication.best_effort_wal_wait_duration / MICROS_PER_MS)
+
+export const FORWARDING_WAIT: string = `A standby holds a forwarded response until it has caught up, for at most ${LONGEST_WAIT}.`
+const FORWARDING_RULE = 'The rule and its source: docs/vault/replication.md#forwarded-reply-wait'
+
+const formatPercentile = (ms: number | null): string => (ms === null ? 'never' : `${formatJobTime(ms)} ms`)
+
+/** Maps the title of each column to the function that formats its cells, for the terminal and the README. */
+export const MEASURED_COLUMNS: Readonly<Record<string, (row: FirstReadRow) => string>> = {
+  p50: ({ p50Ms }) => formatPercentile(p50Ms),
+  p99: ({ p99Ms }) => formatPercentile(p99Ms),
+  failed: ({ failed }) => formatShare(failed),
+  '412s/job': ({ rejections }) => rejections.toFixed(2),
+  forwarded: ({ forwarded }) => formatShare(forwarded),
+}
+
+export function findMeasuredRow({ rows }: FirstRead, lagMs: number, name: string): FirstReadRow {
+  const found = rows.find((row) => row.lagMs === lagMs && nameMitigation(row) === name)
+  if (found === undefined) throw new Error(`the table first-read has no row for ${name} at a lag of ${lagMs} ms`)
+  return found
+}
+
+export function tabulateRetryOrForward(
+  { rows, jobs, rate, standbys }: FirstRead,
+  lagMs: number,
+  style: TextStyle,
+): Section {
+  const wrap = (text: string): Section => wrapText(text, textWidth(style))
+  const columns: readonly Column[] = [
+    { title: 'mitigation', align: 'left' },
+    ...Object.keys(MEASURED_COLUMNS).map((title): Column => ({ title, align: 'right' })),
+  ]
+  const lines = rows
+    .filter((row) => row.lagMs === lagMs)
+    .map((row) => ({
+      cells: [nameMitigation, ...Object.values(MEASURED_COLUMNS)].map((format) => ({
+        text: format(row),
+        ...(row.failed > 0 && { paint: style.red }),
+      })),
+      below: listCaptions(nameMitigation(row)),
+    }))
+  return [
+    ...wrap('Retry or forward? A job creates a token, and reads with it.'),
+    ...wrap(
+      `Measured at a lag of ${formatLag(lagMs)}: ${count(standbys, 'standby')}, ${count(jobs, 'job')} a row, ${rounded(rate)} a second`,
+    ),
+    ...textTable(columns, lines, { style }),
+    ...[FORWARDING_WAIT, FORWARDING_RULE].flatMap(wrap),
+  ]
+}
+
+/** The conclusion quotes these mitigations, in this wording. */
+const QUOTED = {
+  go: "go (the Go client's retries)",
+  'fast-retry': 'fast-retry',
+  'new-token-forwarding': 'new-token-forwarding',
+}
+
+/** Quotes the failed jobs of a mitigation instead of its median, which would hide them. */
+export function concludeFromMeasurement(firstRead: FirstRead, lagMs: number): string {
+  const rows = Object.entries(QUOTED).map(([name, wording]) => ({
+    ...findMeasuredRow(firstRead, lagMs, name),
+    wording,
+  }))
+  const failures = rows
+    .filter(({ failed }) => failed > 0)
+    .map(({ failed, wording }, at) => `${formatShare(failed)}${at === 0 ? ' of the jobs failed' : ''} with ${wording}`)
+  const times = rows
+    .filter(({ failed }) => failed === 0)
+    .map(({ p50Ms, wording }) => `${formatPercentile(p50Ms)} with ${wording}`)
+  const findings = [
+    ...(failures.length === 0 ? [] : [joinWords(failures)]),
+    ...(times.length === 0 ? [] : [`${failures.length === 0 ? 'the' : 'The'} median job took ${joinWords(times)}`]),
+  ]
+  const { forwarded } = findMeasuredRow(firstRead, lagMs, 'new-token-forwarding')
+  return `At a lag of ${formatLag(lagMs)}, ${findings.join('. ')}. Forwarding sent ${formatShare(forwarded)} of these first reads to the active node.`
+}
