@@ -487,6 +487,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const result = page.locator('.what-if tr')
     await result.filter({ hasText: /^Retry 412 and 5xx/, hasNotText: 'calculating' }).waitFor()
     expect(await result.filter({ hasText: 'As it ran' }).innerText()).toContain('failed after')
+    expect(await result.filter({ hasText: /^Forward new tokens/ }).innerText()).toContain('new-token-forwarding')
     expect(await result.filter({ hasText: 'Do nothing' }).count()).toBe(0)
     expect(await result.filter({ hasText: /^Retry 412 and 5xx/ }).innerText()).toContain('done in')
 

@@ -39,7 +39,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
           </tr>
           {whatIf.value
             .filter((row) => !repeats.includes(row))
-            .map(({ answer: { key, title, rescue = title }, times, outcomes }) => (
+            .map(({ answer: { key, title, rescue = title, mitigation }, times, outcomes }) => (
               <tr key={key} class={answer.value === key ? 'chosen' : ''}>
                 <td>
                   <button
@@ -49,6 +49,7 @@ export function WhatIfList({ state }: { readonly state: RunState }): JSX.Element
                   >
                     {rescue}
                   </button>
+                  <div class="zero">{mitigation}</div>
                 </td>
                 {times === state.times.value && outcomes !== 'calculating' ? (
                   <Fate outcomes={outcomes} job={drawn} />
