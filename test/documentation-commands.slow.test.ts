@@ -153,6 +153,7 @@ test(
     )
     expect(lookups).toEqual(['412 n1', '200 n1', '200 n0', '200 n1'])
     expect(out).toMatch(/--live[^]*\nPASS {2}3 files/)
+    expect(out).not.toContain('node -e')
     expect(out.endsWith(readFileSync(join(ROOT, 'scenarios/next-steps.txt'), 'utf8'))).toBe(true)
   },
   TIMEOUT_MS,

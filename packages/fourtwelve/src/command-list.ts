@@ -22,35 +22,35 @@ interface ListedCommand {
 
 /** The commands, grouped and ordered as the help lists them. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> = {
-  'Understand and fix a 412:': {
-    explain: {
-      summary: 'explain an error, a token or a status that you paste',
-      reads: 'files-or-text',
-      load: async () => (await import('./commands/explain/command.ts')).addExplainCommand,
+  'Run consistency scenarios:': {
+    init: {
+      summary: 'create a starter scenario',
+      load: async () => (await import('./commands/scenario-files/commands.ts')).addInitCommand,
+    },
+    run: {
+      summary: 'run scenarios and check the results',
+      reads: 'scenarios',
+      load: async () => (await import('./commands/run/command.ts')).addRunCommand,
     },
     compare: {
       summary: 'recommend a mitigation for your jobs, at your lag',
       reads: 'scenarios',
       load: async () => (await import('./commands/compare/command.ts')).addCompareCommand,
     },
-    probe: {
-      summary: 'measure the lag of a real Vault or OpenBao',
-      load: async () => (await import('./commands/probe/command.ts')).addProbeCommand,
+    sweep: {
+      summary: 'find the lag or load at which each mitigation stops working',
+      reads: 'scenarios',
+      load: async () => (await import('./commands/sweep/command.ts')).addSweepCommand,
     },
-    import: {
-      summary: 'turn audit logs and vault.hcl into a scenario',
-      reads: 'files',
-      load: async () => (await import('./commands/import/command.ts')).addImportCommand,
+    fuzz: {
+      summary: 'find a lag or fault that breaks your scenario as it is',
+      reads: 'scenarios',
+      load: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
     },
     playground: {
       summary: 'open a page in which you drag the lag and see the 412s',
       reads: 'scenarios',
       load: async () => (await import('./commands/playground/command.ts')).addPlaygroundCommand,
-    },
-    sweep: {
-      summary: 'find the lag or load at which each mitigation stops working',
-      reads: 'scenarios',
-      load: async () => (await import('./commands/sweep/command.ts')).addSweepCommand,
     },
   },
   'Test a client:': {
@@ -71,24 +71,26 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
       load: async () => (await import('./commands/ctl/command.ts')).addCtlCommand,
     },
   },
-  'Run scenarios and benchmarks:': {
-    init: {
-      summary: 'create a starter scenario',
-      load: async () => (await import('./commands/scenario-files/commands.ts')).addInitCommand,
-    },
-    run: {
-      summary: 'run scenarios and check the results',
-      reads: 'scenarios',
-      load: async () => (await import('./commands/run/command.ts')).addRunCommand,
-    },
-    fuzz: {
-      summary: 'find a lag or fault that breaks your scenario as it is',
-      reads: 'scenarios',
-      load: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
-    },
+  'Benchmark latency and forwarding:': {
     bench: {
       summary: 'time retries and forwarding for a fixed job, on live nodes',
       load: async () => (await import('./commands/bench/command.ts')).addBenchCommand,
+    },
+  },
+  'Start from a real cluster:': {
+    explain: {
+      summary: 'explain an error, a token or a status that you paste',
+      reads: 'files-or-text',
+      load: async () => (await import('./commands/explain/command.ts')).addExplainCommand,
+    },
+    probe: {
+      summary: 'measure the lag of a real Vault or OpenBao',
+      load: async () => (await import('./commands/probe/command.ts')).addProbeCommand,
+    },
+    import: {
+      summary: 'turn audit logs and vault.hcl into a scenario',
+      reads: 'files',
+      load: async () => (await import('./commands/import/command.ts')).addImportCommand,
     },
   },
   'Other tools:': {

@@ -68,20 +68,16 @@ function reportError(error: unknown, argv: readonly string[], io: Io): number {
   return EXIT.internalError
 }
 
-const EXAMPLES = `
+const START_HERE = `
 Start here:
-  $ fourtwelve compare --lag 2s                  which mitigation, at my lag?
-  $ fourtwelve grade -- python client.py         does my client survive?
-  $ fourtwelve explain job.log                   what does this error mean?
-
-Four commands show what lag costs. Choose by your question:
-  $ fourtwelve compare FILE                 which mitigation suits my jobs?
-  $ fourtwelve sweep FILE --over lag=1s,5s  where does each one stop working?
-  $ fourtwelve fuzz FILE                    which lag or fault breaks my jobs?
-  $ fourtwelve bench                        what do retries and forwarding cost?
-
-Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.
+  Scenarios       $ fourtwelve run "scenarios/01*.yaml"
+  Property tests  copy the vitest example in docs/guides/property-tests.md
+  Benchmarks      $ fourtwelve bench --only first-read --lags 100ms --jobs 300
+  A real cluster  $ fourtwelve explain job.log
 `
+
+const WIDTH_NOTE = `
+Tables drop columns to fit the terminal, or 80 columns without one. COLUMNS=120 sets another width.`
 
 function createProgram(context: CommandContext): Command {
   const { stdout, stderr } = context.io
@@ -95,7 +91,8 @@ function createProgram(context: CommandContext): Command {
     .commandsGroup('Help:')
     .helpCommand('help [command]', 'show help')
     .enablePositionalOptions()
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', WIDTH_NOTE)
+    .addGuide(START_HERE.trim())
     .exitOverride()
     .configureOutput({
       writeOut: writeWrapped(stdout),

@@ -3,20 +3,7 @@
  * not listed, `-h` shows all of them.
  */
 export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
-  fourtwelve: [
-    'compare',
-    'explain',
-    'probe',
-    'import',
-    'sweep',
-    'init',
-    'run',
-    'fuzz',
-    'bench',
-    'grade',
-    'exec',
-    'serve',
-  ],
+  fourtwelve: ['init', 'run', 'compare', 'grade', 'exec', 'serve', 'bench', 'explain', 'probe', 'import'],
   'fourtwelve compare': ['--lag', '--client', '--can-change', '--platform', '--dialect', '--verbose'],
   'fourtwelve sweep': ['--over', '--only', '--lag', '--dialect', '--report', '--json'],
   'fourtwelve probe': ['--duration', '--write', '--save', '--report', '--json'],
@@ -27,6 +14,16 @@ export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   'fourtwelve ctl': ['status', 'lag', 'hold', 'release', 'step-down', 'kill', 'restart', 'reset'],
   'fourtwelve run': ['--lag', '--mitigation', '--set', '--strict', '--verbose', '--report', '--junit'],
   'fourtwelve fuzz': ['--lag', '--faults', '--for', '--seeds', '--dialect', '--junit'],
-  'fourtwelve bench': ['--only', '--lags', '--standbys', '--rate', '--reads', '--cores', '--out', '--verbose'],
+  'fourtwelve bench': [
+    '--only',
+    '--lags',
+    '--standbys',
+    '--rate',
+    '--jobs',
+    '--reads',
+    '--cores',
+    '--out',
+    '--verbose',
+  ],
   'fourtwelve mutants': ['--list', '--only', '--seeds', '--json'],
 }

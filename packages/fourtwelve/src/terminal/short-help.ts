@@ -16,6 +16,7 @@ type HelpText = Parameters<Command['addHelpText']>[1]
  */
 export class CommandWithShortHelp extends Command {
   private readonly examples: string[] = []
+  private guide: string | null = null
 
   override createCommand(name?: string): Command {
     return new CommandWithShortHelp(name)
@@ -25,6 +26,12 @@ export class CommandWithShortHelp extends Command {
     if (typeof text !== 'string') return super.addHelpText(position, text)
     this.examples.push(...text.split('\n').filter((line) => line.startsWith('  $ ')))
     return super.addHelpText(position, text)
+  }
+
+  /** Adds a text to the end of both the short and the full help. */
+  addGuide(text: string): this {
+    this.guide = text
+    return super.addHelpText('after', `\n${text}`)
   }
 
   /**
@@ -58,6 +65,7 @@ export class CommandWithShortHelp extends Command {
     return [
       this.helpInformation({ error: isError }),
       ...(examples.length === 0 ? [] : [`Examples:\n${examples.join('\n')}\n`]),
+      ...(this.guide === null ? [] : [`${this.guide}\n`]),
       `hint: ${path} --help shows ${everyday === undefined ? 'the full help' : more}\n`,
     ].join('\n')
   }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { EVERYDAY } from '../../src/terminal/everyday.ts'
 import { command } from '../memory-io.ts'
@@ -17,7 +18,7 @@ test.each(['', ...commands])('%s -h fits into 30 lines of 80 columns, and has an
   const lines = help.trimEnd().split('\n')
   expect(lines.length).toBeLessThanOrEqual(30)
   expect(lines.filter(({ length }) => length > 80)).toEqual([])
-  expect(help).toMatch(/^ {2}\$ .*fourtwelve /m)
+  expect(help).toMatch(/ {2}\$ .*fourtwelve /)
   expect(lines.at(-1)).toMatch(/^hint: fourtwelve .*--help/)
 })
 
@@ -28,10 +29,22 @@ test.each(Object.entries(EVERYDAY))('%s -h shows its everyday options, and --hel
   expect(full.length).toBeGreaterThan(short.length)
 })
 
-test('the main help has a question for each command that shows what lag costs', async () => {
-  const help = await readHelp('--help')
-  for (const name of ['compare FILE', 'sweep FILE --over lag=1s,5s', 'fuzz FILE', 'bench'])
-    expect(help).toMatch(new RegExp(`^ {2}\\$ fourtwelve ${name} .*\\?$`, 'm'))
+const readFromRoot = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8')
+
+test.each(['-h', '--help'])("%s lists the commands in the README's order, and has one guide", async (flag) => {
+  const help = await readHelp(flag)
+  const firsts = ['run', 'grade', 'bench', 'probe']
+  expect(listCommands(help).filter((name) => firsts.includes(name))).toEqual(firsts)
+  expect(help.split('\n\n').filter((block) => block.includes('$ '))).toEqual([expect.stringMatching(/^Start here:/)])
+})
+
+test("the help and npm start lead to the vitest example, and to the README's benchmark", async () => {
+  const [bench] = /fourtwelve bench [^`]+/.exec(readFromRoot('README.md'))
+  for (const text of [await readHelp('-h'), await readHelp('--help'), readFromRoot('scenarios/next-steps.txt')]) {
+    const [, page] = /fourtwelve run [^]*Property tests.* (\S+\.md)[^]*fourtwelve bench [^]*A real cluster/.exec(text)
+    expect(readFromRoot(page)).toContain("from 'vitest'")
+    expect(text).toContain(`${bench}\n`)
+  }
 })
 
 test('the main help lists the everyday commands before the rare ones', () => {
