@@ -4,17 +4,17 @@
  */
 
 import type { Host } from './host.ts'
-import { runLiveJobs, startJobCluster, stopJobCluster } from './live-jobs.ts'
+import { runLiveJobs, startJobCluster, stopJobCluster, type JobCluster } from './live-jobs.ts'
 import type { JobSettings } from './mitigations.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
 /**
- * The duration of a cluster's warm-up, as a multiple of the time that one row of the table takes to measure.
+ * The duration of the warm-up, as a multiple of the time that one row of the table takes to measure.
  * WARM_UP_MS_MAX caps it at the time that V8 needs to optimize the code.
  */
-const WARM_UP_ROWS = 3
-const WARM_UP_MS_MAX = 6000
+const WARM_UP_ROWS = 7
+const WARM_UP_MS_MAX = 12_000
 /**
  * The most jobs that are simulated for one row. More would add little, because simulated jobs differ only in the random
  * waits between their retries.
@@ -43,8 +43,9 @@ export async function measureFirstRead(
 ): Promise<FirstRead> {
   onStage('first read: warming up')
   const warmUpMs = Math.min(WARM_UP_MS_MAX, (WARM_UP_ROWS * 1000 * jobs) / rate)
-  const usual = await startJobCluster(bin, standbys, false, warmUpMs)
-  const forwarding = await startJobCluster(bin, standbys, true, warmUpMs)
+  const start = (forwardsNewTokens: boolean): Promise<JobCluster> =>
+    startJobCluster(bin, standbys, forwardsNewTokens, warmUpMs)
+  const [usual, forwarding] = await Promise.all([start(false), start(true)])
   const measured: (readonly [JobSettings, LiveFigures])[] = []
   for (const lagMs of lags) {
     onStage(`first read: a lag of ${lagMs} ms`)
@@ -52,7 +53,7 @@ export async function measureFirstRead(
     const rows = await runLiveJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
     for (const [mitigation, live] of rows) measured.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
   }
-  for (const cluster of [usual, forwarding]) await stopJobCluster(cluster)
+  await Promise.all([usual, forwarding].map(stopJobCluster))
   // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
   return { standbys, rate, jobs, rows: measured.map(([settings, live]) => addSimulation(settings, live)) }

@@ -40,6 +40,11 @@ import type { LiveFigures } from './result.ts'
 const [ACTIVE, STANDBY] = [nodeId(0), nodeId(1)]
 /** The lag during the warm-up. It is above 0, so that the warm-up also runs the code for 412s and for forwarding. */
 const WARM_UP_LAG = '10ms'
+/**
+ * V8 still optimizes some code after the warm-up. With its default of four helper threads for each cluster, that work
+ * would take the cores of a small machine away from the nodes.
+ */
+const ONE_HELPER_THREAD = '--v8-pool-size=1'
 const TURN_MS = 200
 /**
  * The most connections for reads. The limit is high because a forwarded read occupies its connection for the whole lag,
@@ -83,7 +88,7 @@ export async function startJobCluster(
   const process = await startClusterProcess({
     bin,
     standbys,
-    lag: WARM_UP_LAG,
+    execArgv: [ONE_HELPER_THREAD],
     storage: 'nosync',
     flags: ['--config', config],
   })
@@ -94,6 +99,8 @@ export async function startJobCluster(
     creations: createTransport(addressOf, { connectionsMax: CREATIONS_MAX }),
     reads: createTransport(addressOf, { connectionsMax: READ_CONNECTIONS_MAX }),
   }
+  // The first call of the control API loads and compiles code, which must not happen during the measurement.
+  await process.inject('lag', { link: 'all', lag: WARM_UP_LAG })
   const hasTime = forMs(warmUpMs)
   const warmUp = async (): Promise<void> => {
     while (hasTime())

@@ -40,6 +40,8 @@ export interface ClusterProcessOptions {
   readonly lag?: string
   /** Default: durable. */
   readonly storage?: 'durable' | 'nosync'
+  /** Options of Node.js itself, whereas `flags` are those of `serve`. */
+  readonly execArgv?: readonly string[]
   readonly flags?: readonly string[]
 }
 
@@ -62,9 +64,9 @@ async function askControl(url: string, request: RequestInit = {}): Promise<strin
 
 /** Resolves when the cluster serves requests. */
 export async function startClusterProcess(options: ClusterProcessOptions): Promise<ClusterProcess> {
-  const { bin, standbys, data = newFolder(), lag = '20ms', storage = 'durable', flags = [] } = options
+  const { bin, standbys, data = newFolder(), lag = '20ms', storage = 'durable', execArgv = [], flags = [] } = options
   const serve = ['serve', '--standbys', String(standbys), '--lag', lag, '--data-dir', data, '--storage', storage]
-  const child = startProcess(process.execPath, [bin, ...serve, ...FLAGS, ...flags], 'inherit', options.env)
+  const child = startProcess(process.execPath, [...execArgv, bin, ...serve, ...FLAGS, ...flags], 'inherit', options.env)
   const { addresses, control, balancer } = JSON.parse(await firstLine(child)) as Ready
   const server = (node: string): Server => ({ pid: child.pid ?? null, address: addresses[node] ?? '', token: ROOT })
   return {
