@@ -71,7 +71,7 @@ const describeModel = ({ reads, cores, lagMs }: CapacityTable): Section => [
   `From a model with Vault's CPU times: ${count(cores, 'core')}, lag ${formatLag(lagMs)}`,
 ]
 
-/** Returns the table of the medians at each lag. With one lag there is no such table, because the last table has them. */
+/** Returns the table of the medians at each lag, or nothing for one lag, whose medians are in the last table. */
 function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   const lags = [...new Set(rows.map(({ lagMs }) => lagMs))]
   if (lags.length === 1) return []

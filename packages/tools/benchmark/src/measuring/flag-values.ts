@@ -28,7 +28,7 @@ export const duration =
     return ms
   }
 
-/** Splits the list of `--only` into lowercase items. A list without items stays whole, so that '' matches every name. */
+/** Splits the list of `--only` into lowercase items. A list without items stays whole, so '' matches every name. */
 export function splitOnly(list: string): readonly string[] {
   const items = list
     .split(',')
