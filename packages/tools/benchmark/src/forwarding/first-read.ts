@@ -3,24 +3,28 @@
  * mitigation and lag. The jobs run on a live cluster, and are then simulated for comparison.
  */
 
-import { DISTANT_CLIENT_MS, isGap } from './gaps.ts'
 import type { Host } from './host.ts'
-import { runLiveJobs, startJobCluster, stopJobCluster } from './live-jobs.ts'
+import { runLiveJobs, startJobCluster, stopJobCluster, type JobCluster } from './live-jobs.ts'
 import type { JobSettings } from './mitigations.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
 /**
- * The duration of a cluster's warm-up, as a multiple of the time that one row of the table takes to measure.
+ * The duration of the warm-up, as a multiple of the time that one row of the table takes to measure.
  * WARM_UP_MS_MAX caps it at the time that V8 needs to optimize the code.
  */
-const WARM_UP_ROWS = 4
-const WARM_UP_MS_MAX = 6000
+const WARM_UP_ROWS = 7
+const WARM_UP_MS_MAX = 12_000
 /**
  * The most jobs that are simulated for one row. More would add little, because simulated jobs differ only in the random
  * waits between their retries.
  */
 const SIMULATED_JOBS_MAX = 200
+/**
+ * The one-way delay between a client and a node in the simulation `distant`, in milliseconds. The delay equals the
+ * default between nodes, `network.replication`.
+ */
+export const DISTANT_CLIENT_MS = 0.2
 
 export const DEFAULT_LAGS_MS: readonly number[] = [0, 10, 100, 1000]
 const DEFAULT_STANDBYS = 2
@@ -39,8 +43,9 @@ export async function measureFirstRead(
 ): Promise<FirstRead> {
   onStage('first read: warming up')
   const warmUpMs = Math.min(WARM_UP_MS_MAX, (WARM_UP_ROWS * 1000 * jobs) / rate)
-  const usual = await startJobCluster(bin, standbys, false, warmUpMs)
-  const forwarding = await startJobCluster(bin, standbys, true, warmUpMs)
+  const start = (forwardsNewTokens: boolean): Promise<JobCluster> =>
+    startJobCluster(bin, standbys, forwardsNewTokens, warmUpMs)
+  const [usual, forwarding] = await Promise.all([start(false), start(true)])
   const measured: (readonly [JobSettings, LiveFigures])[] = []
   for (const lagMs of lags) {
     onStage(`first read: a lag of ${lagMs} ms`)
@@ -48,7 +53,7 @@ export async function measureFirstRead(
     const rows = await runLiveJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
     for (const [mitigation, live] of rows) measured.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
   }
-  for (const cluster of [usual, forwarding]) await stopJobCluster(cluster)
+  await Promise.all([usual, forwarding].map(stopJobCluster))
   // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
   return { standbys, rate, jobs, rows: measured.map(([settings, live]) => addSimulation(settings, live)) }
@@ -57,6 +62,6 @@ export async function measureFirstRead(
 function addSimulation(settings: JobSettings, live: LiveFigures): FirstReadRow {
   const shorter = { ...settings, jobs: Math.min(settings.jobs, SIMULATED_JOBS_MAX) }
   const simulated = simulateJobs(shorter)
-  const row = { mitigation: settings.mitigation.name, lagMs: settings.lagMs, ...live, simulated }
-  return isGap(live, simulated) ? { ...row, distant: simulateJobs(shorter, DISTANT_CLIENT_MS) } : row
+  const distant = simulateJobs(shorter, DISTANT_CLIENT_MS)
+  return { mitigation: settings.mitigation.jsonName, lagMs: settings.lagMs, ...live, simulated, distant }
 }
