@@ -14,10 +14,10 @@ import {
   type DistributionParameter,
   type FaultName,
 } from '@fourtwelve/runtime-contract'
-import { CLUSTER_COSTS, SERVICE_TIMES } from '@fourtwelve/comparison'
+import { CLUSTER_COSTS } from '@fourtwelve/comparison'
 import { formatDuration, FORWARD_CAUSES, SWITCHES, type JsonValue } from '@fourtwelve/protocol'
 import { PLAIN, wrapLines } from '@fourtwelve/text'
-import { METRICS, scenarioJsonSchema } from '@fourtwelve/scenario'
+import { METRICS, scenarioJsonSchema, SERVICE_TIMES } from '@fourtwelve/scenario'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

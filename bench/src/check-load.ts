@@ -7,10 +7,10 @@ import { LOG_IN, simulateLoad } from '@fourtwelve/benchmark/measuring/simulated-
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { BAO, startRealCluster, versionOf, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
-import { getCores } from '@fourtwelve/comparison'
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { getCores } from '@fourtwelve/scenario'
 import { formatLoadCheck, type LoadCheck } from './load-table.ts'
 import {
   countTokens,

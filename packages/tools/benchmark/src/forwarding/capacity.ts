@@ -3,9 +3,10 @@
  * a live cluster share the cores of one machine, so that more standbys would add no capacity.
  */
 
-import { estimateCapacity, failedShare, jobTime, scaleServiceTimes, TIME_PERCENT } from '@fourtwelve/comparison'
+import { estimateCapacity, failedShare, jobTime, TIME_PERCENT } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { scaleServiceTimes } from '@fourtwelve/scenario'
 import { LOG_IN, simulateLoad } from '../measuring/simulated-load.ts'
 import type { Host } from './host.ts'
 import { CAPACITY_MITIGATIONS, SECRET_PATH } from './mitigations.ts'

@@ -1,7 +1,6 @@
 /** Defines the flags of the forwarding benchmark, which `fourtwelve bench` and `npm run bench` share. */
 
-import { DEFAULT_CORES } from '@fourtwelve/comparison'
-import { CORES_MAX, STANDBYS_MAX } from '@fourtwelve/scenario'
+import { CORES_MAX, DEFAULT_CORES, STANDBYS_MAX } from '@fourtwelve/scenario'
 import { Option, type Command } from 'commander'
 import { between, duration, listOf } from '../measuring/flag-values.ts'
 

@@ -1,7 +1,7 @@
 /** Turns the requests of audit logs into clients, and into the load that no client stands for. */
 
-import { scaleServiceTimes } from '@fourtwelve/comparison'
 import { MICROS_PER_SECOND, sum, sumBy, type DialectName } from '@fourtwelve/protocol'
+import { scaleServiceTimes } from '@fourtwelve/scenario'
 import { findLagErrors, type LagErrors, type WorstLag } from '../lag/lag-errors.ts'
 import { isRead, type Action, type Operation } from '../log/operation.ts'
 import type { RequestLog, Settled } from '../log/request-log.ts'

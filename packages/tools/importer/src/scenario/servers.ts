@@ -3,9 +3,8 @@
  * are guesses.
  */
 
-import { predates } from '@fourtwelve/comparison'
 import { listCutOff, type SavedProbe } from '@fourtwelve/probe'
-import type { Guess } from '@fourtwelve/scenario'
+import { predates, type Guess } from '@fourtwelve/scenario'
 import { DIALECTS, asObject, type JsonObject } from '@fourtwelve/protocol'
 import { toObserved } from '../log/access-log.ts'
 import { countStale } from '../reads/observed.ts'
