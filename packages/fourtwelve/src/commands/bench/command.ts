@@ -18,7 +18,7 @@ import {
 import { count } from '@fourtwelve/benchmark/measuring/flag-values'
 import { formatResult } from '@fourtwelve/benchmark/measuring/result'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
-import { formatScreen, UserError } from '@fourtwelve/text'
+import { formatScreen, shellQuote, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -65,7 +65,15 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--strict', 'exit with 2 after UNKNOWN, which means that the machine was too busy for valid figures')
     .option('-v, --verbose', 'print all tables in full')
     .addHelpText('after', HELP)
-    .action(async (flags: BenchFlags) => finish(await bench(flags, io)))
+    .allowExcessArguments()
+    .action(async (flags: BenchFlags) => {
+      const [file] = command.args.map(shellQuote)
+      if (file !== undefined)
+        throw new UserError(
+          `bench takes no file. To time the jobs of a scenario, use one of:\n  fourtwelve run ${file} --live\n  fourtwelve compare ${file}`,
+        )
+      finish(await bench(flags, io))
+    })
 }
 
 async function bench(flags: BenchFlags, io: Io): Promise<ExitCode> {
