@@ -42,7 +42,7 @@ describe('the command line', () => {
   it('without arguments, prints its help to standard error and exits with 4', async () => {
     const { code, out, err } = await command([])
     expect({ code, out }).toEqual({ code: 4, out: '' })
-    expect(err).toContain('fourtwelve compare --lag 2s')
+    expect(err).toContain('fourtwelve run "scenarios/01*.yaml"')
   })
 
   it.each([
