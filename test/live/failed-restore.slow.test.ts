@@ -13,7 +13,7 @@ import { SERVE, waitUntilReady } from '../kit/serve.ts'
 import { restore, save, type Access } from '../kit/snapshots.ts'
 import { eventually } from '../kit/waiting.ts'
 import { leaveToLong } from '../long-tests.ts'
-import { lacksOnWindows } from '../skip.ts'
+import { lacks, lacksOnWindows } from '../skip.ts'
 
 const LARGE = { data: { text: 'x'.repeat(900_000) } }
 const FULL = /failed, and the data is unchanged: the disk of .* is full/
@@ -99,33 +99,36 @@ test.each([
 })
 
 leaveToLong(() =>
-  test.each(['own', 'foreign'])('on a real disk of any size, a restore of %s data is all or nothing', async (kind) => {
-    const disk = createFolder('fourtwelve-tmpfs-')
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64m', 'tmpfs', disk])
-    onTestFinished(() => void execFileSync('umount', ['-l', disk]))
-    const options = { dataDir: join(disk, 'data'), rootToken: 'root' }
-    await using cluster = await startCluster(options)
-    await using other = await startCluster({ standbys: 0, storage: 'memory', rootToken: 'root' })
-    const source = kind === 'own' ? cluster : other
-    const empty = await save(source)
-    await write(source, 'large', LARGE)
-    // Tokens take more room in a restored state than in the log.
-    const createToken = () => send(source.url, 'auth/token/create', 'root', { ttl: '1h' })
-    for (let batch = 0; batch < 20; batch++) await Promise.all(Array.from({ length: 50 }, createToken))
-    const snapshot = await save(source)
-    expect((await restore(source, empty, '')).status).toBe(204)
-    let refusals = 0
-    for (; ; refusals++) {
-      const { blocks, bfree, bsize } = fs.statfsSync(disk)
-      execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + (refusals + 2) * 2 ** 20}`, disk])
-      const response = await restore(cluster, snapshot, '-force')
-      if (response.status === 204) break
-      expect(await response.text()).toMatch(FULL)
-      expect(await read(cluster, 'large')).toBe(404)
-    }
-    expect(refusals).toBeGreaterThan(0)
-    await cluster.stop()
-    await using again = await startCluster(options)
-    expect(await read(again, 'large')).toBe(200)
-  }),
+  test.skipIf(lacks('unshare', '--mount', 'true')).each(['own', 'foreign'])(
+    'on a real disk of any size, a restore of %s data is all or nothing',
+    async (kind) => {
+      const disk = createFolder('fourtwelve-tmpfs-')
+      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64m', 'tmpfs', disk])
+      onTestFinished(() => void execFileSync('umount', ['-l', disk]))
+      const options = { dataDir: join(disk, 'data'), rootToken: 'root' }
+      await using cluster = await startCluster(options)
+      await using other = await startCluster({ standbys: 0, storage: 'memory', rootToken: 'root' })
+      const source = kind === 'own' ? cluster : other
+      const empty = await save(source)
+      await write(source, 'large', LARGE)
+      // Tokens take more room in a restored state than in the log.
+      const createToken = () => send(source.url, 'auth/token/create', 'root', { ttl: '1h' })
+      for (let batch = 0; batch < 20; batch++) await Promise.all(Array.from({ length: 50 }, createToken))
+      const snapshot = await save(source)
+      expect((await restore(source, empty, '')).status).toBe(204)
+      let refusals = 0
+      for (; ; refusals++) {
+        const { blocks, bfree, bsize } = fs.statfsSync(disk)
+        execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + (refusals + 2) * 2 ** 20}`, disk])
+        const response = await restore(cluster, snapshot, '-force')
+        if (response.status === 204) break
+        expect(await response.text()).toMatch(FULL)
+        expect(await read(cluster, 'large')).toBe(404)
+      }
+      expect(refusals).toBeGreaterThan(0)
+      await cluster.stop()
+      await using again = await startCluster(options)
+      expect(await read(again, 'large')).toBe(200)
+    },
+  ),
 )

@@ -74,7 +74,7 @@ describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { ti
     ['npx fourtwelve fuzz --seeds 1..2 --jobs 2', /^PASS  all invariants held$/m],
     [
       'npx fourtwelve bench --only first --lags 50ms --jobs 2 --rate 50 --standbys 1 && grep -c "<svg" fourtwelve-bench/*.svg',
-      /^batch tokens +[\d.,]+ ms [^]*^1$/m,
+      /^batch +[\d.,]+ ms [^]*^1$/m,
     ],
     ['npx fourtwelve exec --tls --standbys 0 -- npx fourtwelve ctl status', /^n0 .* active /m],
   ])('%s', async (line, expected) => {

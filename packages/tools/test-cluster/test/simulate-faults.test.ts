@@ -186,3 +186,19 @@ test.each([
   })
   await (passes ? run : expect(run).rejects.toThrow('before request 1 (GET secret/data/app on n1) had a response'))
 })
+
+test.each([
+  ['secret/data/app', '{"data":{"v":1}}', '', '{"data":{"v":1}}', true],
+  ['secret/data/app', '{"data":{"v":1}}', '', '{"data":{"v":2}}', false],
+  ['secret/data/app', null, '?version=9', null, false],
+  ['sys/health', null, '', null, true],
+])('an open request to %s with %s is repeated by "%s" with %s: %s', async (path, body, query, laterBody, passes) => {
+  const faults = [{ fault: 'pause', request: 1, node: 'n1' }] as const
+  const run = simulate({ given, faults }, async ({ address, token, sleep }) => {
+    const options = { method: body === null ? 'GET' : 'POST', headers: { 'X-Vault-Token': token } }
+    void fetch(`${address('n1')}/v1/${path}`, { ...options, body })
+    await sleep('3s')
+    await fetch(`${address('n2')}/v1/${path}${query}`, { ...options, body: laterBody })
+  })
+  await (passes ? run : expect(run).rejects.toThrow('had a response'))
+})

@@ -97,9 +97,9 @@ const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRec
 
 /**
  * Reading or exporting a transit key rotates it if it is due, and a backup is noted in the key. A history does not have
- * the types of the mounts, so these paths are recognized by their ends.
+ * the types of the mounts, so these paths are recognized by their ends, unless they look like those of KV version 2.
  */
-const TRANSIT_KEY = /\/(?:keys|backup|export\/[^/]+(?:\/[^/]+)?)\/[^/]+$/
+const TRANSIT_KEY = /(?<!\/(?:meta)?data(?:\/.*)?)\/(?:keys|backup|export\/[^/]+(?:\/[^/]+)?)\/[^/]+$/
 
 function checkWrite(call: CallRecord, reply: ReplyRecord): Problem {
   if (!isRead(call)) return null

@@ -56,7 +56,8 @@ describe('forwarding-allowed', () => {
 
   test.each(['write', 'primary'] as const)('cannot judge %s for a transit key that was not rotated', (cause) => {
     expectNotExercised(forwarded(cause, { path: 'transit/keys/a' }))
-    expectViolated(forwarded(cause, { path: 'transit/cache-config' }), 'a GET writes nothing')
+    for (const path of ['transit/cache-config', 'secret/data/keys/api'])
+      expectViolated(forwarded(cause, { path }), 'a GET writes nothing')
   })
 
   test('is violated if the settings do not allow it', () => {

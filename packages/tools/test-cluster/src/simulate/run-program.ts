@@ -197,7 +197,9 @@ function judge(cluster: ClusterOfRun, run: Run, settings: Settings, failure: Fai
     return log.length === 0 && real !== '' ? { ...failure, problem: `${failure.problem}\nBesides, ${unused}` } : failure
   const unanswered = findUnanswered(open, log)
   if (unanswered !== undefined)
-    return { problem: `the program returned before ${describeRequest(unanswered)} had a response. Await it.` }
+    return {
+      problem: `the program returned before ${describeRequest(unanswered)} had a response. Await it, or abort it after a timeout.`,
+    }
   // A refused connection to an unknown host is in the log too, but does not count as a request to the cluster.
   if (log.every(({ method, node }) => method === '' && node === null)) return { problem: unused }
   const [timer] = settings.allowsTimers ? [] : run.timers.listLeft()

@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isReadMethod, isSuccessStatus, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { tryJson } from '@fourtwelve/text'
+import type { HttpRequest } from '@fourtwelve/http'
 import type { SimulatedRequest } from '../options/options.ts'
 
 export interface LoggedRequest {
@@ -15,6 +16,8 @@ export interface LoggedRequest {
   /** The HTTP method. `method` and `path` are both empty if the entry stands for a refused connection. */
   readonly method: string
   readonly path: string
+  /** The query, the namespace and the token distinguish requests to the same path. */
+  scope?: readonly string[]
   node: string | null
   /** The time at which the request ended, or null while the client is still waiting for the response. */
   endedAt: Micros | null
@@ -40,6 +43,13 @@ export interface LoggedRequest {
  * node's state.
  */
 export const HEALTH_PATH = 'sys/health'
+
+const SCOPE_HEADERS: ReadonlySet<string | undefined> = new Set(['x-vault-namespace', 'x-vault-token', 'authorization'])
+
+export const readScope = ({ target, headers }: HttpRequest): readonly string[] => [
+  target,
+  ...headers.filter((_, at) => at % 2 === 1 && SCOPE_HEADERS.has(headers[at - 1])),
+]
 
 export const isWrite = ({ method }: LoggedRequest): boolean => method !== '' && !isReadMethod(method)
 
@@ -126,13 +136,15 @@ export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | un
       request.hasFailed && request.path !== HEALTH_PATH && !log.some((other) => makesUpFor(request, other, log)),
   )
 
-/** A read of an absent secret is a success too, because the client has got its answer. */
+/** A read of an absent secret and any health status are successes too, because the client has got its answer. */
 const hasSucceeded = (request: LoggedRequest): boolean =>
-  request.status !== null && (isSuccessStatus(request.status) || (request.status === 404 && !isWrite(request)))
+  request.status !== null &&
+  (isSuccessStatus(request.status) || request.path === HEALTH_PATH || (request.status === 404 && !isWrite(request)))
 
 /**
  * Returns whether the program has waited for an open request, and then repeated it with success. A client does that if
- * its timeout does not abort the request. No timeout is shorter than 1 ms.
+ * its timeout does not abort the request. No timeout is shorter than 1 ms. The repetition must be exact, because any
+ * other request could follow a forgotten `await`.
  */
 const isRepeated = (open: LoggedRequest, log: readonly LoggedRequest[]): boolean =>
   log
@@ -141,8 +153,10 @@ const isRepeated = (open: LoggedRequest, log: readonly LoggedRequest[]): boolean
       (later) =>
         later.sentAt - open.sentAt >= MICROS_PER_MS &&
         later.method === open.method &&
+        later.path === open.path &&
         hasSucceeded(later) &&
-        makesUpFor(open, later, log),
+        isDeepStrictEqual(later.scope, open.scope) &&
+        (!isWrite(open) || isDeepStrictEqual(later.fields, open.fields)),
     )
 
 /** Returns the first open request whose response the program still needs. */

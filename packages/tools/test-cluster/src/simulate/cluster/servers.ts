@@ -37,7 +37,7 @@ import { WORST_CASE } from '../conditions/conditions.ts'
 import type { Settings } from '../options/read-options.ts'
 import { createFaultPlacement, type FaultPlacement } from './fault-placement.ts'
 import { injectPlannedFaults } from './planned-faults.ts'
-import { isWrite, readFields, type LoggedRequest } from './request-log.ts'
+import { isWrite, readFields, readScope, type LoggedRequest } from './request-log.ts'
 import { findRefusal, losesResponse } from './response-faults.ts'
 import type { ClusterOfRun } from './simulated-cluster.ts'
 
@@ -217,6 +217,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
         const request = removeRedirectMark(received)
         const logged = begin(request.method, request.target.replace(/^\/v1\//, '').replace(/\?.*/, ''), node)
         current = logged
+        logged.scope = readScope(request)
         if (isWrite(logged)) logged.fields = readFields(request.body)
         if (!sockets.has(socket)) end(logged, null, 'the connection was closed')
         if (logged.number > limits.requests) return
