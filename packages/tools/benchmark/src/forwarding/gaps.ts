@@ -13,9 +13,7 @@ function isGap({ p50Ms: live }: JobFigures, { p50Ms: simulated }: JobFigures): b
   return Math.abs(live - simulated) > Math.max(GAP_MS, GAP_SHARE * Math.min(live, simulated))
 }
 
-const WORK =
-  'Live jobs also wait for timers and for a processor, which the simulation does not model. ' +
-  'This adds time, but mostly no 412s.'
+const WORK = 'Live jobs also wait for timers and for a processor, which the simulation does not model.'
 const UNKNOWN = 'The figures do not show why these two times differ. Measure again on a quiet machine.'
 
 /** Returns the note that explains why a row's simulated and live medians differ, or an empty list if they agree. */

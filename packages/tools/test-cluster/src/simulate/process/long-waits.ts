@@ -33,7 +33,7 @@ export function warnOfOverflow(program: Program<unknown>, covered: Micros): void
   WARNED_PROGRAMS.add(source)
   runOutside(() =>
     process.emitWarning(
-      `simulate: the run passed, but Node.js turned a timer of more than 24.8 days into 1ms. The run covered ${formatDuration(covered)} of simulated time. For a long wait, use the sleep that the program receives, as in sleep('40d').`,
+      `simulate: the run passed, but Node.js turned a timer of more than 24.8 days into 1ms. The run covered ${formatDuration(covered)} of simulated time. For a long wait, use the sleep that the program receives, as in sleep('40d'), and raise limits.time above that.`,
     ),
   )
 }
