@@ -5,7 +5,8 @@ import { basename } from 'node:path'
 import { LEGACY_WORDINGS, type LegacyWording } from './legacy-wordings.ts'
 
 /** Returns the scenario as earlier releases parsed it, and a copy for each earlier wording of a bundled file. */
-export function listWordings({ statedSwitches: _, ...scenario }: Scenario, path: string): readonly Scenario[] {
+export function listWordings(parsed: Scenario, path: string): readonly Scenario[] {
+  const { statedSwitches: _, ...scenario } = parsed
   const wordings = LEGACY_WORDINGS.filter(({ file }) => file === basename(path))
   return [scenario, ...wordings.map((wording) => reword(scenario, wording))]
 }

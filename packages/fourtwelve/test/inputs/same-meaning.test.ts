@@ -99,8 +99,8 @@ const REASONS = {
 
 /** A comparison has its own guesses of programs, and `fuzz` its own name, expectations and places of `given`. */
 const NOT_SIMULATED = new Set(['expect', 'situation', 'statedSwitches', 'program', 'place'])
-const keepSimulated = ({ name: _, ...scenario }) =>
-  JSON.parse(JSON.stringify(scenario, (key, value) => (NOT_SIMULATED.has(key) ? undefined : value)))
+const keepSimulated = (scenario) =>
+  JSON.parse(JSON.stringify({ ...scenario, name: '' }, (key, value) => (NOT_SIMULATED.has(key) ? undefined : value)))
 
 const io = memoryIo({ files: { 'a.yaml': FILE } })
 const loadForRun = (set) => keepSimulated(loadRun('a.yaml', { set }, io.readText).scenario)

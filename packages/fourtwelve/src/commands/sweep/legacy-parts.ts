@@ -30,7 +30,8 @@ const dropDefaults = (values: object, keys: readonly string[], defaults: object)
   )
 
 /** The digest of format 1 is of the file as release 1.0.0 parsed it. */
-function asReleased({ statedSwitches: _, ...written }: Scenario): object {
+function asReleased(parsed: Scenario): object {
+  const { statedSwitches: _, ...written } = parsed
   const switches = dropDefaults(written.server.switches, LATER_SWITCHES, SWITCH_DEFAULTS)
   const server = dropDefaults({ ...written.server, switches }, LATER_SETTINGS, DEFAULT_SERVER_CONFIG)
   const text = JSON.stringify({ ...written, server, crypto: 'fake' }, (key, value: unknown) =>
