@@ -1,7 +1,7 @@
 /** Checks that `simulate` passes the correct clients. They have a file of their own, to run beside the broken ones. */
 
 import { expect, test, vi } from 'vitest'
-import { sampleRows } from '../long-tests.ts'
+import { leaveRowsToLong, sampleRows } from '../long-tests.ts'
 import { runs } from '../random-runs.ts'
 import { CORRECT } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, storeResult } from './results.ts'
@@ -16,8 +16,10 @@ vi.setConfig({ testTimeout: 1_200_000 })
 const SEEDS = runs(IS_UPDATE ? 2 : 1, 2)
 
 const ROWS = withEachReach(CORRECT)
+const listRows = (wanted: string) => ROWS.filter(({ reach }) => reach === wanted)
+const TESTED = IS_UPDATE ? ROWS : [...sampleRows(16, listRows('numbered')), ...leaveRowsToLong(listRows('all'))]
 
-test.each(IS_UPDATE ? ROWS : sampleRows(32, ROWS))('passes $name in $reach requests', async (client) => {
+test.each(TESTED)('passes $name in $reach requests', async (client) => {
   if (!needsUpdate('simulate', client)) return
   const failure = await findFalseFailure(client, SEEDS, client.reach)
   if (IS_UPDATE && client.reach === 'numbered') storeResult('simulate', client.name, failure === null ? 'pass' : 'fail')
