@@ -11,7 +11,7 @@ import {
 import { checkRange, startRun } from '@fourtwelve/scenario/simulated'
 import { tryMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 
-export interface MissedThreshold {
+interface MissedThreshold {
   readonly text: string
   /** The value is null if only a further run, at another lag of the file's range, has missed the threshold. */
   readonly value: number | null
