@@ -28,6 +28,8 @@ test('routing is no explanation if the log has reads of the client on a standby'
   const unsimulated_reads = [{ client: 'app', request: 'GET secret/data/*', after: 'POST secret/data/*', pause: '1s' }]
   expect(await advise(ALL_FRESH, { unsimulated_reads })).toContain('The real client may send X-Vault-Index')
   expect(await advise(ALL_FRESH, { unsimulated_reads, guessed: ['nodes'] })).toContain('`routing: active-only`')
+  expect(await advise({ ...ALL_FRESH, name: 'app-old-2' }, { unsimulated_reads })).toContain('client may send')
+  expect(await advise({ ...ALL_FRESH, name: 'app-deploy' }, { unsimulated_reads })).toContain('`routing: active-only`')
 })
 
 test.each([

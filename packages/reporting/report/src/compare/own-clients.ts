@@ -190,9 +190,12 @@ function describeAccessDoubt({ scenario: { observed }, results }: ComparisonRepo
 /** The client preset that the advice suggests, for each dialect, to simulate a client that sends X-Vault-Index. */
 const INDEX_PRESETS: Readonly<Record<DialectName, string>> = { vault: 'read-your-writes', openbao: 'bao-forward' }
 
-/** Whether a row of `lag_errors` or `unsimulated_reads` is about a client. The role `ci` has clients like `ci-2`. */
+/** `import` names a client after its role, and may add this suffix, as in `ci-2` or `ci-old`. */
+const CLIENT_SUFFIX = /^(?:-old|-unwrap)?(?:-\d+)?$/
+
+/** Whether a row of `lag_errors` or `unsimulated_reads`, which names a role, is about a client. */
 const concerns = ({ client }: { readonly client: string }, { name }: LogCheck): boolean =>
-  `${name}-`.startsWith(`${client}-`)
+  name.startsWith(client) && CLIENT_SUFFIX.test(name.slice(client.length))
 
 /** Whether the log shows that a client reaches standbys. `import` writes no rows for the active node's answers. */
 function usesStandbys(check: LogCheck, scenario: Workload): boolean {
