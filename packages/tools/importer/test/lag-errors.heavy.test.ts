@@ -169,7 +169,7 @@ describe('lag is to blame', () => {
 describe('lag is likely to blame', () => {
   test('in a short log, although the active node has returned the same error once', async () => {
     const typo = readCode(31_000, 'typo', INVALID)
-    expect(await countErrors([...TOTP, [0, typo]])).toMatchObject({ certain: 0, likely: 8 })
+    expect(await countErrors([...TOTP, [0, typo]])).toMatchObject({ certain: 0, likely: 10 })
   })
 
   test('for what only standbys refuse, although the log has no related write', async () => {

@@ -33,6 +33,8 @@ interface JobDeps {
   readonly log: RequestLog
   readonly writes: WriteIndex
   readonly links: Links
+  /** The longest measured lag of a standby, in milliseconds. */
+  readonly worstLag: number
 }
 
 interface Waiting extends Dependency {
@@ -118,7 +120,8 @@ export class OpenJob {
     const need = isLinked ? (dependency?.link.need ?? null) : readsBack === null ? null : 'path'
     // A refused request that depends on a write is never an expected error, because a short log may be unable to prove
     // that lag caused the refusal.
-    const isExpected = request.blame === 'other' && need === null && countStale(observeRead(request, writes)) === 0
+    const isExpected =
+      request.blame === 'other' && need === null && countStale(observeRead(request, writes, this.#deps.worstLag)) === 0
     return {
       operation,
       need,
@@ -149,7 +152,7 @@ export class OpenJob {
    */
   add(request: LoggedRequest): void {
     const { operation, began, ended, path, folders, caller, isForwarded, row, refusal } = request
-    const observed = observeRead(request, this.#deps.writes)
+    const observed = observeRead(request, this.#deps.writes, this.#deps.worstLag)
     this.#observed = addObserved(this.#observed, observed)
     this.#endsStale = countStale(observed) > 0
     const step = this.describe(request)

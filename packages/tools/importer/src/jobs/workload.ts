@@ -67,7 +67,7 @@ export function findWorkload(
   const kinds = new Kinds()
   let observed = NOT_OBSERVED
   const starts: number[] = []
-  const findings = findJobs(log, rows, failedRows, (job) => {
+  const findings = findJobs(log, rows, failedRows, worstLag.measured, (job) => {
     starts.push(job.began)
     kinds.add(job)
     observed = addObserved(observed, job.observed)

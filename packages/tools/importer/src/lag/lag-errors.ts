@@ -167,7 +167,13 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     roleOf(request) === 'unknown' || doubtful.has(request.row)
       ? writes.followsAnyWrite(request, worstLag)
       : roleOf(request) === 'standby' && writes.followsDecidingWrite(request, worstLag)
-  const isBroken = findBrokenSenders(kind, log, mayLackWrite)
+  const isDirect = (request: LoggedRequest): boolean => !request.isForwarded && roleOf(request) === 'active'
+  const hasControl = kind.rows.some((row) => isDirect(log.at(row)))
+  // Only an engine knows which writes its errors depend on, so any related write counts if the active node got no such
+  // request. A 403 depends on the access rules instead.
+  const lacksControl = (request: LoggedRequest): boolean =>
+    !hasControl && request.refusal !== 'permission denied' && writes.followsAnyWrite(request, worstLag)
+  const isBroken = findBrokenSenders(kind, log, (request) => mayLackWrite(request) || lacksControl(request))
   const setAside: Refused[] = []
   // A forwarded request counts for the standby that received it. Otherwise the active node would seem to get all
   // accepted writes, and the standbys only the refused ones.
@@ -183,13 +189,13 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     }
     if (request.refusal === null) accepted += 1
     else if (request.refusal === 'quota' || writes.isAbsent(request)) continue
-    else if (isBroken(request) && !writes.isPresent(request) && !lacksToken(request)) continue
+    else if (isBroken(request) && !writes.isPresent(request) && !lacksToken(request) && !mayLackWrite(request)) continue
     else refusals.push({ request, role, write: writes.find(request) })
     arrivals[request.isForwarded ? 'standby' : role] += 1
   }
 
   const compare = (group: readonly Refused[]): { chance: number; excess: number } => {
-    const direct = group.filter(({ role, request }) => role === 'active' && !request.isForwarded).length
+    const direct = group.filter(({ request }) => isDirect(request)).length
     const active: Share = { refused: direct, requests: arrivals.active }
     const known = group.filter(({ role }) => role !== 'unknown').length
     const standbys: Share = { refused: known - direct, requests: arrivals.standby }
@@ -234,10 +240,13 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     const explained = new Set(surplus.filter(({ write }) => isCertain && write !== null))
     const inSurplus = new Set(surplus)
     // The refusal of a forwarded request shows no other cause, because a standby may have lost the change before it.
-    const hasOtherCause = group.some(({ role, request }) => role === 'active' && !request.isForwarded)
+    const hasOtherCause = group.some(
+      ({ request }) => isDirect(request) && writes.followsDecidingWrite(request, worstLag),
+    )
     const isSuspect = (one: Refused): boolean =>
       inSurplus.has(one) ||
       showsLack(one) ||
+      lacksControl(one.request) ||
       (!isShared && accepted > 0 && followsWrites && isClose(one)) ||
       ((!hasOtherCause || one.role === 'unknown') && mayLackWrite(one.request))
     certain.push(proven, [...explained])

@@ -18,6 +18,7 @@ import {
 } from '../log/operation.ts'
 import { NO_VALUE } from '../log/references.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
+import { listAccessRules, nameChangedRule } from './access-rules.ts'
 import { RecentWrites } from './recent-writes.ts'
 import { haveSameSender, nameSender } from './senders.ts'
 
@@ -67,6 +68,7 @@ export class RecentChanges {
   readonly #changes: RecentWrites
   readonly #tokensByAccessor: ReadonlyMap<number, number>
   readonly #changedPolicies: ReadonlySet<string>
+  #accessChangedAt = -Infinity
 
   /** A change counts for `window` milliseconds after its response. */
   constructor(log: RequestLog, rows: Uint32Array, window: number) {
@@ -89,7 +91,11 @@ export class RecentChanges {
       change,
     )
     const policy = findChangedPolicy(change.operation)
-    if (policy !== null && this.#changedPolicies.has(policy)) this.#changes.add([`policy ${policy}`], change)
+    const rule = nameChangedRule(change.operation)
+    if (rule !== null && (policy === null || this.#changedPolicies.has(policy))) {
+      this.#changes.add([rule], change)
+      this.#accessChangedAt = Math.max(this.#accessChangedAt, change.ended)
+    }
     for (const subject of new Set([this.#nameSubject(change), mount, ...listings.map((path) => `${mount} ${path}`)])) {
       const { latest, otherStep, ofSender, ofToken, ofName } = this.#listKeys(subject, change)
       const replaced = this.#changes.find([latest], (earlier) => !isSameStep(earlier, change))
@@ -121,9 +127,9 @@ export class RecentChanges {
     const ofFolder = `${nameMount(request)} folder ${findStoredPath(request.operation)}`
     const ofListing = request.operation.action === 'list' ? [ofSender, ofToken, ofFolder] : []
     const keys = [...Object.values(this.#listKeys(this.#nameSubject(request), request)), this.#nameIssued(request)]
-    // A standby that lacks a revocation or a stricter policy accepts what the active node refuses.
-    const policies = request.policies.filter((name) => this.#changedPolicies.has(name))
-    const ofAccess = [`revoked ${request.token}`, ...policies.map((name) => `policy ${name}`)]
+    // A standby that lacks a revocation or a stricter access rule accepts what the active node refuses.
+    const rules = request.began - this.#accessChangedAt <= this.#window ? listAccessRules(request) : []
+    const ofAccess = [`revoked ${request.token}`, ...rules]
     const changes = this.#lookUp([...keys, ...ofListing, ...ofAccess], request)
       .concat(related.filter((change) => this.#isRecent(change, request)))
       .toSorted((a, b) => b.ended - a.ended)

@@ -1,10 +1,11 @@
 /** Finds the write that a standby may have lacked when it refused a request. */
 
-import { findChangedPolicy, isDeletion, isKv, isRead } from '../log/operation.ts'
+import { isDeletion, isKv, isRead, type Operation } from '../log/operation.ts'
 import { NO_TOKEN } from '../log/digest.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { hideIds } from '../log/safe-text.ts'
 import { LATEST } from '../log/versions.ts'
+import { listAccessRules, nameChangedRule } from './access-rules.ts'
 import { countUpTo } from './active-nodes.ts'
 
 export interface RelatedWrite {
@@ -40,9 +41,7 @@ const ACCESS_RULES = 'access rules'
 const isEarlierLease = (write: LoggedRequest, request: LoggedRequest): boolean =>
   write.operation.action === 'lease' && write.path === request.path
 
-/** Lists what decides most directly about a refusal: the token's policies for a 403, and otherwise the path. */
-const listDeciding = ({ refusal, policies, path }: LoggedRequest): readonly Subject[] =>
-  refusal === 'permission denied' ? policies.map((name) => `policy ${name}`) : [path]
+const nameMountSetup = ({ namespace, mount }: Operation): Subject => `mounted ${namespace} ${hideIds(mount)}`
 
 export class RelatedWrites {
   readonly #log: RequestLog
@@ -59,7 +58,8 @@ export class RelatedWrites {
     this.#logTime = Math.max(1, log.at(rows.at(-1) ?? 0).ended - log.at(rows[0] ?? 0).began)
     for (const row of refused) {
       const request = log.at(row)
-      for (const subject of [...this.#listNeeded(request), ...listDeciding(request)]) this.#writes.set(subject, [])
+      for (const subject of [...this.#listNeeded(request), ...this.#listDeciding(request)])
+        this.#writes.set(subject, [])
     }
     for (const row of refused.length === 0 ? [] : rows)
       for (const subject of this.#listWritten(log.at(row))) this.#writes.get(subject)?.push(row)
@@ -104,9 +104,9 @@ export class RelatedWrites {
     return this.#follows(request, [...subjects], lag)
   }
 
-  /** Whether a request came within `lag` milliseconds of a write to its path, or for a 403, to one of its policies. */
+  /** Whether a request came within `lag` milliseconds of a write that directly decides about its refusal. */
   followsDecidingWrite(request: LoggedRequest, lag: number): boolean {
-    return this.#follows(request, listDeciding(request), lag)
+    return this.#follows(request, this.#listDeciding(request), lag)
   }
 
   #follows(request: LoggedRequest, subjects: readonly Subject[], lag: number): boolean {
@@ -166,10 +166,17 @@ export class RelatedWrites {
     return { before: read(rows[next - 1]), after: read(rows[next]), total: rows.length }
   }
 
+  #listDeciding(request: LoggedRequest): readonly Subject[] {
+    const { row, refusal, path, operation } = request
+    if (refusal === 'permission denied') return [nameMountSetup(operation), ...listAccessRules(request)]
+    // Outside KV, the same name is enough: `issue/web` needs `roles/web`.
+    return [nameMountSetup(operation), path, ...(isKv(operation) ? [] : [this.#log.detailsAt(row).name])]
+  }
+
   #listNeeded({ row, token, path, operation, refusal }: LoggedRequest): readonly Subject[] {
     const { name, isTokenKnown } = this.#log.detailsAt(row)
     const { namespace, mount, engine } = operation
-    const subjects: Subject[] = [path, `mounted ${namespace} ${hideIds(mount)}`]
+    const subjects: Subject[] = [path, nameMountSetup(operation)]
     if (token !== NO_TOKEN && (!isTokenKnown || refusal === 'permission denied')) subjects.push(token)
     // A KV secret depends on no other secret. In any other engine, a request may need anything that was written to its
     // mount.
@@ -186,12 +193,12 @@ export class RelatedWrites {
     subjects.push(path, ...folders, this.#log.detailsAt(row).name, `in ${namespace} ${mount}`)
     // A request below `sys/leases` needs the lease that another mount has issued.
     if (action === 'lease') subjects.push(`in ${namespace} sys`)
-    const policy = findChangedPolicy(operation)
-    if (policy !== null) subjects.push(`policy ${policy}`)
+    const rule = nameChangedRule(operation)
+    if (rule !== null) subjects.push(rule)
     const mounted = mount === 'sys' ? /^(?:mounts\/|(?=auth\/))(.+?)(?:\/tune)?$/.exec(key)?.[1] : undefined
     if (mounted !== undefined) subjects.push(`mounted ${namespace} ${mounted}`)
     else if (engine === 'identity' || (mount === 'sys' && !key.startsWith('wrapping/'))) subjects.push(ACCESS_RULES)
-    else if (isKv(operation) && key === 'config') subjects.push(`mounted ${namespace} ${hideIds(mount)}`)
+    else if (isKv(operation) && key === 'config') subjects.push(nameMountSetup(operation))
     return subjects
   }
 }

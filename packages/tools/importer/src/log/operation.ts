@@ -123,11 +123,13 @@ export const needsWrite = ({ variant }: Operation, write: Operation): boolean =>
 export const isUnwrap = ({ engine, key }: Pick<Operation, 'engine' | 'key'>): boolean =>
   engine === 'system' && key === 'wrapping/unwrap'
 
+/** Returns the name of the policy in a request's path, or null if the path has none. */
+export const findNamedPolicy = ({ engine, key }: Operation): string | null =>
+  engine === 'system' ? (/^(?:policy|policies\/acl)\/(.+)/.exec(key)?.[1]?.toLowerCase() ?? null) : null
+
 /** Returns the name of the policy that a request writes, or null if it writes no policy. */
-export const findChangedPolicy = ({ action, engine, key }: Operation): string | null =>
-  engine === 'system' && isWrite(action)
-    ? (/^(?:policy|policies\/acl)\/(.+)/.exec(key)?.[1]?.toLowerCase() ?? null)
-    : null
+export const findChangedPolicy = (operation: Operation): string | null =>
+  isWrite(operation.action) ? findNamedPolicy(operation) : null
 
 /** Returns the path of the secrets engine or auth method that a request enables, or null if it enables none. */
 export const findEnabledMount = ({ action, engine, key }: Operation): string | null =>

@@ -33,8 +33,11 @@ const MISSING: Observed = { ...FRESH, missingReads: 1 }
  * The limit does not apply to a read that returns an older version.
  */
 const MISSING_TIME_MAX = 600_000
-/** For this many milliseconds after a change that keeps the version, the latest version does not prove a fresh read. */
-const UNPROVEN_TIME_MAX = 10_000
+/**
+ * After a change that keeps the version, the latest version does not prove a fresh read for this many milliseconds, or
+ * for the worst lag if that is longer.
+ */
+const UNPROVEN_TIME_MIN = 10_000
 
 export const addObserved = (a: Observed, b: Observed): Observed =>
   b.reads === 0
@@ -48,12 +51,12 @@ export const addObserved = (a: Observed, b: Observed): Observed =>
 
 export const countStale = ({ oldReads, missingReads }: Observed): number => oldReads + missingReads
 
-export function observeRead(read: LoggedRequest, writes: WriteIndex): Observed {
-  const observed = judgeRead(read, writes)
+export function observeRead(read: LoggedRequest, writes: WriteIndex, worstLag: number): Observed {
+  const observed = judgeRead(read, writes, worstLag)
   return read.followsOwnWrite ? { ...observed, afterOwnWrite: countStale(observed) } : observed
 }
 
-function judgeRead(read: LoggedRequest, writes: WriteIndex): Observed {
+function judgeRead(read: LoggedRequest, writes: WriteIndex, worstLag: number): Observed {
   if (read.operation.action !== 'read' || !isVersionedData(read.operation)) return NOT_OBSERVED
   const [change] = writes.listBefore(read)
   // A 404 is checked first, because the 404 for a deleted version has no version number.
@@ -62,7 +65,10 @@ function judgeRead(read: LoggedRequest, writes: WriteIndex): Observed {
     if (change !== undefined && isDeletion(change.operation)) return FRESH
   }
   const observed = judgeVersion(read, writes)
-  const isUnproven = change !== undefined && !showsInVersion(change) && read.began - change.ended <= UNPROVEN_TIME_MAX
+  const isUnproven =
+    change !== undefined &&
+    !showsInVersion(change) &&
+    read.began - change.ended <= Math.max(UNPROVEN_TIME_MIN, worstLag)
   return observed === FRESH && isUnproven ? NOT_OBSERVED : observed
 }
 
