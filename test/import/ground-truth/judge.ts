@@ -8,11 +8,35 @@ import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { PLAIN } from '@fourtwelve/text'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 
-const FILES = ['n0.log.gz', 'n1.log.gz', 'n2.log.gz', 'lag.json']
+const LOGS = ['n0.log.gz', 'n1.log.gz', 'n2.log.gz']
 
-export async function judgeRecording(folder: string) {
-  const imported = await importFiles(FILES.map((name) => ({ name, chunks: [readFileSync(join(folder, name))] })))
+export type EditLogs = (logs: readonly string[]) => readonly string[]
+
+export const parseLog = (log: string) =>
+  log
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line))
+
+export const formatLog = (entries: readonly object[]): string =>
+  entries.map((entry) => `${JSON.stringify(entry)}\n`).join('')
+
+export const isRefusal = ({ type, error }): boolean =>
+  type === 'response' && error !== undefined && !error.includes('readonly')
+
+/** Merges the logs by time into one file, which does not show the node of an entry. */
+export const mergeLogs: EditLogs = (logs) => [
+  formatLog(logs.flatMap(parseLog).toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time))),
+]
+
+export async function judgeRecording(folder: string, edit: EditLogs = (logs) => logs) {
+  const recorded = LOGS.map((name) => gunzipSync(readFileSync(join(folder, name))).toString())
+  const imported = await importFiles([
+    ...edit(recorded).map((log, node) => ({ name: `n${node}.log`, chunks: [Buffer.from(log)] })),
+    { name: 'lag.json', chunks: [readFileSync(join(folder, 'lag.json'))] },
+  ])
   const parsed = parseScenario(imported.text, { file: 'mine.yaml' })
   if ('problems' in parsed) throw new Error(`${folder} gives an invalid scenario: ${JSON.stringify(parsed.problems)}`)
   const scenario = thinSample(parsed.scenario)
@@ -41,6 +65,7 @@ export async function judgeRecording(folder: string) {
     printed,
     verdict,
     lagErrors: (imported.lagCount?.certain ?? 0) + (imported.lagCount?.likely ?? 0),
+    activeRefusals: parseLog(recorded[0]).filter(isRefusal).length,
     isHarmed,
     isFalselySafe: isHarmed && (verdict === 'safe' || keepsSetup || /show no harm|no harm seen/i.test(printed)),
     isHealthy,

@@ -10,12 +10,14 @@ import { expect, test } from 'vitest'
 import { BAO } from '../../kit/real-servers.ts'
 import { FIRST_SEED, IS_LONG, runs } from '../../random-runs.ts'
 import { lacks } from '../../skip.ts'
-import { judgeRecording, type Judged } from './judge.ts'
+import { judgeRecording, mergeLogs, type Judged } from './judge.ts'
 import { recordWorkloads } from './record.ts'
 import { describeWorkload, generateWorkload, type Workload } from './workloads.ts'
 
 const FOLDER = fileURLToPath(new URL('../../../tmp/import-recordings', import.meta.url))
 const FALSE_ALARM_SHARE_MAX = IS_LONG ? 0.1 : 0
+/** A stall can make a retry fail later than the worst probed lag, so `import` need not count every error. */
+const FOUND_SHARE_MIN = 0.75
 const TIMEOUT_MS = 3_600_000
 
 const USUAL = { client: 'same', token: 'old', connection: 'kept', retries: 0, secret: 'same', workers: 3, rest: 100 }
@@ -31,6 +33,10 @@ const WORKLOADS = IS_LONG ? Array.from({ length: runs(60) }, (_, at) => generate
 
 const describeResult = ({ folder, workload, wrong, lagErrors, verdict }: Judged): string =>
   `${folder}: ${describeWorkload(workload)} had ${JSON.stringify(wrong)}, and got ${lagErrors} lag errors and ${verdict}`
+
+/** After a standby has lost a change, the active node rightly refuses the next request, which is no lag error. */
+const hasLostErrors = ({ wrong, lagErrors, activeRefusals }: Judged): boolean =>
+  wrong.errors > 0 && lagErrors < Math.max(1, Math.floor(FOUND_SHARE_MIN * (wrong.errors - activeRefusals)))
 
 test.skipIf(lacks(BAO, 'version'))(
   'no harmed workload is called safe, and healthy workloads need no change',
@@ -53,7 +59,16 @@ test.skipIf(lacks(BAO, 'version'))(
     expect.soft(list(({ isHarmed, workload }) => isHarmed && workload.pause === 'long')).toEqual([])
     expect.soft(harmed).not.toEqual([])
     expect.soft(falselySafe).toEqual([])
-    expect.soft(list(({ wrong, lagErrors }) => wrong.errors > 0 && lagErrors === 0)).toEqual([])
+    expect.soft(list(hasLostErrors)).toEqual([])
+    if (IS_LONG) {
+      for (const { folder } of results.filter((one) => one.isHarmed)) {
+        const merged = await judgeRecording(folder, mergeLogs)
+        expect.soft(merged.isFalselySafe, `in one file, ${describeResult(merged)}`).toBe(false)
+      }
+    } else {
+      expect.soft(list(({ isHarmed, workload }) => !isHarmed && workload.pause === 'short')).toEqual([])
+      expect.soft(list(({ wrong, workload }) => wrong.errors === 0 && workload.next === 'cas')).toEqual([])
+    }
     expect(falseAlarms.length).toBeLessThanOrEqual(FALSE_ALARM_SHARE_MAX * healthy.length)
   },
 )
