@@ -22,7 +22,7 @@ test.each([...Object.keys(PRINTED), ...sampleRows(3, others)])('%s', async (name
   if (name in PRINTED) expect(printed).toMatch(PRINTED[name])
 })
 
-test.each(leaveRowsToLong(readdirSync(FOLDER)))('%s is not safe in one file', async (name) => {
+test.each(leaveRowsToLong(readdirSync(FOLDER)))('%s is not falsely safe in one file', async (name) => {
   expect(await judgeRecording(join(FOLDER, name), mergeLogs)).toMatchObject({ isFalselySafe: false })
 })
 

@@ -174,6 +174,16 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
   const lacksControl = (request: LoggedRequest): boolean =>
     !hasControl && request.refusal !== 'permission denied' && writes.followsAnyWrite(request, worstLag)
   const isBroken = findBrokenSenders(kind, log, (request) => mayLackWrite(request) || lacksControl(request))
+  let isCoincidence: boolean | undefined
+  // A broken sender can suffer from lag too, but on a known standby its refusals must gather after the writes.
+  const isExcused = (request: LoggedRequest): boolean => {
+    if (!mayLackWrite(request)) return false
+    isCoincidence ??= writes.followByChance(
+      kind.rows.filter((row) => isBroken(log.at(row))),
+      worstLag,
+    )
+    return !isCoincidence || roleOf(request) === 'unknown'
+  }
   const setAside: Refused[] = []
   // A forwarded request counts for the standby that received it. Otherwise the active node would seem to get all
   // accepted writes, and the standbys only the refused ones.
@@ -189,7 +199,7 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     }
     if (request.refusal === null) accepted += 1
     else if (request.refusal === 'quota' || writes.isAbsent(request)) continue
-    else if (isBroken(request) && !writes.isPresent(request) && !lacksToken(request) && !mayLackWrite(request)) continue
+    else if (isBroken(request) && !writes.isPresent(request) && !lacksToken(request) && !isExcused(request)) continue
     else refusals.push({ request, role, write: writes.find(request) })
     arrivals[request.isForwarded ? 'standby' : role] += 1
   }

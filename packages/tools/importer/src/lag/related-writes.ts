@@ -35,6 +35,11 @@ const LAG_MAX = 600_000
  * may lie equally soon after one.
  */
 const CLOSE = { time: 2_000, timeMax: 10_000, shareMax: 0.33 }
+/**
+ * Refusals follow writes by chance if less than `shareMax` of them do, and at most `factorMax` times as many as would at
+ * random times.
+ */
+const BY_CHANCE = { shareMax: 0.25, factorMax: 2 }
 const ACCESS_RULES = 'access rules'
 
 /** Whether a write only issued an earlier lease for the same path, which the request for the next one does not need. */
@@ -107,6 +112,18 @@ export class RelatedWrites {
   /** Whether a request came within `lag` milliseconds of a write that directly decides about its refusal. */
   followsDecidingWrite(request: LoggedRequest, lag: number): boolean {
     return this.#follows(request, this.#listDeciding(request), lag)
+  }
+
+  /** Whether chance explains how many of the refused `rows` came within `lag` milliseconds of a deciding write. */
+  followByChance(rows: readonly number[], lag: number): boolean {
+    let [following, expected] = [0, 0]
+    for (const row of rows) {
+      const request = this.#log.at(row)
+      if (this.followsDecidingWrite(request, lag)) following += 1
+      for (const subject of this.#listDeciding(request))
+        expected += ((this.#writes.get(subject)?.length ?? 0) * lag) / this.#logTime
+    }
+    return following < BY_CHANCE.shareMax * rows.length && following <= BY_CHANCE.factorMax * expected
   }
 
   #follows(request: LoggedRequest, subjects: readonly Subject[], lag: number): boolean {
