@@ -36,8 +36,8 @@ const LAG_MAX = 600_000
  */
 const CLOSE = { time: 2_000, timeMax: 10_000, shareMax: 0.33 }
 /**
- * Refusals follow writes by chance if less than `shareMax` of them do, and at most `factorMax` times as many as would at
- * random times.
+ * Refusals follow writes by chance if less than `shareMax` of them do, and at most `factorMax` times as many as would
+ * at random times.
  */
 const BY_CHANCE = { shareMax: 0.25, factorMax: 2 }
 const ACCESS_RULES = 'access rules'
