@@ -19,5 +19,8 @@ const cache = join(ROOT, 'packages/fourtwelve/dist/.compile-cache')
 const newer = /** @type {{ enableCompileCache?: (directory: string) => { directory?: string } }} */ (module)
 const kept = newer.enableCompileCache?.(cache).directory
 
+// Node.js reads the source maps only of modules that it loads after this call.
+if ((process.env['FOURTWELVE_DEBUG'] ?? '') !== '') process.setSourceMapsEnabled(true)
+
 const { launch } = await import('../dist/launch.js')
 void launch(process.argv.slice(2), kept).then((code) => (process.exitCode = code))

@@ -21,7 +21,10 @@ function updateScenarios() {
   }
 }
 
-if (isBundled(ROOT, readSources(ROOT))) {
+// The bundle has no source maps, so its stack traces cannot name the lines of the source.
+const isDebugging = (process.env['FOURTWELVE_DEBUG'] ?? '') !== ''
+
+if (!isDebugging && isBundled(ROOT, readSources(ROOT))) {
   updateScenarios()
   createRequire(import.meta.url)('../../../release/bin/fourtwelve.js')
 } else void import('./start-unbundled.js')
