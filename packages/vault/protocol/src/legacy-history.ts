@@ -1,4 +1,7 @@
-/** Histories of format 2, which release 0.1.0 wrote. They differ from format 3 in names only. */
+/**
+ * Upgrades histories of the formats 2 to 4, and converts records back to format 2. Release 0.1.0 wrote format 2, which
+ * differs from format 3 in names only.
+ */
 
 import { HISTORY_VERSION, type HistoryRecord } from './history.ts'
 import { LEGACY_SWITCHES, type LEGACY_SWITCH_NAMES } from './legacy-names.ts'

@@ -15,7 +15,10 @@ export interface Catalog {
 export interface Plugin {
   /** The `type` of the plugin's mounts, such as `kv`. */
   readonly type: string
-  /** Returns a constant list for the options of a mount, because the node compiles each list once. */
+  /**
+   * Returns the API paths of a mount with these options. Equal options must give the same array, because the node
+   * compiles each array once.
+   */
   readonly paths: (options: Readonly<Record<string, string>> | null) => readonly PathSpec[]
 }
 

@@ -169,9 +169,9 @@ const SEXTETS = new Uint8Array(128).fill(NO_LETTER)
 for (let sextet = 0; sextet < LETTERS.length; sextet++) SEXTETS[LETTERS.charCodeAt(sextet)] = sextet
 
 /**
- * Returns a function that reads the indexes from a value, `base64("v1:cluster:local:replicated:mac")`
- * (docs/vault/formats.md#index-header-format). It decodes only the letters around them, because values are long and
- * many replies have one.
+ * Returns a parser for the cluster's `X-Vault-Index` headers, which are `base64("v1:cluster:local:replicated:mac")`
+ * (docs/vault/formats.md#index-header-format). The parser decodes only the part with the two indexes, because the
+ * header is long and many replies have it.
  */
 function indexParser(cluster: ClusterId): (value: string) => NamedIndexes | null {
   const prefix = utf8(`v1:${cluster}:`)

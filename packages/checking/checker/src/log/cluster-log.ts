@@ -257,7 +257,7 @@ export class ClusterLog {
     return index < branch.first ? this.#committed.chainAt(index) : branch.chainAt(index)
   }
 
-  /** Whether a branch is known to lack what is committed up to an index. */
+  /** Returns true if the branch ends before `index`, or is known to differ from the committed log up to `index`. */
   #lacks(branch: Branch, index: number): boolean {
     if (branch.head < index) return true
     const [own, committed] = [this.#chainIn(branch, index), this.#committed.chainAt(index)]

@@ -26,14 +26,14 @@ export interface TokenOrigin {
 interface KnownOrigin extends TokenOrigin {
   readonly id: string
   lifecycle: TokenLifecycle | undefined
-  /** The ledger's `rounds` when `lifecycle` was cached. The cache is valid only while that number is unchanged. */
+  /** The cached `lifecycle` is valid only while the ledger's eviction counter, `rounds`, has this value. */
   ledgerRounds: number
 }
 
 /** Caches the token that a session used last, because the session usually uses it again. */
 interface LastUsed {
   readonly origin: KnownOrigin
-  /** The `rounds` of `#origins` when the token was cached. The cache is valid only while that number is unchanged. */
+  /** The cached `origin` is valid only while the eviction counter of `#origins` has this value. */
   readonly rounds: number
 }
 

@@ -27,8 +27,8 @@ interface JobChange extends Pick<Change, 'phrase' | 'line' | 'effort' | 'isInfer
 }
 
 /**
- * Offers a snippet for each program that has one. If `others` differs from `go`, the OWN_CODE_PROGRAMS get instructions
- * in words, because any program can send two headers.
+ * Offers the snippets that give Go the preset `go`, and other programs the preset `others`. If the presets differ,
+ * `others` only needs two headers, so the `OWN_CODE_PROGRAMS`, which have no snippet, get instructions in words.
  */
 function offerCode(go: OpenBaoPreset, others: OpenBaoPreset): Pick<Change, 'programs' | 'code' | 'instructions'> {
   const { programs = [], code } = offerSnippets((program) => (program === 'go' ? go : others))

@@ -59,6 +59,7 @@ export async function findReadOnlyFix(
   const results: ComparedMitigation[] = []
   for (const mitigation of candidates) {
     const effort = measureEffort(mitigation)
+    // The candidates are sorted by effort, so no later candidate is easier than this one.
     if (results.some((one) => isSafeWithoutDrawback(one, workload) && measureEffort(one.mitigation) < effort)) break
     const losesRevocation = mitigation.changes.some((change) => change.losesRevocation)
     if (losesRevocation && results.some((one) => isSafeWithoutDrawback(one, workload))) continue

@@ -1,7 +1,7 @@
 /**
- * Simulates only the mitigations that can appear in the advice. The others take part in the choice with the best result
- * that they could still have. If that loses to a result for which `isSafeWithoutDrawback` is true, the real one would,
- * too.
+ * Simulates only the mitigations that can appear in the advice. Until a mitigation is simulated, it is assumed to have
+ * the best result that is still possible. If even that result loses to a mitigation that is safe without a drawback,
+ * the real result would lose too, so its simulation is skipped.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'

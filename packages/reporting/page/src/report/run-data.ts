@@ -15,7 +15,6 @@ export interface RunData {
   readonly seed: number
   /** The verdict is null for a run that was opened from a comparison, which checks no expectations. */
   readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
-  /** The reason for the verdict. */
   readonly reason: string
   /** The scenario, or null if the page cannot simulate the run again, as with a live run or a history file. */
   readonly scenario: Scenario | null

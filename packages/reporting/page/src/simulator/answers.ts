@@ -11,7 +11,7 @@ export interface Answer {
   readonly key: AnswerKey
   readonly title: string
   readonly subtitle: string
-  /** A run's report shows this name instead of a title that omits a part of the mitigation, such as its retries. */
+  /** This label replaces `title` in the table "What would have saved it". Set it if `title` omits the retries. */
   readonly rescue?: string
   /** Ends the sentence "When standbys are 1.5 s behind ...". */
   readonly who: string

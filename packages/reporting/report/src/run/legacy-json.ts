@@ -5,7 +5,6 @@ import { LEGACY_INVARIANT_RESULT } from '@fourtwelve/scenario/legacy-objects'
 
 const COUNTERS: Renames = { keys: LEGACY_METRICS }
 
-/** @deprecated */
 export const LEGACY_RUN_JSON: Renames = {
   keys: { laws: 'invariants', witnesses: 'must_happen', unavailable_ms: 'write_outage_ms' },
   inside: {

@@ -20,7 +20,7 @@ interface Stall {
   readonly lag: number
 }
 
-/** The samples outside of stalls: their estimates, and their two bounds. */
+/** These histograms cover the samples outside of stalls: the estimated lag, and its lower and upper bounds. */
 export type UsualLag = Readonly<Record<'lag' | 'low' | 'high', Histogram>>
 
 export interface FinishedRecord {

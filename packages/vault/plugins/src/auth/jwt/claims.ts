@@ -33,7 +33,6 @@ function isOneOf(expected: readonly JsonValue[], actual: readonly JsonValue[], c
   return actual.some((item) => typeof item !== 'number' && expected.includes(item))
 }
 
-/** The metadata of a login, by the mappings of its role. */
 export function mapClaimsToMetadata(claims: JsonObject, { claimMappings }: JwtRole): Result<Record<string, string>> {
   // The metadata is collected in a Map, because an object would drop the name `__proto__`.
   const metadata = new Map<string, string>()
