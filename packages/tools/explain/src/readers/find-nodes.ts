@@ -55,10 +55,10 @@ const KEYS = [
   'standby',
 ]
 /** JSON, YAML, and the dictionaries of Python and Ruby differ only in their quotes and separators. */
-const FIELD_OR_BRACE = new RegExp(
-  String.raw`[{}]|(?<![\w-])(?:(${KEYS.join('|')})["']? ?(?::|=>?) {0,40}["']?|(${Object.keys(LABELS).join('|')}):?[ \t]{1,40})([\w.:/-]{1,200}|(?:\\?<|&lt;)none|(?<=["'])(?=["']))`,
-  'g',
-)
+const OBJECT_KEY = String.raw`(${KEYS.join('|')})["']? ?(?::|=>?) {0,40}["']?`
+const TABLE_LABEL = String.raw`(${Object.keys(LABELS).join('|')}):?[ \t]{1,40}`
+const FIELD_VALUE = String.raw`([\w.:/-]{1,200}|(?:\\?<|&lt;)none|(?<=["'])(?=["']))`
+const FIELD_OR_BRACE = new RegExp(String.raw`[{}]|(?<![\w-])(?:${OBJECT_KEY}|${TABLE_LABEL})${FIELD_VALUE}`, 'g')
 
 /** Old versions of `vault status` have other labels, which are too common to be read alone. */
 const OLD_STATUS = /High-Availability Enabled: (\w{4,5})(?:\s{1,40}Mode: (\w{1,10})(?:\s{1,40}Leader: (\S{1,200}))?)?/g
