@@ -184,7 +184,7 @@ steps:
 })
 
 test('a run that checks nothing which a server shows is inconclusive', async () => {
-  const file = 'steps: [{ node: n0, get: secret/data/a, expect: { served_by: n0 } }]'
+  const file = 'steps: [{ node: n0, get: auth/token/lookup-self, expect: { served_by: n0 } }]'
   const { code, out } = await against(file, [cluster.url, ...FAST], env)
   expect([code, out]).toEqual([
     2,
