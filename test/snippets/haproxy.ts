@@ -21,7 +21,8 @@ export function followComment({ text }: Snippet, { tls }: Setup) {
 export async function startHaproxy(nodes: readonly string[], ca: string | null, { mode, tls }: Setup, lines: string) {
   const caFile = saveFile('ca.pem', ca ?? '')
   const address = `127.0.0.1:${await freePort()}`
-  const options = `inter 200ms ${tls === 'again' ? `ssl ca-file ${caFile}` : ''}`
+  // `inter` also limits a check's TLS handshake, so a short one would mark healthy nodes as down on a busy machine.
+  const options = `inter 1s fastinter 200ms downinter 200ms ${tls === 'again' ? `ssl ca-file ${caFile}` : ''}`
   const { printed } = await startServer((ready) => {
     const config = `
 defaults

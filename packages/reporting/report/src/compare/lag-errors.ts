@@ -80,7 +80,7 @@ function describeErrors(missed: readonly LagErrorCheck[]): string {
 export function describeRemedy(checks: readonly LagErrorCheck[]): string {
   const missed = checks.filter(({ isReproduced }) => !isReproduced)
   if (missed.some(({ isCertain, isSilent }) => !isCertain && !isSilent))
-    return 'A likely lag error is not proven: if it has another cause, delete its row from `lag_errors` in the file.'
+    return 'If an error has another cause, delete its row from `lag_errors`.'
   if (missed.every(({ isSilent }) => isSilent)) return 'If that does no harm, delete the row from `lag_errors`.'
   return missed.every(({ isOwnWrite }) => isOwnWrite) ? '' : 'To test others, add such requests to a flow.'
 }
