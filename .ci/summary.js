@@ -1,7 +1,7 @@
 /**
  * Ends the log of `.ci/run`: times, skips, failures, and the counts. CI has every program that a test needs, so no skip
  * is expected. A step that skips a test, runs none, or fails without a failing test counts as one failure.
- * The tests that `test/long-tests.ts` leaves to `test:long` are not skips: they are counted on a line of their own.
+ * The tests that `test/kit/long-tests.ts` leaves to `test:long` are not skips: they are counted on a line of their own.
  */
 
 import { existsSync, readFileSync } from 'node:fs'

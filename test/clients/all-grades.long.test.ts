@@ -6,7 +6,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { shouldSkip } from '../skip.ts'
+import { shouldSkip } from '../kit/skip.ts'
 import { build, BUILD_MS_MAX, CLIENTS, PROXY, whyNot } from './clients.ts'
 import { gradeRow, GRADES_FILE, measuredOf, nameRow, readGrades, ROWS, summarize, type Measured } from './graded.ts'
 

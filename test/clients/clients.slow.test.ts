@@ -5,8 +5,8 @@
 
 import type { TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { sampleRows } from '../long-tests.ts'
-import { shouldSkip } from '../skip.ts'
+import { sampleRows } from '../kit/long-tests.ts'
+import { shouldSkip } from '../kit/skip.ts'
 import { build, BUILD_MS_MAX, CLIENTS, runEveryday, whyNot } from './clients.ts'
 import { ACTIVE, clusterForClients, STANDBY } from './cluster-for-clients.ts'
 

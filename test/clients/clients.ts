@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
-import { IS_LONG } from '../random-runs.ts'
+import { IS_LONG } from '../kit/random-runs.ts'
 
 const HERE = fileURLToPath(new URL('./', import.meta.url))
 const BUILT = fileURLToPath(new URL('../../tmp/clients/', import.meta.url))

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { PROXY as PROXY_SNIPPET, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
-import { lacks, shouldSkip } from '../skip.ts'
+import { lacks, shouldSkip } from '../kit/skip.ts'
 import { build, BUILD_MS_MAX, GO, HVAC, OPENTOFU, PROXY, VAULT, whyNot, type Client } from './clients.ts'
 import { gradeRow, measuredOf, ROWS, summarize } from './graded.ts'
 

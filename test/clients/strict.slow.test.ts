@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest'
 import { CERTIFICATE_PROXY, GO_REDIRECTS, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { createFolder } from '../kit/folders.ts'
-import { leaveToLong } from '../long-tests.ts'
-import { shouldSkip } from '../skip.ts'
+import { leaveToLong } from '../kit/long-tests.ts'
+import { shouldSkip } from '../kit/skip.ts'
 import {
   build,
   BUILD_MS_MAX,

@@ -1,7 +1,7 @@
 /** Checks that `grade` still finds the bugs that it has found, and still passes the correct clients. */
 
 import { describe, expect, test, vi } from 'vitest'
-import { leaveRowsToLong, sampleRows } from '../long-tests.ts'
+import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
 import { BUGS, CLIENTS, CORRECT } from './clients/index.js'
 import { gradeClient, hasFlag, type Grade } from './grade-client.ts'
 import { IS_UPDATE, isTrial, needsUpdate, readResults, storeResult, type CorpusClient } from './results.ts'

@@ -1,7 +1,7 @@
 /** A revocation with `sync: false` responds before it is done, and has the same result on both servers. */
 
 import { describe, expect, test } from 'vitest'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { step } from './areas/area.ts'
 import { findReferee } from './referees.ts'
 import { runSequence } from './run-sequence.ts'

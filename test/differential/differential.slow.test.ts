@@ -5,8 +5,8 @@
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { IS_LONG, runs } from '../random-runs.ts'
-import { lacks } from '../skip.ts'
+import { IS_LONG, runs } from '../kit/random-runs.ts'
+import { lacks } from '../kit/skip.ts'
 import { AREAS } from './areas/all-areas.ts'
 import { runSequence } from './run-sequence.ts'
 import { findReferee } from './referees.ts'

@@ -1,8 +1,8 @@
 /** Requests with inline authentication get the same answers from a real OpenBao and from OpenBao's dialect. */
 
 import { describe, expect, test } from 'vitest'
-import { runs } from '../random-runs.ts'
-import { lacks } from '../skip.ts'
+import { runs } from '../kit/random-runs.ts'
+import { lacks } from '../kit/skip.ts'
 import { inlineAuth } from './areas/inline-auth.ts'
 import { findReferee } from './referees.ts'
 import { comparisonText } from './report.ts'

@@ -2,8 +2,8 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { leaveRowsToLong } from '../long-tests.ts'
-import { lacks } from '../skip.ts'
+import { leaveRowsToLong } from '../kit/long-tests.ts'
+import { lacks } from '../kit/skip.ts'
 import { findReferee } from './referees.ts'
 import { startFourtwelve, startReal, type Server } from './server.ts'
 

@@ -5,7 +5,7 @@ import { CATALOG } from '@fourtwelve/vault-plugins'
 import { expect, test } from 'vitest'
 import { startVault } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 
 const shapeOf = (path: string) => path.replaceAll(/^\/|\/$/g, '').replaceAll(/\{\w+\}|:\w+[*?]?/g, '*')
 

@@ -13,7 +13,7 @@ import {
   writeSecret,
 } from '../../packages/tools/importer/test/made-up-log.ts'
 import { startVault } from '../kit/real-servers.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { DEPLOY_PAUSE_MS, recordTraffic, recordTransit, ROOT } from './traffic.ts'
 
 interface Client {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { saveFile } from '../kit/folders.ts'
-import { runs } from '../random-runs.ts'
+import { runs } from '../kit/random-runs.ts'
 
 interface Request {
   readonly method: string

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { serveForEvents, TOKEN_HEADER as headers } from './events-cluster.ts'
 
 const VAULT2 = process.env['VAULT2'] ?? 'vault2'

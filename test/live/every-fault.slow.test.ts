@@ -13,7 +13,7 @@ import { runCase } from '../../packages/runtimes/contract/test/conformance.ts'
 import { FAULT_EFFECTS } from '../../packages/runtimes/contract/test/fault-effects.ts'
 import { adaptLiveCluster } from '../../packages/tools/test-cluster/dist/cluster/live-adapter.js'
 import { startScenarioCluster } from '../../packages/tools/test-cluster/dist/cluster/scenario-cluster.js'
-import { explainVerdict } from '../run-scenario.ts'
+import { explainVerdict } from '../kit/run-scenario.ts'
 
 const INTERVAL_MS = 100
 /** A restart takes long on a busy machine, and faults of a process need one that runs: so those of nodes come last. */

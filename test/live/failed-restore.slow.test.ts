@@ -12,8 +12,8 @@ import { send } from '../kit/requests.ts'
 import { SERVE, waitUntilReady } from '../kit/serve.ts'
 import { restore, save, type Access } from '../kit/snapshots.ts'
 import { eventually } from '../kit/waiting.ts'
-import { leaveToLong } from '../long-tests.ts'
-import { lacks, lacksOnWindows } from '../skip.ts'
+import { leaveToLong } from '../kit/long-tests.ts'
+import { lacks, lacksOnWindows } from '../kit/skip.ts'
 
 const LARGE = { data: { text: 'x'.repeat(900_000) } }
 const FULL = /failed, and the data is unchanged: the disk of .* is full/

@@ -13,9 +13,9 @@ import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { restore, save, type Access } from '../kit/snapshots.ts'
 import { eventually } from '../kit/waiting.ts'
-import { IS_LONG } from '../random-runs.ts'
+import { IS_LONG } from '../kit/random-runs.ts'
 import { readRecorded, readRecording } from '../releases/recorded-data.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 
 interface Vault {
   /** The first address is that of the active node. */

@@ -5,7 +5,7 @@ import { createFolder } from '../kit/folders.ts'
 import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { eventually, until } from '../kit/waiting.ts'
-import { runs } from '../random-runs.ts'
+import { runs } from '../kit/random-runs.ts'
 
 const CLIENTS = 16
 const KILLS = runs(1, 100)

@@ -6,11 +6,11 @@ import { text } from 'node:stream/consumers'
 import { linkId, nodeId } from '@fourtwelve/protocol'
 import { parseScenario, parseServeConfig } from '@fourtwelve/scenario'
 import { expect, onTestFinished, test } from 'vitest'
-import { leaveToLong } from '../long-tests.ts'
+import { leaveToLong } from '../kit/long-tests.ts'
 import { runLive } from '../../packages/fourtwelve/dist/runners/live-run.js'
 import { serveCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { raw } from '../../packages/runtimes/http/test/raw-client.ts'
-import { explainVerdict } from '../run-scenario.ts'
+import { explainVerdict } from '../kit/run-scenario.ts'
 
 const REQUESTS = 2000
 

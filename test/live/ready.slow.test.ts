@@ -10,8 +10,8 @@ import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { restore, save } from '../kit/snapshots.ts'
 import { eventually } from '../kit/waiting.ts'
-import { runs } from '../random-runs.ts'
-import { shouldSkip } from '../skip.ts'
+import { runs } from '../kit/random-runs.ts'
+import { shouldSkip } from '../kit/skip.ts'
 
 test('after a start from a data directory, every node knows the active node, and accepts a write', async () => {
   const options = { dataDir: createFolder('fourtwelve-reopened-'), rootToken: 'root', standbys: 4 }

@@ -8,11 +8,11 @@ import type * as Library from 'fourtwelve'
 import { expect, inject, onTestFinished, test, vi } from 'vitest'
 import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
 import { openHistory } from '../../packages/tools/files/dist/history/writer.js'
-import { anyCodePoint } from '../any-code-point.ts'
+import { anyCodePoint } from '../kit/any-code-point.ts'
 import { createFolder } from '../kit/folders.ts'
 import { send } from '../kit/requests.ts'
 import { eventually } from '../kit/waiting.ts'
-import { runs } from '../random-runs.ts'
+import { runs } from '../kit/random-runs.ts'
 
 const BOM = '\ufeff'
 /** msgpackr decodes a string of more than 64 bytes in another way than a short one. */

@@ -8,7 +8,7 @@ import { BUILD_MS_MAX, cleanEnvironment } from '../clients/clients.ts'
 import { CONFIG } from '../clients/cluster-for-clients.ts'
 import { BAO } from '../kit/real-servers.ts'
 import { serve } from '../kit/serve.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 
 const execute = promisify(execFile)
 const GO_CLIENT = fileURLToPath(new URL('../../tmp/clients/openbao-go/client', import.meta.url))

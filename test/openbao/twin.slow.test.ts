@@ -3,7 +3,7 @@
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { BAO, startRealCluster, type RealCluster } from '../kit/real-servers.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { createLiveTwin, createRealTwin } from './http-twin.ts'
 import { RULES } from './rules.ts'
 import { runRule, prepare, VARIANTS, waitForMount, type Twin, type Variant } from './twin.ts'

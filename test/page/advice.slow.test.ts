@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
-import { leaveToLong, sampleRows } from '../long-tests.ts'
+import { leaveToLong, sampleRows } from '../kit/long-tests.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
 
 const PAGE = 'page.html'

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { leaveToLong } from '../long-tests.ts'
+import { leaveToLong } from '../kit/long-tests.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
 
 const COMMAND = fileURLToPath(new URL('../../node_modules/.bin/fourtwelve', import.meta.url))

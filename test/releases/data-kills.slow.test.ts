@@ -10,8 +10,8 @@ import { startCluster } from 'fourtwelve'
 import { expect, test } from 'vitest'
 import { openClusterDir } from '../../packages/runtimes/live/dist/setup/open-cluster-dir.js'
 import { readDisks } from '../live/read-disks.ts'
-import { leaveRowsToLong, leaveToLong } from '../long-tests.ts'
-import { IS_LONG } from '../random-runs.ts'
+import { leaveRowsToLong, leaveToLong } from '../kit/long-tests.ts'
+import { IS_LONG } from '../kit/random-runs.ts'
 import { hashFiles, NODES, readRecorded, unpackDataDir } from './recorded-data.ts'
 
 const TIMEOUT_MS = 600_000

@@ -8,8 +8,8 @@ import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { saveFile } from '../kit/folders.ts'
 import { startServer } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
-import { leaveToLong } from '../long-tests.ts'
-import { lacks } from '../skip.ts'
+import { leaveToLong } from '../kit/long-tests.ts'
+import { lacks } from '../kit/skip.ts'
 
 interface Balancer {
   readonly url: string

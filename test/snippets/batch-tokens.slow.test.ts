@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { runShell } from '../kit/programs.ts'
 import { startVault } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { holdStandby, logIn, SECRET, startSnippetCluster } from './cluster.ts'
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })

@@ -7,7 +7,7 @@ import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { ANSIBLE, build, BUILD_MS_MAX, cleanEnvironment, JAVA, PROXY, SPRING, whyNot } from '../clients/clients.ts'
 import { CONFIG } from '../clients/cluster-for-clients.ts'
 import { saveFile } from '../kit/folders.ts'
-import { shouldSkip } from '../skip.ts'
+import { shouldSkip } from '../kit/skip.ts'
 
 const readClient = (file: string) => readFileSync(new URL(`../clients/${file}`, import.meta.url), 'utf8')
 

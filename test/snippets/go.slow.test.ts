@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe } from 'vitest'
 import { BUILD_MS_MAX } from '../clients/clients.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
 
 const FOLDER = fileURLToPath(new URL('../../tmp/clients/go-lines/', import.meta.url))

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { saveFile } from '../kit/folders.ts'
 import { BAO, freePort, startRealCluster, VAULT } from '../kit/real-servers.ts'
 import { eventually } from '../kit/waiting.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { followComment, startHaproxy, type Setup } from './haproxy.ts'
 
 const SETUPS: readonly Setup[] = [

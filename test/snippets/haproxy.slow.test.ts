@@ -4,7 +4,7 @@ import { Agent } from 'node:http'
 import { Agent as TlsAgent, type RequestOptions } from 'node:https'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { eventually } from '../kit/waiting.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { holdStandby, logIn, SECRET, startSnippetCluster } from './cluster.ts'
 import { followComment, startHaproxy, type Setup } from './haproxy.ts'
 

@@ -2,7 +2,7 @@ import { SNIPPETS } from '@fourtwelve/comparison'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
 import { startTool } from '../kit/programs.ts'
-import { shouldSkip } from '../skip.ts'
+import { shouldSkip } from '../kit/skip.ts'
 import { checkClient, pointAtStandby, useTlsCluster } from './client-checks.ts'
 import { holdStandby, releaseStandby, SHORT_WAIT, startSnippetCluster } from './cluster.ts'
 

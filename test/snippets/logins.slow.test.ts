@@ -8,7 +8,7 @@ import { createKey, signToken } from '../../packages/vault/sdk/test/formats/jose
 import { runShell } from '../kit/programs.ts'
 import { startVault } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { startSnippetCluster } from './cluster.ts'
 
 const KEY = createKey('ES256')

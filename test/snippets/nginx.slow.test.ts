@@ -4,7 +4,7 @@ import { get, type IncomingMessage } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { saveFile } from '../kit/folders.ts'
 import { freePort, startServer } from '../kit/real-servers.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { SECRET, startSnippetCluster } from './cluster.ts'
 
 /** Debian builds it apart. */

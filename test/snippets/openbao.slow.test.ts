@@ -12,7 +12,7 @@ import { startTool } from '../kit/programs.ts'
 import { ask, BAO, planListener, startRealCluster, startServer } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
 import { eventually } from '../kit/waiting.ts'
-import { lacks, shouldSkip } from '../skip.ts'
+import { lacks, shouldSkip } from '../kit/skip.ts'
 
 const LACKS_HVAC = shouldSkip(await whyNot(HVAC))
 

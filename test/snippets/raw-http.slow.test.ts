@@ -8,7 +8,7 @@ import { startCluster } from 'fourtwelve'
 import { expect, onTestFinished, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
 import { startVault } from '../kit/real-servers.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 
 const TOKEN = 'root'
 const request = (line: string, body = '') =>

@@ -2,7 +2,7 @@
 
 import { SNIPPETS } from '@fourtwelve/comparison'
 import { describe } from 'vitest'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
 
 const writeProgram = ({ text }: { text: string }) => `

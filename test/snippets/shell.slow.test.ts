@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { createFolder } from '../kit/folders.ts'
 import { runShell } from '../kit/programs.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
 import { holdStandby, listStatuses, logIn, LOGIN, SECRET, SHORT_WAIT, startSnippetCluster } from './cluster.ts'
 

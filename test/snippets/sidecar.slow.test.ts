@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { saveFile } from '../kit/folders.ts'
 import { startServer } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import {
   holdStandby,
   listStatuses,

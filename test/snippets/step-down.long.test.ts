@@ -4,7 +4,7 @@ import { SNIPPETS } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
 import { ask, BAO, startRealCluster } from '../kit/real-servers.ts'
 import { eventually } from '../kit/waiting.ts'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { SECRET } from './cluster.ts'
 import { FRESH_EVERYWHERE, readAfterStepDown, STALE_BEHIND_SERVICE } from './step-down.ts'
 

@@ -2,7 +2,7 @@
 
 import { SNIPPETS } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
-import { lacks } from '../skip.ts'
+import { lacks } from '../kit/skip.ts'
 import { startSnippetCluster } from './cluster.ts'
 import { FRESH_EVERYWHERE, readAfterStepDown, STALE_BEHIND_SERVICE } from './step-down.ts'
 

@@ -6,7 +6,7 @@ import { reproCommand } from '@fourtwelve/report'
 import type { Setting } from '@fourtwelve/scenario'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runScenario } from '../run-scenario.ts'
+import { runScenario } from '../kit/run-scenario.ts'
 
 const FILE = 'test/statistics/batch-token.yaml'
 const PATH = fileURLToPath(new URL('batch-token.yaml', import.meta.url))

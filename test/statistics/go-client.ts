@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url'
 import { reproCommand } from '@fourtwelve/report'
 import type { Setting } from '@fourtwelve/scenario'
-import { runScenario } from '../run-scenario.ts'
+import { runScenario } from '../kit/run-scenario.ts'
 
 const FILE = 'test/statistics/go-client.yaml'
 const PATH = fileURLToPath(new URL('go-client.yaml', import.meta.url))

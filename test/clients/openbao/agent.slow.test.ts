@@ -9,7 +9,7 @@ import type { TestCluster } from 'fourtwelve'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { APPROLE, clusterForClients, STANDBY } from '../cluster-for-clients.ts'
 import { BAO, build, BUILD_MS_MAX, whyNot } from '../clients.ts'
-import { shouldSkip } from '../../skip.ts'
+import { shouldSkip } from '../../kit/skip.ts'
 
 const isSkipped = shouldSkip(await whyNot(BAO))
 

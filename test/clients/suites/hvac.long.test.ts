@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { BUILD_MS_MAX, HVAC, versionOf, whyNot } from '../clients.ts'
-import { shouldSkip } from '../../skip.ts'
+import { shouldSkip } from '../../kit/skip.ts'
 
 const HERE = fileURLToPath(new URL('./', import.meta.url))
 const WORK = fileURLToPath(new URL('../../../tmp/clients/hvac-suite/', import.meta.url))

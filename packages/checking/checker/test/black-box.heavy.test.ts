@@ -6,7 +6,7 @@
 import { createHistoryChecker, INVARIANTS, type InvariantResult } from '@fourtwelve/checker'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { randomHistory, withoutClientDetails, withoutServerState } from './black-box.ts'
 
 /** `rarely`: only if a 412 has no index that may have caused it, which few of these runs have. */

@@ -2,7 +2,7 @@ import { createHistoryChecker } from '@fourtwelve/checker'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { historyOf, type Action, type ElectionBug, type Step } from './raft-cluster.ts'
 
 const frequent: readonly Action[] = [

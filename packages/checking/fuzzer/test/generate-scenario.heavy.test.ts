@@ -16,7 +16,7 @@ import { createRandomStreams } from '@fourtwelve/simulation'
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { listDrawnPresets } from '../dist/drawn-presets.js'
 
 const drawn = (seed: number, kind: 'script' | 'load' | null = null): Draft =>

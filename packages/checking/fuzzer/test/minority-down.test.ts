@@ -6,7 +6,7 @@ import { seconds } from '@fourtwelve/protocol'
 import { startRun } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { expect, it } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 
 function draw(seed: number) {
   const streams = (name: string) => createRandomStreams(seed).stream(name)

@@ -4,7 +4,7 @@ import { generateScenario, reductions, tryScenarioFile, withFailover } from '@fo
 import { SWITCHES, type DialectName } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { expect, it } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import RELEASED_PRESETS from '../../../../test/releases/e196a85/presets.json' with { type: 'json' }
 
 const draw = (seed: number, kind: 'load' | null = null, dialect: DialectName = 'vault') =>

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import { formatProblem, parseScenario, STARTER_SCENARIO } from '@fourtwelve/scenario'
 import { YAML_DEPTH_MAX as DEPTH_MAX } from '../../../text/dist/input/limits.js'
 import { readYaml, TEXT_LENGTH_MAX } from '../dist/parse/yaml-source.js'

@@ -2,7 +2,7 @@ import { createHistoryChecker } from '@fourtwelve/checker'
 import { SWITCHES, type JsonObject, type Switches } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { simulateText, type SimulatedText } from './simulate-text.ts'
 
 /** Any combination of switches. */

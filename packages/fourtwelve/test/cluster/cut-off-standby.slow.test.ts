@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { serve } from '../../../../test/kit/serve.ts'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 const PATIENTLY = { timeout: 50_000 }
 /** With this election timeout, a cut-off node stays a performance standby, so only its 474 can fail a health check. */

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
-import { leaveToLong } from '../../../../test/long-tests.ts'
+import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { createToken, tokenStatus } from '../vault-calls.ts'
 
 const folder = createSharedFolder('fourtwelve-interrupted-')

@@ -8,8 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { serve } from '../../../../test/kit/serve.ts'
-import { runs } from '../../../../test/random-runs.ts'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 import { startIn } from '../start-process.ts'
 
 const QUICK = ['--root-token', 'root', '--set', 'election_timeout=500ms', '--set', 'switches.failover=quick']

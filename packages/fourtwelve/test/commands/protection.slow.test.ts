@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, test, vi, type TestContext } from 'vitest'
-import { lacks } from '../../../../test/skip.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { BIN } from '../start-process.ts'
 
 const BAO = process.env['BAO'] ?? 'bao'

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { expandFirstArgument, matchFiles, type InputKind } from '../../dist/inputs/file-patterns.js'
 import { command } from '../memory-io.ts'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 const folder = createSharedFolder('fourtwelve (patterns) ')
 const at = (name: string): string => join(folder, name)

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
-import { leaveToLong } from '../../../../test/long-tests.ts'
+import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { BIN } from '../start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-large-')

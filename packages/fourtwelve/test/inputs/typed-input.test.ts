@@ -8,7 +8,7 @@ import { loadScenario } from '../../dist/inputs/load-scenario.js'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { readTextFile } from '@fourtwelve/files'
 import { command, memoryIo } from '../memory-io.ts'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 const folder = createSharedFolder('typed-')
 

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
 const [, DEFAULTS] = /FOURTWELVE_OPTIONS="(.+)"/.exec(read('../../../../Dockerfile')) ?? []

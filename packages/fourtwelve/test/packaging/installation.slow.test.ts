@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { sampleRows } from '../../../../test/long-tests.ts'
+import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { writeExamples } from './manual-examples.ts'
 import { cloneRepository, COMMAND_MS_MAX, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
 

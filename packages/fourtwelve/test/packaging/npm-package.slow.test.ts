@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
-import { runs } from '../../../../test/random-runs.ts'
-import { lacks } from '../../../../test/skip.ts'
+import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { convertForJest, PROPERTY_GUIDE, readExamples, readPage } from './manual-examples.ts'
 import {
   COMMAND_MS_MAX,

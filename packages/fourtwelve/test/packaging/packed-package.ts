@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
-import { findDeadLinks } from '../../../../test/markdown-links.ts'
+import { findDeadLinks } from '../../../../test/manual/markdown-links.ts'
 
 export const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const EXAMPLES = fileURLToPath(new URL('../../examples/', import.meta.url))

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { BAO } from '../../../../test/kit/real-servers.ts'
 import { serve } from '../../../../test/kit/serve.ts'
-import { lacks } from '../../../../test/skip.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { call } from '../vault-calls.ts'
 import { folder, ROOT, run } from './packed-package.ts'
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { freePorts } from '@fourtwelve/test-cluster/preflight'
 import { expect, test } from 'vitest'
 import { launchForTest } from '../../../../test/kit/programs.ts'
-import { lacks } from '../../../../test/skip.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { COMMAND_MS_MAX, copyExample, folder, must, run } from '../packaging/packed-package.ts'
 
 const HOST = '127.0.0.1'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { createFile } from '../../dist/terminal/result-file.js'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 test('a result that is too large for the memory appears whole, and only when it is closed', () => {
   const folder = createFolder('fourtwelve-result-')

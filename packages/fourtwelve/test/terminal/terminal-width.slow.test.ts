@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { leaveToLong } from '../../../../test/long-tests.ts'
+import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { BIN } from '../start-process.ts'
 
 const output = (argv: readonly string[], COLUMNS?: string): string =>

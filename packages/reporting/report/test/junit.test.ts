@@ -2,7 +2,7 @@ import { micros } from '@fourtwelve/protocol'
 import { junitXml, type JunitSuite } from '@fourtwelve/report'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import { Measurements } from '../../../checking/scenario/dist/evaluate/measurements.js'
 import { expecting, handMadeRun, HELD, step } from './hand-made-run.ts'
 

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { reproCommand } from '@fourtwelve/report'
-import { runs } from '../../../../test/random-runs.ts'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 describe('the command that repeats a run', () => {
   it('has no unnecessary quotes', () => {

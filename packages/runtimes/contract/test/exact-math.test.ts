@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { exp, ln, normalQuantile, normalTail } from '../dist/math/exact-math.js'
 
 /** Relative difference; two equal numbers, infinities too, differ by 0. */

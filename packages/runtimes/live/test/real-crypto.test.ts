@@ -20,8 +20,8 @@ import {
   walIndex,
   type CryptoPort,
 } from '@fourtwelve/protocol'
-import { batchEntry } from '../../../../test/batch-entry.ts'
-import { runs } from '../../../../test/random-runs.ts'
+import { batchEntry } from '../../../../test/kit/batch-entry.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 
 const bytesOf = (text: string): Uint8Array => fromHex(text) ?? new Uint8Array(0)
 const KEYS: ClusterKeys = {

@@ -1,7 +1,7 @@
 import { milliseconds, seconds } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { createRunningTime, createStallWatch } from '../src/machine/running-time.ts'
 
 const LONGEST_TURN = milliseconds(100)

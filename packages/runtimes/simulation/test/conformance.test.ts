@@ -1,4 +1,4 @@
-/** The conformance suite in simulation. `test/live/conformance.slow.test.ts` runs the same cases on a live cluster. */
+/** The conformance suite in simulation. `test/live/conformance.alone.slow.test.ts` runs the same cases on a live cluster. */
 
 import { constantLag, FAULT_NAMES, oneCluster, type FaultName } from '@fourtwelve/runtime-contract'
 import { DEFAULT_SERVER_CONFIG, micros } from '@fourtwelve/protocol'

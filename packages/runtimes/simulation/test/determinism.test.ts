@@ -6,7 +6,7 @@
 import { micros, nodeId, vaultRequest } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import type { Plan } from './plan.ts'
 import { plans } from './random-plans.ts'
 import { historyText, simulatePlan } from './simulate-plan.ts'

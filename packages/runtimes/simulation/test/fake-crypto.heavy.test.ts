@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import {
   decodeServiceToken,
   encodeIndexState,
@@ -15,7 +15,7 @@ import {
   walIndex,
   type CryptoPort,
 } from '@fourtwelve/protocol'
-import { batchEntry } from '../../../../test/batch-entry.ts'
+import { batchEntry } from '../../../../test/kit/batch-entry.ts'
 import { createRandomStreams } from '../dist/random-streams.js'
 import { createFakeCrypto } from '../dist/fake-crypto.js'
 

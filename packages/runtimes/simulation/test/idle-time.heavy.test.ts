@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { FIRST_SEED, runs } from '../../../../test/random-runs.ts'
+import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
 import {
   expectSameRun,
   GENERATED_RUN_MAX,

@@ -5,7 +5,7 @@
 
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { simulatePlan } from './simulate-plan.ts'
 import { plansWithNodeFaults } from './random-plans.ts'
 

@@ -5,7 +5,7 @@
 
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import type { Plan } from './plan.ts'
 import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import { createRandomStreams, type RandomStream } from '../dist/random-streams.js'
 
 const draws = (stream: RandomStream, count: number): number[] => Array.from({ length: count }, () => stream.uint32())

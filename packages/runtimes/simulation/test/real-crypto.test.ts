@@ -3,7 +3,7 @@ import { createRealCrypto } from '@fourtwelve/live'
 import type { RandomStream } from '@fourtwelve/simulation'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { simulatePlan, type SimulatedPlan } from './simulate-plan.ts'
 import { plans } from './random-plans.ts'
 

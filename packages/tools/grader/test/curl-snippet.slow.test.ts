@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { lacks } from '../../../../test/skip.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { RETRY_SNIPPETS } from '../dist/snippets.js'
 
 test.skipIf(lacks('curl', '--version')).for([

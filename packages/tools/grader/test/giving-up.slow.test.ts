@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
-import { leaveToLong, sampleRows } from '../../../../test/long-tests.ts'
+import { leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { grade } from './run-grade.ts'
 
 const OUTAGE = [

@@ -1,7 +1,7 @@
 /** The trials with `--dialect openbao`. */
 
 import { describe, expect, test } from 'vitest'
-import { sampleRows } from '../../../../test/long-tests.ts'
+import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { client, grade } from './run-grade.ts'
 
 const OPENBAO = ['--dialect', 'openbao']

@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { cleanEnvironment } from '../../../../test/clients/clients.ts'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
-import { leaveToLong } from '../../../../test/long-tests.ts'
-import { IS_LONG } from '../../../../test/random-runs.ts'
-import { lacks } from '../../../../test/skip.ts'
+import { leaveToLong } from '../../../../test/kit/long-tests.ts'
+import { IS_LONG } from '../../../../test/kit/random-runs.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { client, grade } from './run-grade.ts'
 
 const folder = createSharedFolder('fourtwelve-grade-')

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseVariables, runSetup } from '../dist/setup-command.js'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
 const NEVER = new Promise(() => undefined)
 

@@ -1,6 +1,6 @@
 import { listHandOvers } from '@fourtwelve/importer'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
 import { findWorkload } from '../src/jobs/workload.ts'
 import { RequestLog } from '../src/log/request-log.ts'

@@ -1,7 +1,7 @@
 import { parseScenario } from '@fourtwelve/scenario'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import {
   callSelf,
   countJobs,

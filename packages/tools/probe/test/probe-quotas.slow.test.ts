@@ -4,7 +4,7 @@ import { startCluster } from 'fourtwelve'
 import { describe, expect, test } from 'vitest'
 import { ask, BAO, startRealCluster, VAULT } from '../../../../test/kit/real-servers.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
-import { lacks } from '../../../../test/skip.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { call, probe, watchNode, type Seen } from './probing.ts'
 
 const QUOTA = 'sys/quotas/rate-limit/all'

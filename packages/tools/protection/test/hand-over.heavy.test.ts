@@ -4,7 +4,7 @@ import { appendFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 import { checkInterleaving } from './interleaving.ts'
 import { createProject } from './project.ts'
 

@@ -2,8 +2,8 @@
 
 import * as fc from 'fast-check'
 import { test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 import { interleavings, TITLE } from './interleaving.ts'
 
 /** A run starts several processes, and takes about half a second on a busy machine. */

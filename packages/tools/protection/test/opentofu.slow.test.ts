@@ -3,8 +3,8 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { sampleRows } from '../../../../test/long-tests.ts'
-import { lacks } from '../../../../test/skip.ts'
+import { sampleRows } from '../../../../test/kit/long-tests.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { createProject } from './project.ts'
 
 const FILES = {

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { lacksOnWindows } from '../../../../test/skip.ts'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 import { createProject } from './project.ts'
 
 const OUTSIDE = '../infra/terraform.tfstate'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { lockDataDir } from '../dist/cluster/data-dir.js'
-import { lacks } from '../../../../test/skip.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 
 test('a stale lock is taken over once, also after a takeover that was killed', () => {
   const folder = createFolder('fourtwelve-lock-')

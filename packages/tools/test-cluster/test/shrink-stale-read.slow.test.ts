@@ -4,8 +4,8 @@ import { anyConditions, simulate } from '@fourtwelve/test-cluster/fixture'
 import fc from 'fast-check'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { sampleRows } from '../../../../test/long-tests.ts'
-import { runs } from '../../../../test/random-runs.ts'
+import { sampleRows } from '../../../../test/kit/long-tests.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { createClient, given } from './simulated-client.ts'
 
 test.each(

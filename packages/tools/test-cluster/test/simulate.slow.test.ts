@@ -2,7 +2,7 @@ import { anyConditions, simulate, type Bounds, type SimulateOptions } from '@fou
 import fc from 'fast-check'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/random-runs.ts'
+import { runs } from '../../../../test/kit/random-runs.ts'
 import { createClient, given, readAsNewUser } from './simulated-client.ts'
 
 test.each<[Bounds, SimulateOptions]>([

@@ -4,7 +4,7 @@ import { micros, seconds, type JsonObject, type VaultRequest } from '@fourtwelve
 import { judgeDenial, type DenialCause } from '@fourtwelve/vault-node'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { NodeGroup, tokenIn, withConfig } from './node-group.ts'
 
 const PREFLIGHT = 'sys/internal/ui/mounts/secret/app'

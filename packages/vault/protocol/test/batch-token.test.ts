@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import {
   base64Url,
   BATCH_PREFIX,
@@ -13,8 +13,8 @@ import {
   sealBatchToken,
   SEAL_NONCE_BYTES,
 } from '@fourtwelve/protocol'
-import { batchEntry } from '../../../../test/batch-entry.ts'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { batchEntry } from '../../../../test/kit/batch-entry.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { nodeCryptoPort } from './node-crypto-port.ts'
 
 const crypto = nodeCryptoPort('batch tokens')

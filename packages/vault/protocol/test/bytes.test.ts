@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import {
   base64,
   base64Url,
@@ -14,7 +14,7 @@ import {
   constantTimeEqual,
   utf8,
 } from '@fourtwelve/protocol'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { base64OfText } from '../dist/bytes.js'
 
 const someBytes = fc.uint8Array({ maxLength: 100, size: 'max' })

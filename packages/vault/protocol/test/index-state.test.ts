@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import {
   base64,
   decodeIndexState,
@@ -15,7 +15,7 @@ import {
   walIndex,
   type IndexState,
 } from '@fourtwelve/protocol'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { nodeCryptoPort, VECTOR_KEY } from './node-crypto-port.ts'
 
 const crypto = nodeCryptoPort(VECTOR_KEY)

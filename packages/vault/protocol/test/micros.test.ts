@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import {
   formatClockTime,
   formatDuration,

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import {
   base64Url,
   decodeServiceToken,
@@ -16,7 +16,7 @@ import {
   walIndex,
   type ServiceToken,
 } from '@fourtwelve/protocol'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { nodeCryptoPort, VECTOR_KEY } from './node-crypto-port.ts'
 import { bytesEntry, numberEntry, writeToken } from './proto-writer.ts'
 

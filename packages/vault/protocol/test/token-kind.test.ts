@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../test/kit/any-code-point.ts'
 import { encodeServiceToken, epoch, sealBatchToken, tokenKind, walIndex, type TokenKind } from '@fourtwelve/protocol'
-import { batchEntry } from '../../../../test/batch-entry.ts'
+import { batchEntry } from '../../../../test/kit/batch-entry.ts'
 import { nodeCryptoPort, VECTOR_KEY } from './node-crypto-port.ts'
 
 const crypto = nodeCryptoPort(VECTOR_KEY)

@@ -3,7 +3,7 @@
 import { micros, seconds, walIndex, type Micros } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { COMMIT_TIMES_MAX, CommitTimes } from '../dist/commit-times.js'
 import { NodeGroup } from '../../node/test/node-group.ts'
 

@@ -6,7 +6,7 @@
 
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { NodeGroup } from '../../node/test/node-group.ts'
 import { configs, plans, runCommand, recover } from './random-plans.ts'
 

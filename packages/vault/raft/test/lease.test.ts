@@ -6,7 +6,7 @@
 import { micros, milliseconds, seconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { errorsIn, type NodeGroup } from '../../node/test/node-group.ts'
 import { postponeTimeouts } from '../src/election-timer.ts'
 import { CANCELED, contents, ELECTION_TIMEOUT, electionGroup, get, put } from './election-group.ts'

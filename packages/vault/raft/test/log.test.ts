@@ -3,7 +3,7 @@
 import { term, walIndex, WAL_FORMAT, type ClusterId, type Micros, type WalEntry } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { append, createLog, entriesBetween, compact, truncate } from '../dist/log.js'
 
 const entryOf = (index: number): WalEntry => ({

@@ -6,7 +6,7 @@
 import { micros, milliseconds, seconds, walIndex, type ServerConfig, type WalIndex } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { givenUser, login, NodeGroup, withConfig } from '../../node/test/node-group.ts'
 
 type Command =

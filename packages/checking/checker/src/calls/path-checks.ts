@@ -3,7 +3,7 @@
  * (docs/vault/requests.md#request-order).
  *
  * This list does not come from the simulated node, because the checker must not depend on what it checks, and it also
- * checks real servers. `test/api-paths.test.ts` verifies that both agree. Where servers differ, no invariant may rely
+ * checks real servers. `test/repository/api-paths.test.ts` verifies that both agree. Where servers differ, no invariant may rely
  * on the answer.
  */
 

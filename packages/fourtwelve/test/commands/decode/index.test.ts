@@ -2,7 +2,7 @@ import { createRandomStreams, createFakeCrypto } from '@fourtwelve/simulation'
 import { encodeIndexState, walIndex } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { anyCodePoint } from '../../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../../test/kit/any-code-point.ts'
 import { decodeIndex } from '@fourtwelve/explain'
 import { command } from '../../memory-io.ts'
 

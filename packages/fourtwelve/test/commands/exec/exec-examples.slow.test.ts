@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { sampleRows } from '../../../../../test/long-tests.ts'
+import { sampleRows } from '../../../../../test/kit/long-tests.ts'
 import { command } from '../../memory-io.ts'
 import { startIn } from '../../start-process.ts'
 

@@ -5,8 +5,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
-import { leaveToLong } from '../../../../../test/long-tests.ts'
-import { runs } from '../../../../../test/random-runs.ts'
+import { leaveToLong } from '../../../../../test/kit/long-tests.ts'
+import { runs } from '../../../../../test/kit/random-runs.ts'
 import { BIN, startIn, type EndedProcess } from '../../start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-fuzz-')

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../../test/kit/folders.ts'
-import { FIRST_SEED, runs } from '../../../../../test/random-runs.ts'
+import { FIRST_SEED, runs } from '../../../../../test/kit/random-runs.ts'
 import { command } from '../../memory-io.ts'
 import { NO_WRONG_JOBS, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 

@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest'
 import { serve } from '../../../../../test/kit/serve.ts'
-import { leaveRowsToLong } from '../../../../../test/long-tests.ts'
-import { lacks } from '../../../../../test/skip.ts'
+import { leaveRowsToLong } from '../../../../../test/kit/long-tests.ts'
+import { lacks } from '../../../../../test/kit/skip.ts'
 import { folder, run } from '../../packaging/packed-package.ts'
 import { call } from '../../vault-calls.ts'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { anyCodePoint } from '../../../../../test/any-code-point.ts'
+import { anyCodePoint } from '../../../../../test/kit/any-code-point.ts'
 import { seconds } from '@fourtwelve/protocol'
 import { decodePolicyText, isPolicyError, MAX_POLICY_LENGTH, parsePolicy } from '../../dist/policy/parse-policy.js'
 import type { Policy } from '../../dist/policy/policy.js'

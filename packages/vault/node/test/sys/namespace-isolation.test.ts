@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../../test/random-runs.ts'
+import { leaveRunsToCi } from '../../../../../test/kit/random-runs.ts'
 import { tokenStore } from '../../dist/auth/token/token-store.js'
 import type { Mount } from '../../dist/mounts/mount.js'
 import { namespaceSystem } from '../../dist/router/system.js'

@@ -1,6 +1,6 @@
 import { micros, MICROS_PER_SECOND, sealBatchToken, type Micros, type WalEntry } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
-import { batchEntry } from '../../../../../test/batch-entry.ts'
+import { batchEntry } from '../../../../../test/kit/batch-entry.ts'
 import type { NodeState } from '../../dist/state/node-state.js'
 import { oneNode } from '../one-node.ts'
 import { textAt } from '../reply-parts.ts'

@@ -1,0 +1,34 @@
+/** Checks that `simulate` still finds the bugs that it has found. */
+
+import { expect, test, vi } from 'vitest'
+import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
+import { BUGS } from './clients/index.js'
+import { IS_UPDATE, needsUpdate, readResults, storeResult } from './results.ts'
+import { findsBug, withEachReach } from './simulate-client.ts'
+
+vi.setConfig({ testTimeout: 1_200_000 })
+
+/** These bugs take thousands of requests for each seed. */
+const SLOW_BUGS = [
+  'fortieth-request',
+  'spins-on-5xx',
+  'waits-in-seconds',
+  'trusts-retry-after',
+  'daemon-dies-at-renewal',
+]
+
+if (IS_UPDATE) {
+  test.each(BUGS)('measures the bug $name', async (bug) => {
+    if (!needsUpdate('simulate', bug)) return
+    storeResult('simulate', bug.name, (await findsBug(bug, 'numbered')) ? 'fail' : 'pass')
+  })
+} else {
+  const stored = readResults('simulate')
+  const found = withEachReach(BUGS).filter(({ name }) => stored[name] === 'fail')
+  const quick = found.filter(({ name }) => !SLOW_BUGS.includes(name))
+  const slow = found.filter(({ name }) => SLOW_BUGS.includes(name))
+
+  test.each([...sampleRows(40, quick), ...leaveRowsToLong(slow)])('finds $name in $reach requests', async (bug) => {
+    expect(await findsBug(bug, bug.reach)).toBe(true)
+  })
+}

@@ -1,0 +1,31 @@
+/**
+ * Every scenario of the repository passes, and its transcript is the one in `scenarios/expected`.
+ * To rewrite the transcripts: `npx fourtwelve run scenarios/*.yaml --update-expected`, then read the difference.
+ */
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { isUnchecked, runText, startTranscript } from '@fourtwelve/report'
+import { PLAIN } from '@fourtwelve/text'
+import { expectedFile } from 'fourtwelve/commands'
+import { expect, test } from 'vitest'
+import { explainVerdict, runScenario } from '../kit/run-scenario.ts'
+
+const DIRECTORY = fileURLToPath(new URL('../../scenarios/', import.meta.url))
+const files = readdirSync(DIRECTORY).filter((name) => name.endsWith('.yaml'))
+
+test.each(files)('%s passes, and happens as its transcript says', async (file) => {
+  const path = join(DIRECTORY, file)
+  const lines: string[] = []
+  const transcript = startTranscript((line) => lines.push(line))
+  const report = await runScenario(path, { observe: (record) => transcript.observe(record) })
+  transcript.end(report.fingerprint)
+  expect(explainVerdict(report)).toEqual(['pass'])
+  expect(`${lines.join('\n')}\n`).toBe(readFileSync(expectedFile(path), 'utf8'))
+  expect(runText(report, { style: { ...PLAIN, columns: 80 }, repro: '' })).not.toMatch(/^.{81}/m)
+  // A scenario teaches: it names what must happen, and answers its question.
+  expect(report.evaluation.mustHappen).not.toEqual([])
+  expect(isUnchecked(report)).toBe(false)
+  expect(report.scenario.answer).not.toBeNull()
+})

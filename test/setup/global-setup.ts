@@ -1,0 +1,42 @@
+/**
+ * Builds what the selected tests need, before they run and before each rerun in watch mode. Tests import `dist`, as
+ * worker threads do. The pages are built when a test first reads one.
+ */
+
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import type { TestProject } from 'vitest/node'
+import { compile } from '../../packages/fourtwelve/clone/compile.js'
+import { isBundled, readSources, ROOT } from '../../packages/fourtwelve/clone/sources.js'
+import { includesCommandStart } from './dependencies.ts'
+
+declare module 'vitest' {
+  export interface ProvidedContext {
+    /** Whether the folder `release` is made of the current sources. */
+    isBundled: boolean
+    /** Why the last build of watch mode has failed, or null. */
+    buildError: string | null
+  }
+}
+
+/** Slow tests start the command from the bundle, as users do. Other tests use the bundle only if it is up to date. */
+const needBundle = (tests: readonly string[]): boolean =>
+  includesCommandStart(tests.filter((test) => /\.(slow|long)\.test\.ts$/.test(test)))
+
+async function build(project: TestProject, tests: readonly string[]): Promise<void> {
+  const sources = readSources(ROOT)
+  await compile(ROOT, sources)
+  if (!isBundled(ROOT, sources) && needBundle(tests))
+    execFileSync(process.execPath, [join(ROOT, 'packages/fourtwelve/clone/release.js')], { stdio: 'inherit' })
+  project.provide('isBundled', isBundled(ROOT, sources))
+}
+
+export async function setup(project: TestProject): Promise<void> {
+  await build(project, project.vitest.state.getPaths())
+  project.onTestsRerun(async (tests) => {
+    const files = tests.map(({ moduleId }) => moduleId)
+    // A rejection here would end watch mode, so the tests fail with the error instead.
+    const error = await build(project, files).then(() => null, String)
+    project.provide('buildError', error)
+  })
+}
