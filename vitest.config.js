@@ -11,7 +11,7 @@ const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !=
 const TIMEOUT_MS = (isPatient ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
 
 const TESTS = ['packages/**/test/**/*.test.ts', 'packages/fourtwelve/examples/*.test.ts', 'test/**/*.test.ts']
-/** Returns the globs of the test files whose names have these endings. test/README.md explains the endings. */
+/** The ending of a file's name alone decides its project: see docs/development/testing.md#write-a-test. */
 const named = (...endings) => endings.map((ending) => `{packages,test}/**/*.${ending}.test.ts`)
 /** Most slow tests wait for processes, so more of them run at once than there are cores. */
 const WAITING_WORKERS = availableParallelism() + 1

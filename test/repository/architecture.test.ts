@@ -110,7 +110,8 @@ function importCycle(files: readonly Source[], unit = (path: string) => path): r
 }
 
 test('every package has its place in a group', () => {
-  const found = readdirSync(PACKAGES).flatMap((name) =>
+  const groups = readdirSync(PACKAGES, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+  const found = groups.flatMap(({ name }) =>
     existsSync(join(PACKAGES, name, 'package.json'))
       ? [name]
       : readdirSync(join(PACKAGES, name)).map((member) => `${name}/${member}`),

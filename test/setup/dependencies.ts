@@ -21,6 +21,11 @@ const REFERENCE =
 
 const listPaths = (folder: string): string[] => listFiles(folder).map((file) => join(folder, file))
 
+const listFolders = (parent: string): string[] =>
+  readdirSync(parent, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(parent, name))
+
 /** Returns the source of a compiled file, or the file itself. Returns nothing if neither exists. */
 function findSources(path: string): string[] {
   if (path.endsWith('.html')) return listPaths(PAGE_SOURCES)
@@ -61,8 +66,8 @@ function filterDependents(tests: readonly string[], target: string): string[] {
 }
 
 export function listTests(): string[] {
-  const groups = readdirSync(join(ROOT, 'packages')).map((name) => join(ROOT, 'packages', name))
-  const packages = groups.flatMap((group) => readdirSync(group).map((name) => join(group, name)))
+  const groups = listFolders(join(ROOT, 'packages'))
+  const packages = groups.flatMap(listFolders)
   const folders = [ROOT, ...groups, ...packages].map((folder) => join(folder, 'test')).filter(existsSync)
   return folders.flatMap(listPaths).filter((file) => file.endsWith('.test.ts'))
 }

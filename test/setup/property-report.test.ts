@@ -26,7 +26,7 @@ describe('a failed property (of any kind)', () => {
     expect(message).toContain('seed: 12, path: "')
     expect(message).toContain('Counterexample: [1000]')
     expect(heading).toBe('To repeat it:')
-    expect(command).toMatch(/^FOURTWELVE_PROPERTY=12\/[\d:]+ npx vitest run test\/property-report\.test\.ts -t /)
+    expect(command).toMatch(/^FOURTWELVE_PROPERTY=12\/[\d:]+ npx vitest run test\/setup\/property-report\.test\.ts -t /)
     expect(command).toContain(
       String.raw`-t '^a failed property \(of any kind\) prints its seed, its path and the command; '\''quoted'\'' names too$'`,
     )
