@@ -10,7 +10,7 @@
  */
 
 import { join } from 'node:path'
-import { walIndex, type WalIndex } from '@fourtwelve/protocol'
+import type { WalIndex } from '@fourtwelve/protocol'
 import { countTokenKeys } from '@fourtwelve/vault-node'
 import { writeGuarded, type ExitGuard } from '../machine/exit-guard.ts'
 import { addChecksum } from './checksum.ts'
@@ -45,10 +45,8 @@ export function openLmdbStorage(
     const value = addChecksum(table, key, bytes)
     writes.add(() => tables[table].put(key, value))
   }
-  let lastAppended = 0
-  let isFlushing = false
-  /** The lowest index that the log was truncated to since the current flush started. */
-  let truncatedTo = Number.POSITIVE_INFINITY
+  /** Maps each unfinished commit with log rows to the index up to which it makes the log durable. */
+  const logEnds = new Map<Promise<unknown>, WalIndex>()
   /** Increases when the storage is cleared or closed, which stops pending operations. */
   let generation = 0
   /** The number of the last checkpoint that was started. */
@@ -57,18 +55,12 @@ export function openLmdbStorage(
   // The current checkpoint's record is cached here, because LMDB returns a new value only after its commit.
   let current = readMeta<CheckpointRecord>(tables, DISK_FORMAT, 'checkpoint')
 
-  /** Group commit: one flush at a time. The next one covers everything that was appended meanwhile. */
-  const flush = async (): Promise<void> => {
-    isFlushing = true
-    const through = lastAppended
-    truncatedTo = Number.POSITIVE_INFINITY
-    const started = generation
-    await writes.flushed()
-    if (started !== generation) return
-    isFlushing = false
-    const durable = Math.min(through, truncatedTo)
-    flushed(walIndex(durable))
-    if (lastAppended > durable) void flush()
+  /** Reports all rows of a commit together, because each report makes the node send messages. */
+  const reportFlush = async (commit: Promise<unknown>): Promise<void> => {
+    await commit
+    const through = logEnds.get(commit)
+    logEnds.delete(commit)
+    if (through !== undefined) flushed(through)
   }
 
   const beginCheckpoint = ({ index, term, chain }: LogPosition): CheckpointWriter => {
@@ -106,13 +98,13 @@ export function openLmdbStorage(
     load: () => loadState(tables, DISK_FORMAT),
     lastCheckpoint: () => current,
     append(row) {
-      lastAppended = row.last
       put('log', row.first, row.bytes)
-      if (!isFlushing) void flush()
+      const commit = writes.flushed()
+      if (!logEnds.has(commit)) void reportFlush(commit)
+      logEnds.set(commit, row.last)
     },
     truncate(after, last) {
-      lastAppended = Math.min(lastAppended, after)
-      truncatedTo = Math.min(truncatedTo, after)
+      for (const [commit, through] of logEnds) if (through > after) logEnds.set(commit, after)
       for (let index = after + 1; index <= last; index++) writes.add(() => log.remove(index))
     },
     saveHardState(hardState) {
@@ -149,14 +141,14 @@ export function openLmdbStorage(
     },
     async clear() {
       for (const name of TABLE_NAMES) writes.add(() => tables[name].clearAsync())
-      lastAppended = 0
+      logEnds.clear()
       generation += 1
       lastCheckpoint += 1
       current = null
-      isFlushing = false
       await writes.flushed()
     },
     async close() {
+      logEnds.clear()
       generation += 1
       await writes.flushed()
       await root.close()

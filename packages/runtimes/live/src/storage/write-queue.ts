@@ -12,7 +12,10 @@ type Write = () => unknown
 
 export interface WriteQueue {
   add(write: Write): void
-  /** Resolves when all writes that were added so far are flushed, and rejects if a commit has failed. */
+  /**
+   * Resolves when all writes that were added so far are flushed, and rejects if a commit has failed. The writes of one
+   * commit share the same promise.
+   */
   flushed(): Promise<unknown>
 }
 
