@@ -9,10 +9,10 @@ import { startCluster } from 'fourtwelve'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Forwarding } from '@fourtwelve/benchmark'
 import { CLUSTER_COSTS } from '@fourtwelve/comparison'
-import { deriveCosts } from '../bench/dist/cluster-costs.js'
+import { deriveCosts } from '../bench/dist/costs/cluster-costs.js'
 import { createFolder } from './kit/folders.ts'
 
-const MAIN = fileURLToPath(new URL('../bench/dist/main.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../bench/dist/speed/main.js', import.meta.url))
 
 const bench = async (flags: string): Promise<string> =>
   (await promisify(execFile)(process.execPath, [MAIN, ...flags.split(' ')])).stdout

@@ -36,11 +36,11 @@ import {
   tabulateRetryOrForward,
   type Forwarding,
 } from '@fourtwelve/benchmark'
-import type { TimesRow } from '../bench/dist/cluster-costs.js'
-import { formatLoadCheck } from '../bench/dist/load-table.js'
+import type { TimesRow } from '../bench/dist/costs/cluster-costs.js'
+import { formatLoadCheck } from '../bench/dist/costs/load-table.js'
 import { readResult } from '../bench/dist/result.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
-import { formatImportedTwin, formatTwin } from '../bench/dist/twin-table.js'
+import { formatImportedTwin, formatTwin } from '../bench/dist/accuracy/twin-table.js'
 import { command } from '../packages/fourtwelve/test/memory-io.ts'
 import { MARKED_ROWS } from './fields/marked-rows.ts'
 import { FORWARDING_EXCEPTION_ROWS, PATH_ROWS } from './path-rows.ts'

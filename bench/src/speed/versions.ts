@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { showProgress } from './result.ts'
+import { showProgress } from '../result.ts'
 
 export interface Version {
   /** A name such as `fourtwelve 1.1.0`. */
@@ -23,7 +23,7 @@ export interface Version {
   forgetCaches(): void
 }
 
-export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url))
+export const ROOT: string = fileURLToPath(new URL('../../..', import.meta.url))
 
 export const runIn = (
   cwd: string,

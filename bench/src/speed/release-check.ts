@@ -6,7 +6,7 @@ import { newFolder } from '@fourtwelve/benchmark/servers/processes'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { measureManyTokens } from './many-tokens.ts'
-import { showProgress } from './result.ts'
+import { showProgress } from '../result.ts'
 import { TOKEN_DECODE } from './start-up.ts'
 import { installEarlier, installOwn, timeNode, type Version } from './versions.ts'
 

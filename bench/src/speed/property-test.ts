@@ -1,7 +1,7 @@
 /** Measures how long a property test of a user's client takes in a new process, where fast-check makes 100 runs. */
 
 import { join } from 'node:path'
-import { showProgress } from './result.ts'
+import { showProgress } from '../result.ts'
 import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { ROOT, runIn, type Version } from './versions.ts'
 

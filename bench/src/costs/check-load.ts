@@ -22,7 +22,7 @@ import {
   SHORT_TTL_MS,
   type CpuMeter,
 } from './real-load.ts'
-import { readResult, showProgress, writeResult } from './result.ts'
+import { readResult, showProgress, writeResult } from '../result.ts'
 
 const ROUNDS = 7
 const JOBS_IN_ROUND = 50

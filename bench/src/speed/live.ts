@@ -10,8 +10,8 @@ import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuri
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { hasVault, listMissingRivals, startDevVault } from '@fourtwelve/benchmark/servers/dev-vault'
 import { BAO, hasOpenBao, startRealCluster, VAULT } from '@fourtwelve/benchmark/servers/real-cluster'
-import { startCluster } from './clone-cluster.ts'
-import { showProgress } from './result.ts'
+import { startCluster } from '../clone-cluster.ts'
+import { showProgress } from '../result.ts'
 
 const ROUND_MS = 600
 /** Each server gets load for this long before it is measured, because V8 is still compiling during that time. */

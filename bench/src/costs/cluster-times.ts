@@ -9,7 +9,7 @@ import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { BAO, startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { CONNECTIONS_UNDER_LOAD, deriveCosts, FORWARDER, type TimesRow } from './cluster-costs.ts'
 import { createCpuMeter, prepareCluster, readToken, send, type CpuMeter, type Reply } from './real-load.ts'
-import { showProgress, writeResult } from './result.ts'
+import { showProgress, writeResult } from '../result.ts'
 
 const ROUNDS = 5
 const ROUND_MS = 450

@@ -6,9 +6,9 @@ import { figuresOf, rounded, type Row, type Section } from '@fourtwelve/benchmar
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { type ClusterProcess } from '@fourtwelve/benchmark/servers/cluster-process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster } from './clone-cluster.ts'
+import { startCluster } from '../clone-cluster.ts'
 import { createMemoryProbe, type MemoryProbe } from './memory.ts'
-import { showProgress } from './result.ts'
+import { showProgress } from '../result.ts'
 import type { Version } from './versions.ts'
 
 const POLL_MS = 100

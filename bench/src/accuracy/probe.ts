@@ -8,9 +8,9 @@ import { BAO, hasOpenBao, startRealCluster } from '@fourtwelve/benchmark/servers
 import { execFile } from 'node:child_process'
 import { loadavg } from 'node:os'
 import { promisify } from 'node:util'
-import { BIN, startCluster } from './clone-cluster.ts'
-import { run } from './command.ts'
-import { printRows, showProgress, writeResult } from './result.ts'
+import { BIN, startCluster } from '../clone-cluster.ts'
+import { run } from '../command.ts'
+import { printRows, showProgress, writeResult } from '../result.ts'
 import { measureDelays, prepareNodes } from './write-and-poll.ts'
 
 const LAGS_MS = [20, 100, 1000]

@@ -10,7 +10,7 @@ import { sumBy } from '@fourtwelve/protocol'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { measurePropertyTests } from './property-test.ts'
-import { showProgress } from './result.ts'
+import { showProgress } from '../result.ts'
 import { timeNode, type Version } from './versions.ts'
 
 const CLUSTERS = [

@@ -7,8 +7,8 @@ import { type Row } from '@fourtwelve/benchmark/measuring/row'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { BAO, hasOpenBao, startRealCluster, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster } from './clone-cluster.ts'
-import { printRows, showProgress, writeResult } from './result.ts'
+import { startCluster } from '../clone-cluster.ts'
+import { printRows, showProgress, writeResult } from '../result.ts'
 import { measureDelays, prepareNodes, ROUNDS, write, type Nodes } from './write-and-poll.ts'
 
 const WRITE_PAUSE_MS = 7

@@ -9,9 +9,9 @@ import { countTokens, create, SERVICE } from '@fourtwelve/benchmark/measuring/re
 import { median } from '@fourtwelve/benchmark/measuring/result'
 import { FLAT, rounded, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { startCluster } from './clone-cluster.ts'
-import { run } from './command.ts'
-import { printRows, showProgress, writeResult } from './result.ts'
+import { startCluster } from '../clone-cluster.ts'
+import { run } from '../command.ts'
+import { printRows, showProgress, writeResult } from '../result.ts'
 
 const MIB = 2 ** 20
 const STANDBYS = 2

@@ -5,7 +5,7 @@ import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { writeResult } from './result.ts'
+import { writeResult } from '../result.ts'
 
 const ROUNDS = 5
 /** Linux counts CPU time in ticks of 10 ms, so a round of 50 ticks is exact to 2%. */

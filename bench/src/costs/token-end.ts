@@ -10,7 +10,7 @@ import { BAO, startRealCluster, VAULT, versionOf, type RealCluster } from '@four
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CONNECTIONS_UNDER_LOAD, deriveCosts, type TimesRow } from './cluster-costs.ts'
 import { countTokens, createCpuMeter, logIn, prepareCluster, send, SHORT_TTL_MS, type CpuMeter } from './real-load.ts'
-import { showProgress, writeResult } from './result.ts'
+import { showProgress, writeResult } from '../result.ts'
 
 const ROUNDS = 5
 const TOKENS_IN_ROUND = 80

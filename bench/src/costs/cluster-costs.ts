@@ -2,7 +2,7 @@
 
 import type { ClusterCosts } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
-import { readResult } from './result.ts'
+import { readResult } from '../result.ts'
 
 /** The position of the standby that forwards every request, also on OpenBao. */
 export const FORWARDER = 2
