@@ -373,6 +373,7 @@ const readPage = (file: string): string => readFileSync(join(ROOT, file), 'utf8'
 const PAGES = [
   'README.md',
   'scenarios/README.md',
+  ...['speed', 'accuracy', 'costs'].map((folder) => `bench/src/${folder}/README.md`),
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map(
     (file) => `docs/${file.replaceAll('\\', '/')}`,
   ),

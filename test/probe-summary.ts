@@ -1,4 +1,4 @@
-/** Summarizes the stored result of `npm run bench:probe` for docs/reference/accuracy.md. */
+/** Summarizes the stored result of `npm run bench:probe` for bench/src/accuracy/README.md. */
 
 import { type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 

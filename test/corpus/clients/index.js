@@ -1,4 +1,4 @@
-/** All clients of the corpus (docs/reference/accuracy.md). */
+/** All clients of the corpus (test/corpus/README.md). */
 
 import { CORRECT } from './correct.js'
 import { EFFECT_BUGS } from './effect-bugs.js'

@@ -1,6 +1,6 @@
 /**
  * The CPU time that a real server spends on one request. The method is in
- * docs/reference/performance.md#service-times-of-vault.
+ * bench/src/costs/README.md#service-times-of-vault.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
