@@ -45,11 +45,16 @@ describe.skipIf(lacks('curl', '--version') || lacks('jq', '--version'))('curl', 
       .replaceAll(/<!-- generated[^]*?<!-- end -->/g, '')
     // Scenario files, printed output and plain calls of fourtwelve are not snippets to run against a cluster. The
     // manual labels its commands for Kubernetes as not run.
-    const [compareNodes = '', useActiveNode = '', explain = '', readWrite = '', ...untested] = [
-      ...written.matchAll(/^```(?!console|yaml|text)\w+\n(?!npx )([^]*?)^```/gm),
-    ]
+    const scripts = [...written.matchAll(/^```(?!console|yaml|text)\w+\n(?!npx )([^]*?)^```/gm)]
       .map(([, script]) => script)
       .filter((script) => !script.includes('kubectl '))
+    const findScript = (text: string): string =>
+      scripts.find((script) => script.includes(text)) ?? expect.unreachable(`no example contains "${text}"`)
+    const compareNodes = findScript('performance_standby_last_remote_wal')
+    const useActiveNode = findScript('export VAULT_ADDR=')
+    const explain = findScript('fourtwelve explain job.log')
+    const readWrite = findScript('X-Vault-Inconsistent')
+    const untested = scripts.filter((script) => ![compareNodes, useActiveNode, explain, readWrite].includes(script))
     expect(untested).toEqual([])
     const environment = {
       STANDBY: cluster.address('n1'),
