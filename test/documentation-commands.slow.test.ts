@@ -21,7 +21,7 @@ const FILES = [
   ...leaveRowsToLong(['docs/guides/compare.md', 'docs/guides/sweep.md']),
   'docs/412.md',
   'docs/guides/explain.md',
-  'docs/guides/live-cluster.md',
+  'docs/reference/live-cluster.md',
   'scenarios/README.md',
   'docs/guides/fuzzing.md',
 ]
