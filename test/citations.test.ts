@@ -83,7 +83,7 @@ test('every path of the repository that a page or a comment cites exists', () =>
 })
 
 test('every source file that a page names exists', () => {
-  const pages = texts.filter(({ path }) => path.startsWith('docs/'))
+  const pages = texts.filter(({ path }) => /^docs\/|^packages\/.*\.md$/.test(path))
   const named = found(pages, /`(?:\.\.\/)?(\w[\w./*-]*\.(?:tsx?|js)|[\w/-]*src\/[\w/-]*)`/g)
   expect(named).not.toEqual([])
   expect(named.filter(({ match }) => !FOREIGN_NAMES.has(match) && !isInRepository(match))).toEqual([])

@@ -10,7 +10,7 @@ const COMMANDS = 'run compare sweep fuzz grade exec serve probe import explain b
 /** The upgrade guide also names the flags of earlier releases, which the help hides. */
 const FILES = execFileSync(
   'git',
-  ['ls-files', 'README.md', 'docs/*.md', 'packages/*/src/*.ts', ':!docs/upgrading.md'],
+  ['ls-files', 'README.md', 'docs/*.md', 'packages/*.md', 'packages/*/src/*.ts', ':!docs/upgrading.md'],
   {
     cwd: ROOT,
     encoding: 'utf8',

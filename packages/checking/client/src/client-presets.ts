@@ -1,7 +1,7 @@
 /**
  * Client presets: what real clients do about lag by default, or with the one option that the name says.
  *
- * To add a preset, follow docs/development/extending.md#add-a-client-preset.
+ * To add a preset, follow packages/checking/client/README.md#add-a-client-preset.
  */
 
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
