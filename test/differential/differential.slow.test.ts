@@ -1,6 +1,6 @@
 /**
  * Random requests get the same answers from a real Vault and from fourtwelve, except for the listed differences.
- * docs/development/testing.md#comparison-with-vault explains the variables and the output.
+ * test/differential/README.md explains the variables and the output.
  */
 
 import { readFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 /**
  * Checks the verdicts of `import` and `compare` against what happened to workloads on a real OpenBao. See
- * docs/development/testing.md#imports-of-real-workloads.
+ * test/import/ground-truth/README.md.
  */
 
 import { rmSync } from 'node:fs'

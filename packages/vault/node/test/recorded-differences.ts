@@ -1,6 +1,6 @@
 /**
  * Lists the responses in which fourtwelve deliberately differs from the recordings of Vault 1.4
- * (docs/development/testing.md#recordings-of-vault).
+ * (test/recordings/README.md).
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
