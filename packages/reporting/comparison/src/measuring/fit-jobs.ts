@@ -103,8 +103,10 @@ export function fitJobs(scenario: Scenario): Workload {
   const timeMin = stalls !== null || measureRound(scenario.lag) > 0 ? CHANGING_LAG_TIME : RUN_TIME_MIN
   const wanted = Math.max(JOBS_MIN, countJobs(scenario), (rate * timeMin) / MICROS_PER_SECOND)
   const jobs = Math.min(RUN_JOBS_MAX, Math.ceil(wanted))
-  return spreadJobs(scenario, { jobs, rate, time: Math.ceil((jobs / rate) * MICROS_PER_SECOND) })
+  return spreadJobs(scenario, { jobs, rate, time: measureArrivalTime(jobs, rate) })
 }
+
+const measureArrivalTime = (jobs: number, rate: number): number => Math.ceil((jobs / rate) * MICROS_PER_SECOND)
 
 interface RunSize {
   readonly jobs: number
@@ -114,39 +116,60 @@ interface RunSize {
   readonly time: number
 }
 
+/** Spreads a number of jobs over a time that covers some stalls and whole rounds of the lag. */
 export function spreadJobs(scenario: Scenario, { jobs, rate, time: wanted }: RunSize): Workload {
   const stalls = findStalls(scenario.lag)
+  const schedule = scheduleStalls(stalls)
+  const timeMin = findShortestRun(wanted, schedule)
+  const lag = changeLags(scenario.lag, (model) => fitRound(model, timeMin))
+  const round = measureRound(lag)
+  const time = extendToWholeRounds(timeMin, round)
   const presentRate = rateOf({ clients: scenario.clients }) ?? rate
-  const presentTime = Math.ceil((jobs / presentRate) * MICROS_PER_SECOND)
-  const stallTime = stalls === null ? 0 : stalls.for + stalls.add
-  const every = micros(Math.min(stalls?.every ?? 0, stallTime + BETWEEN_STALLS))
-  const shortest = Math.max(Math.min(wanted, SPARSE_RUN_TIME), (STALLS_IN_RUN + 1) * every)
-  const fitted = changeLags(scenario.lag, (model) => fitRound(model, shortest))
-  const round = measureRound(fitted)
-  const time = round === 0 ? shortest : Math.ceil(shortest / round) * round
-  const isCompressed = stalls !== null && every < stalls.every
-  // The lag starts one interval ahead, because its first stall comes only then, and a run would have one too few.
-  const lag = changeLags(fitted, (model) =>
-    model.spikes === null
-      ? model
-      : { ...model, startsAt: every, spikes: isCompressed ? { ...model.spikes, every, jitter: 0 } : model.spikes },
-  )
-  const fitClient = (client: ClientLoad): ClientLoad => {
-    const { arrival } = client
-    if (!('per' in arrival)) return client
-    return {
-      ...client,
-      arrival: { ...arrival, per: micros(Math.round(arrival.per * (time / presentTime))) },
-      flowsMax: Math.max(1, Math.round((jobs * (rateOf({ clients: [client] }) ?? 0)) / presentRate)),
-    }
-  }
-  const stated = { rate, lag: scenario.lag, weight: isCompressed ? every / stalls.every : 1 }
+  const stretch = time / measureArrivalTime(jobs, presentRate)
+  const isAsStated = stretch === 1 && round === 0 && stalls === null
   return {
     ...scenario,
     duration: micros(Math.ceil(SPARE_TIME * time)),
-    clients: scenario.clients.map(fitClient),
-    lag,
-    ...(time === presentTime && round === 0 && stalls === null ? {} : { stated }),
+    clients: scenario.clients.map((client) => fitClient(client, stretch, jobs, presentRate)),
+    lag: changeLags(lag, (model) => fitStalls(model, schedule)),
+    ...(isAsStated ? {} : { stated: { rate, lag: scenario.lag, weight: schedule.weight } }),
+  }
+}
+
+interface StallSchedule {
+  /** A simulated stall begins at this interval, which is 0 if the lag has no stalls. */
+  readonly every: Micros
+  /** `weight` is the ratio of the simulated interval to the stated one. */
+  readonly weight: number
+}
+
+/** Moves rare stalls closer together, so that a short run has several of them. */
+function scheduleStalls(stalls: Spikes | null): StallSchedule {
+  if (stalls === null) return { every: micros(0), weight: 1 }
+  const every = micros(Math.min(stalls.every, stalls.for + stalls.add + BETWEEN_STALLS))
+  return { every, weight: every < stalls.every ? every / stalls.every : 1 }
+}
+
+const findShortestRun = (wanted: number, { every }: StallSchedule): number =>
+  Math.max(Math.min(wanted, SPARSE_RUN_TIME), (STALLS_IN_RUN + 1) * every)
+
+const extendToWholeRounds = (time: number, round: number): number =>
+  round === 0 ? time : Math.ceil(time / round) * round
+
+function fitStalls(model: SampledLag, { every, weight }: StallSchedule): SampledLag {
+  if (model.spikes === null) return model
+  // The lag starts one interval ahead, because its first stall comes only then, and a run would have one too few.
+  return { ...model, startsAt: every, spikes: weight < 1 ? { ...model.spikes, every, jitter: 0 } : model.spikes }
+}
+
+/** Multiplies the time between a client's jobs by `stretch`, and limits the client to its share of all jobs. */
+function fitClient(client: ClientLoad, stretch: number, totalJobs: number, totalRate: number): ClientLoad {
+  const { arrival } = client
+  if (!('per' in arrival)) return client
+  return {
+    ...client,
+    arrival: { ...arrival, per: micros(Math.round(arrival.per * stretch)) },
+    flowsMax: Math.max(1, Math.round((totalJobs * (rateOf({ clients: [client] }) ?? 0)) / totalRate)),
   }
 }
 
