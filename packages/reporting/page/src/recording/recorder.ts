@@ -9,13 +9,11 @@ import {
   type ReplyRecord,
 } from '@fourtwelve/protocol'
 import type { FinishedJob, OnExchange } from '@fourtwelve/scenario'
-import { exchangeText, type ExchangeText } from './exchange-text.ts'
-import { keepTexts } from './keep-texts.ts'
+import { exchangeText } from './exchange-text.ts'
 import { MissedWrites } from './missed-writes.ts'
 import { PrimaryPositions } from './primary-positions.ts'
-import type { Applied, RecordedFault, RecordedJob, RecordedRequest, Recording } from './recording.ts'
-import { SEVERITY } from './worst-job.ts'
-import { copyPart, ratePart, type RecordedPeriod } from './worst-part.ts'
+import { createRecordingBuffer, remember } from './recording-buffer.ts'
+import type { RecordedFault, RecordedJob, RecordedRequest, Recording } from './recording.ts'
 
 export interface Recorder {
   observe(record: HistoryRecord): void
@@ -45,19 +43,10 @@ interface RecorderOptions {
   readonly listJobs?: () => readonly FinishedJob[]
 }
 
-/** Beyond each of these limits, the older half is forgotten, because a live cluster can run for days. */
-const ENTRIES_MAX = 100_000
-const REQUESTS_MAX = 50_000
+/** Beyond this many elections or faults, the older half is forgotten, because a live cluster can run for days. */
 const EVENTS_MAX = 10_000
 
-function remember<T>(list: T[], item: T, max: number): void {
-  list.push(item)
-  if (list.length > max) list.splice(0, max / 2)
-}
-
 const MICROS_PER_TENTH = 100
-/** The precision of recorded times, in milliseconds. */
-const TIME_STEP = 0.1
 const toMs = (micros: number): number => Math.round(micros / MICROS_PER_TENTH) / 10
 
 export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = {}): Recorder {
@@ -65,67 +54,26 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
   let dialect: DialectName | undefined
   /** The start of the run on the history's clock, which for a live cluster is the machine's clock. */
   let began = 0
-  let ended = 0
-  let firstIndex = start.written + 1
-  let written: number[] = []
   /** This offset is added to the history's indexes, because a promotion restarts the log from 1. */
   let base = 0
-  const applied: Partial<Record<NodeId, Applied[]>> = Object.fromEntries(
-    start.applied.map(([node, index]) => [node, [[0, index]]]),
-  )
   const active: (readonly [number, NodeId])[] = start.active === null ? [] : [[0, start.active]]
-  let requests = new Map<number, RecordedRequest>()
-  let texts = new Map<number, ExchangeText>()
   const faults: RecordedFault[] = []
   let jobs: RecordedJob[] = []
   const missedWrites = new MissedWrites()
-  /** When the open requests began, on the clock of the history. */
-  let called = new Map<number, number>()
-  /** The recording is complete from this time on. */
-  let since = 0
-  let worst: { readonly part: RecordedPeriod; readonly severity: number } | null = null
 
   const addJob = (job: FinishedJob): void => {
     const { client, nth, outcome, operations } = job
     missedWrites.judge(job)
     jobs.push({ client, nth, outcome, began: toMs(job.began), ended: toMs(job.ended), operations })
   }
-  const getPart = (): RecordedPeriod => {
+  const refreshJobs = (): readonly RecordedJob[] => {
     if (listJobs !== undefined) {
       jobs = []
       listJobs().forEach(addJob)
     }
-    return {
-      firstIndex,
-      written,
-      applied,
-      requests: keepTexts(requests, texts, jobs).map((request) =>
-        request.missed === undefined
-          ? request
-          : { ...request, missed: missedWrites.find(request.operation) ?? request.missed },
-      ),
-      ...(since === 0 ? null : { kept: { from: since, to: ended } }),
-    }
+    return jobs
   }
-  /** Saves the current part if it is the worst so far. Call this before forgetting what happened up to `until`. */
-  const keepWorst = (until: number): void => {
-    if (start === NOTHING && (worst?.severity ?? 0) < SEVERITY.failed) {
-      const part = getPart()
-      const severity = ratePart(part, jobs)
-      if (severity > (worst?.severity ?? 0))
-        worst = { severity, part: { ...copyPart(part), kept: { from: since, to: ended } } }
-    }
-    since = Math.max(since, until)
-  }
-  const forgetRequests = (): void => {
-    if (requests.size <= REQUESTS_MAX) return
-    const older = [...requests.values()].slice(0, REQUESTS_MAX / 2)
-    keepWorst((older.at(-1)?.began ?? 0) + TIME_STEP)
-    for (const { operation } of older) missedWrites.forget(operation)
-    requests = new Map([...requests].slice(older.length))
-    called = new Map([...called].filter(([id]) => requests.has(id)))
-    texts = new Map([...texts].filter(([id]) => requests.has(id)))
-  }
+  const buffer = createRecordingBuffer({ ...start, keepsWorst: start === NOTHING, missedWrites, listJobs: refreshJobs })
 
   const positions = new PrimaryPositions()
   const isOfPrimary = (node: NodeId): boolean => nodes[0] === undefined || clusterOf(node) === clusterOf(nodes[0])
@@ -134,17 +82,6 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     isOfPrimary(node) ? base + index : positions.at(node, index)
   /** Converts an index of the primary for the timeline. Returns 0 for the index 0, and for a node of a secondary. */
   const inLog = (node: NodeId, index: number): number => (index === 0 || !isOfPrimary(node) ? 0 : base + index)
-
-  const write = (index: number, time: number): void => {
-    // A new active node writes over entries that were never committed.
-    if (index - firstIndex < written.length) written.length = Math.max(0, index - firstIndex)
-    if (written.length === 0) firstIndex = index
-    written.push(time)
-    if (written.length <= ENTRIES_MAX) return
-    keepWorst(written[ENTRIES_MAX / 2] ?? 0)
-    written = written.slice(ENTRIES_MAX / 2)
-    firstIndex += ENTRIES_MAX / 2
-  }
 
   const withReply = (call: RecordedRequest, reply: ReplyRecord, time: number): RecordedRequest => {
     const { nodeApplied = 0, required = 0, lastWritten = 0, servedBy = call.node, forwarded = null } = reply
@@ -163,9 +100,8 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     }
     const { operation } = call
     const response = { operation, access: readAccess(call, reply), status: reply.status, ended: reply.t }
-    const isStale = missedWrites.add({ ...response, began: called.get(reply.id) ?? reply.t })
+    const isStale = missedWrites.add({ ...response, began: buffer.takeCallTime(reply.id) ?? reply.t })
     const missed = isStale ? missedWrites.find(operation) : undefined
-    called.delete(reply.id)
     return {
       ...request,
       ...(reply.waitTimedOut === true ? { waitTimedOut: true } : null),
@@ -177,7 +113,7 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     observe(record) {
       if (record.kind === 'run') began = record.t
       const time = toMs(record.t - began)
-      ended = Math.max(ended, time)
+      buffer.extendTo(time)
       switch (record.kind) {
         case 'run':
           nodes = record.nodes
@@ -186,21 +122,18 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
         case 'lead':
           return isOfPrimary(record.node) ? remember(active, [time, record.node], EVENTS_MAX) : undefined
         case 'entry':
-          return isOfPrimary(record.node) ? write(base + record.index, time) : positions.observe(record, base)
+          return isOfPrimary(record.node) ? buffer.addEntry(base + record.index, time) : positions.observe(record, base)
         case 'apply':
-        case 'recover': {
-          const list = (applied[record.node] ??= [])
-          if (list.length === ENTRIES_MAX) keepWorst(list[ENTRIES_MAX / 2]?.[0] ?? 0)
-          return remember(list, [time, positionOf(record.node, record.index)], ENTRIES_MAX)
-        }
+        case 'recover':
+          return buffer.addApplied(record.node, [time, positionOf(record.node, record.index)])
         case 'renumber':
-          base = firstIndex + written.length - 1
+          base = buffer.getLastIndex()
           missedWrites.clear()
           return
         case 'fault':
           return remember(faults, { at: time, fault: record.fault, target: record.target }, EVENTS_MAX)
         case 'call':
-          requests.set(record.id, {
+          return buffer.addRequest(record.id, record.t, {
             operation: record.op,
             attempt: record.attempt,
             node: record.node,
@@ -217,13 +150,8 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
             wrote: 0,
             createsToken: false,
           })
-          called.set(record.id, record.t)
-          return forgetRequests()
-        case 'reply': {
-          const call = requests.get(record.id)
-          if (call !== undefined) requests.set(record.id, withReply(call, record, time))
-          return
-        }
+        case 'reply':
+          return buffer.updateRequest(record.id, (call) => withReply(call, record, time))
         case 'commit':
         case 'resign':
         case 'final-state':
@@ -232,17 +160,17 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     },
     job: addJob,
     exchange(id, request, result) {
-      texts.set(id, exchangeText(request, result))
+      buffer.addText(id, exchangeText(request, result))
     },
     recording() {
-      const last = getPart()
+      const { ended, part } = buffer.choosePart()
       return {
         ...(dialect === undefined ? null : { dialect }),
         nodes,
         ended,
         active,
         faults,
-        ...(worst !== null && worst.severity > ratePart(last, jobs) ? worst.part : last),
+        ...part,
         jobs: jobs.toSorted((a, b) => a.began - b.began || a.nth - b.nth),
         ...(missedWrites.count === 0 ? null : { staleReads: missedWrites.count }),
       }
