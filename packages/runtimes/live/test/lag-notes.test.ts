@@ -5,6 +5,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { NodeGroup, tokenIn } from '../../../vault/node/test/node-group.ts'
 import { openLagNotes, type LagNote } from '../dist/node/lag-notes.js'
 
+/** Judging a 403 copies every stored key, and `lag-notes.ts` copies at most this many keys at once. */
+const COPIED_KEYS_MAX = 200_000
+const STORED_KEYS = 20_000
+const JUDGED_MAX = COPIED_KEYS_MAX / STORED_KEYS
+const FLOOD_SIZE = 50
+
 test('of a flood of 403s, the active node judges only the first, and then judges new ones again', () => {
   const group = new NodeGroup()
   const notes: LagNote[] = []
@@ -16,7 +22,7 @@ test('of a flood of 403s, the active node judges only the first, and then judges
   group.ask(0, 'PUT', 'sys/policies/acl/app', { json: { policy: 'path "secret/*" { capabilities = ["read"] }' } })
   const token = tokenIn(group.ask(0, 'POST', 'auth/token/create', { json: { type: 'batch', policies: ['app'] } }))
   const { store } = group.active
-  while (store.size < 20_000) store.setIn('filler/', String(store.size), {})
+  while (store.size < STORED_KEYS) store.setIn('filler/', String(store.size), {})
   const request = group.request('GET', 'secret/data/app', { token })
   const response = group.send(1, request)
   const countCauses = (denials: number) => {
@@ -25,6 +31,6 @@ test('of a flood of 403s, the active node judges only the first, and then judges
     const causes = [...new Map(notes.splice(0).map(({ id, cause }) => [id, cause])).values()]
     return ['lag', 'unknown'].map((cause) => causes.filter((each) => each === cause).length)
   }
-  expect(countCauses(50)).toEqual([10, 40])
+  expect(countCauses(FLOOD_SIZE)).toEqual([JUDGED_MAX, FLOOD_SIZE - JUDGED_MAX])
   expect(countCauses(1)).toEqual([1, 0])
 })
