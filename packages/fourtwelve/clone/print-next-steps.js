@@ -1,4 +1,4 @@
-/** `npm start` runs this file last, because Windows has no `cat`. */
+/** Prints the text with which `npm start` ends. A script does that, because Windows has no `cat`. */
 
 import { readFileSync } from 'node:fs'
 

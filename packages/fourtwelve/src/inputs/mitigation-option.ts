@@ -37,7 +37,10 @@ export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scena
 export const listMitigationWarnings = (mitigation: Mitigation, scenario: Scenario): readonly string[] =>
   isBaseline(mitigation) ? listKeptRetries(scenario) : listUnaffectedClients(mitigation, scenario)
 
-/** In a file, `none` means no retries. As a row of `compare`, and so in the flag, it means no change. */
+/**
+ * Warns if clients still retry under `--mitigation none`. In that flag and in `compare`, `none` means no change,
+ * whereas in a file it means no retries.
+ */
 function listKeptRetries(scenario: Scenario): readonly string[] {
   const retrying = scenario.clients.filter((client) => {
     const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)

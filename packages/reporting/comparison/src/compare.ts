@@ -37,7 +37,7 @@ export interface Comparison extends Evidence, OtherCauses {
 interface CompareOptions extends CandidateOptions, SampleOptions, Pick<RecommendOptions, 'isBrief'> {
   /** Runs a workload in simulated time, for lags that would take minutes on a live cluster. The default is `run`. */
   readonly simulate?: RunWorkload
-  /** `written` is the parsed file, on whose own run the thresholds are checked. Without it, the workload is run. */
+  /** The thresholds are checked on a run of `written`, the parsed file, or on the workload if there is no file. */
   readonly written?: Scenario | null | undefined
   /** `beforeCheck` is awaited before each check of the thresholds, which can block this thread for seconds. */
   readonly beforeCheck?: (mitigation: Mitigation) => Promise<void>

@@ -207,7 +207,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     return fresh
   }
 
-  /** Gives the first cluster a new log. The point of no return is the end of `stageGroup`. */
+  /** Gives the first cluster a new log. A failure leaves the old data in use only until `stageGroup` has finished. */
   const replaceLog = async (reason: Replacement, createLog: () => Promise<NewLog>): Promise<void> => {
     const { group, records } = await pauseFor(primary().nodes, async () => {
       const log = await createLog()
@@ -224,7 +224,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       // Another operation could discard the staged disks, and the next start would discard any new write.
       operations.refuseAll(error)
       await threads.broadcast(nodes, { kind: 'halt', reason: error.message })
-      // The client of a restore gets no response if its node has crashed.
+      // The error also becomes a notice, because the client of a restore gets no response if its node has crashed.
       options.onNotice?.(error.message)
       throw error
     }

@@ -59,8 +59,8 @@ export interface LiveCluster {
   /** Returns the committed state of the first cluster as encoded key-value pairs. */
   snapshot(): Promise<Uint8Array>
   /**
-   * Throws NotReplacedError if the disk has no room to restore `pairs`, or else to promote the committed state. Call
-   * this before `renumber` and `adopt`, which throw the same error until their point of no return.
+   * Throws NotReplacedError if the disk has no room to restore `pairs`, or to promote the committed state if `pairs` is
+   * null. Call this before `renumber` and `adopt`, which throw the same error if they fail before changing any data.
    */
   requireRoomFor(pairs: Uint8Array | null, reason: Replacement): Promise<void>
   /**

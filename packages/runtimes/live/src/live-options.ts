@@ -46,7 +46,7 @@ export interface LiveOptions {
   readonly observe: (records: readonly HistoryRecord[], isCut: boolean) => void
   /** If `onLagNote` is set, the nodes find out which 403s are due to lag, and which requests have `rootToken`. */
   readonly onLagNote?: ((note: LagNote) => void) | undefined
-  /** Called with a line for the user before a data directory is migrated, and if a restore stays unfinished. */
+  /** Receives a message for the user before a data directory is migrated, and if a restore stays unfinished. */
   readonly onNotice?: (notice: string) => void
   /** Is called when a node's thread has ended unexpectedly. */
   readonly onNodeExit: (node: NodeId, reason: string) => void

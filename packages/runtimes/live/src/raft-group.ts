@@ -55,13 +55,13 @@ export function createGroups(options: LiveOptions, clock: Clock): readonly RaftG
   })
 }
 
-/** A group after a restore or promotion, with the history records that announce its new log. */
+/** Holds a group after a restore or promotion, and the history records that announce its new log. */
 export interface NewLog {
   readonly group: RaftGroup
   readonly records: readonly HistoryRecord[]
 }
 
-/** The data of a new log, and the last epoch and term of the old one. */
+/** `pairs` is the data of the new log. `epoch` and `term` are the last ones of the old log. */
 interface LogSource {
   readonly reason: Replacement
   readonly pairs: Uint8Array
@@ -69,7 +69,7 @@ interface LogSource {
   readonly term: Term
 }
 
-/** Returns the group with its own keys and a new log. */
+/** Returns the group with a new log. The group keeps its keys. */
 export function renumberGroup(group: RaftGroup, source: LogSource, options: LiveOptions, clock: Clock): NewLog {
   const { reason, pairs } = source
   const isIncremented = reason === 'promote' || options.config.switches.epoch_on_restore === 'incremented'

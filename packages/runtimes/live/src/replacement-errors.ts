@@ -1,4 +1,4 @@
-/** The errors of a restore or promotion, which say whether it has passed its point of no return. */
+/** Defines the errors of a restore or promotion, which say whether the old data is still in use. */
 
 const NOUNS = { promote: 'promotion', restore: 'restore' } as const
 export type Replacement = keyof typeof NOUNS

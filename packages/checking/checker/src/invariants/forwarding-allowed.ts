@@ -96,8 +96,8 @@ const PROBLEMS: Readonly<Record<ForwardCause, (call: CallRecord, reply: ReplyRec
 }
 
 /**
- * Reading or exporting a transit key rotates it if it is due, and a backup is noted in the key. A history does not have
- * the types of the mounts, so these paths are recognized by their ends, unless they look like those of KV version 2.
+ * Reading or exporting a transit key rotates it if a rotation is due, and a backup is recorded in the key. A history
+ * lacks the types of the mounts, so this pattern matches the end of a path, and excludes the paths of KV version 2.
  */
 const TRANSIT_KEY = /(?<!\/(?:meta)?data(?:\/.*)?)\/(?:keys|backup|export\/[^/]+(?:\/[^/]+)?)\/[^/]+$/
 

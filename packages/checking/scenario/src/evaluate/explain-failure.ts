@@ -1,4 +1,4 @@
-/** Names the causes of two failures that are correct, but surprise the author of a first scenario. */
+/** Explains two failures that surprise new users: a 403 for a new token, and a cluster without a majority. */
 
 import {
   asObject,

@@ -29,8 +29,8 @@ export interface FinishedJob {
   /** The ID of the first operation that caused the outcome. It is undefined if the outcome is `right`. */
   readonly wrongOperation?: number | undefined
   /**
-   * Why `wrongOperation` failed, if its response alone does not show that: it did not match its `expect`, it lacked a
-   * value that the job had to save, or it used a new token without an index.
+   * `failure` says why `wrongOperation` failed, if the response alone does not show that. The operation may have missed
+   * its `expect`, lacked a value that the job had to save, or used a new token without an index.
    */
   readonly failure?: string | undefined
 }

@@ -1,10 +1,10 @@
-/** Finds the roles whose logins store another value for each job (docs/vault/auth.md#alias-metadata). */
+/** Finds the roles whose logins store a different value for each job (docs/vault/auth.md#alias-metadata). */
 
 import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import type { Scenario } from '../model/scenario.ts'
 import { inferSwitch } from './infer-switch.ts'
 
-/** The claims of GitLab, GitHub, Buildkite, HCP Terraform and Kubernetes that differ from one job to the next. */
+/** These claims of GitLab, GitHub, Buildkite, HCP Terraform and Kubernetes differ from one job to the next. */
 const CLAIM_OF_A_JOB =
   /^\/?(?:jti|iat|nbf|exp|sha|job_id|pipeline_id|run_id|run_number|check_run_id|build_id|build_number|build_commit|terraform_run_id|kubernetes\.io\/pod\/(?:name|uid))$/
 

@@ -9,10 +9,7 @@ import type { RetryOverride, Scenario } from '../model/scenario.ts'
 import { findVersion, isOlder, isTooOld } from '../model/versions.ts'
 import { inferSwitch } from './infer-switch.ts'
 
-/**
- * The Vault version from which standbys skip the check of a token's index when the storage is Consul. Earlier versions
- * made that check on Consul too.
- */
+/** From this version on, Vault's standbys skip the check of a token's index if the storage is Consul. */
 const CONSUL_FIXED_IN = '1.10.5'
 
 export function fitToVersion(scenario: Scenario): Scenario {
@@ -26,7 +23,7 @@ export function fitToVersion(scenario: Scenario): Scenario {
   return hasConsulDefect ? inferSwitch(fitted, 'consul_index_check', 'on') : fitted
 }
 
-/** A simulated node always obeys the consistency headers, so clients and steps must not send them. */
+/** Removes the consistency headers and their settings, because a simulated node obeys them in every version. */
 function removeIndex(scenario: Scenario): Scenario {
   const { server, clients, steps } = scenario
   return {
@@ -58,12 +55,13 @@ function keepOnlyRetries<Sender extends { readonly mitigation: ClientPreset; rea
   const policy = CLIENT_PRESETS[sender.mitigation]
   if (!sendsHeaders(policy)) return sender
   const { retry } = policy
-  const [twin] =
+  const [equivalent] =
     Object.entries(CLIENT_PRESETS).find(
       ([, other]) => !sendsHeaders(other) && JSON.stringify(other.retry) === JSON.stringify(retry),
     ) ?? []
-  // A preset without a twin is that of a sidecar, or retries only the 412s that these servers never send.
-  if (twin !== undefined || retry.kind !== 'linear-jitter') return { ...sender, mitigation: twin ?? 'none' }
+  // If no preset retries in the same way without headers, a sidecar gets the preset `go` with its own number of
+  // retries. Other presets become `none`, because they retry only the 412s that these servers never send.
+  if (equivalent !== undefined || retry.kind !== 'linear-jitter') return { ...sender, mitigation: equivalent ?? 'none' }
   return {
     ...sender,
     mitigation: 'go',

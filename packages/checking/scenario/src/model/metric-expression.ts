@@ -81,7 +81,7 @@ export function limitsShare(threshold: Threshold): boolean {
   return !isAlwaysMet && !isAbsolute(threshold)
 }
 
-/** Returns whether a lower value always meets the threshold, too. */
+/** Returns whether every value below a passing value also passes the threshold. */
 export const isUpperLimit = ({ comparator, limit }: Threshold): boolean =>
   comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0)
 

@@ -59,7 +59,7 @@ export type BodyPath = readonly string[]
 
 /** The expected response. Null and empty values are not checked. */
 export interface ReplyExpectation {
-  /** The acceptable status codes, in which 0 stands for no response. */
+  /** `status` lists the acceptable status codes. The code 0 stands for no response. */
   readonly status: readonly number[]
   /** Text that one of the response's errors must contain. */
   readonly error: string | null
@@ -81,6 +81,9 @@ export type BodyExpectation =
   | { readonly path: BodyPath; readonly is: 'matching'; readonly pattern: string }
   | { readonly path: BodyPath; readonly is: 'present' | 'absent' }
 
-/** An expectation of only the node or the duration says nothing about whether an error is acceptable. */
+/**
+ * Returns whether `expect` checks the status, the body, an error or a warning. An expectation that names only a node or
+ * a duration does not make an error acceptable.
+ */
 export const checksContent = (expect: ReplyExpectation | null): boolean =>
   expect !== null && (expect.status.length + expect.body.length > 0 || expect.error !== null || expect.warning !== null)

@@ -24,7 +24,7 @@ export interface Scenario {
   readonly network: NetworkDelays
   readonly disk: { readonly flush: Distribution }
   readonly server: ServerConfig
-  /** The switches that the file or `--set` states. No other key overrides them. */
+  /** The file or `--set` states these switches, so no other key overrides them. */
   readonly statedSwitches?: readonly string[]
   readonly serviceTime: ServiceTimes
   /** The value `simulation` means that the scenario depends on exact times, and so cannot run on a live cluster. */
@@ -181,7 +181,7 @@ export type Step =
       readonly node: NodeId | LeaderRole
       readonly request: RequestTemplate
       readonly mitigation: ClientPreset
-      /** No key of a file sets `retry`. It keeps the retries of a preset that an old version has replaced. */
+      /** No key of a file sets `retry`. `fitToVersion` sets it to keep the retries of a preset that it replaces. */
       readonly retry?: RetryOverride
       readonly note: string | null
     }

@@ -1,5 +1,5 @@
 /**
- * The CPU time that a real server spends on one request. The method is in
+ * Provides the CPU time that a real server spends on one request. The method is in
  * docs/reference/performance.md#service-times-of-vault.
  */
 
@@ -15,7 +15,7 @@ interface MeasuredTimes {
   readonly batchLogin: LoginTimes
 }
 
-/** These times are those of a single server of Vault 1.19.0. */
+/** These times were measured on a single server of Vault 1.19.0. */
 export const SERVICE_TIMES: MeasuredTimes = {
   read: micros(1400),
   write: micros(3600),
@@ -30,7 +30,10 @@ export const getCores = ({ situation }: Scenario): number => situation?.cores ??
 const MACHINE_LOGINS = ['approle', 'jwt'] as const
 type MachineLogin = (typeof MACHINE_LOGINS)[number]
 
-/** Returns the measured times as a simulated node takes them: it has one queue, and one time for all logins. */
+/**
+ * Divides the measured times by the number of cores, because a simulated node has only one queue. All logins take the
+ * time of the auth method `login`.
+ */
 export function scaleServiceTimes(login: MachineLogin, cores: number = DEFAULT_CORES): ServiceTimes {
   const scale = (time: number): Micros => micros(Math.round(time / cores))
   return {

@@ -16,9 +16,8 @@ import type { Situation } from './scenario.ts'
 export type Feature = 'standby-reads' | 'index' | 'token-index' | 'event-index'
 
 /**
- * The first version that has each feature. In Vault, only the Enterprise edition has any of them. A feature without an
- * entry is never ruled out by version: Vault Enterprise counts as always having `standby-reads`, and no version of
- * OpenBao is recorded for the other two.
+ * Lists the first version that has each feature. In Vault, only the Enterprise edition has any of them. A feature
+ * without an entry is never ruled out by version.
  */
 export const FEATURES_SINCE: Readonly<Record<DialectName, Readonly<Partial<Record<Feature, string>>>>> = {
   vault: { index: '1.7', 'token-index': '1.10', 'event-index': '1.20' },
@@ -27,7 +26,7 @@ export const FEATURES_SINCE: Readonly<Record<DialectName, Readonly<Partial<Recor
 
 const FIRST_OPENBAO = '2.0'
 
-/** The part of a scenario that says which servers the user has. */
+/** These fields of a scenario say which servers the user has. */
 export interface Servers {
   readonly server: ServerConfig
   readonly situation?: Pick<Situation, 'version'>

@@ -32,7 +32,10 @@ function describeIgnored(scenario: Scenario): string | null {
     : null
 }
 
-/** Outside scenarios, `version` is only reported, so a client could pass with a feature that its servers lack. */
+/**
+ * Warns about features that the cluster has although its `version` lacks them. Outside scenarios, `version` turns
+ * nothing off, so a client could pass a test and still fail on the user's servers.
+ */
 export function listSurplusFeatures(server: ServerConfig): readonly string[] {
   const servers = { server, situation: { version: server.version } }
   const warn = (feature: string, remedy: string): string =>

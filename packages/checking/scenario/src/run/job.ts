@@ -102,7 +102,10 @@ export function runJob(
   next(0)
 }
 
-/** Returns whether an operation's final response matches `expect`. Unless that checks the content, it must be a 2xx. */
+/**
+ * Returns whether an operation's final response matches `expect`. The status must also be 2xx, unless `expect` checks
+ * the content of the response.
+ */
 function isExpected(expect: ReplyExpectation | null, end: OperationEnd): boolean {
   if (expect !== null && checkReply(expect, end).length > 0) return false
   const status = end.last?.kind === 'reply' ? end.last.value.reply.status : 0

@@ -57,7 +57,7 @@ export interface StepResult {
   readonly cause?: string | null
 }
 
-/** Returns whether a step got an error or no response that nothing checks. Later steps may then prove nothing. */
+/** Returns whether a step got an error or no response, and the file does not check its result. */
 export const isUncheckedStep = (
   step: Pick<StepResult, 'verdict'> & { readonly reply: Pick<StepReply, 'status'> | null },
 ): boolean => step.verdict === 'done' && step.reply !== null && !isSuccessStatus(step.reply.status)

@@ -64,7 +64,7 @@ export function addIndexCommand(program: Command, context: CommandContext): void
     )
 }
 
-/** Commander's own error would call the value an unknown command, and print it although it may be a secret. */
+/** Reports a missing `decode`. Commander's own error would print the argument, which may be a secret. */
 function requireDecode(command: Command, value: string): void {
   command.on('command:*', () => {
     throw new UserError(`unknown command. Did you mean decode? Write: fourtwelve ${command.name()} decode ${value}`)

@@ -93,7 +93,10 @@ function mergeParts(
   }
 }
 
-/** Only one release has written each of these formats, so its parts are comparable if it has also begun them. */
+/**
+ * Maps each of these sweep formats to the only release that wrote it. Parts in such a format are comparable if that
+ * release also began them.
+ */
 const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = { 5: '1.4.0', 6: '1.5.0', 7: '1.6.0' }
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {

@@ -6,8 +6,8 @@ import { EXIT, summarize, worstExitCode, type ExitCode } from '../../terminal/ex
 export interface FileEnding {
   readonly code: ExitCode
   /**
-   * Whether the file's own checks passed although a job or a step failed or read a stale value, because nothing checks
-   * for that. With `--strict`, such a file fails.
+   * `isUnchecked` is true if the file passed although a job or a step failed or read a stale value, because nothing
+   * checks for that. With `--strict`, such a file fails.
    */
   readonly isUnchecked?: boolean
 }

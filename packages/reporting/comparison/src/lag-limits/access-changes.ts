@@ -11,13 +11,13 @@ import { planDryRun } from '../measuring/dry-run.ts'
 const changesAccess = ({ method, path, save }: FlowRequest): boolean =>
   !isReadMethod(method) && save.length === 0 && /(?:^|\/)(?:sys|identity)\//.test(path)
 
-/** Replaces a change with a request that has no effect, but still hands over. */
+/** Replaces a change to access with a read that has no effect. The request keeps its hand-over to other jobs. */
 const leaveOut = (request: FlowRequest): FlowRequest =>
   changesAccess(request)
     ? { ...request, method: 'GET', path: 'auth/token/lookup-self', token: { kind: 'root' }, expect: null }
     : request
 
-/** Whether a node refuses other requests of `reader` if the jobs of `writers` leave out their changes to access. */
+/** Returns whether the requests of `reader` are refused differently if `writers` leave out their changes to access. */
 export function needsAccessChange(scenario: Scenario, reader: ClientLoad, writers: readonly ClientLoad[]): boolean {
   if (!writers.some(({ flow }) => flow.some(changesAccess))) return false
   const listRefusals = (clients: readonly ClientLoad[]): string => {

@@ -38,7 +38,7 @@ export interface JobTotals extends Load {
   readonly lagErrors: readonly Rejections[]
   /** The features that requests needed, but that are not simulated. */
   readonly unsupported: readonly string[]
-  /** The number of the first step that got an error which the file does not check. */
+  /** `uncheckedStep` is the number of the first step that got an error which the file does not check. */
   readonly uncheckedStep?: number | undefined
   /** Measured replication lags of all standbys, evenly spread over their distribution. */
   readonly lags: readonly Micros[]

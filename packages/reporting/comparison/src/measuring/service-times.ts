@@ -1,4 +1,4 @@
-/** The CPU time that the steps of a job cost a cluster. The method is in docs/reference/performance.md. */
+/** Estimates the CPU time that the steps of a job cost a cluster. The method is in docs/reference/performance.md. */
 
 import type { DialectName } from '@fourtwelve/protocol'
 import { findScaledLogin, getCores, hasOwnServiceTimes, SERVICE_TIMES, type Scenario } from '@fourtwelve/scenario'

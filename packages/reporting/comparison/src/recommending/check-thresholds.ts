@@ -19,11 +19,11 @@ interface MissedThreshold {
 
 export interface ThresholdCheck {
   readonly missed: readonly MissedThreshold[]
-  /** The `unchecked` thresholds are open, because the file's run is too long to repeat or too short for its lags. */
+  /** These thresholds were not judged, for example because the file's run is too long to repeat. */
   readonly unchecked: readonly string[]
 }
 
-/** The verdict of a row already covers these metrics, so their thresholds are worth only a short run. */
+/** A mitigation's verdict already covers these metrics, so their thresholds are checked only if the run is short. */
 const JUDGED_METRICS: ReadonlySet<MetricName> = new Set([
   'failed_jobs',
   'old_value_jobs',
@@ -39,7 +39,10 @@ export const listUpperLimits = ({ expect }: Scenario): readonly Threshold[] => e
 const listUnjudged = (thresholds: readonly Threshold[]): readonly string[] =>
   thresholds.flatMap(({ metric, text }) => (JUDGED_METRICS.has(metric.name) ? [] : text))
 
-/** `file` is the scenario as `run` simulates it. A comparison's sample would not do, because it has other jobs. */
+/**
+ * Runs `file` with the mitigation as `run` would, and checks its upper limits. The comparison's own runs cannot be
+ * reused, because they have different jobs.
+ */
 export function checkThresholds(mitigation: Mitigation, file: Scenario): ThresholdCheck {
   const thresholds = listUpperLimits(file)
   const unchecked = listUnjudged(thresholds)

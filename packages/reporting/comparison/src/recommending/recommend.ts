@@ -118,7 +118,7 @@ export function judge(result: ComparedMitigation, workload: Workload): Verdict {
   return verdict === 'safe' && isOverloaded(result, workload) ? 'no-margin' : verdict
 }
 
-/** Returns the lag above which a mitigation must still work to have a margin. */
+/** Returns the lag up to which a mitigation must be safe in order to have a margin. */
 export const findNeededLimit = (mitigation: Mitigation, workload: Workload): Micros =>
   micros(Math.max(MARGIN * findWorstLag(workload), isBaseline(mitigation) ? 0 : STALL))
 

@@ -25,7 +25,7 @@ const withoutJsonSchema: Plugin = {
   },
 }
 
-/** A Vite plugin that empties the descriptions of switches and metrics, which only the manual and the schema show. */
+/** This Vite plugin empties the descriptions of switches and metrics, which only the manual and the schema show. */
 const withoutHelp: Plugin = {
   name: 'without-help',
   transform: {

@@ -23,7 +23,7 @@ const describeMisses = ({ thresholds }: ComparedMitigation, workload: Workload):
     ),
   )
 
-/** Names the thresholds that today's safe jobs miss, if a change is recommended for that reason. */
+/** Names the thresholds that the jobs miss without a mitigation, if a change is recommended. */
 export function explainTodaysMiss({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
   const today = results.find(({ mitigation }) => isBaseline(mitigation))
   if (today === undefined || today === best || !missesThreshold(today)) return ''

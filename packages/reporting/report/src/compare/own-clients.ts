@@ -193,11 +193,14 @@ const INDEX_PRESETS: Readonly<Record<DialectName, string>> = { vault: 'read-your
 /** `import` names a client after its role, and may add this suffix, as in `ci-2` or `ci-old`. */
 const CLIENT_SUFFIX = /^(?:-old|-unwrap)?(?:-\d+)?$/
 
-/** Whether a row of `lag_errors` or `unsimulated_reads`, which names a role, is about a client. */
+/** Returns whether a row of `lag_errors` or `unsimulated_reads`, which names a role, is about a client. */
 const concerns = ({ client }: { readonly client: string }, { name }: LogCheck): boolean =>
   name.startsWith(client) && CLIENT_SUFFIX.test(name.slice(client.length))
 
-/** Whether the log shows that a client reaches standbys. `import` writes no rows for the active node's answers. */
+/**
+ * Returns whether the audit log shows that a client reaches standbys. Any row about the client proves that, because
+ * `import` writes no rows for the active node's responses.
+ */
 function usesStandbys(check: LogCheck, scenario: Workload): boolean {
   const { lagErrors = [], unsimulatedReads = [] } = scenario
   const knowsNodes = getSituation(scenario).guessed?.includes('nodes') !== true

@@ -27,8 +27,8 @@ export function describeUntestedPreflight(workload: Workload, best: Mitigation, 
   const untested = changed.clients.filter(
     (client) => maySend(client) && !hasPreflight(client) && client.observed === undefined,
   )
-  // A file states its own requests, so the remark is general unless a program is known to send this one, or the server
-  // is known to refuse it.
+  // Brief output omits the remark for a user's file, which lists its own requests. The remark stays if a program is
+  // known to send the preflight request, and on OpenBao, whose lagging standbys refuse that request.
   const isGeneral =
     name === 'vault' && workload.isBuiltIn !== true && untested.every((client) => findPreflight(client) === undefined)
   if (untested.length === 0 || (isBrief && isGeneral)) return ''

@@ -23,7 +23,6 @@ const COLUMNS: readonly Column[] = [
 ]
 const REQUEST_COLUMN = 4
 
-/** Returns whether the step keeps its run from being a plain pass. */
 export const needsAttention = (step: StepResult): boolean =>
   step.verdict === 'fail' || step.verdict === 'inconclusive' || isUncheckedStep(step)
 

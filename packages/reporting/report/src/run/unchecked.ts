@@ -18,7 +18,7 @@ export interface Unchecked {
 
 type RanStep = Parameters<typeof isUncheckedStep>[0] & { readonly step: number }
 
-/** `steps` are all steps of a run, and `jobs` are its unchecked jobs. */
+/** Describes the unchecked failures of a run, given all its `steps` and only its unchecked `jobs`. */
 export function describeUnchecked(
   steps: readonly RanStep[],
   jobs: readonly JobGroup[],
@@ -49,7 +49,7 @@ export const joinUnchecked = (unchecked: readonly Unchecked[]): string => unchec
 export const isUnchecked = (report: RunReport): boolean =>
   report.evaluation.verdict === 'pass' && listUnchecked(report).length > 0
 
-/** The YAML that makes a scenario fail if any job fails or reads stale data. Hints suggest adding it. */
+/** Hints suggest this YAML, which makes a scenario fail if any job fails or reads stale data. */
 export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
 
 /** Returns the hint on how to add the missing check. It suggests `--strict` only if that flag is not already set. */

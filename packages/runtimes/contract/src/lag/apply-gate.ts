@@ -33,7 +33,7 @@ export interface ApplyGate {
    * is waiting, or if a hold blocks it.
    */
   next(): Micros | null
-  /** Returns how long a commit that is made at `now` can wait, apart from a hold. */
+  /** Returns the lag of a commit that is made at `now`. The fault `hold` does not count. */
   findLag(now: Micros): Micros
   /** Returns a recent commit time such that the lag of all commits up to that time has passed at `at`. */
   findDueCommitTime(at: Micros): Micros

@@ -233,8 +233,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
 }
 
 /**
- * Initializes the disks of nodes that do not run, which is the other task of a node's thread. Leave a rejection
- * unhandled, so that the thread ends with its cause.
+ * Initializes the disks of nodes that do not run. The caller must leave a rejection unhandled, so that the thread ends
+ * with that error.
  */
 export async function initDisks(setups: readonly NodeSetup[]): Promise<void> {
   for (const setup of setups) {

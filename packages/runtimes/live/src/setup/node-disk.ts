@@ -70,7 +70,10 @@ export async function loadNode(
   return { state, isRecovered: false }
 }
 
-/** Returns the check for a restore that is one log entry, which the nodes of all clusters store on the same disk. */
+/**
+ * Returns a function that checks whether the disk has room for a restore that is written as one log entry. Every node
+ * of every cluster stores a copy of that entry on the same disk.
+ */
 export const createRoomCheck =
   ({ folder, nodes, others }: NodeSetup) =>
   (changes: readonly object[]): string | null => {

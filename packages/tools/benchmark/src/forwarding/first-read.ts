@@ -10,8 +10,8 @@ import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
 /**
- * The duration of the warm-up, as a multiple of the time that one row of the table takes to measure.
- * WARM_UP_MS_MAX caps it at the time that V8 needs to optimize the code.
+ * The warm-up lasts as long as it takes to measure this many rows of the table. WARM_UP_MS_MAX caps it at the time that
+ * V8 needs to optimize the code.
  */
 const WARM_UP_ROWS = 7
 const WARM_UP_MS_MAX = 12_000
@@ -21,7 +21,7 @@ const WARM_UP_MS_MAX = 12_000
  */
 const SIMULATED_JOBS_MAX = 200
 /**
- * The one-way delay between a client and a node in the simulation `distant`, in milliseconds. The delay equals the
+ * In the simulation `distant`, a message between a client and a node takes this many milliseconds. The delay equals the
  * default between nodes, `network.replication`.
  */
 export const DISTANT_CLIENT_MS = 0.2

@@ -8,9 +8,9 @@ import type { Cell } from '@fourtwelve/text/table'
 import type { FirstReadRow } from './result.ts'
 
 export interface Mitigation {
-  /** The name that `--mitigation` takes, which all tables and charts show. */
+  /** `--mitigation` takes this name, and all tables and charts show it. */
   readonly name: string
-  /** The value of `mitigation` in the JSON of the first-read table, which users' scripts compare. */
+  /** The JSON of the first-read table has this name in `mitigation`. Users' scripts compare it. */
   readonly jsonName: string
   readonly preset: ClientPreset
   /** Set if the cluster must be configured with `allow_forwarding_via_token`. */

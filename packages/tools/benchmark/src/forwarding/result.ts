@@ -27,7 +27,7 @@ export interface LiveFigures extends JobFigures {
 export interface FirstReadRow extends LiveFigures {
   readonly mitigation: string
   readonly lagMs: number
-  /** The result of simulating the same jobs with a client that has no network delay. */
+  /** `simulated` is the result of simulating the same jobs with a client that has no network delay. */
   readonly simulated: JobFigures
   /**
    * The result of a second simulation, in which the client has the same network delay as the nodes have between them.

@@ -67,7 +67,7 @@ const QUOTED = {
   'new-token-forwarding': 'new-token-forwarding',
 }
 
-/** Quotes the failed jobs of a mitigation instead of its median, which would hide them. */
+/** States the result in words. If a mitigation fails jobs, their share replaces the median, which would hide them. */
 export function concludeFromMeasurement(firstRead: FirstRead, lagMs: number): string {
   const rows = Object.entries(QUOTED).map(([name, wording]) => ({
     ...findMeasuredRow(firstRead, lagMs, name),

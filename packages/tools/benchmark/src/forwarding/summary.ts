@@ -21,7 +21,7 @@ import { formatJobTime, formatMs, formatTables, formatWholeMicros, warnOfOverloa
 import { stateTradeOff } from './trade-off.ts'
 
 interface SummaryOptions {
-  /** The lag of the last table and of the conclusion, which must be among the measured lags. */
+  /** The last table and the conclusion are about this lag, which must be among the measured lags. */
   readonly lagMs: number
   readonly isVerbose: boolean
 }

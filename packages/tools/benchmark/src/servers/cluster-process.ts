@@ -40,7 +40,7 @@ export interface ClusterProcessOptions {
   readonly lag?: string
   /** Default: durable. */
   readonly storage?: 'durable' | 'nosync'
-  /** Options of Node.js itself, whereas `flags` are those of `serve`. */
+  /** `execArgv` is passed to Node.js, whereas `flags` are passed to `serve`. */
   readonly execArgv?: readonly string[]
   readonly flags?: readonly string[]
 }

@@ -60,7 +60,7 @@ export interface RealClusterOptions {
  * `delay` and `hold` affect all that the leader sends to this node. After a hold of over 5 s, the node has no leader.
  */
 interface RealNode extends Server, Pick<DelayProxy, 'delay' | 'hold' | 'release'> {
-  /** The node's working directory. An audit device with a relative path writes each node's log there. */
+  /** The node runs in this directory, so an audit device with a relative path writes the node's log there. */
   readonly folder: string
   kill(): Promise<void>
   /** Starts and unseals a killed node. Resolves when the node serves requests. */

@@ -33,7 +33,7 @@ interface JobDeps {
   readonly log: RequestLog
   readonly writes: WriteIndex
   readonly links: Links
-  /** The longest measured lag of a standby, in milliseconds. */
+  /** `worstLag` is the longest measured lag of a standby, in milliseconds. */
   readonly worstLag: number
 }
 

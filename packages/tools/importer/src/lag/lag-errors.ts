@@ -110,7 +110,7 @@ interface Sources {
   readonly worstLag: number
 }
 
-/** The longest lag of a standby, in milliseconds. */
+/** Describes the longest lag of a standby, in milliseconds. */
 export interface WorstLag {
   /** This lag is 0 without a probe. */
   readonly measured: number
@@ -162,20 +162,22 @@ export function findLagErrors(log: RequestLog, history: History, lag: WorstLag):
 function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Refused[]; likely: readonly Refused[] } {
   const { log, writes, roleOf, tokens, chanceMax, doubtful, worstLag } = sources
   const lacksToken = (request: LoggedRequest): boolean => writes.lacksNewToken(request) && !tokens.mayBeSpent(request)
-  // Without a known node, the active node's answers cannot rule lag out, so any related write counts.
+  // If the node that responded is unknown, no comparison with the active node can rule out lag. Any recent related
+  // write then counts as a possible cause.
   const mayLackWrite = (request: LoggedRequest): boolean =>
     roleOf(request) === 'unknown' || doubtful.has(request.row)
       ? writes.followsAnyWrite(request, worstLag)
       : roleOf(request) === 'standby' && writes.followsDecidingWrite(request, worstLag)
   const isDirect = (request: LoggedRequest): boolean => !request.isForwarded && roleOf(request) === 'active'
   const hasControl = kind.rows.some((row) => isDirect(log.at(row)))
-  // Only an engine knows which writes its errors depend on, so any related write counts if the active node got no such
-  // request. A 403 depends on the access rules instead.
+  // If no request of this kind went directly to the active node, any recent related write may explain an engine's
+  // error, because the log does not show which writes the engine needs. A 403 depends on the access rules instead.
   const lacksControl = (request: LoggedRequest): boolean =>
     !hasControl && request.refusal !== 'permission denied' && writes.followsAnyWrite(request, worstLag)
   const isBroken = findBrokenSenders(kind, log, (request) => mayLackWrite(request) || lacksControl(request))
   let isCoincidence: boolean | undefined
-  // A broken sender can suffer from lag too, but on a known standby its refusals must gather after the writes.
+  // Lag can also affect a sender that is always refused. If the node is known, such a refusal counts only if these
+  // senders' refusals follow writes more often than chance explains.
   const isExcused = (request: LoggedRequest): boolean => {
     if (!mayLackWrite(request)) return false
     isCoincidence ??= writes.followByChance(
@@ -249,7 +251,8 @@ function judgeKind(kind: RequestKind, sources: Sources): { certain: readonly Ref
     // of its own, such as a database that it cannot reach.
     const explained = new Set(surplus.filter(({ write }) => isCertain && write !== null))
     const inSurplus = new Set(surplus)
-    // The refusal of a forwarded request shows no other cause, because a standby may have lost the change before it.
+    // Only a refusal of a request sent directly to the active node shows a cause other than lag. A forwarded request
+    // may fail because a lagging standby has lost the preceding change.
     const hasOtherCause = group.some(
       ({ request }) => isDirect(request) && writes.followsDecidingWrite(request, worstLag),
     )

@@ -36,8 +36,8 @@ const LAG_MAX = 600_000
  */
 const CLOSE = { time: 2_000, timeMax: 10_000, shareMax: 0.33 }
 /**
- * Refusals follow writes by chance if less than `shareMax` of them do, and at most `factorMax` times as many as would
- * at random times.
+ * Chance explains the refusals that follow a write if their share of all refusals is below `shareMax`, and if their
+ * number is at most `factorMax` times the number that random timing would give.
  */
 const BY_CHANCE = { shareMax: 0.25, factorMax: 2 }
 const ACCESS_RULES = 'access rules'
@@ -100,21 +100,24 @@ export class RelatedWrites {
       .filter((write) => !isEarlierLease(write, request))
   }
 
-  /** Whether a request came within `lag` milliseconds of a related write. */
+  /** Returns whether a request came within `lag` milliseconds of a related write. */
   followsAnyWrite(request: LoggedRequest, lag: number): boolean {
     const subjects = new Set(this.#listNeeded(request))
-    // A node that knows a token has its login, and no policy applies to a request without a token.
+    // A node that knows a token has applied its login, and no policy applies to a request without a token.
     if (this.#log.detailsAt(request.row).isTokenKnown) subjects.delete(request.token)
     if (request.token === NO_TOKEN) subjects.delete(ACCESS_RULES)
     return this.#follows(request, [...subjects], lag)
   }
 
-  /** Whether a request came within `lag` milliseconds of a write that directly decides about its refusal. */
+  /**
+   * Returns whether a request came within `lag` milliseconds of a deciding write. Such a write changes what the refusal
+   * directly depends on, such as a policy for a 403.
+   */
   followsDecidingWrite(request: LoggedRequest, lag: number): boolean {
     return this.#follows(request, this.#listDeciding(request), lag)
   }
 
-  /** Whether chance explains how many of the refused `rows` came within `lag` milliseconds of a deciding write. */
+  /** Returns whether chance explains how many refused `rows` came within `lag` milliseconds of a deciding write. */
   followByChance(rows: readonly number[], lag: number): boolean {
     let [following, expected] = [0, 0]
     for (const row of rows) {
@@ -186,7 +189,7 @@ export class RelatedWrites {
   #listDeciding(request: LoggedRequest): readonly Subject[] {
     const { row, refusal, path, operation } = request
     if (refusal === 'permission denied') return [nameMountSetup(operation), ...listAccessRules(request)]
-    // Outside KV, the same name is enough: `issue/web` needs `roles/web`.
+    // Outside KV, a write to another path with the same name also counts. For example, `issue/web` needs `roles/web`.
     return [nameMountSetup(operation), path, ...(isKv(operation) ? [] : [this.#log.detailsAt(row).name])]
   }
 

@@ -148,7 +148,7 @@ function identifyWriter(change: LoggedRequest, request: LoggedRequest): Writer {
   return request.token !== NO_TOKEN && change.token === request.token ? 'same-token' : 'other'
 }
 
-/** Whether the version in the response to a read already shows if that read was stale. */
+/** Returns whether the version in a read's response is enough to decide if the read was stale. */
 const showsResult = ({ request, change }: Pair): boolean => !Number.isNaN(request.version) && showsInVersion(change)
 
 /** Whether a pair is evidence of its own, which holds for every accepted request and for few refused ones. */
@@ -183,7 +183,7 @@ export function findSilentRequests(
   const isSoon = ({ pause, isLost }: Pair): boolean => pause <= Math.max(worstLag, AGE_MAX[isLost ? 'change' : 'read'])
   const isSilent = (pair: Pair): boolean =>
     pair.request.refusal === null && !showsResult(pair) && mayBeOnStandby(pair.request, roleOf(pair.request), history)
-  // A read of KV version 2 counts as following a change only within the lag, if that was measured.
+  // If the lag was measured, a read of KV version 2 counts as following a change only within that lag.
   const isFollowing = (pair: Pair): boolean =>
     worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
 

@@ -77,13 +77,16 @@ const isTwin: TwinTest = (attempt, other, isLater) => {
   return mayHideForwarding(attempt) && other.node !== attempt.node && (isLater || other.outcome === OUTCOME.succeeded)
 }
 
-/** An earlier error in the attempt's own file is no twin, because the attempt may be the retry after that error. */
+/**
+ * Also requires the same port and body. An earlier error in the same file does not match, because the standby's record
+ * may be the retry after that error.
+ */
 const isExactTwin: TwinTest = (attempt, other, isLater) =>
   isSameRequest(attempt, other) &&
   isTwin(attempt, other, isLater) &&
   (isLater || other.node !== attempt.node || other.outcome === OUTCOME.succeeded)
 
-/** Whether the client may have got the error of an attempt, in which case the supposed twin is its retry. */
+/** Returns whether the client may have received the standby's error, so that the matched success is really a retry. */
 export const isDoubtful = (attempt: Call, twin: Call): boolean =>
   attempt.outcome >= OUTCOME.failedOrForwarded &&
   twin.outcome === OUTCOME.succeeded &&
@@ -114,7 +117,7 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
     }
     return null
   }
-  /** Joins the attempts at these positions of `rows` to their twins, and returns the positions that have found none. */
+  /** Matches the standbys' records at these positions of `rows`, and returns the positions that have no match. */
   const join = (positions: readonly number[], limit: number, matches: TwinTest): readonly number[] =>
     positions.filter((at) => {
       const own = read(rows[at] ?? 0)
@@ -142,7 +145,8 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
     else if (own.outcome === OUTCOME.unanswered && !own.isMarked) unanswered.push(at)
     else if (mayBeAttempt(own) || mayHideForwarding(own)) failed.push(at)
   }
-  // The surest matches come first, so that a real error cannot take the twin of its own retry or of the next job.
+  // The surest matches come first. Otherwise, an error that reached the client could be matched with the active node's
+  // record of the retry, or of the next job.
   const { usual, max } = FORWARDING_TIME
   join(join(forwarded, max, isExactTwin), max, isTwin)
   const slow = [...join(join(unanswered, usual, isExactTwin), usual, isTwin), ...join(failed, usual, isTwin)]

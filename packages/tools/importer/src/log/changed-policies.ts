@@ -6,7 +6,7 @@ import type { RequestLog } from './request-log.ts'
 
 interface PolicyWrites {
   readonly path: number
-  /** The digests of the texts that were written. */
+  /** `texts` has a digest of each text that was written. */
   readonly texts: Set<number>
   count: number
 }

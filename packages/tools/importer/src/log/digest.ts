@@ -20,7 +20,7 @@ export const digestToken = (hash: string): number => (hash === '' ? NO_TOKEN : d
 
 /** Values that are nested more deeply than this do not change the digest of a body. */
 const BODY_DEPTH_MAX = 16
-/** The sum of two numbers below this one is still exact. */
+/** Digests stay below this number, so that the sum of two digests is still an exact integer. */
 const BODY_DIGESTS = 2 ** 52
 
 /** Returns a digest of the keys and values of a request's body. The order of an object's keys does not change it. */

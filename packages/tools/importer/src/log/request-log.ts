@@ -28,7 +28,7 @@ export interface History {
   readonly answered: Uint32Array
   /** Maps the row that a standby logged for a forwarded request to the active node's row for the same request. */
   readonly twins: ReadonlyMap<number, number>
-  /** The keys of `twins` whose error may have reached the client, because their twin may be a retry. */
+  /** Lists the standbys' rows whose error may have reached the client, because the matched row may be a retry. */
   readonly doubtful: ReadonlySet<number>
 }
 

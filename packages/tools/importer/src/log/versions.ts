@@ -34,8 +34,8 @@ export function readVersion(entry: JsonObject, operation: Operation): number {
 }
 
 /**
- * Whether the version that a later read of the secret returns shows if that read has seen a change. A write of
- * metadata, for example, leaves the version as it is.
+ * Returns whether a change is visible in the version that a later read of the secret returns. A write of metadata, for
+ * example, leaves the version as it is.
  */
 export const showsInVersion = ({ version, operation }: Pick<LoggedRequest, 'version' | 'operation'>): boolean =>
   version > 0 || (operation.action === 'delete' && isKv(operation)) || isUndeletion(operation)

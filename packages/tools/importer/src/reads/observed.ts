@@ -34,8 +34,8 @@ const MISSING: Observed = { ...FRESH, missingReads: 1 }
  */
 const MISSING_TIME_MAX = 600_000
 /**
- * After a change that keeps the version, the latest version does not prove a fresh read for this many milliseconds, or
- * for the worst lag if that is longer.
+ * Some changes, such as a write of metadata, keep a secret's version. For this many milliseconds after such a change,
+ * or for the worst lag if that is longer, a read may be stale although it returns the latest version.
  */
 const UNPROVEN_TIME_MIN = 10_000
 

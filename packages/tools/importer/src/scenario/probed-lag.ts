@@ -30,7 +30,7 @@ const SAME_LAG_SHARE = 0.8
 /** The margin of error is that of the median. A single sample can be off by up to this many margins. */
 const SAMPLE_ERROR_MARGINS = 4
 
-/** The worst lag that a scenario assumes without a probe. */
+/** Without a probe, a scenario assumes this worst lag, in milliseconds. */
 export const GUESSED_WORST_LAGS: Readonly<Record<DialectName, number>> = { vault: 1_500, openbao: RAFT_LAG_MAX }
 
 type Lag = NonNullable<SavedProbe['lag']>

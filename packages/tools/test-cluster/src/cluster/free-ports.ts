@@ -32,7 +32,7 @@ export const hostOfNodes = ({ host, hasOnePort }: Listening): string => (hasOneP
 
 export const toUrl = (scheme: string, host: string, port = 0): string => `${scheme}://${urlHost(host)}:${port}`
 
-/** The host in URLs. A server that listens on all addresses is reached on the loopback. */
+/** Formats a host for a URL. A server that listens on all addresses is reached on the loopback address. */
 function urlHost(host: string): string {
   if (host === '0.0.0.0' || host === '::') return CONTROL_HOST
   return host.includes(':') ? `[${host}]` : host

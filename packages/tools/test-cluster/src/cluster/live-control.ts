@@ -52,7 +52,9 @@ export interface LiveControlOptions {
   readonly keepsLogs: boolean
   /** The root token that the user gave, for a cluster that has only the hash. */
   readonly rootToken: () => string | null
-  /** A foreign snapshot waits for `started`, because it would seal the nodes that the start still uses. */
+  /**
+   * Restoring another cluster's snapshot waits for `started`, because it would seal nodes that are still being set up.
+   */
   readonly started: Promise<void>
   readonly onReset: () => void
   readonly onAdoption: () => void
@@ -131,7 +133,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     if (await startStoppedNodes()) await replaceCluster()
   }
 
-  /** Ends the faults for a restore or promotion. They stay in effect if it fails without changing the data. */
+  /** Ends all faults, and runs a restore or promotion. The faults return if that fails without changing the data. */
   const replaceData = async (
     pairs: Uint8Array | null,
     why: Replacement,
@@ -148,7 +150,10 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     }
   }
 
-  /** Of the faults of a process, a failed restore ends only a pause. */
+  /**
+   * Injects a fault again after a failed restore. A fault of a process is still in effect unless it is a pause, so it
+   * is only recorded again.
+   */
   const reinstate = async (fault: Fault): Promise<void> =>
     faultSpec(fault.kind).target === 'process' && fault.kind !== 'pause' ? active.add(fault) : inject(fault)
 

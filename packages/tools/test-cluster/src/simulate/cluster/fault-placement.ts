@@ -1,4 +1,4 @@
-/** Numbers the kinds of a program's requests, and finds the request for each fault that waits for a kind. */
+/** Decides into which request a fault with a `requestKind` is injected. A kind is a method and a path. */
 
 import { REQUEST_KINDS_MAX } from '../conditions/conditions.ts'
 import type { FaultPlan } from '../options/read-options.ts'
@@ -12,8 +12,8 @@ export interface FaultPlacement {
 }
 
 /**
- * Only this many paths of a folder, such as `secret/data`, are kinds of their own. Otherwise, a program that generates
- * names would fill all kinds with its routine.
+ * Only this many paths in a folder, such as `secret/data`, count as separate kinds of requests. Otherwise, a program
+ * that generates names would use up all kind numbers on one folder.
  */
 const PATHS_PER_FOLDER_MAX = 5
 const FOLDER_DEPTH_MAX = 2

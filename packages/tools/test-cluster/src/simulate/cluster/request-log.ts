@@ -136,7 +136,7 @@ export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | un
       request.hasFailed && request.path !== HEALTH_PATH && !log.some((other) => makesUpFor(request, other, log)),
   )
 
-/** A read of an absent secret and any health status are successes too, because the client has got its answer. */
+/** A 404 for a read and any status of a health check count as successes, because a client does not retry them. */
 const hasSucceeded = (request: LoggedRequest): boolean =>
   request.status !== null &&
   (isSuccessStatus(request.status) || request.path === HEALTH_PATH || (request.status === 404 && !isWrite(request)))

@@ -52,11 +52,11 @@ const FAULT_COUNTS = [0, 1, 1, 2, 2, 3, 3, 3]
  * fault is delayed by up to this long, so that it can hit in the middle of a write.
  */
 const WRITE_MICROS = [400, 1_300]
-/** A kind of request is drawn up to one of these numbers. Most programs have only a few kinds. */
+/** A fault's `requestKind` is drawn from 1 up to one of these numbers. Most programs send only a few kinds. */
 const KIND_COUNTS = [4, 10, 10, REQUEST_KINDS_MAX]
 /**
- * A later fault begins to wait at a request up to one of these numbers, because the length of the program is unknown.
- * Low numbers lose nothing in a long program: the fault waits until a rare request comes again.
+ * The request number from which a later fault waits is drawn up to one of these limits, because the length of the
+ * program is unknown. Low limits also suit a long program, because the fault waits until its kind of request is sent.
  */
 const PROGRAM_LENGTHS = [10, 10, 10, 20, 20, 50, 50, 200, 1_000, 5_000]
 
@@ -81,7 +81,7 @@ export function draw(space: Space, integer: DrawInteger): Drawn {
     request: integer(1, isOneIn(4) ? Math.min(4, space.requests) : space.requests),
     requestKind: null,
   })
-  // Some faults wait for no kind, so that they can follow each other through the retries of one call.
+  // Some faults get no `requestKind`, so that they can be injected into successive retries of one call.
   const drawKind = (): number | null => (isOneIn(4) ? null : integer(1, pick(KIND_COUNTS)))
   const drawFirstOfKind = (): Trigger => {
     const requestKind = drawKind()

@@ -66,7 +66,7 @@ const lowerLags: ShrinkStrategy = (drawn, { lag: { min } }) => {
 const simplifyFaults: ShrinkStrategy = (drawn, { outage }) =>
   drawn.faults.flatMap((fault, at) => {
     const changes: readonly Partial<DrawnFault>[] = [
-      // Until a program repeats a request, the number of a kind is also the number of its request.
+      // Try a fixed request number instead of a kind. Until a program repeats a request, its nth request has kind n.
       ...(fault.requestKind === null
         ? []
         : [{ request: Math.max(fault.request, fault.requestKind), requestKind: null }]),

@@ -17,7 +17,7 @@ export async function sleep(timers: Timers, duration: unknown): Promise<void> {
 export function watchOverflow(undo: Undo): () => boolean {
   let hasOverflowed = false
   intercept(undo, realProcess, 'emitWarning', (_, [message, type], proceed) => {
-    // The timeout of a socket gets a warning of the same type, but stays as long as possible.
+    // Node.js emits the same type of warning for a socket's timeout, but cuts that to the maximum instead of to 1 ms.
     hasOverflowed ||= type === 'TimeoutOverflowWarning' && !String(message).includes('truncated')
     return proceed()
   })
