@@ -2,6 +2,7 @@ import {
   AXES,
   breakPoints,
   combinations,
+  isSampleTooSmall,
   nextValues,
   parseAxis,
   type CurvePoint,
@@ -37,6 +38,17 @@ describe('nextValues', () => {
     expect(run(range(0, 6000), () => 0.3)).toHaveLength(13)
   })
 
+  it.each([
+    ['halves a step at which jobs start to fail', { failedShare: 0.01 }, [5050]],
+    ['halves a step with far more stale reads', { oldValueShare: 0.8 }, [5050]],
+    ['leaves a step with a few more stale reads', { oldValueShare: 0.4 }, []],
+    ['halves a step above 1/200 of the range', { x: 5006, failedShare: 1 }, [5003]],
+    ['leaves a smaller step', { x: 5004, failedShare: 1 }, []],
+  ])('%s', (_, change, values) => {
+    const first = { x: 5000, failedShare: 0, oldValueShare: 0.3 }
+    expect(nextValues(range(5000, 6000), [first, { ...first, x: 5100, ...change }])).toEqual(values)
+  })
+
   it('ends, stays in its range, and never repeats a value', () => {
     const bound = fc.integer({ min: 0, max: 100_000 })
     fc.assert(
@@ -55,6 +67,10 @@ describe('nextValues', () => {
       ),
     )
   })
+})
+
+it('a point gets another run until it has 400 jobs or four runs', () => {
+  expect([isSampleTooSmall(3, 399), isSampleTooSmall(3, 400), isSampleTooSmall(4, 399)]).toEqual([true, false, false])
 })
 
 describe('breakPoints', () => {
