@@ -10,7 +10,7 @@ import {
   type NodeId,
 } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
-import { WriteOutages } from '../src/evaluate/write-outages.ts'
+import { WriteOutages } from '../dist/evaluate/write-outages.js'
 
 const [N0, N1, N2] = [nodeId(0), nodeId(1), nodeId(2)]
 
@@ -69,6 +69,14 @@ const kill = (ms: number, target: NodeId): HistoryRecord => ({
   target,
   note: '',
 })
+const resign = (ms: number, node: NodeId): HistoryRecord => ({
+  kind: 'resign',
+  t: milliseconds(ms),
+  node,
+  term: term(1),
+})
+/** Puts a record into the first 500 ms, in which a write hangs on the standby n2. */
+const whileWriteHangs = (record: HistoryRecord): readonly HistoryRecord[] => [put(1, 0, N2), record, reply(1, 500, 200)]
 
 test.each<[string, number, readonly HistoryRecord[]]>([
   [
@@ -125,6 +133,23 @@ test.each<[string, number, readonly HistoryRecord[]]>([
     ],
   ],
   ['until the last write, if none succeeds', 800, [put(1, 100, N0), reply(1, 200, 500), put(2, 900, N0)]],
+  ['from the kill of the active node', 400, whileWriteHangs(kill(100, N0))],
+  ['not from the kill of a standby', 0, whileWriteHangs(kill(100, N1))],
+  [
+    'not from a fault that leaves the active node running',
+    0,
+    whileWriteHangs({ ...kill(100, N0), fault: 'slow-disk' }),
+  ],
+  ['from the resignation of the active node', 400, whileWriteHangs(resign(100, N0))],
+  ['not from the resignation of a former one', 0, whileWriteHangs(resign(100, N1))],
+  ['not while a read hangs', 0, [{ ...put(1, 0, N0), method: 'GET' }, reply(1, 500, 200)]],
+  ['not after a 403', 0, [put(1, 0, N0), reply(1, 0, 403), put(2, 500, N0)]],
+  ...[0, 307, 412, 429].map((status) => [
+    `after the status ${status}`,
+    500,
+    [put(1, 0, N0), reply(1, 0, status), put(2, 500, N0)],
+  ]),
+  ['from the earliest write that fails', 500, [put(1, 0, N0), put(2, 100, N0), reply(2, 200, 500), reply(1, 500, 500)]],
 ])('writes are unavailable %s', (_, expected, records) => {
   const outages = new WriteOutages(N0)
   for (const record of records) outages.observe(record)
