@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest'
 import { checkReply, expectationFor, rejectionReason } from '../dist/evaluate/check-reply.js'
-import { explainLostMajority, explainNewToken } from '../dist/evaluate/explain-failure.js'
+import { adviseOnLostMajority, explainNewToken } from '../dist/evaluate/explain-failure.js'
 import { FlowSteps } from '../dist/evaluate/flow-steps.js'
 import { JobRecord } from '../dist/evaluate/jobs.js'
 import { judgeRead } from '../dist/evaluate/judge-read.js'
@@ -115,9 +115,9 @@ describe('a 403 for a new token', () => {
 })
 
 it('a lost majority is explained, with a remedy for fewer than three nodes', () => {
-  expect(explainLostMajority(3, 2)).toBeNull()
-  expect(explainLostMajority(4, 2)).toBe('An active node needs a majority of 3, but 2 of 4 nodes are running.')
-  expect(explainLostMajority(2, 1)).toMatch(/1 of 2 nodes is running.*standbys: 2/)
+  expect(adviseOnLostMajority(3, 2)).toBeNull()
+  expect(adviseOnLostMajority(4, 2)).toBe('An active node needs a majority of 3, but 2 of 4 nodes are running.')
+  expect(adviseOnLostMajority(2, 1)).toMatch(/1 of 2 nodes is running.*standbys: 2/)
 })
 
 describe('a read', () => {

@@ -32,5 +32,5 @@ test('jobs that read stale values under every row get neither a recommendation n
 test('the same jobs need no change if their pause outlasts the lag', async () => {
   const { recommendation, recommended } = await readAcrossClusters('10ms', '500ms')
   expect(recommendation).toMatchObject({ mitigation: 'none', verdict: 'safe' })
-  expect(recommended.toSorted()).toEqual(['false', 'true'])
+  expect(recommended.map(String).toSorted()).toEqual(['false', 'true'])
 })

@@ -27,7 +27,7 @@ export function explainNewToken({ request, reply, served }: Exchange, writes: re
 const readAuth = ({ reply }: Exchange): JsonObject => asObject(reply.body?.['auth'])
 
 /** Explains why the `nodes` of a cluster cannot have an active node, if too few of them are `running`. */
-export function explainLostMajority(nodes: number, running: number): string | null {
+export function adviseOnLostMajority(nodes: number, running: number): string | null {
   const majority = Math.floor(nodes / 2) + 1
   if (running >= majority) return null
   const remedy = nodes < 3 ? ' To survive the loss of a node, a cluster needs `standbys: 2` in `topology`.' : ''

@@ -1,6 +1,6 @@
 /**
  * Provides the CPU time that a real server spends on one request. The method is in
- * bench/src/costs/README.md.
+ * bench/src/costs/README.md#service-times-of-vault.
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'

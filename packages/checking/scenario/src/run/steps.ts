@@ -34,7 +34,7 @@ import { expectationOf, initialValues, requestOf, saveFrom } from '../requests/r
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
 import { hasApplied, pollUntil } from './wait-until.ts'
-import { explainLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
+import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
 import { withRetry } from './sessions.ts'
 import { checksContent } from '../model/request-template.ts'
@@ -111,7 +111,7 @@ export function runSteps(
     const statuses = cluster.state()
     const [name] = target?.includes('/') === true ? target.split('/') : statuses.map(({ node }) => clusterOf(node))
     const nodes = statuses.filter(({ node }) => clusterOf(node) === name)
-    return explainLostMajority(
+    return adviseOnLostMajority(
       nodes.length,
       nodes.filter(({ node, running }) => running && !faults.isPaused(node)).length,
     )
