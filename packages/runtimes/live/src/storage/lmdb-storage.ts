@@ -122,6 +122,8 @@ export function openLmdbStorage(
     beginCheckpoint,
     async install(at, pairs) {
       const { index } = at
+      // A report of the replaced rows would acknowledge the snapshot before it is on the disk.
+      logEnds.clear()
       const started = generation
       const writer = beginCheckpoint(at)
       let slice: StoredPair[] = []

@@ -74,8 +74,9 @@ export function createLogWriter(
       highest = after
     },
     install({ index, term, chain, values }) {
-      // Drop the unwritten entries, because the snapshot replaces them.
+      // Drop the unwritten entries and the delayed reports, because the snapshot replaces their log.
       pending = []
+      reports.clear()
       checkpoints.installing()
       rows.truncate(walIndex(0))
       storage.truncate(index, highest)
@@ -93,8 +94,7 @@ export function createLogWriter(
       const report = { through }
       reports.add(report)
       setTimeout(() => {
-        reports.delete(report)
-        onFlushed(report.through)
+        if (reports.delete(report)) onFlushed(report.through)
       }, timerMs(delay))
     },
     slow(by) {
