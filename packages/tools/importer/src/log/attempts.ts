@@ -155,5 +155,33 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
   const isSlowTwin: TwinTest = (own, other, isLater) =>
     isLater && own.port !== 0 && (isMixed || other.node !== own.node) && isExactTwin(own, other, isLater)
   join(slow, max, isSlowTwin)
+  dropChanceMatches(twins, read)
   return twins
+}
+
+/**
+ * A record also lacks its response if the log was copied during the request. Such a record shows forwarding only if its
+ * twin has two of three signs: the twin comes later, has the same port and body, or is marked as forwarded.
+ */
+function showsForwarding(attempt: Call, twin: Call): boolean {
+  if (attempt.outcome !== OUTCOME.unanswered) return true
+  // If the clocks of the nodes differ, the twin may come later only in the file.
+  const isLater = twin.began >= attempt.began || twin.row > attempt.row
+  return [isLater, isSameRequest(attempt, twin), twin.isMarked].filter(Boolean).length >= 2
+}
+
+/**
+ * Removes the matches within a file if none of them shows forwarding. Otherwise, one unfinished request would make the
+ * active node's log look like the merged logs of all nodes.
+ */
+function dropChanceMatches(twins: Map<number, number>, read: (row: number) => Call): void {
+  const mixedFiles = new Set<number>()
+  const unproven: number[] = []
+  for (const [row, twinRow] of twins) {
+    const [attempt, twin] = [read(row), read(twinRow)]
+    if (attempt.node !== twin.node) continue
+    if (showsForwarding(attempt, twin)) mixedFiles.add(attempt.node)
+    else unproven.push(row)
+  }
+  for (const row of unproven) if (!mixedFiles.has(read(row).node)) twins.delete(row)
 }
