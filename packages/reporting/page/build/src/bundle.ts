@@ -10,6 +10,8 @@ export interface Bundle {
   readonly files: readonly string[]
 }
 
+const SCHEMA_GENERATOR = /zod.*(?:json-schema-processors|to-json-schema)/
+
 /**
  * A Vite plugin that removes the descriptions of scenario keys and zod's JSON Schema generator from the bundle. No page
  * generates the JSON Schema, so they would only add to its size.
@@ -17,9 +19,9 @@ export interface Bundle {
 const withoutJsonSchema: Plugin = {
   name: 'without-json-schema',
   transform: {
-    filter: { id: /scenario.dist.schema.|zod.*json-schema-processors/ },
+    filter: { id: [/scenario.dist.schema./, SCHEMA_GENERATOR] },
     handler: (code, id) =>
-      id.includes('json-schema-processors')
+      SCHEMA_GENERATOR.test(id)
         ? Array.from(code.matchAll(/^export (?:const|function) (\w+)/gm), ([, name]) => `export let ${name}`).join('\n')
         : code.replaceAll(/\.describe\((?:'(?:[^'\\\n]|\\.)*'|"[^"\\\n]*")\)/g, ''),
   },
