@@ -10,7 +10,7 @@ import type { JsonTestResults } from 'vitest/node'
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
 const TABLE = `import { expect, test } from 'vitest'
-import { leaveToLong, sampleRows } from '../../../test/kit/long-tests.ts'
+import { leaveToLong, sampleRows } from '../../test/kit/long-tests.ts'
 test.each(sampleRows(3, [0, 1, 2, 3, 4]))('row %i', (row) => expect(row).not.toBe(4))
 leaveToLong(() => test('long', () => expect.unreachable()))
 `

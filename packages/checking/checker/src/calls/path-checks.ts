@@ -3,8 +3,8 @@
  * (docs/vault/requests.md#request-order).
  *
  * This list does not come from the simulated node, because the checker must not depend on what it checks, and it also
- * checks real servers. `test/repository/api-paths.test.ts` verifies that both agree. Where servers differ, no invariant may rely
- * on the answer.
+ * checks real servers. `test/repository/api-paths.test.ts` verifies that both agree. Where servers differ, no
+ * invariant may rely on the answer.
  */
 
 import { isSuccessStatus, type CallRecord, type ReplyRecord, type TokenRecord } from '@fourtwelve/protocol'
