@@ -42,9 +42,8 @@ const WORKS = {
     const row = rowAt(1, LARGE)
     for (let term = 1; ; term++) {
       storage.append(row)
-      // lmdb starts its writer between these turns.
-      await nextTurn()
-      await nextTurn()
+      // The queue opens a commit, and lmdb starts its writer, during these turns.
+      for (let turn = 0; turn < 3; turn++) await nextTurn()
       storage.saveHardState({ term, votedFor: null })
     }
   },
@@ -56,6 +55,8 @@ async function write({ extra: { folder, work, ending }, exitGuard }) {
   await storage.install(place(0), [])
   parentPort.postMessage({ kind: 'ready' })
   await WORKS[work](storage)
+  // The thread ends in the turn in which the queue passes the writes to lmdb.
+  await nextTurn()
   if (ending === 'crashes') throw new Error('a crash')
   process.exit()
 }

@@ -46,8 +46,9 @@ test('a truncation lowers the report of an unfinished commit', async () => {
 test('an unfinished commit does not report the index of the snapshot that replaces its rows', async () => {
   const { log, reports, appendRows } = await openLog()
   appendRows(1, 2, 3)
-  // The commit opens in a microtask, and takes no more writes after this turn.
+  // The commit opens at the end of this turn, and takes no more writes after the next.
   await Promise.resolve()
+  await setImmediate()
   await setImmediate()
   log.install({ ...place(2, 7), values: [] })
   await until(() => reports.some(({ snapshot }) => snapshot === 2))
