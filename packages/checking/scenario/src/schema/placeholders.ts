@@ -13,6 +13,7 @@ const WHOLE_PLACEHOLDER = /^\$\{([A-Za-z0-9][A-Za-z0-9_-]*)\}$/
 /** Returns the names of all placeholders in a value, in order and with duplicates. */
 export function placeholdersIn(value: JsonValue): string[] {
   if (typeof value === 'string') {
+    if (!value.includes('${')) return []
     return [...value.matchAll(PLACEHOLDER)].flatMap(([, escaped, name]) =>
       escaped === '' && name !== undefined ? [name] : [],
     )
