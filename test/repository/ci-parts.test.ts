@@ -1,6 +1,7 @@
 /** CI leaves nothing out without counting it: the workflows run every part, and the parts run every test. */
 
 import { readFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { listTests } from '../setup/dependencies.ts'
@@ -56,4 +57,9 @@ test('the long tests run every night', () => {
 test('no test is hidden behind a condition: `leaveToLong` and `leaveRowsToLong` count it', () => {
   const hidden = /if \([^)]*(IS|FOURTWELVE)_LONG[^)]*\)\s*\{?\s*(test|it|describe)\b|(\.\.\.|each)\(IS_LONG\b/
   expect(listTests().filter((file) => hidden.test(readFileSync(file, 'utf8')))).toEqual([])
+})
+
+test('no test file has an unknown ending, with which it would silently run in another project', () => {
+  const known = /^[^.]+(\.(heavy|mocks|long|((alone|busy|first|mocks|new-user)\.)?slow))?\.test\.ts$/
+  expect(listTests().filter((file) => !known.test(basename(file)))).toEqual([])
 })

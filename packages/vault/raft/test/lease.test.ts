@@ -8,7 +8,7 @@ import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { leaveRunsToCi } from '../../../../test/kit/random-runs.ts'
 import { errorsIn, type NodeGroup } from '../../node/test/node-group.ts'
-import { postponeTimeouts } from '../src/election-timer.ts'
+import { postponeTimeouts } from '../dist/election-timer.js'
 import { CANCELED, contents, ELECTION_TIMEOUT, electionGroup, get, put } from './election-group.ts'
 
 const LEASE = micros(ELECTION_TIMEOUT / 2)
