@@ -5,7 +5,14 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, type Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, listChain, namesUsedBy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import {
+  findAwaited,
+  findFirstWriter,
+  listChain,
+  namesUsedBy,
+  type ClientLoad,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
 import type { LimitTest } from './limit-test.ts'
 import { dryRun } from '../measuring/dry-run.ts'
@@ -75,8 +82,9 @@ function planInterruption(
     return client === first ? awaitInterruption(putOff(job, 0, phase), client === reader ? read : 0) : job
   })
   const chain = [writer, ...listChain(writer, scenario.clients)]
+  const starter = findStarter(scenario, writer, write)
   const writers = chain.map((client) => {
-    const job = putOff(copy(client, ON_ACTIVE, 1), 0, client === chain.at(-1) ? 2 * phase : 0)
+    const job = putOff(copy(client, ON_ACTIVE, 1), 0, client === starter ? 2 * phase : 0)
     return lendSession(
       client === writer ? endWithInterruption(putOff(job, write, phase), write) : job,
       copy(first, ON_ACTIVE, 0),
@@ -88,6 +96,17 @@ function planInterruption(
   return { ...startLagAt(scenario, micros(3 * phase), lag), network, clients: [...ordinary, ...readers, ...writers] }
 }
 
+const waitsBefore = ({ flow }: ClientLoad, position: number): boolean =>
+  flow.some(({ after }, at) => after !== undefined && at <= position)
+
+/** Returns the client whose start decides when a request is sent, by following the hand-overs before that request. */
+function findStarter(scenario: Scenario, client: ClientLoad, position: number): ClientLoad {
+  const [writer] = listChain(client, scenario.clients)
+  if (writer === undefined || !waitsBefore(client, position)) return client
+  const write = writer.flow.findIndex(({ handOver }) => handOver === findAwaited(client))
+  return findStarter(scenario, writer, write)
+}
+
 /** Drops the request's pause, because the other job can write at the very end of that pause. */
 const awaitInterruption = (client: ClientLoad, position: number): ClientLoad => ({
   ...client,
@@ -97,8 +116,10 @@ const awaitInterruption = (client: ClientLoad, position: number): ClientLoad => 
   ),
 })
 
+/** If the shortened flow waits for no hand-over, no writer starts its job, so the job must start by itself. */
 const endWithInterruption = (client: ClientLoad, position: number): ClientLoad => ({
   ...client,
+  arrival: waitsBefore(client, position) ? client.arrival : { kind: 'once' },
   flow: client.flow
     .slice(0, position + 1)
     .map((request, at) => (at === position ? { ...request, handOver: INTERRUPTION, save: [] } : request)),
