@@ -2,6 +2,7 @@
 
 import { compareMitigations, isBaseline, judge, parseMitigation, thinSample, totalsOf } from '@fourtwelve/comparison'
 import { describeImport, importFiles } from '@fourtwelve/importer'
+import { sumBy } from '@fourtwelve/protocol'
 import { comparisonText } from '@fourtwelve/report'
 import { parseScenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
@@ -58,13 +59,21 @@ export async function judgeRecording(folder: string, edit: EditLogs = (logs) => 
   const isHarmed = wrong.errors + wrong.silent > 0
   // An unharmed workload with short pauses may only have been lucky, so any verdict is acceptable for it.
   const isHealthy = !isHarmed && workload.pause === 'long'
+  // If no response has data or an error, a 404 looks like a success in a log that excludes the data of responses.
+  const hidesErrors = recorded.flatMap(parseLog).every((entry) => entry.response?.data == null && !isRefusal(entry))
+  const suspected = hidesErrors
+    ? Math.min(
+        wrong.errors,
+        sumBy(imported.silent, ({ silent }) => silent),
+      )
+    : 0
   return {
     folder,
     workload,
     wrong,
     printed,
     verdict,
-    lagErrors: (imported.lagCount?.certain ?? 0) + (imported.lagCount?.likely ?? 0),
+    lagErrors: (imported.lagCount?.certain ?? 0) + (imported.lagCount?.likely ?? 0) + suspected,
     activeRefusals: parseLog(recorded[0]).filter(isRefusal).length,
     isHarmed,
     isFalselySafe: isHarmed && (verdict === 'safe' || keepsSetup || /show no harm|no harm seen/i.test(printed)),
