@@ -1,4 +1,4 @@
-/** Checks register workloads by their log, and with our invariants. */
+/** Checks the histories of reads and writes in two ways: with `check-by-log.ts`, and with the invariants. */
 
 import { RegisterHistory, type RegisterOperation } from '@fourtwelve/checker'
 import { createRandomStreams } from '@fourtwelve/simulation'

@@ -9,7 +9,7 @@ import { judgeRead } from '../dist/evaluate/judge-read.js'
 import { Latencies } from '../dist/evaluate/latencies.js'
 import { Measurements } from '../dist/evaluate/measurements.js'
 
-/** By default, the standby n1 has applied the entry 4, and answers a read of the storage key 1. */
+/** Returns a request with its response. By default, it is a read on the standby n1, which has applied index 4. */
 const exchange = ({ status = 200, body = null, request = {}, ...served } = {}) => ({
   request: { method: 'GET', path: 'a', query: {}, token: null, ...request },
   reply: { status, body },
@@ -26,7 +26,7 @@ const exchange = ({ status = 200, body = null, request = {}, ...served } = {}) =
 })
 const PUT = { method: 'PUT', body: { kind: 'json', value: { color: 'red' } } }
 const ON_ACTIVE = { node: 'n0', servedBy: 'n0' }
-/** By default, a write stores the entry 5, which n1 lacks. */
+/** Returns a write with its response. By default, the write has index 5, which the standby n1 has not applied. */
 const write = (rest) => exchange({ request: PUT, ...ON_ACTIVE, lastWritten: 5, ...rest })
 const endWith = (value, rest) => ({ operation: 1, last: { kind: 'reply', value }, began: 1000, ended: 3000, ...rest })
 const LOST = { kind: 'lost', reason: 'reset' }

@@ -207,7 +207,10 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     return fresh
   }
 
-  /** Gives the first cluster a new log. A failure leaves the old data in use only until `stageGroup` has finished. */
+  /**
+   * Replaces the Raft log of the first cluster for a restore or promotion. If this fails before `stageGroup` has
+   * finished, the cluster keeps its old data.
+   */
   const replaceLog = async (reason: Replacement, createLog: () => Promise<NewLog>): Promise<void> => {
     const { group, records } = await pauseFor(primary().nodes, async () => {
       const log = await createLog()

@@ -69,7 +69,7 @@ interface LogSource {
   readonly term: Term
 }
 
-/** Returns the group with a new log. The group keeps its keys. */
+/** Returns the Raft group with a new log, and with the same keys for signing and encrypting tokens. */
 export function renumberGroup(group: RaftGroup, source: LogSource, options: LiveOptions, clock: Clock): NewLog {
   const { reason, pairs } = source
   const isIncremented = reason === 'promote' || options.config.switches.epoch_on_restore === 'incremented'

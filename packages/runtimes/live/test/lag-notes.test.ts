@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { NodeGroup, tokenIn } from '../../../vault/node/test/node-group.ts'
 import { openLagNotes, type LagNote } from '../dist/node/lag-notes.js'
 
-/** Judging a 403 copies every stored key, and `lag-notes.ts` copies at most this many keys at once. */
+/** To find out whether lag caused a 403, `lag-notes.ts` copies the stored keys, at most this many at once. */
 const COPIED_KEYS_MAX = 200_000
 const STORED_KEYS = 20_000
 const JUDGED_MAX = COPIED_KEYS_MAX / STORED_KEYS

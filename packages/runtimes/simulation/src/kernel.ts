@@ -43,7 +43,7 @@ export interface IdleCluster {
 const EVENTS_MAX = 2_000_000_000
 /** Skipping begins when a run has been quiet for this long, so that most runs do not depend on skipping. */
 const FIRST_QUIET_PERIOD = seconds(60)
-/** From this time on, skipping begins without a quiet period, because a run whose client polls never has one. */
+/** From this time on, idle time is skipped without waiting for a quiet minute, which a polling client prevents. */
 const ALWAYS_SKIPS_FROM = seconds(3_600)
 
 /** Creates a kernel, which skips no time if `idle` is null. */

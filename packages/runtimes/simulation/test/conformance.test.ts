@@ -1,4 +1,7 @@
-/** The conformance suite in simulation. `test/live/conformance.alone.slow.test.ts` runs the same cases on a live cluster. */
+/**
+ * Runs the conformance suite in a simulation. `test/live/conformance.alone.slow.test.ts` runs the same cases on a live
+ * cluster.
+ */
 
 import { constantLag, FAULT_NAMES, oneCluster, type FaultName } from '@fourtwelve/runtime-contract'
 import { DEFAULT_SERVER_CONFIG, micros } from '@fourtwelve/protocol'

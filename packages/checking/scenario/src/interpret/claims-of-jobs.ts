@@ -4,7 +4,7 @@ import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import type { Scenario } from '../model/scenario.ts'
 import { inferSwitch } from './infer-switch.ts'
 
-/** These claims of GitLab, GitHub, Buildkite, HCP Terraform and Kubernetes differ from one job to the next. */
+/** Matches the JWT claims that differ for each job of GitLab, GitHub, Buildkite, HCP Terraform or Kubernetes. */
 const CLAIM_OF_A_JOB =
   /^\/?(?:jti|iat|nbf|exp|sha|job_id|pipeline_id|run_id|run_number|check_run_id|build_id|build_number|build_commit|terraform_run_id|kubernetes\.io\/pod\/(?:name|uid))$/
 

@@ -81,7 +81,7 @@ export function limitsShare(threshold: Threshold): boolean {
   return !isAlwaysMet && !isAbsolute(threshold)
 }
 
-/** Returns whether every value below a passing value also passes the threshold. */
+/** Returns whether a threshold only sets a maximum, as `count<5` and `count==0` do. */
 export const isUpperLimit = ({ comparator, limit }: Threshold): boolean =>
   comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0)
 

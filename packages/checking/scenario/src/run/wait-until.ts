@@ -9,7 +9,7 @@ import { clusterOf, micros, MICROS_PER_MS, type ClusterName, type Micros, type N
  */
 const POLL_INTERVAL: Micros = micros(MICROS_PER_MS)
 const POLL_SHARE = 1_000
-/** At most this much of a poll's lateness counts toward a timeout, because the machine may have stalled or slept. */
+/** If the machine stalls or sleeps, a poll runs late. At most this much of that delay counts toward a timeout. */
 const POLL_LATENESS_MAX: Micros = micros(100 * MICROS_PER_MS)
 
 /** Polls `isTrue`, and calls `done(true)` as soon as it holds, or `done(false)` after the timeout. */

@@ -116,7 +116,10 @@ const awaitInterruption = (client: ClientLoad, position: number): ClientLoad => 
   ),
 })
 
-/** If the shortened flow waits for no hand-over, no writer starts its job, so the job must start by itself. */
+/**
+ * Ends a client's flow with the write at `position`. If that removes the flow's wait for a hand-over, no other client
+ * starts the job, so the job starts by itself.
+ */
 const endWithInterruption = (client: ClientLoad, position: number): ClientLoad => ({
   ...client,
   arrival: waitsBefore(client, position) ? client.arrival : { kind: 'once' },

@@ -116,7 +116,7 @@ interface RunSize {
   readonly time: number
 }
 
-/** Spreads a number of jobs over a time that covers some stalls and whole rounds of the lag. */
+/** Spreads the jobs over a run that includes several stalls, and ends when a repeating lag has completed a cycle. */
 export function spreadJobs(scenario: Scenario, { jobs, rate, time: wanted }: RunSize): Workload {
   const stalls = findStalls(scenario.lag)
   const schedule = scheduleStalls(stalls)

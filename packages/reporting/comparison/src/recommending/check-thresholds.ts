@@ -23,7 +23,10 @@ export interface ThresholdCheck {
   readonly unchecked: readonly string[]
 }
 
-/** A mitigation's verdict already covers these metrics, so their thresholds are checked only if the run is short. */
+/**
+ * `compare` already counts failed and stale jobs for its verdicts. Checking a threshold takes another run of the file,
+ * so the thresholds of these metrics are checked only if that run is short.
+ */
 const JUDGED_METRICS: ReadonlySet<MetricName> = new Set([
   'failed_jobs',
   'old_value_jobs',

@@ -1,4 +1,4 @@
-/** Another job's write interrupts a job at the right moment, wherever the writer waits for a hand-over. */
+/** Tests that `compare` simulates another job's write during the lag, even if that job waits for a hand-over. */
 
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { expect, test } from 'vitest'

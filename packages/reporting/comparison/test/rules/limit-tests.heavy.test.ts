@@ -1,4 +1,7 @@
-/** Tests which further jobs try to refute a lag limit (docs/reference/verdicts.md#how-safe-up-to-is-computed). */
+/**
+ * Tests the extra simulations in which `compare` looks for a failure below the lag that it would call safe
+ * (docs/reference/verdicts.md#how-safe-up-to-is-computed).
+ */
 
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { describe, expect, it } from 'vitest'

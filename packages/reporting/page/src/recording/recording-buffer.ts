@@ -16,10 +16,10 @@ interface RecordingBuffer {
   /** Adds an open request. `callTime` is its exact start on the clock of the history. */
   addRequest(id: number, callTime: number, request: RecordedRequest): void
   takeCallTime(id: number): number | undefined
-  /** Replaces a request, unless it has been trimmed. */
+  /** Updates a recorded request. Does nothing if the buffer has dropped that request to stay within its limit. */
   updateRequest(id: number, update: (request: RecordedRequest) => RecordedRequest): void
   addText(id: number, text: ExchangeText): void
-  /** Returns the end of the run and its newest part, or a saved part if that has a worse problem. */
+  /** Returns the run's end time, and the period to show: the newest one, unless a saved one has a worse problem. */
   choosePart(): { readonly ended: number; readonly part: RecordedPeriod }
 }
 

@@ -45,7 +45,7 @@ export function openLmdbStorage(
     const value = addChecksum(table, key, bytes)
     writes.add(() => tables[table].put(key, value))
   }
-  /** Maps each unfinished commit with log rows to the index up to which it makes the log durable. */
+  /** Maps each pending LMDB commit to the last index of the Raft log that it writes. */
   const logEnds = new Map<Promise<unknown>, WalIndex>()
   /** Increases when the storage is cleared or closed, which stops pending operations. */
   let generation = 0
@@ -55,7 +55,7 @@ export function openLmdbStorage(
   // The current checkpoint's record is cached here, because LMDB returns a new value only after its commit.
   let current = readMeta<CheckpointRecord>(tables, DISK_FORMAT, 'checkpoint')
 
-  /** Reports all rows of a commit together, because each report makes the node send messages. */
+  /** Calls `flushed` once for all rows of an LMDB commit, because each call makes the node send messages. */
   const reportFlush = async (commit: Promise<unknown>): Promise<void> => {
     await commit
     const through = logEnds.get(commit)

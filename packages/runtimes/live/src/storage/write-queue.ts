@@ -19,7 +19,10 @@ export interface WriteQueue {
   flushed(): Promise<unknown>
 }
 
-/** A commit starts one turn late to collect more writes. Under load, that halves the writes to the disk. */
+/**
+ * An LMDB commit waits for one turn of the event loop to collect more writes. Under load, that wait halves the writes
+ * to the disk.
+ */
 const waitForEndOfTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 /** The queue needs no limit of its own, because its writes are those that Raft's log and the state hold in memory. */

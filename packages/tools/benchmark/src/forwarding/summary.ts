@@ -21,7 +21,7 @@ import { formatJobTime, formatMs, formatTables, formatWholeMicros, warnOfOverloa
 import { stateTradeOff } from './trade-off.ts'
 
 interface SummaryOptions {
-  /** The last table and the conclusion are about this lag, which must be among the measured lags. */
+  /** `bench` ends its output with the results for this lag, so it must be one of the measured lags. */
   readonly lagMs: number
   readonly isVerbose: boolean
 }

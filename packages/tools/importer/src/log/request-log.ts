@@ -28,7 +28,10 @@ export interface History {
   readonly answered: Uint32Array
   /** Maps the row that a standby logged for a forwarded request to the active node's row for the same request. */
   readonly twins: ReadonlyMap<number, number>
-  /** Lists the standbys' rows whose error may have reached the client, because the matched row may be a retry. */
+  /**
+   * Lists the rows in which a standby logged an error, and the active node later logged a success. Either the standby
+   * forwarded the request, or the client got the error and retried.
+   */
   readonly doubtful: ReadonlySet<number>
 }
 
