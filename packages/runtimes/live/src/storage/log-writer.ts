@@ -23,7 +23,7 @@ export interface LogWriter {
   endTurn(): void
   /** The storage calls this when the log is on disk up to `through`. */
   flushed(through: WalIndex): void
-  /** Delays every report of a flush. */
+  /** Delays the reports of flushed entries, but not that of an installed snapshot. */
   slow(by: Micros): void
 }
 
