@@ -110,6 +110,7 @@ export {
   findJobRate,
   hasHandOver,
   listChain,
+  listHandedValues,
   listWriters,
   measureLead,
 } from './model/hand-overs.ts'

@@ -42,6 +42,11 @@ export interface FlowRequest extends RequestTemplate {
   readonly handOver?: string | undefined
   /** The hand-over that the job waits for, before the pause. */
   readonly after?: string | undefined
+  /**
+   * Orders two requests of unrelated jobs: the `read` is sent as soon as the `write` has succeeded, whatever its pause.
+   * Only `compare` sets this field, for one write in a run.
+   */
+  readonly interruption?: 'write' | 'read' | undefined
 }
 
 type TokenChoice =

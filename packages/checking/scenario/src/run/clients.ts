@@ -14,7 +14,7 @@ import { getWrittenName } from '../model/situation.ts'
 import { createMemory, type RunCounters } from '../requests/operation.ts'
 import { initialValues } from '../requests/request.ts'
 import { HandOver, type Reader } from './hand-overs.ts'
-import { pickTime, runJob } from './job.ts'
+import { pickTime, runJob, type JobDeps } from './job.ts'
 import { createSessions, usesProxy, type Sessions } from './sessions.ts'
 
 /**
@@ -43,19 +43,20 @@ export function runClients(cluster: Cluster, scenario: ClientScenario, deps: Cli
   const { clients } = scenario
   const readers = new Map<ClientLoad, Reader>()
   const proxies = new Map(clients.map((load) => [load, createMemory()]))
+  const interruption = new HandOver('')
   const runners = clients.map((load) => {
     // Clients that use a Vault Proxy and are linked by hand-overs share one Proxy, because a Proxy only helps if the
     // reader uses the writer's.
     const memory = usesProxy(load) ? proxies.get(findFirstWriter(load, clients)) : undefined
     const sessions = createSessions(cluster, load, dialectOf(scenario.server), memory)
-    const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers }, done)
+    const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers, interruption }, done)
     readers.set(load, runner)
     return runner
   })
   for (const { start } of runners) start()
 }
 
-interface RunnerDeps extends ClientDeps {
+interface RunnerDeps extends ClientDeps, JobDeps {
   readonly sessions: Sessions
   readonly readers: ReadonlyMap<ClientLoad, Reader>
 }

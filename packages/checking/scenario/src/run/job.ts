@@ -27,6 +27,15 @@ export interface JobPlan extends RoutedSession {
   readonly takes: HandOver | null
 }
 
+export interface JobDeps {
+  readonly counters: RunCounters
+  readonly measurements: Measurements
+  /** The write that requests with `interruption: 'read'` wait for. It passes no values to them. */
+  readonly interruption: HandOver
+}
+
+const NOTHING: Handed = { writes: [], values: [] }
+
 export const pickTime = (times: readonly Micros[] | undefined, draw: number): number =>
   times?.[Math.floor(draw * times.length)] ?? 0
 
@@ -37,7 +46,7 @@ export const pickTime = (times: readonly Micros[] | undefined, draw: number): nu
 export function runJob(
   cluster: Cluster,
   { load, nth, saved, draw, gives, takes, session, route }: JobPlan,
-  { counters, measurements }: { readonly counters: RunCounters; readonly measurements: Measurements },
+  { counters, measurements, interruption }: JobDeps,
   done: (job: JobRecord | null) => void,
 ): void {
   const job = new JobRecord(load.name, nth, cluster.now())
@@ -46,6 +55,7 @@ export function runJob(
     handedNames.length > 0 && placeholdersIn(body).some((name) => handedNames.includes(name))
   const end = (result: JobRecord | null): void => {
     for (const handOver of gives.values()) handOver.settle(null)
+    if (load.flow.some((request) => request.interruption === 'write')) interruption.settle(null)
     done(result)
   }
   const next = (at: number): void => {
@@ -66,6 +76,8 @@ export function runJob(
       job.failed()
       return end(job)
     }
+    if (template.interruption === 'read')
+      return interruption.wait((written) => (written === null ? end(null) : send(at, template)))
     const pause = micros(template.pause + pickTime(template.longerPauses, draw))
     if (pause > 0) cluster.after(pause, () => send(at, template))
     else send(at, template)
@@ -95,6 +107,7 @@ export function runJob(
         measurements.operation(load.name, result, isSuccess)
         job.operation(request, result, isSuccess, submitsHanded(template))
         handOver(template, isSuccess)
+        if (template.interruption === 'write' && isSuccess) interruption.settle(NOTHING)
         next(at + 1)
       },
     )

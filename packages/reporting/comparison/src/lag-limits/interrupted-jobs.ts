@@ -6,9 +6,9 @@
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, type Micros } from '@fourtwelve/protocol'
 import {
-  findAwaited,
   findFirstWriter,
   listChain,
+  listHandedValues,
   namesUsedBy,
   type ClientLoad,
   type Scenario,
@@ -18,9 +18,6 @@ import type { LimitTest } from './limit-test.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
 import { APART, listPrepared, putOff, separate, startLagAt } from './worst-case-jobs.ts'
-
-/** A hand-over puts the write and the read in order. Its name has a space, so no scenario file can use it. */
-const INTERRUPTION = 'other write'
 
 export function listInterruptions(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
   const first = findFirstWriter(reader, scenario.clients)
@@ -34,6 +31,8 @@ export function listInterruptions(scenario: Scenario, reader: ClientLoad): reado
     const isHypothetical =
       origin === first && (arrival.kind === 'constant-rate' || sessions === 1 || mitigation.startsWith('proxy-'))
     const saved = reader.flow[shared.read]?.save.map(({ name }) => name) ?? []
+    const mayHaveNewToken =
+      shared.read > 0 || reader.flow.slice(0, 1).some((one) => listHandedValues(one, scenario.clients).length > 0)
     return listLinkedClients(scenario, [reader]).flatMap((client) => {
       const routes = client.flow.flatMap((request, from) =>
         (client === reader && from === shared.read) || namesUsedBy(request).some(({ name }) => saved.includes(name))
@@ -46,7 +45,7 @@ export function listInterruptions(scenario: Scenario, reader: ClientLoad): reado
       // A standby that lacks a job's token or index may forward one request, and answer the next one itself.
       const mayBeForwarded =
         client.routing.kind !== 'active-only' &&
-        (shared.read > 0 || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
+        (mayHaveNewToken || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
       return [...new Set([...allowed, ...(mayBeForwarded ? routes : [])])].map((route): LimitTest => ({
         weakness: 'shared-data',
         plan: (lag) => plan(route, lag),
@@ -70,25 +69,20 @@ function planInterruption(
   lag: Micros,
 ): Scenario {
   const phase = dryRun(scenario).time + APART
-  const first = findFirstWriter(reader, scenario.clients)
-  const copy = (client: ClientLoad, route: Route, nth: number): ClientLoad =>
-    separate(
-      followRoute(scenario, client, route),
-      nth,
-      listPrepared(scenario).has(findFirstWriter(client, scenario.clients).name),
-    )
+  const copy = (client: ClientLoad, route: Route, nth: number): ClientLoad => {
+    const isPrepared = listPrepared(scenario).has(findFirstWriter(client, scenario.clients).name)
+    const job = separate(followRoute(scenario, client, route), nth, isPrepared)
+    // A job that begins with a wait is already delayed by the job that it waits for.
+    return waitsBefore(client, 0) ? job : putOff(job, 0, (nth + 1) * phase)
+  }
   const readers = listLinkedClients(scenario, [reader]).map((client) => {
     const job = copy(client, chooseRoute(client), 0)
-    return client === first ? awaitInterruption(putOff(job, 0, phase), client === reader ? read : 0) : job
+    return client === reader ? awaitInterruption(job, read) : job
   })
   const chain = [writer, ...listChain(writer, scenario.clients)]
-  const starter = findStarter(scenario, writer, write)
   const writers = chain.map((client) => {
-    const job = putOff(copy(client, ON_ACTIVE, 1), 0, client === starter ? 2 * phase : 0)
-    return lendSession(
-      client === writer ? endWithInterruption(putOff(job, write, phase), write) : job,
-      copy(first, ON_ACTIVE, 0),
-    )
+    const job = copy(client, ON_ACTIVE, 1)
+    return client === writer ? endWithInterruption(putOff(job, write, phase), write) : job
   })
   const ordinary = chain.map((client) => followRoute(scenario, client, ON_ACTIVE))
   // The reader waits for the writer's response, which a real job does not. A network delay would hide that much lag.
@@ -99,21 +93,9 @@ function planInterruption(
 const waitsBefore = ({ flow }: ClientLoad, position: number): boolean =>
   flow.some(({ after }, at) => after !== undefined && at <= position)
 
-/** Returns the client whose start decides when a request is sent, by following the hand-overs before that request. */
-function findStarter(scenario: Scenario, client: ClientLoad, position: number): ClientLoad {
-  const [writer] = listChain(client, scenario.clients)
-  if (writer === undefined || !waitsBefore(client, position)) return client
-  const write = writer.flow.findIndex(({ handOver }) => handOver === findAwaited(client))
-  return findStarter(scenario, writer, write)
-}
-
-/** Drops the request's pause, because the other job can write at the very end of that pause. */
 const awaitInterruption = (client: ClientLoad, position: number): ClientLoad => ({
   ...client,
-  arrival: { kind: 'per-hand-over', count: 1, ahead: [] },
-  flow: client.flow.map((request, at) =>
-    at === position ? { ...request, after: INTERRUPTION, pause: micros(0) } : request,
-  ),
+  flow: client.flow.map((request, at) => (at === position ? { ...request, interruption: 'read' } : request)),
 })
 
 /**
@@ -125,20 +107,5 @@ const endWithInterruption = (client: ClientLoad, position: number): ClientLoad =
   arrival: waitsBefore(client, position) ? client.arrival : { kind: 'once' },
   flow: client.flow
     .slice(0, position + 1)
-    .map((request, at) => (at === position ? { ...request, handOver: INTERRUPTION, save: [] } : request)),
+    .map((request, at) => (at === position ? { ...request, interruption: 'write', save: [] } : request)),
 })
-
-/**
- * A hand-over gives the reader the writer's session name and Vault Proxy, but these two jobs are unrelated. The writer
- * therefore takes the reader's session name, keeps its own in its paths, and uses no Proxy.
- */
-function lendSession(writer: ClientLoad, { name, sessionName = name, sessions }: ClientLoad): ClientLoad {
-  const own = `${writer.sessionName ?? writer.name}${writer.sessions === 1 ? '' : '-1'}`
-  return {
-    ...writer,
-    sessionName,
-    sessions,
-    mitigation: writer.mitigation.startsWith('proxy-') ? 'agent-retry' : writer.mitigation,
-    flow: writer.flow.map((request) => ({ ...request, path: request.path.replaceAll('${session}', own) })),
-  }
-}

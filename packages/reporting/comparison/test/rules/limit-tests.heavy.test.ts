@@ -4,6 +4,7 @@
  */
 
 import { constantLag } from '@fourtwelve/runtime-contract'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { describe, expect, it } from 'vitest'
 import { needsAccessChange } from '../../dist/lag-limits/access-changes.js'
 import { listAddedWaits } from '../../dist/lag-limits/added-waits.js'
@@ -307,11 +308,25 @@ describe("another job's write just before a read", () => {
     const phase = dryRun(scenario).time + APART
     const planned = forFirst(listInterruptions, scenario)[0].plan(S)
     expect(planned.lag.default.spikes).toMatchObject({ every: 3 * phase, add: S })
-    expect(findClient(planned, 'job 0').flow).toMatchObject([{ pause: phase }, { pause: 0, after: 'other write' }])
-    expect(findClient(planned, 'writer 1').flow).toMatchObject([
-      { pause: 2 * phase, path: 'secret/data/writer.1-1' },
-      { pause: phase, handOver: 'other write' },
+    const calls = []
+    runWorkload(planned, { observe: (record) => record.kind === 'call' && record.t >= phase && calls.push(record) })
+    expect(calls.map(({ t, path }) => [Math.round((10 * t) / phase) / 10, path])).toEqual([
+      [1, READ_OTHER.path],
+      [2, 'secret/data/writer.1-1'],
+      [3, WRITE.path],
+      [3, READ_VERSION.path],
     ])
+  })
+
+  it.each([
+    ['is refused', [{ ...WRITE, token: { kind: 'none' }, interruption: 'write' }]],
+    ['is never sent', [{ ...WRITE, path: 'secret/data/${unsaved}', interruption: 'write' }]],
+  ])("abandons the reader's job if it %s", (_, flow) => {
+    const once = { arrival: { kind: 'once' } }
+    const scenario = ofClients(client([{ ...READ_VERSION, interruption: 'read' }], once), { ...writer(flow), ...once })
+    const ended = []
+    runWorkload(scenario, { onJob: (job) => ended.push(job.client) })
+    expect(ended).toEqual(['writer'])
   })
 })
 
