@@ -68,17 +68,13 @@ const mayHideForwarding = ({ outcome, isMarked, port }: Call): boolean =>
  */
 const isSameRequest = (a: Call, b: Call): boolean => a.port === b.port && a.body === b.body
 
-/**
- * Counts the signs that a record without a response was forwarded: its twin comes later, has the same port and body, or
- * is marked as forwarded. A record also lacks its response if the log was copied during the request.
- */
-const countSigns = (attempt: Call, twin: Call, isLater: boolean): number =>
-  Number(isLater) + Number(isSameRequest(attempt, twin)) + Number(twin.isMarked)
+const hasOtherPort = (a: Call, b: Call): boolean => a.port !== 0 && b.port !== 0 && a.port !== b.port
 
 type TwinTest = (attempt: Call, other: Call, isLater: boolean) => boolean
 
 const isTwin: TwinTest = (attempt, other, isLater) => {
-  if (attempt.outcome === OUTCOME.unanswered && countSigns(attempt, other, isLater) === 0) return false
+  // A record without a response may be a request that was still running when the log was copied.
+  if (attempt.outcome === OUTCOME.unanswered && !other.isMarked && hasOtherPort(attempt, other)) return false
   if (attempt.outcome < OUTCOME.failedOrForwarded) return !mayBeAttempt(other)
   if (!isSameRequest(attempt, other)) return false
   if (mayBeAttempt(attempt) && !mayBeAttempt(other)) return true
@@ -167,12 +163,15 @@ export function findAttempts(rows: Uint32Array, read: (row: number) => Call): Re
   return twins
 }
 
-/** Within one file, a single sign can be a coincidence. */
+/**
+ * A record also lacks its response if the log was copied during the request. Such a record shows forwarding only if its
+ * twin has two of three signs: the twin comes later, has the same port and body, or is marked as forwarded.
+ */
 function showsForwarding(attempt: Call, twin: Call): boolean {
   if (attempt.outcome !== OUTCOME.unanswered) return true
   // If the clocks of the nodes differ, the twin may come later only in the file.
   const isLater = twin.began >= attempt.began || twin.row > attempt.row
-  return countSigns(attempt, twin, isLater) >= 2
+  return [isLater, isSameRequest(attempt, twin), twin.isMarked].filter(Boolean).length >= 2
 }
 
 /**
