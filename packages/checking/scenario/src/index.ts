@@ -110,7 +110,6 @@ export {
   findJobRate,
   hasHandOver,
   listChain,
-  listHandedValues,
   listWriters,
   measureLead,
 } from './model/hand-overs.ts'

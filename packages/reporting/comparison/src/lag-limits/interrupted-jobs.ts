@@ -5,79 +5,84 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, type Micros } from '@fourtwelve/protocol'
-import {
-  findFirstWriter,
-  listChain,
-  listHandedValues,
-  namesUsedBy,
-  type ClientLoad,
-  type Scenario,
-} from '@fourtwelve/scenario'
+import { findFirstWriter, listChain, namesUsedBy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
 import type { LimitTest } from './limit-test.ts'
 import { dryRun } from '../measuring/dry-run.ts'
+import { mayOverlap } from './one-job.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
-import { APART, listPrepared, putOff, separate, startLagAt } from './worst-case-jobs.ts'
+import { APART, listPrepared, putOff, putOffStart, separate, startLagAt } from './worst-case-jobs.ts'
+
+/** The request that is sent right after the other job's write, as an index into a client's flow. */
+interface NextRequest {
+  readonly client: ClientLoad
+  readonly at: number
+}
 
 export function listInterruptions(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
   const first = findFirstWriter(reader, scenario.clients)
   return findSharedReads(scenario, reader).flatMap((shared) => {
     const origin = findFirstWriter(shared.writer, scenario.clients)
-    const { arrival, sessions, flowsMax, mitigation } = origin
+    const { arrival, flowsMax } = origin
     // `listTestsTogether` already has the exact timing of a single job, and of jobs that run one after another.
-    const isSequential = origin === first && arrival.kind === 'closed' && (sessions ?? 1) === 1
+    const isSequential = shared.writer === reader && !mayOverlap([reader])
     if (!shared.canFailJob || arrival.kind === 'once' || flowsMax === 1 || isSequential) return []
-    // Even intervals or a shared index can keep a client's jobs apart, but only until lag delays one of those jobs.
-    const isHypothetical =
-      origin === first && (arrival.kind === 'constant-rate' || sessions === 1 || mitigation.startsWith('proxy-'))
+    const isHypothetical = origin === first && mayKeepJobsApart(origin)
+    // A token that was handed over can expire while the read waits, so the write is also tried before the first job.
+    const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
     const saved = reader.flow[shared.read]?.save.map(({ name }) => name) ?? []
-    const mayHaveNewToken =
-      shared.read > 0 || reader.flow.slice(0, 1).some((one) => listHandedValues(one, scenario.clients).length > 0)
     return listLinkedClients(scenario, [reader]).flatMap((client) => {
       const routes = client.flow.flatMap((request, from) =>
         (client === reader && from === shared.read) || namesUsedBy(request).some(({ name }) => saved.includes(name))
           ? [{ from, until: Infinity }]
           : [],
       )
-      const plan = (route: Route, lag: Micros): Scenario =>
-        planInterruption(scenario, reader, shared, (one) => (one === client ? route : ON_ACTIVE), lag)
+      const plan = (next: NextRequest, route: Route, lag: Micros): Scenario =>
+        planInterruption(scenario, next, shared, (one) => (one === client ? route : ON_ACTIVE), lag)
       const allowed = restrictRoutes(client, routes)
       // A standby that lacks a job's token or index may forward one request, and answer the next one itself.
       const mayBeForwarded =
         client.routing.kind !== 'active-only' &&
-        (mayHaveNewToken || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
-      return [...new Set([...allowed, ...(mayBeForwarded ? routes : [])])].map((route): LimitTest => ({
-        weakness: 'shared-data',
-        plan: (lag) => plan(route, lag),
-        control: () => plan(ON_ACTIVE, micros(0)),
-        countsOnlyFailures: true,
-        isHypothetical: isHypothetical || !allowed.includes(route),
-      }))
+        (shared.read > 0 || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
+      return [...new Set([...allowed, ...(mayBeForwarded ? routes : [])])].flatMap((route) =>
+        nextRequests.map((next): LimitTest => ({
+          weakness: 'shared-data',
+          plan: (lag) => plan(next, route, lag),
+          control: () => plan(next, ON_ACTIVE, micros(0)),
+          countsOnlyFailures: true,
+          isHypothetical: isHypothetical || !allowed.includes(route),
+        })),
+      )
     })
   })
 }
 
+/** Even intervals, one session or a shared index can keep a client's jobs apart, until lag delays one of those jobs. */
+const mayKeepJobsApart = (client: ClientLoad): boolean =>
+  client.arrival.kind === 'constant-rate' ||
+  client.sessions === 1 ||
+  !mayOverlap([client]) ||
+  client.mitigation.startsWith('proxy-')
+
 /**
- * Plans four phases: an ordinary job of the writer, the reader's job up to its read, the writer's job up to its write,
+ * Plans four phases: an ordinary job of the writer, the reader's job up to `next`, the writer's job up to its write,
  * and then, with lag, that write and the rest of the reader's job.
  */
 function planInterruption(
   scenario: Scenario,
-  reader: ClientLoad,
-  { writer, write, read }: SharedRead,
+  next: NextRequest,
+  { writer, write }: SharedRead,
   chooseRoute: (client: ClientLoad) => Route,
   lag: Micros,
 ): Scenario {
   const phase = dryRun(scenario).time + APART
   const copy = (client: ClientLoad, route: Route, nth: number): ClientLoad => {
     const isPrepared = listPrepared(scenario).has(findFirstWriter(client, scenario.clients).name)
-    const job = separate(followRoute(scenario, client, route), nth, isPrepared)
-    // A job that begins with a wait is already delayed by the job that it waits for.
-    return waitsBefore(client, 0) ? job : putOff(job, 0, (nth + 1) * phase)
+    return putOffStart(separate(followRoute(scenario, client, route), nth, isPrepared), (nth + 1) * phase)
   }
-  const readers = listLinkedClients(scenario, [reader]).map((client) => {
+  const readers = listLinkedClients(scenario, [next.client]).map((client) => {
     const job = copy(client, chooseRoute(client), 0)
-    return client === reader ? awaitInterruption(job, read) : job
+    return client === next.client ? awaitInterruption(job, next.at) : job
   })
   const chain = [writer, ...listChain(writer, scenario.clients)]
   const writers = chain.map((client) => {

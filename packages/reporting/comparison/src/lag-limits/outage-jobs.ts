@@ -3,14 +3,14 @@
  * few jobs at those times, and hardly any that stay on the affected node for all their retries.
  */
 
-import { clusterOf, micros, milliseconds, sumBy, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, micros, milliseconds, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { isDelay, isOutageThat, nodesOfTopology } from '@fourtwelve/runtime-contract'
-import { findFirstWriter, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
+import { findAwaited, listChain, type ClientLoad, type Scenario, type TimedFault } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
-import { putOff } from './worst-case-jobs.ts'
+import { putOffStart } from './worst-case-jobs.ts'
 
 const JUST_AFTER: Micros = milliseconds(1)
 
@@ -23,13 +23,12 @@ export function listOutageTests(scenario: Scenario, client: ClientLoad): readonl
     return [...times].flatMap((time) =>
       routes.flatMap((route) => {
         // The request before the switch is sent at `time`, so that the affected node lacks what that request writes.
-        const pauses = sumBy(client.flow.slice(0, Math.max(1, route.from)), ({ pause }) => pause)
+        const pauses = sumPauses(scenario, client, Math.max(1, route.from))
         const startsAt = Math.max(0, Math.round(time) + JUST_AFTER - pauses)
         const plan = (node: NodeId | null, lag: Micros): Scenario => {
-          const clients = listLinkedClients(scenario, [client]).map((one) => {
-            const job = sendTo(scenario, one, one === client ? route : ON_ACTIVE, node)
-            return one === findFirstWriter(one, scenario.clients) ? putOff(job, 0, startsAt) : job
-          })
+          const clients = listLinkedClients(scenario, [client]).map((one) =>
+            putOffStart(sendTo(scenario, one, one === client ? route : ON_ACTIVE, node), startsAt),
+          )
           return withConstantLag(
             { ...removeFaults(scenario), faults, clients, duration: findEnd(scenario, faults) },
             lag,
@@ -43,6 +42,16 @@ export function listOutageTests(scenario: Scenario, client: ClientLoad): readonl
       }),
     )
   })
+}
+
+/** Returns how long a job pauses during its first `count` requests, including its wait for a writer that pauses. */
+function sumPauses(scenario: Scenario, client: ClientLoad, count: number): number {
+  const [writer] = listChain(client, scenario.clients)
+  const write = writer?.flow.findIndex(({ handOver }) => handOver === findAwaited(client)) ?? 0
+  const handedAt = writer === undefined ? 0 : sumPauses(scenario, writer, write + 1)
+  return client.flow
+    .slice(0, count)
+    .reduce((time, { after, pause }) => (after === undefined ? time : Math.max(time, handedAt)) + pause, 0)
 }
 
 /**

@@ -125,6 +125,10 @@ export const putOff = (client: ClientLoad, position: number, delay: number): Cli
   ),
 })
 
+/** Delays a job, unless it begins with a wait for a hand-over. Linked jobs with the same delay keep their timing. */
+export const putOffStart = (client: ClientLoad, delay: number): ClientLoad =>
+  client.flow[0]?.after === undefined ? putOff(client, 0, delay) : client
+
 const PREPARED = new WeakMap<Scenario, ReadonlySet<string>>()
 
 /**

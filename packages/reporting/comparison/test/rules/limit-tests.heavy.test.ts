@@ -321,7 +321,7 @@ describe("another job's write just before a read", () => {
   it.each([
     ['is refused', [{ ...WRITE, token: { kind: 'none' }, interruption: 'write' }]],
     ['is never sent', [{ ...WRITE, path: 'secret/data/${unsaved}', interruption: 'write' }]],
-  ])("abandons the reader's job if it %s", (_, flow) => {
+  ])("abandons the reader's job if the write %s", (_, flow) => {
     const once = { arrival: { kind: 'once' } }
     const scenario = ofClients(client([{ ...READ_VERSION, interruption: 'read' }], once), { ...writer(flow), ...once })
     const ended = []
