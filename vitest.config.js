@@ -7,8 +7,9 @@ const resultsFile = process.env.FOURTWELVE_TEST_RESULTS
 
 /** A machine of CI may be ten times slower than usual, and `npm run test:long` does far more work. */
 const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !== undefined
-/** The timeout only ends a test that hangs. It grows with the number of random runs. */
-const TIMEOUT_MS = (isPatient ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
+/** A timeout only ends a test that hangs. It grows with the number of random runs. */
+const chooseTimeoutMs = (project) =>
+  (isPatient || /^(?:slow|long)/.test(project) ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
 
 const TESTS = ['packages/**/test/**/*.test.ts', 'packages/fourtwelve/examples/*.test.ts', 'test/**/*.test.ts']
 /** The ending of a file's name alone decides its project: see docs/development/testing.md#write-a-test. */
@@ -48,8 +49,8 @@ const project = (name, include, exclude, { isolate = true, external = [], maxWor
     sequence: { groupOrder },
     // Tests that are marked as concurrent start processes that mostly wait.
     maxConcurrency: 3,
-    testTimeout: TIMEOUT_MS,
-    hookTimeout: TIMEOUT_MS,
+    testTimeout: chooseTimeoutMs(name),
+    hookTimeout: chooseTimeoutMs(name),
     setupFiles: ['test/setup/property-report.ts', 'test/setup/bundled-nodes.ts'],
     server: { deps: { external } },
   },

@@ -7,7 +7,7 @@ import { gradeClient, hasFlag, type Grade } from './grade-client.ts'
 import { IS_UPDATE, isTrial, needsUpdate, readResults, storeResult, type CorpusClient } from './results.ts'
 
 // A grade mostly waits for its client's retries, but under load it can miss a client that hammers.
-vi.setConfig({ maxConcurrency: 4, testTimeout: 1_200_000 })
+vi.setConfig({ maxConcurrency: 4 })
 
 const MODES = hasFlag('--strict') ? (['grade', 'strict'] as const) : (['grade'] as const)
 type Mode = (typeof MODES)[number]

@@ -1,13 +1,11 @@
 /** Checks that `simulate` passes the correct clients. They have a file of their own, to run beside the broken ones. */
 
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
 import { runs } from '../kit/random-runs.ts'
 import { CORRECT } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, storeResult } from './results.ts'
 import { findFalseFailure, withEachReach } from './simulate-client.ts'
-
-vi.setConfig({ testTimeout: 1_200_000 })
 
 /**
  * The number of seeds for each correct client. It is low, because a property that holds makes all 300 runs for each

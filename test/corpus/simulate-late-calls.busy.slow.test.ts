@@ -2,13 +2,11 @@
 
 import * as fc from 'fast-check'
 import { anyConditions, simulate } from 'fourtwelve'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { sampleRows } from '../kit/long-tests.ts'
 import { FIRST_SEED, IS_LONG, runs } from '../kit/random-runs.ts'
 import { LATE_BUGS, Service, SERVICE_OPTIONS } from './clients/late-calls.js'
 import { FAULTS, MISSES_MAX, SEEDS } from './simulate-client.ts'
-
-vi.setConfig({ testTimeout: 1_200_000 })
 
 const createProperty = (Client: typeof Service) =>
   fc.asyncProperty(anyConditions({ faults: FAULTS, requests: 'all' }), (conditions) =>

@@ -4,12 +4,10 @@ import * as fc from 'fast-check'
 import { anyConditions, simulate } from 'fourtwelve'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
 import { FIRST_SEED, runs } from '../kit/random-runs.ts'
 import { LONG_LIVED, runLongLived } from './clients/long-lived.js'
-
-vi.setConfig({ testTimeout: 1_200_000 })
 
 const { broken, correct } = LONG_LIVED
 const REPORT_BYTES_MAX = 2_000_000

@@ -1,12 +1,10 @@
 /** Checks that `simulate` still finds the bugs that it has found. */
 
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
 import { BUGS } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, readResults, storeResult } from './results.ts'
 import { findsBug, withEachReach } from './simulate-client.ts'
-
-vi.setConfig({ testTimeout: 1_200_000 })
 
 /** These bugs take thousands of requests for each seed. */
 const SLOW_BUGS = [

@@ -13,7 +13,7 @@ const referee = findReferee(undefined)
 const LEASES = 100
 const PREFIX = 'auth/token/create/${run}'
 
-describe.skipIf(lacks(referee.program, 'version'))('compared with Vault', { timeout: 120_000 }, () => {
+describe.skipIf(lacks(referee.program, 'version'))('compared with Vault', () => {
   const getServers = useServers(referee)
 
   test('a revocation in the background removes all leases of a prefix', async () => {

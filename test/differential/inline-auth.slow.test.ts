@@ -13,7 +13,7 @@ const referee = findReferee('openbao-dialect')
 const requests = runs(150, 1_000)
 const REPEAT = `DIFFERENTIAL_SERVER=openbao-dialect DIFFERENTIAL_AREA=inline-auth DIFFERENTIAL_SEED=1 DIFFERENTIAL_REQUESTS=${requests} npx vitest run test/differential/differential`
 
-describe.skipIf(lacks(referee.program, 'version'))('compared with OpenBao', { timeout: 600_000 }, () => {
+describe.skipIf(lacks(referee.program, 'version'))('compared with OpenBao', () => {
   const getServers = useServers(referee)
 
   test('random requests with inline logins get the same answers', async () => {

@@ -25,13 +25,13 @@ async function ask(server: Server, path: string, body?: JsonObject): Promise<Jso
   return answer.body?.data
 }
 
-describe.skipIf(lacks('vault', 'version'))('transit keys', { timeout: 300_000 }, () => {
+describe.skipIf(lacks('vault', 'version'))('transit keys', () => {
   const servers: Server[] = []
   beforeAll(async () => {
     servers.push(await startReal(findReferee()))
     servers.push(await startFourtwelve(findReferee(), servers[0].version))
     for (const server of servers) await ask(server, 'sys/mounts/transit', { type: 'transit' })
-  }, 300_000)
+  })
   afterAll(() => Promise.all(servers.map((server) => server.stop())))
 
   test('a trimmed key keeps its retired versions', async () => {

@@ -55,7 +55,7 @@ function normalize(text: string) {
   return lines.filter((line) => !line.includes('"sys/audit/file"')).map((line) => flatten('', JSON.parse(line)))
 }
 
-describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { timeout: 180_000 }, () => {
+describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', () => {
   test('gives its jobs without a secret, and ours has the same entries', async () => {
     const real = await recordTraffic(await startVault())
     const { out, clients, scenario } = await importLog(real.text)
@@ -99,7 +99,7 @@ describe.skipIf(lacks('vault', 'version'))('the audit log of a real Vault', { ti
   })
 })
 
-describe.for(['vault', 'bao'])('a real %s', { timeout: 180_000 }, (name) => {
+describe.for(['vault', 'bao'])('a real %s', (name) => {
   const program = name === 'bao' ? (process.env['BAO'] ?? name) : name
   test.skipIf(lacks(program, 'version'))('plays what import writes, with transit and hand-overs', async () => {
     const [writer, reader] = [makeToken('writer'), makeToken('reader')]

@@ -235,7 +235,7 @@ test('a SIGKILL at any step leaves either the whole old cluster or the whole new
     if (signal === null) break
   }
   expect([...outcomes]).toEqual(['SIGKILL old', 'SIGKILL new', 'finished new'])
-}, 600_000)
+})
 
 test('the ready file follows a foreign snapshot, and the unsealKey of startCluster unseals it', async () => {
   await using source = await startCluster({ standbys: 0, storage: 'memory' })

@@ -10,7 +10,7 @@ test.each([
     /\[hold (n\d),create a service token,read on \1 with tokens\[0\] \//,
     "'200 from n0'",
   ],
-])('the example finds %s', { timeout: 300_000 }, (mutant, counterexample, response) => {
+])('the example finds %s', (mutant, counterexample, response) => {
   // Without the variables of `test:long`, the property has its fixed seed.
   const env = { PATH: process.env['PATH'], NO_COLOR: '1', FOURTWELVE_MUTANT: mutant }
   const words = ['node_modules/vitest/vitest.mjs', 'run', 'examples/consistency', '-t', 'forwarding: false']

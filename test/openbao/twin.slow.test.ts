@@ -55,7 +55,7 @@ describe.skipIf(lacks(BAO, 'version'))('OpenBao and its twin', () => {
     await Promise.allSettled(starts)
     await Promise.all(starts)
     await Promise.all([...twins.values()].flat().map(waitForMount))
-  }, 300_000)
+  })
   afterAll(() => Promise.all(running.map((cluster) => cluster.stop())))
 
   test.each(RULES.map((rule, number) => ({ ...rule, number })))('$variant: $name', async (rule) => {

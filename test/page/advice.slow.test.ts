@@ -20,7 +20,7 @@ const FILES = {
   'broken.yaml': WORKLOADS.jwt.text.replace('get: secret/data/db', 'get: sys/audit'),
 }
 
-describe.skipIf(!hasBrowser())('the advice', { timeout: 300_000 }, () => {
+describe.skipIf(!hasBrowser())('the advice', () => {
   let browser: Browser
   const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-advice-'))
   const path = join(folder, PAGE)

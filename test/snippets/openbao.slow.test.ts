@@ -105,7 +105,7 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
       hcl: (node) => ['', waiting.hcl + forwarding.hcl, SNIPPETS.baoDisableStandbyReads.text][node],
     })
     await ask(cluster.active, 'POST', 'sys/mounts/kv', { type: 'kv' })
-  }, 120_000)
+  })
   afterAll(() => cluster?.stop())
 
   /** Gives each job a key that is blue on the held standby. A job makes it red, and prints what it then reads. */

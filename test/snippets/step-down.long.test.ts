@@ -18,7 +18,7 @@ const waitForOwnReads = ({ address, token }) =>
 test.skipIf(lacks(BAO, 'version') || lacks('haproxy', '-v')).each([
   ['', STALE_BEHIND_SERVICE],
   [SNIPPETS.baoDisableStandbyReads.text, FRESH_EVERYWHERE],
-])('kept connections to a real OpenBao with %j, after a step-down', { timeout: 180_000 }, async (hcl, expected) => {
+])('kept connections to a real OpenBao with %j, after a step-down', async (hcl, expected) => {
   await using cluster = await startRealCluster(BAO, { delayable: true, hcl: () => hcl })
   const { active, addresses } = cluster
   await ask(active, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })

@@ -155,7 +155,7 @@ async function refute(written, max) {
   return null
 }
 
-it('finds no failed or stale job below a limit that is called safe', { timeout: 900_000 }, async () => {
+it('finds no failed or stale job below a limit that is called safe', async () => {
   const numRuns = runs(24, 150)
   let safe = 0
   const property = fc.asyncProperty(CHOICES, async (choices) => {

@@ -53,7 +53,7 @@ beforeAll(() => {
     for (const result of checker.verdicts()) checked.set(result.name, (checked.get(result.name) ?? 0) + result.checked)
     skipped.push(...checker.skipped())
   }
-}, 600_000)
+})
 
 test.each(INVARIANT_NAMES)('%s skips a limited share of its cases', (name) => {
   const byReason: Record<string, number> = {}

@@ -27,4 +27,4 @@ test('three nodes restore the largest snapshot that is saved, and a larger one i
   expect([restored.status, await restored.text()]).toEqual([204, ''])
   expect(await (await send('GET', 'secret/data/267')).json()).toMatchObject({ data: { data } })
   expect((await send('GET', 'secret/data/268')).status).toBe(404)
-}, 280_000)
+})

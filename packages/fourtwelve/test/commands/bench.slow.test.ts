@@ -29,4 +29,4 @@ test('without --only, bench measures every table, and ends with the first read a
   expect(code).toBe(0)
   expect(Object.keys(result)).toEqual(expect.arrayContaining(['firstRead', 'oneRequest', 'tokenTypes', 'capacity']))
   expect(out).toMatch(/^Capacity [^]*^Retry or forward\?.*\nMeasured at a lag of 100 ms/m)
-}, 300_000)
+})

@@ -79,19 +79,15 @@ test.each([
   'compare --lag 2s --only none,active-only --runs 1',
   'import LOG --output mine.yaml',
   'explain 412',
-])(
-  'the commands and flags that `%s` suggests are accepted',
-  async (line) => {
-    const words = line.split(' ').map((word) => (word === 'LOG' ? LOG : word))
-    const { code, out, err } = start(...words)
-    expect(code, err).not.toBe(BAD_INPUT)
-    const again = words[0] === 'import' ? [...words, '--force'] : words
-    const suggested = [...findCommands(out + err), ...findFlags(out + err).map((flag) => [...again, ...flag])]
-    expect(suggested).not.toEqual([])
-    for (const each of suggested) expect(await findRefusal(each), each.join(' ')).toBeNull()
-  },
-  600_000,
-)
+])('the commands and flags that `%s` suggests are accepted', async (line) => {
+  const words = line.split(' ').map((word) => (word === 'LOG' ? LOG : word))
+  const { code, out, err } = start(...words)
+  expect(code, err).not.toBe(BAD_INPUT)
+  const again = words[0] === 'import' ? [...words, '--force'] : words
+  const suggested = [...findCommands(out + err), ...findFlags(out + err).map((flag) => [...again, ...flag])]
+  expect(suggested).not.toEqual([])
+  for (const each of suggested) expect(await findRefusal(each), each.join(' ')).toBeNull()
+})
 
 test('the examples of every help, and the next steps of npm start, are accepted', async () => {
   const names = [...(await command(['--help'])).out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => [name])

@@ -34,7 +34,7 @@ async function expectSameStatus(cli: (typeof CLIS)[number], address: string, cod
   }
 }
 
-describe('vault status', { timeout: 120_000 }, () => {
+describe('vault status', () => {
   for (const cli of CLIS)
     test.skipIf(lacks(cli.path, 'version'))(`has the output and the exit codes of the real ${cli.name}`, async () => {
       const { ready } = await serve({}, '--one-port', '--standbys', '1', '--uninitialized', ...cli.flags)

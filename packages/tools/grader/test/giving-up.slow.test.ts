@@ -127,7 +127,7 @@ const HARMLESS = [
   `const id = crypto.randomUUID(); (await put('new', { id })).ok || process.exit(1); await get('new'); await put('app', { id })`,
 ]
 
-describe.concurrent('grade', { timeout: 300_000 }, () => {
+describe.concurrent('grade', () => {
   test.for(sampleRows(HARMFUL.length, HARMFUL))('finds the harm in %s', async ([code, text]) => {
     expect((await grade(OUTAGE, program(code))).trials['long-outage']).toMatchObject({
       result: 'fail',

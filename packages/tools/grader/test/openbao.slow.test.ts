@@ -7,7 +7,7 @@ import { client, grade } from './run-grade.ts'
 const OPENBAO = ['--dialect', 'openbao']
 const LAG_TRIALS = [...OPENBAO, '--only', 'new-token,long-lag,own-write']
 
-describe.concurrent('on OpenBao, a client', { timeout: 600_000 }, () => {
+describe.concurrent('on OpenBao, a client', () => {
   test('that sends the index and retries a 429 passes every trial', async () => {
     const { code, results, trials } = await grade(OPENBAO, client({ retries: 4, waitMs: 200, sendsIndex: true }))
     expect([code, new Set(Object.values(results)), 'overload' in results]).toEqual([0, new Set(['pass']), false])

@@ -17,7 +17,7 @@ const program = (code: string): readonly string[] => [
   ${code}`,
 ]
 
-describe.concurrent('grade', { timeout: 120_000 }, () => {
+describe.concurrent('grade', () => {
   test.for(['vault', 'openbao'])('fails a write that ignores a 307 or a broken connection on %s', async (dialect) => {
     const flags = ['--dialect', dialect, '--only', 'lost-response,redirect']
     const { trials } = await grade(flags, program(`await send('new', { a: 'b' })`))

@@ -165,7 +165,7 @@ function writePolls(writes: readonly number[], polls: readonly number[], keys = 
   ]
 }
 
-test('a poller is not linked, whether it and the writer are on timers or not', { timeout: 300_000 }, () => {
+test('a poller is not linked, whether it and the writer are on timers or not', () => {
   const [logs, linked] = [runs(30, 2000), [] as number[]]
   for (let seed = 0; seed < logs; seed += 1) {
     const random = makeRandom(seed)

@@ -269,7 +269,7 @@ test('tokens and IDs in paths and names are replaced', async () => {
   expect(imported.text).toContain('Read them before you share this file.')
 })
 
-test('whatever jobs do, and whatever their names are, they succeed without lag', { timeout: 900_000 }, async () => {
+test('whatever jobs do, and whatever their names are, they succeed without lag', async () => {
   const name = fc.oneof(
     fc.constantFrom('secret', 'a', 'a/b', 'A', 'true', '1', '${x}', 'sys', 'token', '..'),
     fc.string({ unit: 'grapheme' }),
@@ -320,7 +320,7 @@ test('whatever jobs do, and whatever their names are, they succeed without lag',
   )
 })
 
-test('whatever requests depend on, and whichever fail, jobs succeed without lag', { timeout: 900_000 }, async () => {
+test('whatever requests depend on, and whichever fail, jobs succeed without lag', async () => {
   const update = (path: string, engine: string, more: object = {}) => ({ operation: 'update', path, engine, ...more })
   /** `value` differs from round to round, and is the same in all requests of a round. */
   const listRequests = (value: string) => [

@@ -9,7 +9,7 @@ import { call, probe, watchNode, type Seen } from './probing.ts'
 
 const QUOTA = 'sys/quotas/rate-limit/all'
 
-describe.concurrent('probe', { timeout: 180_000 }, () => {
+describe.concurrent('probe', () => {
   for (const binary of [VAULT, BAO])
     test.skipIf(lacks(binary, 'version'))(`gets no client of a real ${binary} blocked`, async (context) => {
       await using cluster = await startRealCluster(binary, {

@@ -60,7 +60,7 @@ async function start(options: StartOptions = {}, config?: Record<string, string>
   })
 }
 
-describe.concurrent('keys at a URL', { timeout: 120_000 }, () => {
+describe.concurrent('keys at a URL', () => {
   test.each(['vault', 'openbao'] as const)('follow a rotation, and outlast their server, on %s', async (dialect) => {
     const [first, second, stranger] = [createSigner('a'), createSigner('b'), createSigner('a')]
     const { url, documents, asked } = await startKeyServer()

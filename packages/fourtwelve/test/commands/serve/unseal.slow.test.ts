@@ -46,7 +46,7 @@ async function startUninitialized(...flags: readonly string[]) {
   return { ready, vault, initialize, unseal, use, inject, readHealth, findLeader }
 }
 
-describe.skipIf(lacks('vault', 'version'))('through one port', { timeout: 180_000 }, () => {
+describe.skipIf(lacks('vault', 'version'))('through one port', () => {
   test.each(['plain', ...leaveRowsToLong(['worst-case'])])('a single node is unsealed twice: %s', async (mode) => {
     const { vault, initialize, unseal, use } = await startUninitialized('--standbys', '0', '--balancer', mode)
     await initialize()
