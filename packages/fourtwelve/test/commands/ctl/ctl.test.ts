@@ -47,7 +47,8 @@ describe('fourtwelve ctl', () => {
     // A busy machine may have held up the active node for so long that it stepped down.
     await cluster.waitUntilActive()
     const votes = '1 of 2 nodes can vote, and an election needs 2'
-    expect((await ctl('kill', 'active')).out).toContain(`\nNo failover: ${votes}. Restart or resume nodes.\n`)
+    const { out, err } = await ctl('kill', 'active')
+    expect(out, err).toContain(`\nNo failover: ${votes}. Restart or resume nodes.\n`)
     await expect(cluster.waitUntilActive()).rejects.toThrow(`waitUntilActive: no active node: ${votes}`)
     expect((await ctl('reset')).out).not.toContain('No failover')
   })
