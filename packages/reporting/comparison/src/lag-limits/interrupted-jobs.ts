@@ -28,7 +28,7 @@ export function listInterruptions(scenario: Scenario, reader: ClientLoad): reado
     const isSequential = shared.writer === reader && !mayOverlap([reader])
     if (!shared.canFailJob || arrival.kind === 'once' || flowsMax === 1 || isSequential) return []
     const isHypothetical = origin === first && mayKeepJobsApart(origin)
-    // A token that was handed over can expire while the read waits, so the write is also tried before the first job.
+    // The write is also tried before the first job, because a token from that job can expire while the read waits.
     const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
     const saved = reader.flow[shared.read]?.save.map(({ name }) => name) ?? []
     return listLinkedClients(scenario, [reader]).flatMap((client) => {
@@ -57,7 +57,7 @@ export function listInterruptions(scenario: Scenario, reader: ClientLoad): reado
   })
 }
 
-/** Even intervals, one session or a shared index can keep a client's jobs apart, until lag delays one of those jobs. */
+/** Returns whether a constant rate, a single session or a shared Proxy may keep a client's jobs from conflicting. */
 const mayKeepJobsApart = (client: ClientLoad): boolean =>
   client.arrival.kind === 'constant-rate' ||
   client.sessions === 1 ||

@@ -44,7 +44,7 @@ export function listOutageTests(scenario: Scenario, client: ClientLoad): readonl
   })
 }
 
-/** Returns how long a job pauses during its first `count` requests, including its wait for a writer that pauses. */
+/** Returns how long a job waits before its first `count` requests, in its own pauses and for other jobs' writes. */
 function sumPauses(scenario: Scenario, client: ClientLoad, count: number): number {
   const [writer] = listChain(client, scenario.clients)
   const write = writer?.flow.findIndex(({ handOver }) => handOver === findAwaited(client)) ?? 0

@@ -125,7 +125,7 @@ export const putOff = (client: ClientLoad, position: number, delay: number): Cli
   ),
 })
 
-/** Delays a job, unless it begins with a wait for a hand-over. Linked jobs with the same delay keep their timing. */
+/** Delays a job's first request. If that request waits for another job's write, delay the other job instead. */
 export const putOffStart = (client: ClientLoad, delay: number): ClientLoad =>
   client.flow[0]?.after === undefined ? putOff(client, 0, delay) : client
 

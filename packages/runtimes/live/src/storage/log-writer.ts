@@ -23,7 +23,7 @@ export interface LogWriter {
   endTurn(): void
   /** The storage calls this when the log is on disk up to `through`. */
   flushed(through: WalIndex): void
-  /** Delays the reports of flushed entries, but not that of an installed snapshot. */
+  /** Imitates a slow disk: the node learns this much later that its entries are on disk. Snapshots are not delayed. */
   slow(by: Micros): void
 }
 
