@@ -360,7 +360,8 @@ function countRetried({ rows }: RequestKind, errors: readonly Refused[], { log, 
   const successes = new Map(errors.map(({ request }): [string, number[]] => [identify(request.row), []]))
   for (const row of rows) {
     const { refusal, began } = log.at(row)
-    if (refusal === null) successes.get(identify(row))?.push(began)
+    const isAnswered = log.detailsAt(row).outcome !== OUTCOME.unanswered
+    if (refusal === null && isAnswered) successes.get(identify(row))?.push(began)
   }
   return errors.filter(({ request, write }) => {
     const times = successes.get(identify(request.row)) ?? []
