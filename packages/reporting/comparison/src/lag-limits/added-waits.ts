@@ -1,7 +1,4 @@
-/**
- * Tests a lag limit with a job whose waits add up until its token expires. A write waits for one standby. The next
- * request reaches a standby that is slightly further behind, and waits again: for a retry, or for another job's write.
- */
+/** Tests a lag limit with a job whose waits add up until its token expires. */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { clusterOf, linkId, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
@@ -9,32 +6,42 @@ import { constantLag, quantileOf } from '@fourtwelve/runtime-contract'
 import { withRetry, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { findRenewedTtl, mayOutliveToken } from './jobs-together.ts'
-import type { LimitTest } from './limit-test.ts'
+import { withConstantLag, type LimitTest } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { mayOverlap } from './one-job.ts'
-import { followRoute, ON_ACTIVE, ON_STANDBY, restrictRoutes } from './routes.ts'
+import { OTHER_WRITE } from './other-write.ts'
+import { followRoute, listRoutes, ON_ACTIVE, ON_STANDBY, restrictRoutes, type Route } from './routes.ts'
 import { APART } from './worst-case-jobs.ts'
 
 /** The time that another job's write gets to reach the log before the job's next request. */
 const HEAD_START: Micros = milliseconds(5)
 /** The test of added waits allows for network delays up to this quantile. */
 const SLOW_NETWORK = 0.99
-/** This write changes nothing that a job reads. */
-const OTHER_WRITE: Omit<FlowRequest, 'node' | 'pause'> = {
-  method: 'PUT',
-  path: 'cubbyhole/other-write',
-  query: {},
-  body: { by: 'another job' },
-  token: { kind: 'root' },
-  index: [],
-  forward: false,
-  inconsistent: [],
-  remoteAddress: null,
-  save: [],
-  expect: null,
-  cluster: null,
+
+/** The job writes on the active node, and then waits as long between its retries on a standby as its client allows. */
+export function listLongWaits(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
+  if (!mayOutliveToken(scenario, client)) return []
+  const routes = listRoutes(scenario, client).filter(({ from, until }) => from !== Infinity && until === Infinity)
+  return listSlowestRetries(client).flatMap((retry) => {
+    const plan = (route: Route, lag: Micros): Scenario => {
+      const clients = listLinkedClients(scenario, [client]).map((one) =>
+        one === client ? { ...followRoute(scenario, one, route), retry } : followRoute(scenario, one, ON_ACTIVE),
+      )
+      return withConstantLag({ ...removeFaults(scenario), clients, duration: APART }, lag)
+    }
+    return routes.map((route): LimitTest => ({
+      weakness: 'timing',
+      hiddenAbove: findRenewedTtl(scenario, client),
+      plan: (lag) => plan(route, lag),
+      control: () => plan(ON_ACTIVE, micros(0)),
+    }))
+  })
 }
 
+/**
+ * A write waits for one standby. The next request reaches a standby that is slightly further behind, and waits again:
+ * for a retry, or for another job's write.
+ */
 export function listAddedWaits(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
   const canSwitch = restrictRoutes(client, []).length === 0
   const hasTwoStandbys = scenario.topology.some(({ name, standbys }) => name === client.cluster && standbys > 1)

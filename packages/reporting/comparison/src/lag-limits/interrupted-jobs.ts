@@ -11,6 +11,7 @@ import type { LimitTest } from './limit-test.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { mayOverlap } from './one-job.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
+import { turnStepsIntoClient } from './steps-client.ts'
 import { APART, listPrepared, putOff, putOffStart, separate, startLagAt } from './worst-case-jobs.ts'
 
 /** The request that is sent right after the other job's write, as an index into a client's flow. */
@@ -20,14 +21,24 @@ interface NextRequest {
 }
 
 export function listInterruptions(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
+  const byClients = listTests(scenario, reader, findSharedReads(scenario, reader))
+  const steps = turnStepsIntoClient(scenario)
+  if (steps === null) return byClients
+  const withSteps = { ...scenario, steps: [], clients: [...scenario.clients, steps] }
+  const reads = findSharedReads(withSteps, reader).filter(({ writer }) => writer === steps)
+  return [...byClients, ...listTests(withSteps, reader, reads)]
+}
+
+function listTests(scenario: Scenario, reader: ClientLoad, reads: readonly SharedRead[]): readonly LimitTest[] {
   const first = findFirstWriter(reader, scenario.clients)
-  return findSharedReads(scenario, reader).flatMap((shared) => {
+  return reads.flatMap((shared) => {
     const origin = findFirstWriter(shared.writer, scenario.clients)
-    const { arrival, flowsMax } = origin
-    // `listTestsTogether` already has the exact timing of a single job, and of jobs that run one after another.
+    // `listTestsTogether` already has the exact timing of two single jobs, and of jobs that run one after another.
     const isSequential = shared.writer === reader && !mayOverlap([reader])
-    if (!shared.canFailJob || arrival.kind === 'once' || flowsMax === 1 || isSequential) return []
-    const isHypothetical = origin === first && mayKeepJobsApart(origin)
+    if (!shared.canFailJob || (runsOnce(origin) && runsOnce(first)) || isSequential) return []
+    const isHypothetical = runsOnce(origin)
+      ? first.arrival.kind !== 'poisson'
+      : origin === first && mayKeepJobsApart(origin)
     // The write is also tried before the first job, because a token from that job can expire while the read waits.
     const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
     const saved = reader.flow[shared.read]?.save.map(({ name }) => name) ?? []
@@ -56,6 +67,8 @@ export function listInterruptions(scenario: Scenario, reader: ClientLoad): reado
     })
   })
 }
+
+const runsOnce = ({ arrival, flowsMax }: ClientLoad): boolean => arrival.kind === 'once' || flowsMax === 1
 
 /** Returns whether a constant rate, a single session or a shared Proxy may keep a client's jobs from conflicting. */
 const mayKeepJobsApart = (client: ClientLoad): boolean =>

@@ -5,7 +5,7 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, milliseconds, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { findFirstWriter, listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
@@ -15,7 +15,7 @@ export const JOBS_TOGETHER = 3
 /** Two sessions, or two jobs of a burst, stand for any higher number. */
 const PARALLEL_JOBS_MAX = 2
 /** A longer time between jobs is shortened to this, which is still above every lag that the search tries. */
-const GAP_MAX: Micros = seconds(50)
+export const GAP_MAX: Micros = seconds(50)
 /** A job takes slightly longer than in the dry run, whose disks and nodes need no time. */
 const GAP_MIN: Micros = milliseconds(10)
 
@@ -59,10 +59,23 @@ function nameOrigin({ clients }: Scenario, client: ClientLoad): string {
   return sessionName
 }
 
-/** Returns whether a job can send the X-Vault-Index of an earlier job. */
-export function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
+/** Returns whether all jobs of a client remember one X-Vault-Index, as they do behind a Proxy. */
+export function sharesIndex({ mitigation }: ClientLoad): boolean {
   const { index } = CLIENT_PRESETS[mitigation]
-  return index.kind === 'remember' && (index.sharedBy === 'all' || sessions !== null)
+  return index.kind === 'remember' && index.sharedBy === 'all'
+}
+
+/** Returns whether a job can send the X-Vault-Index of an earlier job. */
+export const keepsIndex = (client: ClientLoad): boolean =>
+  sharesIndex(client) || (CLIENT_PRESETS[client.mitigation].index.kind === 'remember' && client.sessions !== null)
+
+/** Returns the shortest TTL of the tokens that a job creates, or that the jobs which it waits for create. */
+function findShortestTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
+  const { jobs } = dryRun(scenario)
+  const ttls = [client, ...listChain(client, scenario.clients)]
+    .flatMap((one) => jobs[scenario.clients.indexOf(one)] ?? [])
+    .flatMap((step) => ('ttl' in step && step.ttl > 0 ? [step.ttl] : []))
+  return ttls.length === 0 ? undefined : micros(Math.min(...ttls))
 }
 
 /**
@@ -71,7 +84,7 @@ export function keepsIndex({ mitigation, sessions }: ClientLoad): boolean {
  */
 export function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
   const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
-  return steps.some(({ kind }) => kind === 'renewal') ? steps.find((step) => step.kind === 'login')?.ttl : undefined
+  return steps.some(({ kind }) => kind === 'renewal') ? findShortestTtl(scenario, client) : undefined
 }
 
 /**
@@ -79,17 +92,14 @@ export function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros |
  * share one index. A few jobs in a row do not cover that.
  */
 export const mayRenewTooLate = (scenario: Scenario): boolean =>
-  scenario.clients.some((client) => {
-    const { index } = CLIENT_PRESETS[client.mitigation]
-    const sharesIndex = index.kind === 'remember' && index.sharedBy === 'all'
-    return sharesIndex && (findRenewedTtl(scenario, client) ?? Infinity) < dryRun(scenario).time + GAP_MAX
-  })
+  scenario.clients.some(
+    (client) => sharesIndex(client) && (findRenewedTtl(scenario, client) ?? Infinity) < dryRun(scenario).time + GAP_MAX,
+  )
 
-/** Returns whether a job's pauses and its waits for standbys can together outlast its token. */
+/** Returns whether pauses and waits for standbys can together outlast a token that the job creates or receives. */
 export function mayOutliveToken(scenario: Scenario, client: ClientLoad): boolean {
-  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
-  const longest = sumBy(client.flow, ({ pause }) => pause + GAP_MAX)
-  return steps.some((step) => step.kind === 'login' && step.ttl < longest)
+  const requests = [client, ...listChain(client, scenario.clients)].flatMap(({ flow }) => flow)
+  return (findShortestTtl(scenario, client) ?? Infinity) < sumBy(requests, ({ pause }) => pause + GAP_MAX)
 }
 
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */

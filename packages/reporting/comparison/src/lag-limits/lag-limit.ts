@@ -6,7 +6,7 @@
 
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { listAddedWaits } from './added-waits.ts'
+import { listAddedWaits, listLongWaits } from './added-waits.ts'
 import { findSharedReads } from './dependencies.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
 import { listTestsTogether, mayOutliveToken, mayRenewTooLate } from './jobs-together.ts'
@@ -146,6 +146,7 @@ function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonl
     ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listAddedWaits(one.scenario, client))),
+    ...variants.flatMap((one) => one.clients.flatMap((client) => listLongWaits(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
   ].toSorted((a, b) => Number(a.isHypothetical === true) - Number(b.isHypothetical === true))
 }

@@ -17,7 +17,7 @@ export interface Login {
 
 export type JobStep =
   | Login
-  | { readonly kind: 'child'; readonly isBatch: boolean }
+  | { readonly kind: 'child'; readonly isBatch: boolean; readonly ttl: Micros }
   | { readonly kind: 'write'; readonly revokesToken?: boolean }
   | { readonly kind: 'renewal' | 'lease' | 'read' }
 
@@ -36,17 +36,20 @@ export function classifyStep(example: Exchange | null, given: Given): JobStep {
       : { kind: 'read' }
   }
   const isBatch = readAuth('token_type') === 'batch'
+  const ttl = seconds(Number(readAuth('lease_duration') ?? 0))
   const mount = listAuthMounts(given).find((one) => request.path.startsWith(formatMountPath(one)))
   if (mount === undefined && request.token !== null) {
     const named = request.body.kind === 'json' ? request.body.value['token'] : undefined
-    return token === request.token || token === named || token === '' ? { kind: 'renewal' } : { kind: 'child', isBatch }
+    return token === request.token || token === named || token === ''
+      ? { kind: 'renewal' }
+      : { kind: 'child', isBatch, ttl }
   }
   const role = mount === undefined ? undefined : readAuth('metadata', ROLE_KEYS[mount.type])
   return {
     kind: 'login',
     role: mount !== undefined && typeof role === 'string' ? { ...mount, role } : null,
     isBatch,
-    ttl: seconds(Number(readAuth('lease_duration') ?? 0)),
+    ttl,
     entityId: JSON.stringify(readAuth('entity_id') ?? ''),
     // Kubernetes auth puts the role into the token's metadata only, and not into the alias.
     metadata: mount?.type === 'kubernetes' ? '' : JSON.stringify(readAuth('metadata') ?? null),

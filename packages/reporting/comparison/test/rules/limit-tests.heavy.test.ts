@@ -7,7 +7,7 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { describe, expect, it } from 'vitest'
 import { needsAccessChange } from '../../dist/lag-limits/access-changes.js'
-import { listAddedWaits } from '../../dist/lag-limits/added-waits.js'
+import { listAddedWaits, listLongWaits } from '../../dist/lag-limits/added-waits.js'
 import { findDependencies, findSharedReads } from '../../dist/lag-limits/dependencies.js'
 import { listInterruptions } from '../../dist/lag-limits/interrupted-jobs.js'
 import { findRenewedTtl, listTestsTogether, mayRenewTooLate, planJobs } from '../../dist/lag-limits/jobs-together.js'
@@ -16,6 +16,7 @@ import { listLearnedIndexes } from '../../dist/lag-limits/learned-index.js'
 import { createOneJobCheck } from '../../dist/lag-limits/one-job.js'
 import { listOutageTests, mayRetryOnStoppedNode } from '../../dist/lag-limits/outage-jobs.js'
 import { followRoute, listRoutes, ON_ACTIVE } from '../../dist/lag-limits/routes.js'
+import { turnStepsIntoClient } from '../../dist/lag-limits/steps-client.js'
 import { listUndoneWrites } from '../../dist/lag-limits/undone-writes.js'
 import { APART, listPrepared } from '../../dist/lag-limits/worst-case-jobs.js'
 import { dryRun } from '../../dist/measuring/dry-run.js'
@@ -37,6 +38,7 @@ import {
   ofJob,
   ON_N2,
   ONCE,
+  OPENBAO,
   perSecond,
   READ,
   READ_MISSING,
@@ -45,6 +47,7 @@ import {
   reader,
   RENEW,
   repeated,
+  requestStep,
   S,
   STICKY,
   timed,
@@ -170,9 +173,8 @@ describe('jobs in a row', () => {
   })
 
   it('test what a step writes, but not a step that waits', () => {
-    const write = { kind: 'request', client: 'step', node: 'n0', request: WRITE, mitigation: 'none', note: null }
     const count = (step) => forFirst(listTestsTogether, workload({ steps: [step] })).length
-    expect([write, waitStep(MS)].map(count)).toEqual([1, 0])
+    expect([requestStep(WRITE), waitStep(MS)].map(count)).toEqual([1, 0])
   })
 
   it('put only the tested client on the standby, and none in the control', () => {
@@ -233,6 +235,22 @@ describe('a short token', () => {
   })
 })
 
+it('the longest waits are tested for a short token, on each route that ends on a standby', () => {
+  const list = (login, rest) => forFirst(listLongWaits, ofJob([login, READ], { mitigation: 'go', ...rest }))
+  expect(listRoutesOf(list(BRIEF_LOGIN))).toEqual(['n1 n1', 'n0 n1'])
+  expect(list(BRIEF_LOGIN)[0].plan(S).clients[0].retry).toMatchObject({ min: 1500 * MS })
+  expect([list(LOGIN), list(BRIEF_LOGIN, ACTIVE_ONLY), list(BRIEF_LOGIN, { mitigation: 'none' })].flat()).toEqual([])
+})
+
+it('the steps become a client that keeps their waits and clusters', () => {
+  const steps = [waitStep(S), faultStep(CUT), waitStep(S), requestStep(READ), requestStep(WRITE, 'west/active')]
+  const topology = ['east', 'west'].map((name) => ({ name, standbys: 1 }))
+  expect(turnStepsIntoClient({ steps, topology }).flow).toMatchObject([
+    { method: 'GET', pause: 2 * S, cluster: 'east', node: null },
+    { method: 'POST', pause: 0, cluster: 'west', node: null },
+  ])
+})
+
 describe('added waits', () => {
   const FLOW = [BRIEF_LOGIN, { ...READ, pause: 100 * MS }]
 
@@ -276,8 +294,11 @@ describe("another job's write just before a read", () => {
 
   it.each([
     ['is not tested if any value will do', ofClients(client(), OTHER_WRITER), []],
-    ['is not tested for a writer that runs once', beside(ONCE), []],
-    ['is not tested for a writer with one job', beside({ flowsMax: 1 }), []],
+    ['is real for a writer that runs once', beside(ONCE), [false]],
+    ['is real for a step', ofJob([READ_VERSION], {}, { steps: [requestStep(WRITE)] }), [false]],
+    ['is not tested for a step that reads', ofJob([READ_VERSION], {}, { steps: [requestStep(READ)] }), []],
+    ['is hypothetical for a single write beside a loop', beside({ flowsMax: 1 }, LOOP), [true]],
+    ['is not tested if both clients run once', beside(ONCE, { flowsMax: 1 }), []],
     ['is not tested within one loop', alone(LOOP), []],
     ['is real for two sessions of a loop', alone({ ...LOOP, sessions: 2 }), [false]],
     ["is real for another client's loop", beside(LOOP), [false]],
@@ -330,25 +351,68 @@ describe("another job's write just before a read", () => {
   })
 })
 
-describe('an index that a reader learns', () => {
-  const beside = (flow, rest) => ofClients(client(flow, { mitigation: 'read-your-writes', ...rest }), OTHER_WRITER)
+describe("the index of another job's write", () => {
+  const job = (flow, rest) => client(flow, { mitigation: 'read-your-writes', ...rest })
+  const onOpenBao = (...clients) => workload({ clients, ...OPENBAO })
+  const beside = (flow, rest) => onOpenBao(job(flow, rest), OTHER_WRITER)
+  const alone = (rest) => ofClients(job([LOGIN, { ...READ, pause: S }], rest))
+  const PROXY = { mitigation: 'proxy-retry' }
+  const even = (count, burst) => ({ arrival: { kind: 'constant-rate', count, per: S, burst }, sessions: 2 })
+  /** Shows each write that stands for another job in parentheses. */
+  const describeTests = (scenario) =>
+    forFirst(listLearnedIndexes, scenario).map(({ plan }) =>
+      plan(S)
+        .clients[0].flow.map(({ node, path }) => (path.startsWith('cubbyhole/') ? `(${node})` : node))
+        .join(' '),
+    )
 
   it.each([
-    ['goes from the active node to a standby', beside([READ, READ], LOOP), ['n0 n1']],
-    ["goes to the session's next job", beside([READ], LOOP), ['n0 n1']],
-    ['does not go to a new session', beside([READ]), ['n0']],
-    ['is not tested if the job writes', beside([READ, WRITE]), []],
-    ['is not tested if the client forgets it', beside([READ], { mitigation: 'go' }), []],
-    ['is not tested if the job stays on its node', beside([READ], STICKY), []],
-    ['is not tested after a hand-over', ofClients({ ...reader(), mitigation: 'read-your-writes' }, writer()), []],
+    ['comes with a read from OpenBao', beside([READ, READ]), ['n1 (n0) n1']],
+    [
+      'comes with a read after a hand-over',
+      onOpenBao(job([WAITING_READ, READ], { arrival: reader().arrival }), writer()),
+      ['n1 (n0) n1'],
+    ],
+    ['does not come with a read from Vault', ofClients(job([READ, READ]), OTHER_WRITER), []],
+    ["goes to a loop's next job", beside([READ], LOOP), ['n1 (n0) n1']],
+    ['does not go to a new session', beside([READ]), ['n1']],
+    ['is forgotten by other clients', beside([READ, READ], { mitigation: 'go' }), []],
+    ['is known to the node of a sticky job', beside([READ, READ], STICKY), []],
+    ['is known to the active node', beside([READ, READ], { ...ACTIVE_ONLY, sessions: 2 }), []],
+    ['goes to a named node', beside([READ, READ, { ...READ, node: 'n2' }], ACTIVE_ONLY), ['n0 n0 (n0) n2']],
+    ['does not exist if jobs only read', onOpenBao(job([READ, READ])), []],
+    ['does not exist for batch logins', onOpenBao(job([logInAs('batch'), READ])), []],
+    ['does not exist for a single loop', onOpenBao(job([WRITE, READ], LOOP)), []],
+    ['comes from a step', { ...onOpenBao(job([READ, READ])), steps: [requestStep(WRITE)] }, ['n1 (n0) n1']],
+    ['comes from a job in the same session', alone({ sessions: 2 }), ['(n0) n1 (n0) n1']],
+    ['comes from a read in the same session', beside([READ], { sessions: 2 }), ['(n0) n1']],
+    ['comes through the node of a sticky session', alone({ sessions: 2, ...STICKY }), ['(n1) n1 (n1) n1']],
+    ['comes through any node behind a Proxy', alone({ ...PROXY, ...STICKY }), ['(n0) n1 (n0) n1']],
+    ['comes from another loop behind a Proxy', alone({ ...PROXY, ...LOOP, sessions: 2 }), ['(n0) n1 (n0) n1']],
+    ['does not come from a loop with another session', alone({ ...LOOP, sessions: 2 }), []],
+    ['does not come from a new session', alone({}), []],
+    ['does not come from a client with one job', alone({ ...PROXY, flowsMax: 1 }), []],
+    ['does not come from jobs that a constant rate keeps apart', alone(even(1)), []],
+    ['comes from jobs that overlap at a constant rate', alone(even(3)), ['(n0) n1 (n0) n1']],
+    ['comes from a burst', alone(even(1, 3)), ['(n0) n1 (n0) n1']],
   ])('%s', (_, scenario, routes) => {
-    expect(listRoutesOf(forFirst(listLearnedIndexes, scenario))).toEqual(routes)
+    expect(describeTests(scenario)).toEqual(routes)
   })
 
-  it('is learned after the other jobs have ended', () => {
-    const scenario = beside([READ])
-    const { clients } = forFirst(listLearnedIndexes, scenario)[0].plan(S)
-    expect(clients.map(listPauses)).toEqual([[dryRun(scenario).time + APART], [0]])
+  it('is hypothetical unless the job or a writer arrives at random', () => {
+    const isHypothetical = (ofReader, ofWriter) =>
+      forFirst(listLearnedIndexes, onOpenBao(job([READ], ofReader), writer([WRITE], ofWriter)))[0].isHypothetical
+    expect([isHypothetical(LOOP, LOOP), isHypothetical(LOOP, {}), isHypothetical({}, LOOP)]).toEqual([
+      true,
+      false,
+      false,
+    ])
+  })
+
+  it('comes after the pause from a shared session, and before the pause from a read', () => {
+    const listPlanned = (scenario) => listPauses(forFirst(listLearnedIndexes, scenario)[0].plan(S).clients[0])
+    expect(listPlanned(alone({ sessions: 2 }))).toEqual([0, 0, S, 0])
+    expect(listPlanned(beside([READ, { ...READ, pause: MS }], LOOP))).toEqual([0, 0, MS, 0, S])
   })
 })
 

@@ -75,6 +75,13 @@ export const KILL = { kind: 'kill', node: 'n1', loses: 'nothing' }
 export const timed = (fault, at = 0, lasts = S) => ({ kind: 'once', fault: { ...fault }, at, for: lasts })
 export const repeated = (fault, max) => ({ kind: 'repeated', faults: [{ ...fault }], for: { min: 0, max } })
 export const faultStep = (fault, lasts = null) => ({ kind: 'fault', fault: { ...fault }, for: lasts })
+export const requestStep = (request, node = 'n0') => ({
+  kind: 'request',
+  client: 'step',
+  node,
+  request,
+  mitigation: 'none',
+})
 export const waitStep = (time) => ({ kind: 'wait', for: time })
 
 /** Returns the totals of 100 jobs with one operation each. Those that do not fail take `time`. */
