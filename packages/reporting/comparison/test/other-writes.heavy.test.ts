@@ -42,6 +42,8 @@ const transit = (rest) =>
       ...rest,
     },
   )
+const ROTATION = { node: 'active', ...ROTATE }
+const UNMOUNT = { node: 'active', delete: 'sys/mounts/transit' }
 const ROTATOR = { name: 'rotator', arrival: 'once', flow: [{ ...ROTATE, pause: '5s' }] }
 
 test.each([
@@ -51,7 +53,8 @@ test.each([
   ['a shared session', 3000, inSessions()],
   ['a shared session on one node', 5000, inSessions({ routing: 'sticky' })],
   ['a Proxy that does not retry', 10, jobs([LATE_READ], { client: { mitigation: 'proxy-fail' } })],
-  ['a step', 500, transit({ steps: [{ wait: '5s' }, { node: 'active', ...ROTATE }] })],
+  ['a step', 500, transit({ steps: [{ wait: '5s' }, ROTATION] })],
+  ['a step before a clean-up', 500, transit({ steps: [{ wait: '5s' }, ROTATION, { wait: '30s' }, UNMOUNT] })],
   ['a client that runs once', 500, transit({ clients: [ROTATOR, ...transit().clients] })],
 ])('%s limits the lag to %i ms', async (_, limitMs, file) => {
   expect(await findLimit(file)).toEqual({ limit: limitMs * 1000, weakness: 'shared-data' })
@@ -61,6 +64,30 @@ test.each([
 
 test('a pause protects a job that has its own session on Vault', async () => {
   expect(await findLimit(inSessions({ sessions: undefined }))).toEqual({ limit: 10_000_000, weakness: 'timing' })
+})
+
+test('a step after the last job does not lower the limit', async () => {
+  expect(await findLimit(transit({ steps: [{ wait: '1m' }, ROTATION] }))).toEqual({ limit: 'any' })
+})
+
+test('the limit is unknown if lag makes the jobs of a session overlap at a constant rate', async () => {
+  const file = { ...inSessions({ arrival: { rate: '1/s' }, sessions: 10 }), duration: '60s' }
+  expect(await findLimit(file)).toMatchObject({ isLimitUnknown: true })
+  expect(await countFailedJobs(file, '4s')).toBeGreaterThan(0)
+})
+
+test('the limit is unknown if a standby of a secondary can lack a rotation in the primary', async () => {
+  const describeJobs = (routing) => {
+    const topology = { clusters: { east: { standbys: 2 }, west: { standbys: 2 } } }
+    const flow = transit()
+      .clients[0].flow.slice(1)
+      .map((request) => ({ ...request, token: 'root' }))
+    const job = { name: 'job', arrival: RANDOM, cluster: 'west', routing, flow }
+    return transit({ topology, clients: [job, { ...ROTATOR, arrival: RANDOM }] })
+  }
+  expect(await findLimit(describeJobs('random'))).toMatchObject({ isLimitUnknown: true })
+  expect(await countFailedJobs(describeJobs('random'), '1s')).toBeGreaterThan(0)
+  expect(await findLimit(describeJobs('active-only'))).toEqual({ limit: 'any' })
 })
 
 const CREATE = { post: 'auth/token/create', body: { policies: ['ci'], ttl: '10s' }, save: LOGIN.save }

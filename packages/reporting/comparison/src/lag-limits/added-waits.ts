@@ -18,7 +18,7 @@ const HEAD_START: Micros = milliseconds(5)
 /** The test of added waits allows for network delays up to this quantile. */
 const SLOW_NETWORK = 0.99
 
-/** The job writes on the active node, and then waits as long between its retries on a standby as its client allows. */
+/** Returns tests in which a job on a standby waits as long between its retries as its client allows. */
 export function listLongWaits(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
   if (!mayOutliveToken(scenario, client)) return []
   const routes = listRoutes(scenario, client).filter(({ from, until }) => from !== Infinity && until === Infinity)

@@ -166,6 +166,7 @@ const isReadOf = (read: Exchange | null, write: Exchange | null): boolean =>
 export function sendToStandby(scenario: Scenario): Scenario {
   const { server, topology, clients } = scenario
   const [first, ...others] = topology
+  const withStandbys = new Set([first, ...others.filter(({ standbys }) => standbys > 0)].map(({ name }) => name))
   return {
     ...scenario,
     cooldown: micros(0),
@@ -180,8 +181,9 @@ export function sendToStandby(scenario: Scenario): Scenario {
       ...client,
       mitigation: 'none',
       flow: client.flow.map((request) => {
-        const isInFirst = request.node === null && (request.cluster ?? client.cluster) === first.name
-        return { ...request, forward: false, node: isInFirst ? nodeId(1, first.name) : request.node }
+        const cluster = request.cluster ?? client.cluster
+        const node = request.node ?? (withStandbys.has(cluster) ? nodeId(1, cluster) : null)
+        return { ...request, forward: false, node }
       }),
     })),
   }

@@ -4,71 +4,114 @@
  */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
-import { micros, type Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, listChain, namesUsedBy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { clusterOf, micros, type ClusterName, type Micros } from '@fourtwelve/protocol'
+import {
+  findFirstWriter,
+  listChain,
+  namesUsedBy,
+  type ClientLoad,
+  type FlowRequest,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
 import type { LimitTest } from './limit-test.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { mayOverlap } from './one-job.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
-import { turnStepsIntoClient } from './steps-client.ts'
+import { placeWrite, runsOnce, turnStepsIntoClient, type FlowPosition } from './single-writes.ts'
 import { APART, listPrepared, putOff, putOffStart, separate, startLagAt } from './worst-case-jobs.ts'
 
-/** The request that is sent right after the other job's write, as an index into a client's flow. */
-interface NextRequest {
-  readonly client: ClientLoad
-  readonly at: number
+export const listInterruptions = (scenario: Scenario, reader: ClientLoad): readonly LimitTest[] =>
+  listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader))
+
+/**
+ * Returns whether a job in a secondary cluster reads a value that another cluster changes, and uses it in a later
+ * request. No test has the timing in which that change has reached only the active node of the job's cluster.
+ */
+export const usesReplicatedValue = (scenario: Scenario, reader: ClientLoad): boolean =>
+  scenario.topology.length > 1 &&
+  listConflicts(scenario, reader).some(({ shared: { writer, write, read } }) => {
+    const cluster = findCluster(reader, read)
+    const isUsed = listLinkedClients(scenario, [reader]).some(({ flow }) => flow.some(usesValueOf(reader, read)))
+    return isUsed && cluster !== scenario.topology[0].name && cluster !== findCluster(writer, write)
+  })
+
+/** Returns a function that checks whether a request uses a value that the read has saved. */
+function usesValueOf(reader: ClientLoad, read: number): (request: FlowRequest) => boolean {
+  const saved = reader.flow[read]?.save.map(({ name }) => name) ?? []
+  return (request) => namesUsedBy(request).some(({ name }) => saved.includes(name))
 }
 
-export function listInterruptions(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
-  const byClients = listTests(scenario, reader, findSharedReads(scenario, reader))
-  const steps = turnStepsIntoClient(scenario)
-  if (steps === null) return byClients
-  const withSteps = { ...scenario, steps: [], clients: [...scenario.clients, steps] }
-  const reads = findSharedReads(withSteps, reader).filter(({ writer }) => writer === steps)
-  return [...byClients, ...listTests(withSteps, reader, reads)]
+function findCluster({ flow, routing, cluster }: ClientLoad, at: number): ClusterName {
+  const node = flow[at]?.node ?? (routing.kind === 'node' ? routing.node : null)
+  return node === null ? (flow[at]?.cluster ?? cluster) : clusterOf(node)
 }
 
-function listTests(scenario: Scenario, reader: ClientLoad, reads: readonly SharedRead[]): readonly LimitTest[] {
+/** Describes a write that can come just before a read, and fail the reader's job. `scenario` contains both clients. */
+interface Conflict {
+  readonly scenario: Scenario
+  readonly shared: SharedRead
+}
+
+function listConflicts(scenario: Scenario, reader: ClientLoad): readonly Conflict[] {
+  const withSteps = turnStepsIntoClient(scenario)
+  const ofSteps = findSharedReads(withSteps, reader).filter(({ writer }) => !scenario.clients.includes(writer))
+  const conflicts = [
+    ...findSharedReads(scenario, reader).map((shared) => ({ scenario, shared })),
+    ...ofSteps.map((shared) => ({ scenario: withSteps, shared })),
+  ].filter((conflict) => conflict.shared.canFailJob && mayCoincide(conflict, reader))
+  // A long list of steps may repeat one write many times, and its first occurrence stands for all.
+  const nameWrite = ({ scenario: own, shared: { writer, write, read } }: Conflict): string =>
+    JSON.stringify([
+      writer.name,
+      read,
+      own === scenario ? write : [writer.flow[write]?.method, writer.flow[write]?.path],
+    ])
+  const names = conflicts.map(nameWrite)
+  return conflicts.filter((conflict, at) => names.indexOf(nameWrite(conflict)) === at)
+}
+
+/**
+ * Returns false if the file fixes the order of the write and the read. `listTestsTogether` has the exact timing of two
+ * single jobs, of a write before the first job's read, and of jobs that run one after another.
+ */
+function mayCoincide({ scenario, shared: { writer, write, read } }: Conflict, reader: ClientLoad): boolean {
+  if (!runsOnce(findFirstWriter(writer, scenario.clients))) return writer !== reader || mayOverlap([reader])
+  if (runsOnce(findFirstWriter(reader, scenario.clients))) return false
+  return placeWrite(scenario, { client: writer, at: write }, { client: reader, at: read }) === 'during'
+}
+
+function listTests({ scenario, shared }: Conflict, reader: ClientLoad): readonly LimitTest[] {
   const first = findFirstWriter(reader, scenario.clients)
-  return reads.flatMap((shared) => {
-    const origin = findFirstWriter(shared.writer, scenario.clients)
-    // `listTestsTogether` already has the exact timing of two single jobs, and of jobs that run one after another.
-    const isSequential = shared.writer === reader && !mayOverlap([reader])
-    if (!shared.canFailJob || (runsOnce(origin) && runsOnce(first)) || isSequential) return []
-    const isHypothetical = runsOnce(origin)
-      ? first.arrival.kind !== 'poisson'
-      : origin === first && mayKeepJobsApart(origin)
-    // The write is also tried before the first job, because a token from that job can expire while the read waits.
-    const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
-    const saved = reader.flow[shared.read]?.save.map(({ name }) => name) ?? []
-    return listLinkedClients(scenario, [reader]).flatMap((client) => {
-      const routes = client.flow.flatMap((request, from) =>
-        (client === reader && from === shared.read) || namesUsedBy(request).some(({ name }) => saved.includes(name))
-          ? [{ from, until: Infinity }]
-          : [],
-      )
-      const plan = (next: NextRequest, route: Route, lag: Micros): Scenario =>
-        planInterruption(scenario, next, shared, (one) => (one === client ? route : ON_ACTIVE), lag)
-      const allowed = restrictRoutes(client, routes)
-      // A standby that lacks a job's token or index may forward one request, and answer the next one itself.
-      const mayBeForwarded =
-        client.routing.kind !== 'active-only' &&
-        (shared.read > 0 || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
-      return [...new Set([...allowed, ...(mayBeForwarded ? routes : [])])].flatMap((route) =>
-        nextRequests.map((next): LimitTest => ({
-          weakness: 'shared-data',
-          plan: (lag) => plan(next, route, lag),
-          control: () => plan(next, ON_ACTIVE, micros(0)),
-          countsOnlyFailures: true,
-          isHypothetical: isHypothetical || !allowed.includes(route),
-        })),
-      )
-    })
+  const origin = findFirstWriter(shared.writer, scenario.clients)
+  const isHypothetical = runsOnce(origin)
+    ? first.arrival.kind !== 'poisson'
+    : origin === first && mayKeepJobsApart(origin)
+  // The write is also tried before the first job, because a token from that job can expire while the read waits.
+  const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
+  const usesValue = usesValueOf(reader, shared.read)
+  return listLinkedClients(scenario, [reader]).flatMap((client) => {
+    const routes = client.flow.flatMap((request, from) =>
+      (client === reader && from === shared.read) || usesValue(request) ? [{ from, until: Infinity }] : [],
+    )
+    const plan = (next: FlowPosition, route: Route, lag: Micros): Scenario =>
+      planInterruption(scenario, next, shared, (one) => (one === client ? route : ON_ACTIVE), lag)
+    const allowed = restrictRoutes(client, routes)
+    // A standby that lacks a job's token or index may forward one request, and answer the next one itself.
+    const mayBeForwarded =
+      client.routing.kind !== 'active-only' &&
+      (shared.read > 0 || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
+    return [...new Set([...allowed, ...(mayBeForwarded ? routes : [])])].flatMap((route) =>
+      nextRequests.map((next): LimitTest => ({
+        weakness: 'shared-data',
+        plan: (lag) => plan(next, route, lag),
+        control: () => plan(next, ON_ACTIVE, micros(0)),
+        countsOnlyFailures: true,
+        isHypothetical: isHypothetical || !allowed.includes(route),
+      })),
+    )
   })
 }
-
-const runsOnce = ({ arrival, flowsMax }: ClientLoad): boolean => arrival.kind === 'once' || flowsMax === 1
 
 /** Returns whether a constant rate, a single session or a shared Proxy may keep a client's jobs from conflicting. */
 const mayKeepJobsApart = (client: ClientLoad): boolean =>
@@ -79,11 +122,12 @@ const mayKeepJobsApart = (client: ClientLoad): boolean =>
 
 /**
  * Plans four phases: an ordinary job of the writer, the reader's job up to `next`, the writer's job up to its write,
- * and then, with lag, that write and the rest of the reader's job.
+ * and then, with lag, that write and the rest of the reader's job. `next` is the request that follows the write. A
+ * writer that runs once may not be able to run twice, so its only job starts in the first phase.
  */
 function planInterruption(
   scenario: Scenario,
-  next: NextRequest,
+  next: FlowPosition,
   { writer, write }: SharedRead,
   chooseRoute: (client: ClientLoad) => Route,
   lag: Micros,
@@ -98,14 +142,16 @@ function planInterruption(
     return client === next.client ? awaitInterruption(job, next.at) : job
   })
   const chain = [writer, ...listChain(writer, scenario.clients)]
-  const writers = chain.map((client) => {
-    const job = copy(client, ON_ACTIVE, 1)
-    return client === writer ? endWithInterruption(putOff(job, write, phase), write) : job
-  })
   const ordinary = chain.map((client) => followRoute(scenario, client, ON_ACTIVE))
+  const interrupt = (jobs: readonly ClientLoad[], delay: number): readonly ClientLoad[] =>
+    jobs.map((job, at) => (at === 0 ? endWithInterruption(putOff(job, write, delay), write) : job))
+  const copies = chain.map((client) => copy(client, ON_ACTIVE, 1))
+  const clients = runsOnce(findFirstWriter(writer, scenario.clients))
+    ? [...interrupt(ordinary, 3 * phase), ...readers]
+    : [...ordinary, ...readers, ...interrupt(copies, phase)]
   // The reader waits for the writer's response, which a real job does not. A network delay would hide that much lag.
   const network = { ...scenario.network, client: { dist: 'constant', value: micros(0) } } as const
-  return { ...startLagAt(scenario, micros(3 * phase), lag), network, clients: [...ordinary, ...readers, ...writers] }
+  return { ...startLagAt(scenario, micros(3 * phase), lag), network, clients }
 }
 
 const waitsBefore = ({ flow }: ClientLoad, position: number): boolean =>

@@ -5,7 +5,15 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, milliseconds, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import {
+  findFirstWriter,
+  listChain,
+  namesUsedBy,
+  type ClientLoad,
+  type FlowRequest,
+  type Scenario,
+} from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest, type Weakness } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
@@ -69,12 +77,17 @@ export function sharesIndex({ mitigation }: ClientLoad): boolean {
 export const keepsIndex = (client: ClientLoad): boolean =>
   sharesIndex(client) || (CLIENT_PRESETS[client.mitigation].index.kind === 'remember' && client.sessions !== null)
 
-/** Returns the shortest TTL of the tokens that a job creates, or that the jobs which it waits for create. */
-function findShortestTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
+/** Returns the shortest TTL of the tokens that a job creates or receives, and uses in one of `requests`. */
+function findShortestTtl(scenario: Scenario, client: ClientLoad, requests: readonly FlowRequest[]): Micros | undefined {
   const { jobs } = dryRun(scenario)
-  const ttls = [client, ...listChain(client, scenario.clients)]
-    .flatMap((one) => jobs[scenario.clients.indexOf(one)] ?? [])
-    .flatMap((step) => ('ttl' in step && step.ttl > 0 ? [step.ttl] : []))
+  const used = new Set(requests.flatMap(namesUsedBy).map(({ name }) => name))
+  const ttls = [client, ...listChain(client, scenario.clients)].flatMap((one) =>
+    one.flow.flatMap(({ save }, at) => {
+      const step = jobs[scenario.clients.indexOf(one)]?.[at]
+      const ttl = step !== undefined && 'ttl' in step ? step.ttl : 0
+      return ttl > 0 && save.some(({ name }) => used.has(name)) ? [ttl] : []
+    }),
+  )
   return ttls.length === 0 ? undefined : micros(Math.min(...ttls))
 }
 
@@ -84,7 +97,8 @@ function findShortestTtl(scenario: Scenario, client: ClientLoad): Micros | undef
  */
 export function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros | undefined {
   const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
-  return steps.some(({ kind }) => kind === 'renewal') ? findShortestTtl(scenario, client) : undefined
+  const renewals = client.flow.filter((_, at) => steps[at]?.kind === 'renewal')
+  return findShortestTtl(scenario, client, renewals)
 }
 
 /**
@@ -98,8 +112,8 @@ export const mayRenewTooLate = (scenario: Scenario): boolean =>
 
 /** Returns whether pauses and waits for standbys can together outlast a token that the job creates or receives. */
 export function mayOutliveToken(scenario: Scenario, client: ClientLoad): boolean {
-  const requests = [client, ...listChain(client, scenario.clients)].flatMap(({ flow }) => flow)
-  return (findShortestTtl(scenario, client) ?? Infinity) < sumBy(requests, ({ pause }) => pause + GAP_MAX)
+  const requests = listLinkedClients(scenario, [client]).flatMap(({ flow }) => flow)
+  return (findShortestTtl(scenario, client, requests) ?? Infinity) < sumBy(requests, ({ pause }) => pause + GAP_MAX)
 }
 
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */
@@ -149,4 +163,20 @@ function planArrival({ arrival, sessions }: ClientLoad, jobTime: Micros): Client
   const stretch = Math.max(burst, sessions ?? 1, PARALLEL_JOBS_MAX) / PARALLEL_JOBS_MAX
   const gap = kind === 'poisson' ? jobTime : Math.min((stretch * per) / count, jobTime + GAP_MAX)
   return { kind: 'constant-rate', count: 1, per: micros(Math.ceil(gap)), burst: Math.min(burst, PARALLEL_JOBS_MAX) }
+}
+
+/** Returns the times at which the first job of each client sends its requests, by the name of the client. */
+export function timeFirstJobs(planned: Scenario): ReadonlyMap<string, readonly Micros[]> {
+  const sent = new Map<number, Micros>()
+  const times = new Map<string, readonly Micros[]>()
+  runWorkload(planned, {
+    observe(record) {
+      if (record.kind === 'call') sent.set(record.op, record.t)
+    },
+    onJob({ client, operations }) {
+      const ofJob = operations.flatMap((operation) => sent.get(operation) ?? [])
+      if (!times.has(client)) times.set(client, ofJob)
+    },
+  })
+  return times
 }

@@ -7,9 +7,9 @@
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { listAddedWaits, listLongWaits } from './added-waits.ts'
-import { findSharedReads } from './dependencies.ts'
-import { listInterruptions } from './interrupted-jobs.ts'
-import { listTestsTogether, mayOutliveToken, mayRenewTooLate } from './jobs-together.ts'
+import { findSharedReads, listLinkedClients } from './dependencies.ts'
+import { listInterruptions, usesReplicatedValue } from './interrupted-jobs.ts'
+import { listTestsTogether, mayOutliveToken, mayRenewTooLate, planJobs } from './jobs-together.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -19,6 +19,7 @@ import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
 import { listLearnedIndexes } from './learned-index.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { listSlowerVariants, type Variant } from './pauses.ts'
+import { preferStandby } from './routes.ts'
 import { listUndoneWrites } from './undone-writes.ts'
 
 /** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
@@ -69,6 +70,7 @@ export async function findLagLimit(scenario: Workload, search: LimitSearch): Pro
     if (test.isHypothetical === true) return markUnknown(found, 'shared-data')
     found = { limit: await searchBelow(refuted, holdsAt), weakness: test.weakness }
   }
+  if (found.limit !== 0 && (await mayMissReplicatedValue(scenario, search))) found = markUnknown(found, 'shared-data')
   const hasFewRetries = found.limit !== 'any' && found.limit > 0 && found.limit < SEARCHED_LAG_MAX
   if (isHidden) found = markUnknown(found, explainHidden(variants))
   if (hasFewRetries && mayRetryOnStoppedNode(scenario)) found = markUnknown(found, 'outage')
@@ -85,6 +87,16 @@ export async function findLagLimit(scenario: Workload, search: LimitSearch): Pro
 async function failsAfterRefusedPreflight(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<boolean> {
   if (workload.guessesPreflight !== true || (limit !== 'any' && limit < findWorstLag(workload))) return false
   return (await createOneJobCheck(planQuickest(refusePreflights(workload)), search)(chooseLag(limit))) === 'harmed'
+}
+
+/** Returns whether a standby answers a job that needs a value from another cluster. */
+async function mayMissReplicatedValue(scenario: Scenario, { run }: LimitSearch): Promise<boolean> {
+  const readers = scenario.clients.filter((client) => usesReplicatedValue(scenario, client))
+  if (readers.length === 0) return false
+  const { onActive, operations } = await run(
+    planJobs(scenario, listLinkedClients(scenario, readers), preferStandby, 1, micros(0)),
+  )
+  return onActive < operations
 }
 
 const markUnknown = (found: FoundLimit, doubt: Doubt): FoundLimit => ({ ...found, isLimitUnknown: true, doubt })
@@ -164,6 +176,7 @@ async function findRefuted(
 }
 
 async function passesTest(test: LimitTest, lag: Micros, { run, allowsStale }: LimitSearch): Promise<boolean> {
+  if (lag <= (test.onlyAbove ?? 0)) return true
   const ignoresStale = allowsStale === true || test.countsOnlyFailures === true
   const harm = countHarmedJobs(await run(test.plan(lag)), ignoresStale)
   return harm === 0 || harm <= countHarmedJobs(await run(test.control(lag)), ignoresStale)

@@ -6,122 +6,138 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { clusterOf, dialectOf, micros, nodeId, type Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { findFirstWriter, listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { GAP_MAX, keepsIndex, sharesIndex } from './jobs-together.ts'
 import { withConstantLag, type LimitTest } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
-import type { JobStep } from '../measuring/job-steps.ts'
 import { OTHER_WRITE } from './other-write.ts'
-import { followRoute, ON_ACTIVE, ON_STANDBY, restrictRoutes, type Route } from './routes.ts'
-import { turnStepsIntoClient } from './steps-client.ts'
+import { findGap, findOverlapLag } from './overlaps.ts'
+import { followRoute, ON_ACTIVE, preferStandby, type Route } from './routes.ts'
+import { placeWrite, runsOnce, turnStepsIntoClient } from './single-writes.ts'
 import { APART } from './worst-case-jobs.ts'
 
-const OVERLAP = -1
-
-/** Says when a job learns an index, and from the writes of which clients. */
-interface Lesson {
-  readonly when: 'before-request' | 'with-previous-response'
-  readonly writers: readonly ClientLoad[]
+/** Describes a client whose writes can come while the tested job runs. */
+interface OtherWriter {
+  readonly client: ClientLoad
+  /** The writes overlap with the job only above this lag. */
+  readonly onlyAbove: number
+  /** Whether random arrivals can put a write at any moment of the job. */
+  readonly isRandom: boolean
 }
 
 export function listLearnedIndexes(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
-  const [allowed = ON_STANDBY] = restrictRoutes(reader, [])
-  const staysOnActive = allowed === ON_ACTIVE && !namesNodes(reader)
-  if (CLIENT_PRESETS[reader.mitigation].index.kind !== 'remember' || staysOnActive) return []
-  const arrivesAtRandom = (client: ClientLoad): boolean =>
-    findFirstWriter(client, scenario.clients).arrival.kind === 'poisson'
-  const plan = (lesson: Lesson, route: Route, lag: Micros): Scenario => {
-    const clients = listLinkedClients(scenario, [reader]).map((one) =>
-      one === reader ? insertWrites(scenario, reader, lesson, route) : followRoute(scenario, one, ON_ACTIVE),
-    )
-    return withConstantLag({ ...removeFaults(scenario), clients, duration: APART }, lag)
-  }
-  return listLessons(scenario, reader).map((lesson) => ({
-    weakness: 'shared-data',
-    plan: (lag) => plan(lesson, allowed, lag),
-    control: () => plan(lesson, ON_ACTIVE, micros(0)),
-    countsOnlyFailures: true,
-    isHypothetical: ![reader, ...lesson.writers].some(arrivesAtRandom),
-  }))
-}
-
-function listLessons(scenario: Scenario, reader: ClientLoad): readonly Lesson[] {
-  const { jobs } = dryRun(scenario)
-  const runsBeside = (client: ClientLoad): boolean => client !== reader || findGap(scenario, reader, 1) < 0
-  const writers = scenario.clients.filter((client, at) => jobs[at]?.some(writesToLog) === true && runsBeside(client))
-  const learnsFromReads =
-    dialectOf(scenario.server).indexOn === 'successes' && (canSwitch(reader) || namesNodes(reader))
-  const steps = turnStepsIntoClient(scenario)
-  const seenByReads = learnsFromReads ? [...writers, ...(steps === null ? [] : [steps])] : []
-  const sharers = listLinkedClients(scenario, [reader]).filter((client) =>
-    client === reader ? findSessionGap(scenario, reader) < 0 : sharesIndex(reader) && sharesIndex(client),
-  )
-  const shared = learnsFromReads && sharers.length > 0 ? seenByReads : writers.filter((one) => sharers.includes(one))
-  const lessons: readonly Lesson[] = [
-    { when: 'before-request', writers: shared },
-    { when: 'with-previous-response', writers: shared.length > 0 ? [] : seenByReads },
-  ]
-  return lessons.filter((lesson) => lesson.writers.length > 0)
-}
-
-const writesToLog = (step: JobStep): boolean => step.kind !== 'read' && !('isBatch' in step && step.isBatch)
-
-const canSwitch = (client: ClientLoad): boolean => restrictRoutes(client, []).length === 0
-const namesNodes = ({ flow }: ClientLoad): boolean => flow.some(({ node }) => node !== null)
-
-/** Returns the time from the end of a job to the start of the next job that gets its index. */
-const findSessionGap = (scenario: Scenario, client: ClientLoad): number =>
-  keepsIndex(client) ? findGap(scenario, client, sharesIndex(client) ? 1 : (client.sessions ?? 1)) : Infinity
-
-/**
- * Returns the shortest time from the end of a job to the start of the next, if a client's jobs are dealt out to this
- * many `groups`. The time is negative if the jobs of a group can overlap without lag.
- */
-function findGap(scenario: Scenario, { arrival, sessions, flowsMax }: ClientLoad, groups: number): number {
-  if (flowsMax === 1) return Infinity
-  if (arrival.kind === 'closed' || arrival.kind === 'once') {
-    if ((sessions ?? 1) > groups) return OVERLAP
-    return arrival.kind === 'closed' ? arrival.think : Infinity
-  }
-  if (arrival.kind !== 'constant-rate' || (arrival.burst ?? 1) > groups) return OVERLAP
-  return Math.floor((groups * arrival.per) / arrival.count) - dryRun(scenario).time
-}
-
-/** Returns one job that sends the other jobs' writes itself, which gives it their indexes at the same moments. */
-function insertWrites(scenario: Scenario, reader: ClientLoad, { when }: Lesson, route: Route): ClientLoad {
-  const job = followRoute(scenario, reader, route)
-  const writeOnActive = ({ node }: FlowRequest): FlowRequest => ({
-    ...OTHER_WRITE,
-    pause: micros(0),
-    node: nodeId(0, node === null ? reader.cluster : clusterOf(node)),
-  })
-  if (when === 'before-request') {
-    // The jobs of a sticky session write through the same node, which catches up before it responds.
-    const usesSameNode = !canSwitch(reader) && !namesNodes(reader) && !sharesIndex(reader)
-    const flow = job.flow.flatMap((request) => [
+  const isOnActive = reader.flow.every((request) => findPlace(reader, request) === 'active-only')
+  if (CLIENT_PRESETS[reader.mitigation].index.kind !== 'remember' || isOnActive) return []
+  const createTest = (writers: readonly OtherWriter[], insert: (job: ClientLoad) => FlowRequest[]): LimitTest[] => {
+    const onlyAbove = Math.min(...writers.map((writer) => writer.onlyAbove))
+    if (onlyAbove === Infinity) return []
+    const plan = (route: Route, lag: Micros): Scenario => {
+      const clients = listLinkedClients(scenario, [reader]).map((one) => {
+        const job = followRoute(scenario, one, one === reader ? route : ON_ACTIVE)
+        return one === reader ? { ...job, flow: insert(job) } : job
+      })
+      return withConstantLag({ ...removeFaults(scenario), clients, duration: APART }, lag)
+    }
+    return [
       {
-        ...writeOnActive(request),
-        ...(usesSameNode && { node: request.node }),
-        pause: request.pause,
-        after: request.after,
+        weakness: 'shared-data',
+        plan: (lag) => plan(preferStandby(reader), lag),
+        control: () => plan(ON_ACTIVE, micros(0)),
+        countsOnlyFailures: true,
+        isHypothetical: !writers.some(({ isRandom }) => isRandom),
+        onlyAbove,
       },
-      { ...request, pause: micros(0), after: undefined },
-    ])
-    return { ...job, flow }
+    ]
   }
-  const gap = Math.max(0, findSessionGap(scenario, reader))
-  const nextJob = job.flow
-    .slice(0, gap < GAP_MAX ? 1 : 0)
-    .map((first) => ({ ...first, pause: micros(first.pause + gap), after: undefined, handOver: undefined }))
-  const flow = [...job.flow, ...nextJob].flatMap((request, at) =>
-    at > 0 && switchesAfter(reader, at - 1) ? [writeOnActive(request), request] : [request],
+  const readsBringIndex = dialectOf(scenario.server).indexOn === 'successes'
+  const sharers = listLinkedClients(scenario, [reader]).filter((one) =>
+    one === reader ? keepsIndex(reader) : sharesIndex(reader) && sharesIndex(one),
   )
-  return { ...job, flow }
+  const isOneNode = usesOneNode(sharers, countIndexes(reader) === 1 && (reader.sessions ?? Infinity) > 1)
+  const writers = readsBringIndex ? listOtherWriters(turnStepsIntoClient(scenario), reader, 1) : []
+  const sharing =
+    readsBringIndex && !isOneNode
+      ? sharers.flatMap((sharer) => {
+          const shared = findSharedLag(scenario, reader, sharer, countIndexes(reader))
+          return writers.map((writer) => ({ ...writer, onlyAbove: Math.max(writer.onlyAbove, shared) }))
+        })
+      : listOtherWriters(scenario, reader, countIndexes(reader)).filter(({ client }) => sharers.includes(client))
+  return [
+    ...createTest(sharing, (job) => writeBeforeRequests(job, isOneNode)),
+    ...createTest(usesOneNode([reader], false) ? [] : writers, (job) => writeAfterResponses(scenario, reader, job)),
+  ]
 }
 
-/** Returns whether the next request can reach another node. The next job follows the last request of a flow. */
-function switchesAfter(client: ClientLoad, at: number): boolean {
-  const [node, next] = [at, (at + 1) % client.flow.length].map((position) => client.flow[position]?.node)
-  return node !== next || (node === null && canSwitch(client))
+/** Returns the number of indexes that the jobs of a client remember apart from each other. */
+const countIndexes = (client: ClientLoad): number => (sharesIndex(client) ? 1 : (client.sessions ?? 1))
+
+/** Returns the lag above which a job of `other` runs beside a job of `reader`, in one of this many sessions. */
+function findSharedLag(scenario: Scenario, reader: ClientLoad, other: ClientLoad, sessions: number): number {
+  const endsFirst =
+    listChain(reader, scenario.clients).includes(other) &&
+    other.flow.findIndex(({ handOver }) => handOver !== undefined) === other.flow.length - 1 &&
+    reader.flow[0]?.after !== undefined
+  return other === reader || endsFirst ? findOverlapLag(scenario, reader, sessions) : 0
+}
+
+function listOtherWriters(scenario: Scenario, reader: ClientLoad, sessions: number): readonly OtherWriter[] {
+  const first = findFirstWriter(reader, scenario.clients)
+  return scenario.clients.flatMap((client, nth) => {
+    const steps = dryRun(scenario).jobs[nth] ?? []
+    const writes = steps.flatMap((step, at) =>
+      step.kind === 'read' || ('isBatch' in step && step.isBatch) ? [] : [at],
+    )
+    const origin = findFirstWriter(client, scenario.clients)
+    const places = writes.flatMap((write) =>
+      reader.flow.map((_, read) =>
+        runsOnce(origin) ? placeWrite(scenario, { client, at: write }, { client: reader, at: read }) : 'during',
+      ),
+    )
+    if (places.every((place) => place === 'after')) return []
+    const isRandom = places.includes('during') && [first, origin].some(({ arrival }) => arrival.kind === 'poisson')
+    return [{ client, onlyAbove: findSharedLag(scenario, reader, client, sessions), isRandom }]
+  })
+}
+
+/** Returns a name for the node that gets a request, or null if the load balancer chooses a node for each attempt. */
+function findPlace({ routing }: ClientLoad, { node }: FlowRequest): string | null {
+  if (node !== null) return node
+  if (routing.kind === 'node') return routing.node
+  return routing.kind === 'sticky' || routing.kind === 'active-only' ? routing.kind : null
+}
+
+/** Returns whether all requests of these clients go to one node. Each sticky session has a node of its own. */
+function usesOneNode(clients: readonly ClientLoad[], joinsSessions: boolean): boolean {
+  const places = new Set(clients.flatMap((client) => client.flow.map((request) => findPlace(client, request))))
+  return places.size === 1 && !places.has(null) && !(places.has('sticky') && (joinsSessions || clients.length > 1))
+}
+
+/** The tested job sends the other job's write itself, which gives it the index of that write at the same moment. */
+const writeOnActive = (job: ClientLoad, { node }: FlowRequest): FlowRequest => ({
+  ...OTHER_WRITE,
+  pause: micros(0),
+  node: nodeId(0, node === null ? job.cluster : clusterOf(node)),
+})
+
+/** A write through the job's own standby is less harmful, because that standby waits for it before it responds. */
+const writeBeforeRequests = (job: ClientLoad, isOneNode: boolean): FlowRequest[] =>
+  job.flow.flatMap((request) => {
+    const { node, pause, after } = request
+    const write = { ...writeOnActive(job, request), ...(isOneNode && { node }), pause, after }
+    return [write, { ...request, pause: micros(0), after: undefined }]
+  })
+
+/** Adds a write wherever the job can switch nodes, including before the first request of its session's next job. */
+function writeAfterResponses(scenario: Scenario, reader: ClientLoad, job: ClientLoad): FlowRequest[] {
+  const gap = keepsIndex(reader) ? findGap(scenario, reader, countIndexes(reader)) : Infinity
+  const nextJob = job.flow.slice(0, gap === Infinity ? 0 : 1).map((first) => {
+    return { ...first, pause: micros(first.pause + Math.min(gap, GAP_MAX)), after: undefined, handOver: undefined }
+  })
+  const places = [...reader.flow, ...reader.flow].map((request) => findPlace(reader, request))
+  return [...job.flow, ...nextJob].flatMap((request, at) =>
+    at > 0 && (places[at] === null || places[at] !== places[at - 1])
+      ? [writeOnActive(job, request), request]
+      : [request],
+  )
 }

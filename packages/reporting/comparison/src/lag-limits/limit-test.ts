@@ -24,6 +24,8 @@ export interface LimitTest {
   readonly control: (lag: Micros) => Scenario
   /** A lag above which the test may pass again, so that it must also be tried below this lag. */
   readonly hiddenAbove?: Micros | undefined
+  /** A lag up to which real jobs cannot have the test's timing, so that the test passes. */
+  readonly onlyAbove?: number
   /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
   readonly countsOnlyFailures?: boolean
   /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */

@@ -44,3 +44,6 @@ export function followRoute(scenario: Scenario, client: ClientLoad, { from, unti
     flow: [...onActive.slice(0, from), ...onStandby.flow.slice(from, until), ...onActive.slice(until)],
   }
 }
+
+/** Returns the route that keeps a job on a standby, if the client's routing allows that. */
+export const preferStandby = (client: ClientLoad): Route => restrictRoutes(client, [])[0] ?? ON_STANDBY

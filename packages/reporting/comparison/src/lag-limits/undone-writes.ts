@@ -6,9 +6,8 @@
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
-import { JOBS_TOGETHER, planJobs } from './jobs-together.ts'
+import { JOBS_TOGETHER, planJobs, timeFirstJobs } from './jobs-together.ts'
 import type { LimitTest } from './limit-test.ts'
 import { ON_ACTIVE, ON_STANDBY, restrictRoutes, type Route } from './routes.ts'
 import { startLagAt } from './worst-case-jobs.ts'
@@ -34,20 +33,4 @@ export function listUndoneWrites(scenario: Scenario, reader: ClientLoad): readon
       }))
     })
   })
-}
-
-/** Returns the times at which the first job of each client sends its requests, by the name of the client. */
-function timeFirstJobs(planned: Scenario): ReadonlyMap<string, readonly Micros[]> {
-  const sent = new Map<number, Micros>()
-  const times = new Map<string, readonly Micros[]>()
-  runWorkload(planned, {
-    observe(record) {
-      if (record.kind === 'call') sent.set(record.op, record.t)
-    },
-    onJob({ client, operations }) {
-      const ofJob = operations.flatMap((operation) => sent.get(operation) ?? [])
-      if (!times.has(client)) times.set(client, ofJob)
-    },
-  })
-  return times
 }

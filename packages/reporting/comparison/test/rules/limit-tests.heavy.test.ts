@@ -16,7 +16,7 @@ import { listLearnedIndexes } from '../../dist/lag-limits/learned-index.js'
 import { createOneJobCheck } from '../../dist/lag-limits/one-job.js'
 import { listOutageTests, mayRetryOnStoppedNode } from '../../dist/lag-limits/outage-jobs.js'
 import { followRoute, listRoutes, ON_ACTIVE } from '../../dist/lag-limits/routes.js'
-import { turnStepsIntoClient } from '../../dist/lag-limits/steps-client.js'
+import { turnStepsIntoClient } from '../../dist/lag-limits/single-writes.js'
 import { listUndoneWrites } from '../../dist/lag-limits/undone-writes.js'
 import { APART, listPrepared } from '../../dist/lag-limits/worst-case-jobs.js'
 import { dryRun } from '../../dist/measuring/dry-run.js'
@@ -66,6 +66,7 @@ const forFirst = (rule, scenario) => rule(scenario, scenario.clients[0])
 const findClient = ({ clients }, name) => clients.find((one) => one.name === name)
 const listRoutesOf = (tests, name = 'job') => tests.map(({ plan }) => listNodes(findClient(plan(S), name)))
 const BRIEF_LOGIN = logInAs('brief')
+const OWN_READ = { ...READ, token: RENEW.token }
 const DELETE = { ...READ, method: 'DELETE' }
 const OTHER_WRITER = writer([WRITE])
 
@@ -157,7 +158,7 @@ describe('jobs in a row', () => {
   it.each([
     ['are not needed for independent jobs', [sticky([LOGIN, WRITE, READ])], {}],
     ['test a first login', [sticky([logInAs('new')])], { 'first-login': 3 }],
-    ['test a short token', [sticky([BRIEF_LOGIN])], { timing: 3 }],
+    ['test a short token', [sticky([BRIEF_LOGIN, OWN_READ])], { timing: 3 }],
     ["test another client's data", [sticky([READ]), OTHER_WRITER], { 'shared-data': 3 }],
     ['test a value that the previous job has changed', [sticky([READ_VERSION, WRITE])], { 'shared-data': 3 }],
     [
@@ -227,6 +228,11 @@ describe('a short token', () => {
     expect(forFirst(findRenewedTtl, ofJob([BRIEF_LOGIN, READ]))).toBeUndefined()
   })
 
+  it('is ignored if the job renews another', () => {
+    const unused = { ...BRIEF_LOGIN, save: [] }
+    expect(forFirst(findRenewedTtl, ofJob([LOGIN, unused, RENEW]))).toBe(1200 * S)
+  })
+
   it('may be renewed too late only if all jobs share an index', () => {
     const isLate = (login, mitigation) => mayRenewTooLate(ofJob([login, RENEW], { mitigation }))
     expect(isLate(BRIEF_LOGIN, 'proxy-retry')).toBe(true)
@@ -236,7 +242,7 @@ describe('a short token', () => {
 })
 
 it('the longest waits are tested for a short token, on each route that ends on a standby', () => {
-  const list = (login, rest) => forFirst(listLongWaits, ofJob([login, READ], { mitigation: 'go', ...rest }))
+  const list = (login, rest) => forFirst(listLongWaits, ofJob([login, OWN_READ], { mitigation: 'go', ...rest }))
   expect(listRoutesOf(list(BRIEF_LOGIN))).toEqual(['n1 n1', 'n0 n1'])
   expect(list(BRIEF_LOGIN)[0].plan(S).clients[0].retry).toMatchObject({ min: 1500 * MS })
   expect([list(LOGIN), list(BRIEF_LOGIN, ACTIVE_ONLY), list(BRIEF_LOGIN, { mitigation: 'none' })].flat()).toEqual([])
@@ -245,14 +251,14 @@ it('the longest waits are tested for a short token, on each route that ends on a
 it('the steps become a client that keeps their waits and clusters', () => {
   const steps = [waitStep(S), faultStep(CUT), waitStep(S), requestStep(READ), requestStep(WRITE, 'west/active')]
   const topology = ['east', 'west'].map((name) => ({ name, standbys: 1 }))
-  expect(turnStepsIntoClient({ steps, topology }).flow).toMatchObject([
+  expect(turnStepsIntoClient({ steps, topology, clients: [] }).clients[0].flow).toMatchObject([
     { method: 'GET', pause: 2 * S, cluster: 'east', node: null },
     { method: 'POST', pause: 0, cluster: 'west', node: null },
   ])
 })
 
 describe('added waits', () => {
-  const FLOW = [BRIEF_LOGIN, { ...READ, pause: 100 * MS }]
+  const FLOW = [BRIEF_LOGIN, { ...OWN_READ, pause: 100 * MS }]
 
   it.each([
     ['a long token', ofJob([LOGIN, READ])],
@@ -263,7 +269,7 @@ describe('added waits', () => {
   })
 
   it('move the request after a write, and all reads, to the second standby, unless they name a node', () => {
-    const scenario = ofJob([BRIEF_LOGIN, WRITE, READ, { ...READ, node: 'n1' }])
+    const scenario = ofJob([BRIEF_LOGIN, WRITE, OWN_READ, { ...READ, node: 'n1' }])
     expect(listRoutesOf(forFirst(listAddedWaits, scenario))).toEqual(['n1 n2 n2 n1', 'n1 n1 n2 n1'])
   })
 
@@ -291,11 +297,18 @@ describe('added waits', () => {
 describe("another job's write just before a read", () => {
   const beside = (ofWriter, ofReader) => ofClients(client([READ_VERSION], ofReader), writer([WRITE], ofWriter))
   const alone = (rest) => ofJob([READ_VERSION, WRITE], rest)
+  const afterSteps = (...steps) =>
+    ofJob([{ ...READ_VERSION, pause: 500 * MS }], {}, { steps: [...steps, requestStep(WRITE)] })
 
   it.each([
     ['is not tested if any value will do', ofClients(client(), OTHER_WRITER), []],
     ['is real for a writer that runs once', beside(ONCE), [false]],
     ['is real for a step', ofJob([READ_VERSION], {}, { steps: [requestStep(WRITE)] }), [false]],
+    ['is not tested for a step after the last job', afterSteps(waitStep(11 * S)), []],
+    ['is not tested for a step before the first read', afterSteps(), []],
+    ['is real for a step between the two', afterSteps(waitStep(10 * S)), [false]],
+    ['is real for a step after a wait of unknown length', afterSteps({ kind: 'wait-until-applied' }), [false]],
+    ['is tested once if steps repeat it', afterSteps(waitStep(S), requestStep(WRITE)), [false]],
     ['is not tested for a step that reads', ofJob([READ_VERSION], {}, { steps: [requestStep(READ)] }), []],
     ['is hypothetical for a single write beside a loop', beside({ flowsMax: 1 }, LOOP), [true]],
     ['is not tested if both clients run once', beside(ONCE, { flowsMax: 1 }), []],
@@ -357,22 +370,22 @@ describe("the index of another job's write", () => {
   const beside = (flow, rest) => onOpenBao(job(flow, rest), OTHER_WRITER)
   const alone = (rest) => ofClients(job([LOGIN, { ...READ, pause: S }], rest))
   const PROXY = { mitigation: 'proxy-retry' }
+  const TAKES = { arrival: reader().arrival }
+  const withSteps = (...steps) => ({ ...onOpenBao(job([READ, READ])), steps })
   const even = (count, burst) => ({ arrival: { kind: 'constant-rate', count, per: S, burst }, sessions: 2 })
   /** Shows each write that stands for another job in parentheses. */
   const describeTests = (scenario) =>
-    forFirst(listLearnedIndexes, scenario).map(({ plan }) =>
-      plan(S)
-        .clients[0].flow.map(({ node, path }) => (path.startsWith('cubbyhole/') ? `(${node})` : node))
-        .join(' '),
-    )
+    forFirst(listLearnedIndexes, scenario)
+      .filter(({ onlyAbove }) => onlyAbove === 0)
+      .map(({ plan }) =>
+        plan(S)
+          .clients[0].flow.map(({ node, path }) => (path.startsWith('cubbyhole/') ? `(${node})` : node))
+          .join(' '),
+      )
 
   it.each([
     ['comes with a read from OpenBao', beside([READ, READ]), ['n1 (n0) n1']],
-    [
-      'comes with a read after a hand-over',
-      onOpenBao(job([WAITING_READ, READ], { arrival: reader().arrival }), writer()),
-      ['n1 (n0) n1'],
-    ],
+    ['comes with a read after a hand-over', onOpenBao(job([WAITING_READ, READ], TAKES), writer()), ['n1 (n0) n1']],
     ['does not come with a read from Vault', ofClients(job([READ, READ]), OTHER_WRITER), []],
     ["goes to a loop's next job", beside([READ], LOOP), ['n1 (n0) n1']],
     ['does not go to a new session', beside([READ]), ['n1']],
@@ -383,9 +396,17 @@ describe("the index of another job's write", () => {
     ['does not exist if jobs only read', onOpenBao(job([READ, READ])), []],
     ['does not exist for batch logins', onOpenBao(job([logInAs('batch'), READ])), []],
     ['does not exist for a single loop', onOpenBao(job([WRITE, READ], LOOP)), []],
-    ['comes from a step', { ...onOpenBao(job([READ, READ])), steps: [requestStep(WRITE)] }, ['n1 (n0) n1']],
+    ['comes from a step', withSteps(requestStep(WRITE)), ['n1 (n0) n1']],
+    [
+      'does not come from a step that writes nothing',
+      withSteps(requestStep({ ...WRITE, token: { kind: 'none' } })),
+      [],
+    ],
+    ['does not come from a step after the last job', withSteps(waitStep(11 * S), requestStep(WRITE)), []],
+    ['does not come from the only hand-over', onOpenBao(job([WAITING_READ, READ], TAKES), writer(undefined, ONCE)), []],
+    ['comes through the one node of a Proxy', alone({ ...PROXY, ...ON_N2 }), ['(n2) n2 (n2) n2']],
     ['comes from a job in the same session', alone({ sessions: 2 }), ['(n0) n1 (n0) n1']],
-    ['comes from a read in the same session', beside([READ], { sessions: 2 }), ['(n0) n1']],
+    ['comes from a read in the same session', beside([READ], { sessions: 2 }), ['(n0) n1', 'n1 (n0) n1']],
     ['comes through the node of a sticky session', alone({ sessions: 2, ...STICKY }), ['(n1) n1 (n1) n1']],
     ['comes through any node behind a Proxy', alone({ ...PROXY, ...STICKY }), ['(n0) n1 (n0) n1']],
     ['comes from another loop behind a Proxy', alone({ ...PROXY, ...LOOP, sessions: 2 }), ['(n0) n1 (n0) n1']],
@@ -397,6 +418,14 @@ describe("the index of another job's write", () => {
     ['comes from a burst', alone(even(1, 3)), ['(n0) n1 (n0) n1']],
   ])('%s', (_, scenario, routes) => {
     expect(describeTests(scenario)).toEqual(routes)
+  })
+
+  it.each([
+    ['one session', { ...even(0.1), sessions: 1 }, 9],
+    ['two sessions', even(0.1), 19],
+    ['bursts that reach a session in turn', { ...even(0.1, 2), sessions: 3 }, 19],
+  ])('comes from a later job of %s only if lag fills the time between the jobs', (_, rest, gap) => {
+    expect(forFirst(listLearnedIndexes, alone(rest))[0].onlyAbove / S).toBeCloseTo(gap, 1)
   })
 
   it('is hypothetical unless the job or a writer arrives at random', () => {

@@ -1,0 +1,81 @@
+/** Describes the writes that happen only once, and finds out which requests of a job they can coincide with. */
+
+import { isReadMethod, micros, sumBy, type ClusterName, type Micros } from '@fourtwelve/protocol'
+import { listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { GAP_MAX, planJobs, timeFirstJobs } from './jobs-together.ts'
+import { ON_ACTIVE } from './routes.ts'
+
+/** A client's name cannot contain a dot, so no client of a file has this name. */
+const STEPS_NAME = 'the.steps'
+
+export const runsOnce = ({ arrival, flowsMax }: ClientLoad): boolean => arrival.kind === 'once' || flowsMax === 1
+
+const WITH_STEPS = new WeakMap<Scenario, Scenario>()
+
+/**
+ * Replaces the steps with a last client that sends their requests once, to the active node, so that the rules for
+ * another job's write apply to them. A scenario whose steps only read is returned unchanged.
+ */
+export function turnStepsIntoClient(scenario: Scenario): Scenario {
+  const known = WITH_STEPS.get(scenario)
+  if (known !== undefined) return known
+  const flow = listStepRequests(scenario)
+  if (flow.every(({ method }) => isReadMethod(method))) return scenario
+  const client: ClientLoad = {
+    name: STEPS_NAME,
+    sessions: null,
+    arrival: { kind: 'once' },
+    flowsMax: null,
+    cluster: scenario.topology[0].name,
+    routing: { kind: 'active-only' },
+    mitigation: 'none',
+    retry: { max: null, min: null, maxWait: null },
+    flow,
+  }
+  const changed = { ...scenario, steps: [], clients: [...scenario.clients, client] }
+  WITH_STEPS.set(scenario, changed)
+  return changed
+}
+
+function listStepRequests({ steps, topology }: Scenario): readonly FlowRequest[] {
+  const findCluster = (target: string): ClusterName =>
+    (topology.find(({ name }) => target.startsWith(`${name}/`)) ?? topology[0]).name
+  const flow: FlowRequest[] = []
+  let wait: Pick<FlowRequest, 'pause' | 'longerPauses'> = { pause: micros(0) }
+  for (const step of steps) {
+    if (step.kind === 'wait') wait = { ...wait, pause: micros(wait.pause + step.for) }
+    // The length of a `wait_until` depends on the lag.
+    if (step.kind.startsWith('wait-until')) wait = { ...wait, longerPauses: [micros(0), GAP_MAX] }
+    if (step.kind !== 'request') continue
+    flow.push({ ...step.request, ...wait, expect: null, node: null, cluster: findCluster(step.node) })
+    wait = { pause: micros(0) }
+  }
+  return flow
+}
+
+/** A request, as an index into a client's flow. */
+export interface FlowPosition {
+  readonly client: ClientLoad
+  readonly at: number
+}
+
+const TIMES = new WeakMap<Scenario, ReadonlyMap<string, readonly Micros[]>>()
+
+/** Returns the earliest and the latest time at which a client's first job sends a request, if no standby lags. */
+function findTimes(scenario: Scenario, { client, at }: FlowPosition): readonly [earliest: number, latest: number] {
+  const times =
+    TIMES.get(scenario) ?? timeFirstJobs(planJobs(scenario, scenario.clients, () => ON_ACTIVE, 1, micros(0)))
+  TIMES.set(scenario, times)
+  const earliest = times.get(client.name)?.[at]
+  if (earliest === undefined) return [0, Infinity]
+  const before = [...client.flow.slice(0, at + 1), ...listChain(client, scenario.clients).flatMap(({ flow }) => flow)]
+  return [earliest, earliest + sumBy(before, ({ longerPauses = [] }) => Math.max(0, ...longerPauses))]
+}
+
+/** Returns whether a single write comes before, during or after the time in which a client's jobs send a request. */
+export function placeWrite(scenario: Scenario, write: FlowPosition, read: FlowPosition): 'before' | 'during' | 'after' {
+  const [writeFrom, writeUntil] = findTimes(scenario, write)
+  const [readFrom, readUntil] = findTimes(scenario, read)
+  if (writeUntil < readFrom) return 'before'
+  return writeFrom > readUntil + (scenario.duration ?? 0) ? 'after' : 'during'
+}
