@@ -157,7 +157,7 @@ function writeHeadline(conclusion: Conclusion, { name }: Mitigation): string {
     case 'no-change':
       return 'Recommended: no change'
     case 'stuck':
-      return `Not ${conclusion.lacks === 'evidence' ? 'confirmed' : 'safe'} as it is${conclusion.mayBeHelped ? '' : ', and nothing that you may change helps'}`
+      return `Not ${conclusion.lacks === 'evidence' ? 'confirmed' : 'safe'} as it is${conclusion.mayBeHelped ? '' : ', and no compared change helps'}`
     case 'safe':
       return `${conclusion.isAlone ? 'Safe for these jobs' : 'Recommended'}: ${name}`
     case 'no-margin':
