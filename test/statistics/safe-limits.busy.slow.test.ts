@@ -65,7 +65,8 @@ const CHOICES = fc
     arrival: fc.constantFrom({ rate: '1/s' }, { rate: '1/s', executor: 'poisson' }, { closed: true, think: '1s' }),
     routing: fc.constantFrom('random', 'random', 'round-robin', 'sticky'),
     pauseAt: fc.nat(3),
-    pause: fc.constantFrom('300ms', ['600ms', '10ms', '300ms']),
+    pause: fc.constantFrom('300ms', ['600ms', '10ms', '300ms'], '5s'),
+    sessions: fc.constantFrom(undefined, undefined, 2),
     forwardsTokens: fc.boolean(),
     outage: fc.constantFrom(
       null,
@@ -79,13 +80,20 @@ const CHOICES = fc
     ),
   })
   .filter(({ kind, arrival }) => !EXCLUSIVE.includes(kind) || arrival.executor === undefined)
+  .map((choices) => (choices.arrival.closed === true ? { ...choices, sessions: undefined } : choices))
   .map((choices) => (choices.kind === 'renewal' ? { ...choices, token: 'service', ttl: '60s' } : choices))
 
 /** A short series of random choices could miss these jobs, whose limits are the hardest to find. */
 const PLAIN = { preset: ['vault', 'none'], routing: 'random', pauseAt: 2, pause: '300ms', forwardsTokens: true }
+const SHARED_INDEX = {
+  preset: ['vault', 'read-your-writes'],
+  arrival: { rate: '1/s', executor: 'poisson' },
+  sessions: 2,
+}
 const EXAMPLES = [
   [{ ...PLAIN, kind: 'checked lock', token: 'root', ttl: '20m', arrival: { closed: true, think: '1s' } }],
   [{ ...PLAIN, kind: 'renewal', token: 'service', ttl: '60s', arrival: { rate: '1/s' } }],
+  [{ ...PLAIN, ...SHARED_INDEX, kind: 'own secret', token: 'root', ttl: '20m', pauseAt: 1, pause: '5s' }],
 ]
 
 function writeFile({
@@ -97,6 +105,7 @@ function writeFile({
   routing,
   pauseAt,
   pause,
+  sessions,
   forwardsTokens,
   outage,
 }) {
@@ -128,7 +137,7 @@ function writeFile({
       requests: [{ put: 'sys/mounts/transit', body: { type: 'transit' } }, { put: 'transit/keys/k' }],
     },
     clients: [
-      { name: 'job', arrival, routing, mitigation, flow, flows_max: 12 },
+      { name: 'job', arrival, sessions, routing, mitigation, flow, flows_max: 12 },
       ...(handed ? [{ name: 'reader', arrival: { per_hand_over: 1 }, routing, mitigation, flow: [handed] }] : []),
       ...(other
         ? [{ name: 'other', arrival: { rate: '1/s', executor: 'poisson' }, routing: 'active-only', flow: [other] }]

@@ -44,6 +44,7 @@ const transit = (rest) =>
   )
 const ROTATION = { node: 'active', ...ROTATE }
 const UNMOUNT = { node: 'active', delete: 'sys/mounts/transit' }
+const LISTING = 'path "*" { capabilities = ["list"] }'
 const ROTATOR = { name: 'rotator', arrival: 'once', flow: [{ ...ROTATE, pause: '5s' }] }
 
 test.each([
@@ -64,6 +65,19 @@ test.each([
 
 test('a pause protects a job that has its own session on Vault', async () => {
   expect(await findLimit(inSessions({ sessions: undefined }))).toEqual({ limit: 10_000_000, weakness: 'timing' })
+})
+
+test.each([
+  ['a secret', { put: 'secret/data/late', body: WRITE.body }, { get: 'secret/data/late' }],
+  ['a policy', { put: 'sys/policies/acl/ci', body: { policy: LISTING } }, { list: 'secret/metadata' }],
+])('forwarding of new tokens does not protect a job that needs %s from a later step', async (_, write, read) => {
+  const file = jobs([{ ...read, token: 'tok', pause: '7s' }], {
+    server: { replication: { allow_forwarding_via_token: 'new_token' } },
+    steps: [{ wait: '5s' }, { node: 'active', ...write }],
+  })
+  expect(await findLimit(file)).toEqual({ limit: 2_000_000, weakness: 'shared-data' })
+  expect(await countFailedJobs(file, '1900ms')).toBe(0)
+  expect(await countFailedJobs(file, '3s')).toBeGreaterThan(0)
 })
 
 test('a step after the last job does not lower the limit', async () => {

@@ -10,7 +10,7 @@ import { withConstantLag, type LimitTest } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
 import { mayOverlap } from './one-job.ts'
 import { OTHER_WRITE } from './other-write.ts'
-import { followRoute, listRoutes, ON_ACTIVE, ON_STANDBY, restrictRoutes, type Route } from './routes.ts'
+import { followRoute, listRoutesToStandby, ON_ACTIVE, ON_STANDBY, restrictRoutes, type Route } from './routes.ts'
 import { APART } from './worst-case-jobs.ts'
 
 /** The time that another job's write gets to reach the log before the job's next request. */
@@ -21,7 +21,7 @@ const SLOW_NETWORK = 0.99
 /** Returns tests in which a job on a standby waits as long between its retries as its client allows. */
 export function listLongWaits(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
   if (!mayOutliveToken(scenario, client)) return []
-  const routes = listRoutes(scenario, client).filter(({ from, until }) => from !== Infinity && until === Infinity)
+  const routes = listRoutesToStandby(scenario, client)
   return listSlowestRetries(client).flatMap((retry) => {
     const plan = (route: Route, lag: Micros): Scenario => {
       const clients = listLinkedClients(scenario, [client]).map((one) =>

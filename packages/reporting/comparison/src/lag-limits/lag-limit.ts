@@ -17,6 +17,7 @@ import { findWorstLag } from '../workloads/worst-lag.ts'
 import { countHarmedJobs, type LimitSearch, type LimitTest, type Weakness } from './limit-test.ts'
 import { listOutageTests, mayRetryOnStoppedNode } from './outage-jobs.ts'
 import { listLearnedIndexes } from './learned-index.ts'
+import { listNeededWrites } from './needed-writes.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { listSlowerVariants, type Variant } from './pauses.ts'
 import { preferStandby } from './routes.ts'
@@ -157,6 +158,7 @@ function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonl
     ...quickest.clients.flatMap((client) => listLearnedIndexes(quickest.scenario, client)),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
+    ...quickest.clients.flatMap((client) => listNeededWrites(quickest.scenario, client)),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listAddedWaits(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listLongWaits(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),

@@ -9,7 +9,7 @@ import { findAwaited, listChain, type ClientLoad, type Scenario, type TimedFault
 import { listLinkedClients } from './dependencies.ts'
 import { withConstantLag, type LimitTest } from './limit-test.ts'
 import { dryRun, removeFaults } from '../measuring/dry-run.ts'
-import { followRoute, listRoutes, ON_ACTIVE, type Route } from './routes.ts'
+import { followRoute, listRoutesToStandby, ON_ACTIVE, type Route } from './routes.ts'
 import { putOffStart } from './worst-case-jobs.ts'
 
 const JUST_AFTER: Micros = milliseconds(1)
@@ -19,7 +19,7 @@ export function listOutageTests(scenario: Scenario, client: ClientLoad): readonl
   const nodes = client.routing.kind === 'node' ? [client.routing.node] : nodesOfTopology(scenario.topology)
   return listOutages(scenario).flatMap((faults) => {
     const times = new Set(faults.flatMap(({ at, for: lasts }) => [at, at + (lasts ?? 0) / 2, at + (lasts ?? 0)]))
-    const routes = listRoutes(scenario, client).filter(({ until }) => until === Infinity)
+    const routes = listRoutesToStandby(scenario, client)
     return [...times].flatMap((time) =>
       routes.flatMap((route) => {
         // The request before the switch is sent at `time`, so that the affected node lacks what that request writes.

@@ -35,6 +35,10 @@ export function listRoutes(scenario: Scenario, client: ClientLoad, reads: readon
   ])
 }
 
+/** Returns the routes on which a job moves to the standby, and stays there. */
+export const listRoutesToStandby = (scenario: Scenario, client: ClientLoad): readonly Route[] =>
+  listRoutes(scenario, client).filter(({ from, until }) => from !== Infinity && until === Infinity)
+
 /** Returns a client that runs one job on this route, with the shortest waits between its retries. */
 export function followRoute(scenario: Scenario, client: ClientLoad, { from, until }: Route): ClientLoad {
   const onStandby = pinJob(scenario, client, 0)
