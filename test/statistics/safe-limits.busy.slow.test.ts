@@ -134,7 +134,12 @@ function writeFile({
         },
       },
       secrets: { [DB]: { by: 'nobody' } },
-      requests: [{ put: 'sys/mounts/transit', body: { type: 'transit' } }, { put: 'transit/keys/k' }],
+      requests: [
+        { put: 'sys/mounts/transit', body: { type: 'transit' } },
+        { put: 'transit/keys/k' },
+        // A limit does not cover a version that ten writes remove during a long pause, which can happen without lag.
+        { put: 'secret/config', body: { max_versions: 100 } },
+      ],
     },
     clients: [
       { name: 'job', arrival, sessions, routing, mitigation, flow, flows_max: 12 },
