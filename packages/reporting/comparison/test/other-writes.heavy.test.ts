@@ -80,6 +80,23 @@ test.each([
   expect(await countFailedJobs(file, '3s')).toBeGreaterThan(0)
 })
 
+test.each([
+  ['needs', {}],
+  ['checks', { expect: { body: { 'data.data.a': 'b' } } }],
+])('a wait_until before the secret that a job %s halves the limit', async (_, rest) => {
+  const put = (name) => ({ node: 'active', put: `secret/data/${name}`, body: WRITE.body })
+  const job = {
+    name: 'job',
+    arrival: RANDOM,
+    routing: 'random',
+    flow: [{ get: 'secret/data/x', pause: '22s', ...rest }],
+  }
+  const file = jobs([], { clients: [job], steps: [put('db'), { wait_until: 'applied', node: 'n1' }, put('x')] })
+  expect(await findLimit(file)).toEqual({ limit: 10_000_000, weakness: 'shared-data' })
+  expect(await countFailedJobs(file, '10s')).toBe(0)
+  expect(await countFailedJobs(file, '15s')).toBeGreaterThan(0)
+})
+
 test('a step after the last job does not lower the limit', async () => {
   expect(await findLimit(transit({ steps: [{ wait: '1m' }, ROTATION] }))).toEqual({ limit: 'any' })
 })
@@ -91,8 +108,8 @@ test('the limit is unknown if lag makes the jobs of a session overlap at a const
 })
 
 test('the limit is unknown if a standby of a secondary can lack a rotation in the primary', async () => {
+  const topology = { clusters: { east: { standbys: 2 }, west: { standbys: 2 } } }
   const describeJobs = (routing) => {
-    const topology = { clusters: { east: { standbys: 2 }, west: { standbys: 2 } } }
     const flow = transit()
       .clients[0].flow.slice(1)
       .map((request) => ({ ...request, token: 'root' }))
@@ -102,6 +119,9 @@ test('the limit is unknown if a standby of a secondary can lack a rotation in th
   expect(await findLimit(describeJobs('random'))).toMatchObject({ isLimitUnknown: true })
   expect(await countFailedJobs(describeJobs('random'), '1s')).toBeGreaterThan(0)
   expect(await findLimit(describeJobs('active-only'))).toEqual({ limit: 'any' })
+  const [job, rotator] = describeJobs('random').clients
+  const flow = [job.flow[0], { put: 'secret/data/x', body: { data: { text: '${c}' } } }]
+  expect(await findLimit(transit({ topology, clients: [{ ...job, flow }, rotator] }))).toEqual({ limit: 'any' })
 })
 
 const CREATE = { post: 'auth/token/create', body: { policies: ['ci'], ttl: '10s' }, save: LOGIN.save }

@@ -18,21 +18,24 @@ import type { LimitTest } from './limit-test.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { mayOverlap } from './one-job.ts'
 import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
-import { placeWrite, runsOnce, turnStepsIntoClient, type FlowPosition } from './single-writes.ts'
+import { findLagToCoincide, placeWrite, runsOnce, turnStepsIntoClient, type FlowPosition } from './single-writes.ts'
 import { APART, listPrepared, putOff, putOffStart, separate, startLagAt } from './worst-case-jobs.ts'
 
 export const listInterruptions = (scenario: Scenario, reader: ClientLoad): readonly LimitTest[] =>
   listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader))
 
 /**
- * Returns whether a job in a secondary cluster reads a value that another cluster changes, and uses it in a later
- * request. No test has the timing in which that change has reached only the active node of the job's cluster.
+ * Returns whether a job in a secondary cluster uses the result of one read in another, while another cluster changes
+ * the data of both. No test has the timing in which that change has reached only the secondary's active node.
  */
 export const usesReplicatedValue = (scenario: Scenario, reader: ClientLoad): boolean =>
   scenario.topology.length > 1 &&
-  listConflicts(scenario, reader).some(({ shared: { writer, write, read } }) => {
+  listConflicts(scenario, reader).some(({ scenario: both, shared: { writer, write, read } }) => {
     const cluster = findCluster(reader, read)
-    const isUsed = listLinkedClients(scenario, [reader]).some(({ flow }) => flow.some(usesValueOf(reader, read)))
+    const isUsed = listLinkedClients(both, [reader]).some((client) => {
+      const reads = findSharedReads(both, client).filter((one) => one.writer === writer)
+      return reads.flatMap((one) => client.flow[one.read] ?? []).some(usesValueOf(reader, read))
+    })
     return isUsed && cluster !== scenario.topology[0].name && cluster !== findCluster(writer, write)
   })
 
@@ -87,6 +90,11 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad): readonly
   const isHypothetical = runsOnce(origin)
     ? first.arrival.kind !== 'poisson'
     : origin === first && mayKeepJobsApart(origin)
+  const onlyAbove = findLagToCoincide(
+    scenario,
+    { client: shared.writer, at: shared.write },
+    { client: reader, at: shared.read },
+  )
   // The write is also tried before the first job, because a token from that job can expire while the read waits.
   const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
   const usesValue = usesValueOf(reader, shared.read)
@@ -107,6 +115,7 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad): readonly
         plan: (lag) => plan(next, route, lag),
         control: () => plan(next, ON_ACTIVE, micros(0)),
         countsOnlyFailures: true,
+        onlyAbove,
         isHypothetical: isHypothetical || !allowed.includes(route),
       })),
     )

@@ -12,6 +12,7 @@ import {
   type ClientLoad,
   type FlowRequest,
   type Scenario,
+  type Step,
 } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findSharedReads, listLinkedClients } from './dependencies.ts'
@@ -148,7 +149,10 @@ export function planJobs(
     arrival.kind === 'closed' ? arrival.think + jobTime + Math.min(lag, GAP_MAX) : 'per' in arrival ? arrival.per : 0,
   )
   const duration = micros((jobs - 1) * Math.max(...intervals) + jobTime)
-  return withConstantLag({ ...removeFaults(scenario), clients: planned, duration }, lag)
+  const steps = scenario.steps.map((step): Step =>
+    step.kind === 'wait-until-applied' ? { kind: 'wait', for: micros(Math.min(lag, GAP_MAX)), note: null } : step,
+  )
+  return withConstantLag({ ...removeFaults({ ...scenario, steps }), clients: planned, duration }, lag)
 }
 
 /**

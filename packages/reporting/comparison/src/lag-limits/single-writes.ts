@@ -79,3 +79,13 @@ export function placeWrite(scenario: Scenario, write: FlowPosition, read: FlowPo
   if (writeUntil < readFrom) return 'before'
   return writeFrom > readUntil + (scenario.duration ?? 0) ? 'after' : 'during'
 }
+
+/**
+ * Returns the lag above which a standby can lack the write of a step when the first job reads. Each earlier
+ * `wait_until` delays the write by that lag. The result is 0 for the writes of other clients.
+ */
+export function findLagToCoincide(scenario: Scenario, write: FlowPosition, read: FlowPosition): number {
+  if (write.client.name !== STEPS_NAME) return 0
+  const waits = write.client.flow.slice(0, write.at + 1).filter(({ longerPauses }) => longerPauses !== undefined)
+  return Math.max(0, findTimes(scenario, read)[0] - findTimes(scenario, write)[0]) / (waits.length + 1)
+}
