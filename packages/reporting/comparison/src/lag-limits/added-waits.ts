@@ -1,4 +1,4 @@
-/** Tests a lag limit with a job whose waits add up until its token expires. */
+/** Tests a lag limit with a job that waits for standbys so long, in total, that its token expires. */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { clusterOf, linkId, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
@@ -39,8 +39,8 @@ export function listLongWaits(scenario: Scenario, client: ClientLoad): readonly 
 }
 
 /**
- * A write waits for one standby. The next request reaches a standby that is slightly further behind, and waits again:
- * for a retry, or for another job's write.
+ * Returns tests in which a job waits twice. The first standby delays its response to a write until it has caught up.
+ * The next request reaches a standby that is further behind, so the job must retry.
  */
 export function listAddedWaits(scenario: Scenario, client: ClientLoad): readonly LimitTest[] {
   const canSwitch = restrictRoutes(client, []).length === 0

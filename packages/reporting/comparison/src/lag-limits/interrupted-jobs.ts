@@ -25,8 +25,9 @@ export const listInterruptions = (scenario: Scenario, reader: ClientLoad): reado
   listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader))
 
 /**
- * Returns whether a job in a secondary cluster uses the result of one read in another, while another cluster changes
- * the data of both. No test has the timing in which that change has reached only the secondary's active node.
+ * Returns whether a job in a secondary cluster needs the same version of replicated data twice. For example, it
+ * encrypts and decrypts with a key that the primary rotates. No limit test covers the moment when the secondary's
+ * active node has the rotation, but its standbys do not.
  */
 export const usesReplicatedValue = (scenario: Scenario, reader: ClientLoad): boolean =>
   scenario.topology.length > 1 &&
@@ -39,7 +40,7 @@ export const usesReplicatedValue = (scenario: Scenario, reader: ClientLoad): boo
     return isUsed && cluster !== scenario.topology[0].name && cluster !== findCluster(writer, write)
   })
 
-/** Returns a function that checks whether a request uses a value that the read has saved. */
+/** Returns a predicate for the requests that use a value which `reader.flow[read]` saves from its response. */
 function usesValueOf(reader: ClientLoad, read: number): (request: FlowRequest) => boolean {
   const saved = reader.flow[read]?.save.map(({ name }) => name) ?? []
   return (request) => namesUsedBy(request).some(({ name }) => saved.includes(name))
@@ -50,7 +51,10 @@ function findCluster({ flow, routing, cluster }: ClientLoad, at: number): Cluste
   return node === null ? (flow[at]?.cluster ?? cluster) : clusterOf(node)
 }
 
-/** Describes a write that can come just before a read, and fail the reader's job. `scenario` contains both clients. */
+/**
+ * Pairs a read with another job's write that can make the read fail. If a step makes the write, `scenario` is the copy
+ * in which the steps are a client.
+ */
 interface Conflict {
   readonly scenario: Scenario
   readonly shared: SharedRead
@@ -63,7 +67,7 @@ function listConflicts(scenario: Scenario, reader: ClientLoad): readonly Conflic
     ...findSharedReads(scenario, reader).map((shared) => ({ scenario, shared })),
     ...ofSteps.map((shared) => ({ scenario: withSteps, shared })),
   ].filter((conflict) => conflict.shared.canFailJob && mayCoincide(conflict, reader))
-  // A long list of steps may repeat one write many times, and its first occurrence stands for all.
+  // Steps may write to the same path many times. Only the first of those writes is tested, to keep the search short.
   const nameWrite = ({ scenario: own, shared: { writer, write, read } }: Conflict): string =>
     JSON.stringify([
       writer.name,
@@ -95,7 +99,8 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad): readonly
     { client: shared.writer, at: shared.write },
     { client: reader, at: shared.read },
   )
-  // The write is also tried before the first job, because a token from that job can expire while the read waits.
+  // A reader of a hand-over may have received a token that expires while the test holds back its read. A second test
+  // therefore puts the interrupting write before the job that creates the token.
   const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
   const usesValue = usesValueOf(reader, shared.read)
   return listLinkedClients(scenario, [reader]).flatMap((client) => {

@@ -23,7 +23,7 @@ import { listSlowerVariants, type Variant } from './pauses.ts'
 import { preferStandby } from './routes.ts'
 import { listUndoneWrites } from './undone-writes.ts'
 
-/** The highest lag at which all jobs work. `any` means that they work even if a standby applies no writes at all. */
+/** The highest lag at which all jobs work. `any` means that they work even if a standby stops applying writes. */
 export type LagLimit = Micros | 'any'
 
 /**
@@ -90,7 +90,7 @@ async function failsAfterRefusedPreflight(workload: Workload, limit: LagLimit, s
   return (await createOneJobCheck(planQuickest(refusePreflights(workload)), search)(chooseLag(limit))) === 'harmed'
 }
 
-/** Returns whether a standby answers a job that needs a value from another cluster. */
+/** Returns whether standbys serve any job for which `usesReplicatedValue` holds. The limit is then unknown. */
 async function mayMissReplicatedValue(scenario: Scenario, { run }: LimitSearch): Promise<boolean> {
   const readers = scenario.clients.filter((client) => usesReplicatedValue(scenario, client))
   if (readers.length === 0) return false

@@ -69,10 +69,13 @@ export function listLearnedIndexes(scenario: Scenario, reader: ClientLoad): read
   ]
 }
 
-/** Returns the number of indexes that the jobs of a client remember apart from each other. */
+/** Returns how many separate X-Vault-Index values a client remembers: one behind a Proxy, or one for each session. */
 const countIndexes = (client: ClientLoad): number => (sharesIndex(client) ? 1 : (client.sessions ?? 1))
 
-/** Returns the lag above which a job of `other` runs beside a job of `reader`, in one of this many sessions. */
+/**
+ * Returns the lag above which a job of `other` can run at the same time as a job of `reader`. With several `sessions`,
+ * only the jobs of the same session count.
+ */
 function findSharedLag(scenario: Scenario, reader: ClientLoad, other: ClientLoad, sessions: number): number {
   const endsFirst =
     listChain(reader, scenario.clients).includes(other) &&
@@ -107,20 +110,29 @@ function findPlace({ routing }: ClientLoad, { node }: FlowRequest): string | nul
   return routing.kind === 'sticky' || routing.kind === 'active-only' ? routing.kind : null
 }
 
-/** Returns whether all requests of these clients go to one node. Each sticky session has a node of its own. */
+/**
+ * Returns whether all requests of these clients go to one node. `joinsSessions` says that several sessions share an
+ * index, so that sticky routing still spreads them over several nodes.
+ */
 function usesOneNode(clients: readonly ClientLoad[], joinsSessions: boolean): boolean {
   const places = new Set(clients.flatMap((client) => client.flow.map((request) => findPlace(client, request))))
   return places.size === 1 && !places.has(null) && !(places.has('sticky') && (joinsSessions || clients.length > 1))
 }
 
-/** The tested job sends the other job's write itself, which gives it the index of that write at the same moment. */
+/**
+ * Returns a write to the active node that stands for another job's write. The tested job sends this write itself,
+ * because that is the simplest way to give the job the write's index.
+ */
 const writeOnActive = (job: ClientLoad, { node }: FlowRequest): FlowRequest => ({
   ...OTHER_WRITE,
   pause: micros(0),
   node: nodeId(0, node === null ? job.cluster : clusterOf(node)),
 })
 
-/** A write through the job's own standby is less harmful, because that standby waits for it before it responds. */
+/**
+ * Inserts another job's write just before each request. If all jobs use one standby, the write goes through that
+ * standby, which delays its response to catch up. Otherwise, the write goes to the active node.
+ */
 const writeBeforeRequests = (job: ClientLoad, isOneNode: boolean): FlowRequest[] =>
   job.flow.flatMap((request) => {
     const { node, pause, after } = request

@@ -24,7 +24,7 @@ export interface LimitTest {
   readonly control: (lag: Micros) => Scenario
   /** A lag above which the test may pass again, so that it must also be tried below this lag. */
   readonly hiddenAbove?: Micros | undefined
-  /** A lag up to which real jobs cannot have the test's timing, so that the test passes. */
+  /** The test is skipped at this lag and below, because real jobs can have its timing only at a higher lag. */
   readonly onlyAbove?: number
   /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
   readonly countsOnlyFailures?: boolean

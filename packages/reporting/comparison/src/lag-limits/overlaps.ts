@@ -26,7 +26,10 @@ export function findGap(scenario: Scenario, client: ClientLoad, sessions: number
   return Math.max(0, Math.floor((Math.floor(sessions / burst) * burst * per) / count) - time)
 }
 
-/** Returns the lag above which a job can overlap the next. A job may wait for a standby after each of its writes. */
+/**
+ * Returns the lag above which a job can still be running when the next job starts. Each write can delay the job by one
+ * lag, so this is the time between the jobs divided by the number of writes.
+ */
 export function findOverlapLag(scenario: Scenario, client: ClientLoad, sessions: number): number {
   if (client.arrival.kind === 'closed') return (client.sessions ?? 1) > sessions ? 0 : Infinity
   const { jobs } = dryRun(scenario)

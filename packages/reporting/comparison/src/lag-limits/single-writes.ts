@@ -44,7 +44,7 @@ function listStepRequests({ steps, topology }: Scenario): readonly FlowRequest[]
   let wait: Pick<FlowRequest, 'pause' | 'longerPauses'> = { pause: micros(0) }
   for (const step of steps) {
     if (step.kind === 'wait') wait = { ...wait, pause: micros(wait.pause + step.for) }
-    // The length of a `wait_until` depends on the lag.
+    // A `wait_until` step has no fixed length, so the next request may come at once, or up to GAP_MAX later.
     if (step.kind.startsWith('wait-until')) wait = { ...wait, longerPauses: [micros(0), GAP_MAX] }
     if (step.kind !== 'request') continue
     flow.push({ ...step.request, ...wait, expect: null, node: null, cluster: findCluster(step.node) })

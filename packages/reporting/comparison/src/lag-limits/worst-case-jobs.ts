@@ -125,7 +125,10 @@ export const putOff = (client: ClientLoad, position: number, delay: number): Cli
   ),
 })
 
-/** Delays a job's first request. If that request waits for another job's write, delay the other job instead. */
+/**
+ * Delays a job's first request. A job that begins by waiting for a hand-over is returned unchanged, because delaying
+ * its writer already delays it.
+ */
 export const putOffStart = (client: ClientLoad, delay: number): ClientLoad =>
   client.flow[0]?.after === undefined ? putOff(client, 0, delay) : client
 
