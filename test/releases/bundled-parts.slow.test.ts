@@ -17,6 +17,7 @@ test.each([
   // Scenarios 54 to 56 have had the default election timeout since 1.6.0.
   ['f34be13', ['fuzz scenarios/54', 'fuzz scenarios/55', 'fuzz scenarios/56']],
   ['d63bf17', []],
+  ['6f13d49', []],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')

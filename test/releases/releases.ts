@@ -5,7 +5,17 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { listFields, listSourceNames, listValues, runCommand, runForJson } from './surface.js'
 
-export const RELEASES = ['32c340d', 'd0990ee', '16d3840', 'de84f95', 'f4222ad', 'e196a85', 'f34be13', 'd63bf17']
+export const RELEASES = [
+  '32c340d',
+  'd0990ee',
+  '16d3840',
+  'de84f95',
+  'f4222ad',
+  'e196a85',
+  'f34be13',
+  'd63bf17',
+  '6f13d49',
+]
 
 export const readReleased = (release: string, name: string) =>
   readFileSync(new URL(`${release}/${name}`, import.meta.url), 'utf8')
