@@ -72,7 +72,7 @@ const START_HERE = `
 Start here:
   Scenarios       $ fourtwelve run "scenarios/01*.yaml"
   Property tests  copy the vitest example in docs/guides/property-tests.md
-  Benchmarks      $ fourtwelve bench --only first-read --lags 100ms --jobs 300
+  Benchmarks      $ fourtwelve bench --only first-read --lags 100ms
   A real cluster  $ fourtwelve explain job.log
 `
 

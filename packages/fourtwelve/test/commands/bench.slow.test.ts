@@ -20,13 +20,16 @@ test.each([
   [OVERLOAD, 0, true],
   ['--only capacity --strict', 0, false],
 ])('bench %s exits with %d', (flags, expected, isUnknown) => {
-  const { code, out } = bench(flags)
+  const { code, out, result } = bench(flags)
   expect([code, /^UNKNOWN /m.test(out)]).toEqual([expected, isUnknown])
+  expect(result.firstRead?.rate).toBe(isUnknown ? 10_000 : undefined)
 })
 
 test('without --only, bench measures every table, and ends with the first read at 100 ms', () => {
-  const { code, out, result } = bench('--jobs 2 --rate 50 --token-standbys 1 --rounds 1')
+  const { code, out, result } = bench('--jobs 2 --token-standbys 1 --rounds 1')
   expect(code).toBe(0)
   expect(Object.keys(result)).toEqual(expect.arrayContaining(['firstRead', 'oneRequest', 'tokenTypes', 'capacity']))
-  expect(out).toMatch(/^Capacity [^]*^Retry or forward\?.*\nMeasured at a lag of 100 ms/m)
+  expect(out).toMatch(/^Capacity [^]*Retry or forward\?.*\nMeasured at a lag of 100 ms/m)
+  expect(result.firstRead.rate).toBeLessThanOrEqual(300)
+  expect(out).toContain(`2 jobs a row, ${result.firstRead.rate} a second`)
 })

@@ -9,6 +9,7 @@ export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions }
 export { addForwardingOptions, chooseMainLag, DEFAULT_ROUNDS } from './forwarding/options.ts'
 export type { Forwarding } from './forwarding/result.ts'
 export { findMeasuredRow, MEASURED_COLUMNS, tabulateRetryOrForward } from './forwarding/retry-or-forward.ts'
-export { explainInvalid, summarizeForwarding } from './forwarding/summary.ts'
+export { summarizeForwarding } from './forwarding/summary.ts'
 export { formatOneRequest, formatTables, formatTokenTypes } from './forwarding/tables.ts'
+export { explainInvalid } from './forwarding/validity.ts'
 export { listMissingRivals } from './servers/dev-vault.ts'

@@ -130,6 +130,29 @@ test('the verdict quotes no figure of an overloaded machine', () => {
   expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
 })
 
+test('the heading of each table that is not valid says so', () => {
+  const listMarked = (...inputs) => show(...inputs).match(/(?<=NOT VALID: )\w+ \w+/g)
+  const [overloaded, stalled] = [/^isOverloaded$/, /^hasStalled$/].map((field) => changeStored(field, true))
+  expect(listMarked(overloaded)).toEqual(['Median time', 'Retry or'])
+  expect(listMarked(overloaded, true)).toEqual(['The first', 'Retry or'])
+  expect(listMarked(stalled)).toEqual(['active node'])
+  expect(listMarked(stalled, true)).toEqual(['One request', 'Service against'])
+  expect(listMarked(JSON.parse(STORED), true)).toBeNull()
+})
+
+test('a disturbed p99 is not shown, and the medians and the conclusion stay on one screen', () => {
+  const { firstRead } = changeStored(/^isP99Disturbed$/, false)
+  const rows = firstRead.rows.filter(({ lagMs }) => lagMs === 100)
+  const result = { firstRead: { ...firstRead, rows } }
+  const conclusion = readConclusion(show(result))
+  Object.assign(rows[6], { p50Ms: 2.4, p99Ms: 98_765, isP99Disturbed: true })
+  const text = show(result)
+  expect(text).toMatch(/^batch +2\.4 ms +not valid +0%[^]*^warning: A p99 is not valid/m)
+  expect(readConclusion(text)).toBe(conclusion)
+  expect(text.split('\n').slice(-24).join('\n')).toMatch(/^Retry or forward/m)
+  expect(show(result, true)).not.toMatch(/98,765|NOT VALID|UNKNOWN/)
+})
+
 test("the column sim shows the simulation with a client's delay", () => {
   expect(show(JSON.parse(STORED), true)).toMatch(/^Lag 0\n.*\n go +[\d.]+ +1\.4 /m)
 })

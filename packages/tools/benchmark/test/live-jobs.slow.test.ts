@@ -1,17 +1,74 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { expect, onTestFinished, test } from 'vitest'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
-import { runLiveJobs, startJobCluster, stopJobCluster } from '../dist/forwarding/live-jobs.js'
+import { measureLags } from '../dist/forwarding/first-read.js'
+import { runLiveJob, setLag, startJobCluster, stopJobCluster } from '../dist/forwarding/job-cluster.js'
+import { runLiveJobs, warmUp } from '../dist/forwarding/live-jobs.js'
+import { MITIGATIONS } from '../dist/forwarding/mitigations.js'
+import { CLIENT_PRESETS } from '@fourtwelve/client'
 
-test('jobs that start faster than the cluster serves them create their tokens over at most 64 connections', async () => {
-  const cluster = await startJobCluster(BIN, 1, false, 0)
-  onTestFinished(() => stopJobCluster(cluster))
-  const sockets = new Set()
-  const record = ({ request, socket }) => request.method === 'POST' && sockets.add(socket)
+/** All 800 jobs are due at once, and no machine serves them within 20 ms. */
+const TOO_FAST = { rate: 1e9, jobs: 100 }
+
+let clusters
+beforeAll(async () => {
+  const cluster = await startJobCluster(BIN, 1, false)
+  clusters = { usual: cluster, forwarding: cluster }
+  return () => stopJobCluster(cluster)
+})
+
+/** Returns a list that grows by the socket of each request that creates a token. */
+function watchCreations() {
+  const sockets = []
+  const record = ({ request, socket }) => request.path.endsWith('/token/create') && sockets.push(socket)
   subscribe('undici:client:sendHeaders', record)
   onTestFinished(() => void unsubscribe('undici:client:sendHeaders', record))
+  return sockets
+}
 
-  const rows = await runLiveJobs(() => cluster, { rate: 1e9, jobs: 20 })
+test('jobs that start faster than the cluster serves them create their tokens over at most 64 connections', async () => {
+  const sockets = watchCreations()
+  const rows = await runLiveJobs(clusters, { rate: 1e9, jobs: 20 }, { givesUp: false })
   expect(rows.at(-1)).toMatchObject([{ name: 'active-only' }, { failed: 0 }])
-  expect(sockets.size).toBe(64)
+  expect(new Set(sockets).size).toBe(64)
+})
+
+test('the warm-up runs the same number of jobs on any machine', async () => {
+  const sockets = watchCreations()
+  expect(await warmUp(clusters, 32)).toBeGreaterThan(0)
+  expect(sockets).toHaveLength(2 * 32)
+})
+
+test('a rate that is too high is lowered, and all lags are measured at the lower one', async () => {
+  const stages = []
+  const slower = { rate: 20, jobs: 1 }
+  const { pace, rows } = await measureLags(clusters, [0, 5], [TOO_FAST, slower], (...words) => stages.push(words))
+  expect(pace).toEqual(slower)
+  expect(rows.map(({ lagMs }) => lagMs)).toEqual([...Array(8).fill(0), ...Array(8).fill(5)])
+  expect(stages.map(([name, detail]) => `${/\d+/.exec(name)} ${detail.replaceAll(/\D/g, '')}`)).toEqual([
+    '0 1000000000',
+    '0 20',
+    '5 20',
+  ])
+})
+
+test('if even the lowest rate is too high, its rows are complete and marked as overloaded', async () => {
+  const { pace, rows } = await measureLags(clusters, [0], [TOO_FAST], () => {})
+  expect([pace, rows.length]).toEqual([TOO_FAST, 8])
+  expect(rows.at(-1).live).toMatchObject({ isOverloaded: true, isP99Disturbed: true, p99Ms: expect.any(Number) })
+})
+
+test('a job reports the waits that its mitigation has caused', async () => {
+  const { usual } = clusters
+  const run = (wanted) => {
+    const mitigation = MITIGATIONS.find(({ name }) => name === wanted)
+    return runLiveJob(usual, mitigation, CLIENT_PRESETS[mitigation.preset], performance.now())
+  }
+  await setLag(usual, 100)
+  await usual.process.inject('hold', { link: 'all' })
+  const [batch, forwarded, retried] = await Promise.all(['batch', 'conditional-forward', 'go'].map(run))
+  expect(batch).toMatchObject({ isDone: true, waitedMs: 0 })
+  expect(forwarded).toMatchObject({ isForwarded: true, waitedMs: 100 })
+  expect(retried).toMatchObject({ isDone: false, rejections: 3 })
+  expect(retried.waitedMs).toBeGreaterThanOrEqual(3000)
 })

@@ -22,6 +22,7 @@ import { formatScreen, shellQuote, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { limitInlining } from '../../runners/v8-settings.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -35,7 +36,7 @@ const EXAMPLE_LAG_MS = 1000
 
 const HELP = `
 Examples:
-  $ fourtwelve bench --only first-read --lags 100ms --jobs 300
+  $ fourtwelve bench --only first-read --lags 100ms
   $ fourtwelve bench --only first-read,capacity --lags 50ms,3s --rate 100
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
@@ -79,6 +80,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
 async function bench(flags: BenchFlags, io: Io): Promise<ExitCode> {
   const problem = io.dirError(flags.out)
   if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
+  limitInlining('comparison')
   const result = await measureWithProgress(flags, io)
   const lagMs = chooseMainLag(flags.lags)
   const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true }, textStyle(io.stdout, io.env))

@@ -3,18 +3,18 @@
  * mitigation and lag. The jobs run on a live cluster, and are then simulated for comparison.
  */
 
+import { count } from '@fourtwelve/text'
 import type { Host } from './host.ts'
-import { runLiveJobs, startJobCluster, stopJobCluster, type JobCluster } from './live-jobs.ts'
-import type { JobSettings } from './mitigations.ts'
+import { startJobCluster, stopJobCluster } from './job-cluster.ts'
+import { runLiveJobs, setLags, warmUp, type JobClusters } from './live-jobs.ts'
+import type { JobSettings, Mitigation } from './mitigations.ts'
+import { DEFAULT_JOBS, listPaces, type Pace } from './paces.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
-/**
- * The warm-up lasts as long as it takes to measure this many rows of the table. WARM_UP_MS_MAX caps it at the time that
- * V8 needs to optimize the code.
- */
-const WARM_UP_ROWS = 7
-const WARM_UP_MS_MAX = 12_000
+/** Each cluster warms up with the jobs of this many rows, up to the number that V8 needs to optimize the code. */
+const WARM_UP_ROWS = 10
+const WARM_UP_JOBS_MAX = 1000
 /**
  * The most jobs that are simulated for one row. More would add little, because simulated jobs differ only in the random
  * waits between their retries.
@@ -29,34 +29,55 @@ export const DISTANT_CLIENT_MS = 0.2
 export const DEFAULT_LAGS_MS: readonly number[] = [0, 10, 100, 1000]
 const DEFAULT_STANDBYS = 2
 
-export interface FirstReadOptions {
+export interface FirstReadOptions extends Partial<Pace> {
   /** The lags to measure, in milliseconds. */
   readonly lags?: readonly number[]
   readonly standbys?: number
-  readonly rate: number
-  readonly jobs: number
 }
 
-export async function measureFirstRead(
-  { lags = DEFAULT_LAGS_MS, standbys = DEFAULT_STANDBYS, rate, jobs }: FirstReadOptions,
-  { bin, onStage }: Host,
-): Promise<FirstRead> {
+interface LiveRow {
+  readonly mitigation: Mitigation
+  readonly lagMs: number
+  readonly live: LiveFigures
+}
+
+export async function measureFirstRead(options: FirstReadOptions, { bin, onStage }: Host): Promise<FirstRead> {
+  const { lags = DEFAULT_LAGS_MS, standbys = DEFAULT_STANDBYS, jobs = DEFAULT_JOBS } = options
   onStage('first read: warming up')
-  const warmUpMs = Math.min(WARM_UP_MS_MAX, (WARM_UP_ROWS * 1000 * jobs) / rate)
-  const start = (forwardsNewTokens: boolean): Promise<JobCluster> =>
-    startJobCluster(bin, standbys, forwardsNewTokens, warmUpMs)
-  const [usual, forwarding] = await Promise.all([start(false), start(true)])
-  const measured: (readonly [JobSettings, LiveFigures])[] = []
-  for (const lagMs of lags) {
-    onStage(`first read: a lag of ${lagMs} ms`)
-    for (const { process } of [usual, forwarding]) await process.inject('lag', { link: 'all', lag: `${lagMs}ms` })
-    const rows = await runLiveJobs(({ forwardsNewTokens }) => (forwardsNewTokens ? forwarding : usual), { rate, jobs })
-    for (const [mitigation, live] of rows) measured.push([{ mitigation, lagMs, standbys, rate, jobs }, live])
-  }
+  const [usual, forwarding] = await Promise.all([
+    startJobCluster(bin, standbys, false),
+    startJobCluster(bin, standbys, true),
+  ])
+  const clusters = { usual, forwarding }
+  const warmUpRate = await warmUp(clusters, Math.min(WARM_UP_JOBS_MAX, WARM_UP_ROWS * jobs))
+  const { pace, rows } = await measureLags(clusters, lags, listPaces(options, warmUpRate), onStage)
   await Promise.all([usual, forwarding].map(stopJobCluster))
   // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
-  return { standbys, rate, jobs, rows: measured.map(([settings, live]) => addSimulation(settings, live)) }
+  const setup = { standbys, ...pace }
+  return { ...setup, rows: rows.map(({ live, ...row }) => addSimulation({ ...setup, ...row }, live)) }
+}
+
+/**
+ * Measures all lags at the first pace that the machine keeps up with, or else at the last pace. A table has only one
+ * rate, so each pace begins again with the first lag.
+ */
+export async function measureLags(
+  clusters: JobClusters,
+  lags: readonly number[],
+  [pace, ...slower]: readonly Pace[],
+  onStage: Host['onStage'],
+): Promise<{ readonly pace: Pace; readonly rows: readonly LiveRow[] }> {
+  if (pace === undefined) throw new Error('the first read has no rate to measure at')
+  const rows: LiveRow[] = []
+  for (const lagMs of lags) {
+    onStage(`first read: a lag of ${lagMs} ms`, `${count(pace.rate, 'job')} a second`)
+    await setLags(clusters, lagMs)
+    const measured = await runLiveJobs(clusters, pace, { givesUp: slower.length > 0 })
+    if (measured === null) return measureLags(clusters, lags, slower, onStage)
+    for (const [mitigation, live] of measured) rows.push({ mitigation, lagMs, live })
+  }
+  return { pace, rows }
 }
 
 function addSimulation(settings: JobSettings, live: LiveFigures): FirstReadRow {

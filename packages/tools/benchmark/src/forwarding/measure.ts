@@ -33,7 +33,6 @@ export function chooseTables(only: string): ReadonlySet<TableName> {
   )
 }
 
-/** Returns how often `measureForwarding` will call `onStage`. */
 const countStages = (tables: ReadonlySet<TableName>, options: ForwardingOptions): number =>
   (tables.has('first-read') ? (options.lags ?? DEFAULT_LAGS_MS).length + 2 : 0) +
   (tables.has('one-request') ? 2 : 0) +
@@ -47,8 +46,12 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
   const { rounds, tokenStandbys } = options
   const tables = chooseTables(options.only)
   const stages = countStages(tables, options)
-  let begun = 0
-  const host: Host = { bin, onStage: (name) => onStage(`${++begun} of ${stages}, ${name}`) }
+  const begun: string[] = []
+  const numberStage: Host['onStage'] = (name, detail) => {
+    if (!begun.includes(name)) begun.push(name)
+    onStage(`${begun.indexOf(name) + 1} of ${stages}, ${name}${detail === undefined ? '' : `, ${detail}`}`)
+  }
+  const host: Host = { bin, onStage: numberStage }
   try {
     const firstRead = tables.has('first-read') && (await measureFirstRead(options, host))
     const oneRequest = tables.has('one-request') && (await measureOneRequest(rounds, host))
@@ -74,12 +77,12 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
  * `--standbys` are listed only if they were given, because their defaults differ between the tables.
  */
 export function listUsedFlags(options: ForwardingOptions, result: Forwarding): readonly string[] {
-  const { lags, rate, jobs, standbys, tokenStandbys, rounds, reads, cores, only } = options
+  const { lags, standbys, tokenStandbys, rounds, reads, cores, only } = options
   const hasJobs = (result.firstRead ?? result.capacity) !== undefined
   return [
     ...(only === '' ? [] : [`--only ${shellQuote(only)}`]),
     ...(hasJobs && lags !== undefined ? [`--lags ${lags.map((ms) => `${ms}ms`).join(',')}`] : []),
-    ...(result.firstRead ? [`--rate ${rate}`, `--jobs ${jobs}`] : []),
+    ...(result.firstRead ? [`--rate ${result.firstRead.rate}`, `--jobs ${result.firstRead.jobs}`] : []),
     ...(hasJobs && standbys !== undefined ? [`--standbys ${standbys}`] : []),
     ...(result.tokenTypes ? [`--token-standbys ${tokenStandbys.join(',')}`] : []),
     ...(result.oneRequest || result.tokenTypes ? [`--rounds ${rounds}`] : []),

@@ -4,6 +4,7 @@
  */
 
 import type { ClientPreset } from '@fourtwelve/client'
+import { DEFAULT_SERVER_CONFIG, MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { Cell } from '@fourtwelve/text/table'
 import type { FirstReadRow } from './result.ts'
 
@@ -47,6 +48,10 @@ export const nameMitigation = ({ mitigation }: FirstReadRow): string =>
 /** Returns the lines below a mitigation's name, which give the Vault setting that readers know the mitigation by. */
 export const listCaptions = (name: string): readonly Cell[] =>
   name === 'new-token-forwarding' ? [{ text: '(allow_forwarding_via_token)' }] : []
+
+/** A standby holds a forwarded response for at most this long. */
+export const FORWARDED_WAIT_MS_MAX: number =
+  DEFAULT_SERVER_CONFIG.replication.best_effort_wal_wait_duration / MICROS_PER_MS
 
 export const CREATE_PATH = 'auth/token/create'
 export const SECRET_PATH = 'secret/data/app'

@@ -7,7 +7,7 @@ import { startClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { hasVault } from '../servers/dev-vault.ts'
 import { Latencies } from '../measuring/latencies.ts'
-import { sendOne, forMs, runRound, type Server } from '../measuring/load.ts'
+import { sendOne, forMs, forRequests, runRound, type Server } from '../measuring/load.ts'
 import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../servers/real-cluster.ts'
 import { LOOKUP, SERVICE, withNewToken } from '../measuring/requests.ts'
 import { median } from '../measuring/result.ts'
@@ -19,10 +19,10 @@ import type { RequestRow } from './result.ts'
 const ONE_CONNECTION_MS = 250
 const MANY_CONNECTIONS_MS = 400
 /**
- * The warm-up times in milliseconds for fourtwelve (`own`) and for a real server (`rival`). fourtwelve needs longer,
+ * A node of fourtwelve (`own`) or of a real server (`rival`) warms up with this many requests. fourtwelve needs more,
  * because V8 compiles its code while it runs.
  */
-const WARM_UP_MS = { own: 1500, rival: 200 } as const
+const WARM_UP_REQUESTS = { own: 10_000, rival: 250 } as const
 export const OWN_NAME = 'fourtwelve'
 
 interface Contestant extends Pick<RequestRow, 'server' | 'way'> {
@@ -81,9 +81,9 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
   onStage('one request: starting the clusters')
   const contestants = (
     await Promise.all([
-      startOwn(bin).then((own) => warmUp(own, WARM_UP_MS.own)),
-      hasVault() ? startVault().then((rivals) => warmUp(rivals, WARM_UP_MS.rival)) : [],
-      hasOpenBao() ? startOpenBao().then((rivals) => warmUp(rivals, WARM_UP_MS.rival)) : [],
+      startOwn(bin).then((own) => warmUp(own, WARM_UP_REQUESTS.own)),
+      hasVault() ? startVault().then((rivals) => warmUp(rivals, WARM_UP_REQUESTS.rival)) : [],
+      hasOpenBao() ? startOpenBao().then((rivals) => warmUp(rivals, WARM_UP_REQUESTS.rival)) : [],
     ])
   ).flat()
   onStage('one request: measuring')
@@ -117,7 +117,7 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
   })
 }
 
-async function warmUp(contestants: readonly Contestant[], ms: number): Promise<readonly Contestant[]> {
-  for (const { node } of contestants) await runRound(node, LOOKUP, forMs(ms))
+async function warmUp(contestants: readonly Contestant[], requests: number): Promise<readonly Contestant[]> {
+  for (const { node } of contestants) await runRound(node, LOOKUP, forRequests(requests))
   return contestants
 }

@@ -3,6 +3,7 @@
 import { CORES_MAX, DEFAULT_CORES, STANDBYS_MAX } from '@fourtwelve/scenario'
 import { Option, type Command } from 'commander'
 import { between, duration, listOf } from '../measuring/flag-values.ts'
+import { CHOSEN_RATE_MAX, CHOSEN_RATE_MIN, DEFAULT_JOBS } from './paces.ts'
 
 const RATE_MAX = 10_000
 const JOBS_MAX = 100_000
@@ -24,11 +25,14 @@ export const addForwardingOptions = (command: Command): Command =>
     )
     .option(
       '--rate <n>',
-      'jobs per second in first-read; a job creates a token and reads with it',
+      `jobs per second in first-read; a job creates a token and reads with it (default: what this machine keeps up with, from ${CHOSEN_RATE_MIN} to ${CHOSEN_RATE_MAX})`,
       between(1, RATE_MAX),
-      300,
     )
-    .option('--jobs <n>', 'jobs to send for each lag and mitigation (not threads)', between(1, JOBS_MAX), 600)
+    .option(
+      '--jobs <n>',
+      `jobs to send for each lag and mitigation, not threads (default: ${DEFAULT_JOBS}, or fewer if bench lowers the rate)`,
+      between(1, JOBS_MAX),
+    )
     .option(
       '--standbys <n>',
       'standbys (default: 2 in first-read, and 1, 3 and 5 in capacity)',

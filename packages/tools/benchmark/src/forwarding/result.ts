@@ -11,11 +11,10 @@ export interface JobFigures {
 
 export interface LiveFigures extends JobFigures {
   readonly p99Ms: number | null
-  /**
-   * Whether the machine was overloaded: tokens were created so late that some work of this row may have been counted
-   * for another row.
-   */
+  /** This flag is true if most jobs waited for the machine, or if it stalled for seconds. No figure is valid then. */
   readonly isOverloaded: boolean
+  /** This flag is true if `p99Ms` is not valid, because the slowest jobs waited for the machine. */
+  readonly isP99Disturbed: boolean
   /** `failed` is the share of the jobs that failed, from 0 to 1. */
   readonly failed: number
   /** The share of the jobs whose read was forwarded to the active node, from 0 to 1. */

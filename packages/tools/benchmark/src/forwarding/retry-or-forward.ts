@@ -1,17 +1,15 @@
 /** Answers the question "retry or forward?" with the figures that were measured at one lag. */
 
-import { DEFAULT_SERVER_CONFIG, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { count, joinWords, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { listCaptions, nameMitigation } from './mitigations.ts'
+import { FORWARDED_WAIT_MS_MAX, listCaptions, nameMitigation } from './mitigations.ts'
 import type { FirstRead, FirstReadRow } from './result.ts'
 import { formatJobTime } from './tables.ts'
+import { formatP99, markHeading, warnOfOverload } from './validity.ts'
 
-const LONGEST_WAIT = formatLag(DEFAULT_SERVER_CONFIG.replication.best_effort_wal_wait_duration / MICROS_PER_MS)
-
-export const FORWARDING_WAIT: string = `A standby holds a forwarded response until it has caught up, for at most ${LONGEST_WAIT}.`
+export const FORWARDING_WAIT: string = `A standby holds a forwarded response until it has caught up, for at most ${formatLag(FORWARDED_WAIT_MS_MAX)}.`
 const FORWARDING_RULE = 'The rule and its source: docs/vault/replication.md#forwarded-reply-wait'
 
 const formatPercentile = (ms: number | null): string => (ms === null ? 'never' : `${formatJobTime(ms)} ms`)
@@ -19,7 +17,7 @@ const formatPercentile = (ms: number | null): string => (ms === null ? 'never' :
 /** Maps the title of each column to the function that formats its cells, for the terminal and the README. */
 export const MEASURED_COLUMNS: Readonly<Record<string, (row: FirstReadRow) => string>> = {
   p50: ({ p50Ms }) => formatPercentile(p50Ms),
-  p99: ({ p99Ms }) => formatPercentile(p99Ms),
+  p99: (row) => formatP99(row, formatPercentile),
   failed: ({ failed }) => formatShare(failed),
   '412s/job': ({ rejections }) => rejections.toFixed(2),
   forwarded: ({ forwarded }) => formatShare(forwarded),
@@ -51,7 +49,7 @@ export function tabulateRetryOrForward(
       below: listCaptions(nameMitigation(row)),
     }))
   return [
-    ...wrap('Retry or forward? A job creates a token, and reads with it.'),
+    ...wrap(markHeading('Retry or forward? A job creates a token, and reads with it.', warnOfOverload(rows))),
     ...wrap(
       `Measured at a lag of ${formatLag(lagMs)}: ${count(standbys, 'standby')}, ${count(jobs, 'job')} a row, ${rounded(rate)} a second`,
     ),

@@ -30,6 +30,7 @@ export function simulateJobs({ mitigation, lagMs, standbys, rate, jobs }: JobSet
   if ('problems' in parsed) throw new Error(parsed.problems.map(formatProblem).join('\n'))
   const latencies = new Latencies()
   const { measurements } = runWorkload(parsed.scenario, {
+    isLean: true,
     onJob: ({ outcome, began, ended }) =>
       outcome === 'failed' ? latencies.addFailure() : latencies.add((ended - began) / MICROS_PER_MS),
   })

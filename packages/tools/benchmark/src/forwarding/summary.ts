@@ -17,18 +17,15 @@ import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
 import { concludeFromMeasurement, tabulateRetryOrForward } from './retry-or-forward.ts'
-import { formatJobTime, formatMs, formatTables, formatWholeMicros, warnOfOverload, warnOfStall } from './tables.ts'
+import { formatJobTime, formatMs, formatTables, formatWholeMicros } from './tables.ts'
 import { stateTradeOff } from './trade-off.ts'
+import { explainInvalid, markHeading, warnOfOverload, warnOfStall, warnOfTail } from './validity.ts'
 
 interface SummaryOptions {
   /** `bench` ends its output with the results for this lag, so it must be one of the measured lags. */
   readonly lagMs: number
   readonly isVerbose: boolean
 }
-
-/** Returns why the measured figures are not valid, or undefined if they are. */
-export const explainInvalid = ({ firstRead, oneRequest = [], tokenTypes = [] }: Forwarding): string | undefined =>
-  [...warnOfOverload(firstRead?.rows ?? []), ...warnOfStall([...oneRequest, ...tokenTypes])][0]
 
 /**
  * Returns the screen that shows the benchmark's result, which ends with the table "Retry or forward?". The other tables
@@ -61,7 +58,10 @@ export function summarizeForwarding(
         : 'No live cluster was measured.',
     ),
     results: [...tables, firstRead ? tabulateRetryOrForward(firstRead, lagMs, style) : []],
-    warnings: lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : [],
+    warnings: [
+      ...(lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : []),
+      ...warnOfTail(firstRead?.rows.filter((row) => row.lagMs === lagMs) ?? []),
+    ],
     verdict: whyInvalid === undefined ? answer : formatVerdict('unknown', whyInvalid, style),
   }
 }
@@ -95,7 +95,10 @@ function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   })
   const hasCpu = rows.some(({ activeCpuMicros }) => activeCpuMicros !== null)
   const title = `Median time of a job (create a token, read with it)${hasCpu ? ", and the active node's CPU" : ''}`
-  return [...wrapText(title, textWidth(style)), ...textTable(columns, lines, { style })]
+  return [
+    ...wrapText(markHeading(title, warnOfOverload(rows)), textWidth(style)),
+    ...textTable(columns, lines, { style }),
+  ]
 }
 
 /**
@@ -110,7 +113,7 @@ type Labeled = readonly (readonly [string, string])[]
 function summarizeRequests(rows: readonly RequestRow[]): Labeled {
   const own = rows.filter(({ server }) => server === OWN_NAME)
   const times = own.map(({ way, p50Ms }) => `${way} ${formatMs(p50Ms)}`)
-  return own.length === 0 ? [] : [['one read', times.join(', ')]]
+  return own.length === 0 ? [] : [['one read', markHeading(times.join(', '), warnOfStall(own))]]
 }
 
 function summarizeTokens(rows: readonly TokenRow[]): Labeled {

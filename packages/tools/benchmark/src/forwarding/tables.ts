@@ -3,7 +3,6 @@
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable, type Cell } from '@fourtwelve/text/table'
 import { CONNECTIONS } from '../measuring/load.ts'
-import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { formatCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
@@ -11,13 +10,8 @@ import { DISTANT_CLIENT_MS } from './first-read.ts'
 import { explainGap } from './gaps.ts'
 import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
-import type { FirstRead, FirstReadRow, Forwarding, LoadRow, RequestRow, TokenRow } from './result.ts'
-
-export const warnOfOverload = (rows: readonly FirstReadRow[]): readonly string[] =>
-  rows.some((row) => row.isOverloaded) ? [OVERLOAD_WARNING] : []
-
-export const warnOfStall = (rows: readonly LoadRow[]): readonly string[] =>
-  rows.some((row) => row.hasStalled) ? [STALL_WARNING] : []
+import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
+import { formatP99, markHeading, warnOfOverload, warnOfStall, warnOfTail } from './validity.ts'
 
 /**
  * Formats a job's time in milliseconds, with one decimal below 10 ms and none above, or as `never` for null. More
@@ -41,11 +35,13 @@ interface Table<Item> {
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
   readonly below?: (item: Item) => readonly Cell[]
+  /** Any entry here marks the whole table as not valid. */
+  readonly whyInvalid: readonly string[]
   readonly notes?: readonly string[]
 }
 
 function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: number): string {
-  const { intro, columns, groupOf, below = () => [], notes = [] } = table
+  const { intro, columns, groupOf, below = () => [], whyInvalid, notes = [] } = table
   const [titles, ...lines] = textTable(
     Object.keys(columns).map((title, at) => ({ title, align: at === 0 ? 'left' : 'right' })),
     items.map((item) => ({
@@ -61,7 +57,7 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
     ),
   ])
   const paragraph = (text: string): string => wrapText(text, width).join('\n')
-  return `${[paragraph(intro), [titles, ...groups].join('\n'), ...notes.map(paragraph)].join('\n\n')}\n`
+  return `${[paragraph(markHeading(intro, whyInvalid)), [titles, ...groups].join('\n'), ...[...whyInvalid, ...notes].map(paragraph)].join('\n\n')}\n`
 }
 
 function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: number = WIDTH): string {
@@ -83,7 +79,7 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
       '': nameMitigation,
       p50: ({ p50Ms }) => formatJobTime(p50Ms),
       [appendMarks('sim', '')]: (row) => appendMarks(formatJobTime(row.distant.p50Ms), listMarks(row)),
-      p99: ({ p99Ms }) => formatJobTime(p99Ms),
+      p99: (row) => formatP99(row, formatJobTime),
       failed: ({ failed }) => formatShare(failed),
       '412s': ({ rejections }) => rejections.toFixed(2),
       forwarded: ({ forwarded }) => formatShare(forwarded),
@@ -91,7 +87,8 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
     },
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
     below: (row) => listCaptions(nameMitigation(row)),
-    notes: [...warnOfOverload(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
+    whyInvalid: warnOfOverload(rows),
+    notes: [...warnOfTail(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
   }
   return formatTable(rows, table, width)
 }
@@ -109,7 +106,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
       'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
     },
     groupOf: ({ server }) => server,
-    notes: warnOfStall(rows),
+    whyInvalid: warnOfStall(rows),
   }
   const findForwarded = (name: string): RequestRow | undefined =>
     rows.find(({ server, way }) => server.startsWith(name) && way === 'forwarded')
@@ -146,7 +143,8 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
       measured: ({ perSecond }) => `${rounded(perSecond)}/s`,
     },
     groupOf: ({ type }) => (type === 'service' ? 'Service tokens' : 'Batch tokens'),
-    notes: [...warnOfStall(rows), ...footnotes],
+    whyInvalid: warnOfStall(rows),
+    notes: footnotes,
   }
   return formatTable(rows, table, width)
 }

@@ -31,6 +31,17 @@ export const OVERLOAD_WARNING: string =
 export const isOverloaded = (delays: Latencies, percentile: number = 50): boolean =>
   (delays.percentile(percentile) ?? 0) > DELAY_MS_MAX
 
+/** At each percentile, a job may take this many milliseconds longer than the waits that its mitigation causes. */
+const ADDED_MS_MAX = { 50: DELAY_MS_MAX, 99: 2 * DELAY_MS_MAX } as const
+/** A job may also take longer by this share of its waits, because each retry adds a timer and a request. */
+const ADDED_SHARE_MAX = 0.1
+
+/** Returns whether the machine has added so much time to the jobs' waits that the percentile is not valid. */
+export function isDistorted(totals: Latencies, waits: Latencies, percentile: 50 | 99): boolean {
+  const [total, waited] = [totals.percentile(percentile) ?? 0, waits.percentile(percentile) ?? 0]
+  return total - waited > ADDED_MS_MAX[percentile] + ADDED_SHARE_MAX * waited
+}
+
 export interface OverloadWatch {
   /** Ends the watch, and returns whether the machine was overloaded. */
   stop(): boolean
