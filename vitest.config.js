@@ -10,6 +10,8 @@ const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !=
 /** A timeout only ends a test that hangs. It grows with the number of random runs. */
 const chooseTimeoutMs = (project) =>
   (isPatient || /^(?:slow|long)/.test(project) ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
+/** A wait gives up shortly before its test would, so that the report shows the last error of the wait. */
+const chooseWaitTimeoutMs = (project) => Math.round(0.9 * chooseTimeoutMs(project))
 
 const TESTS = ['packages/**/test/**/*.test.ts', 'packages/fourtwelve/examples/*.test.ts', 'test/**/*.test.ts']
 /** The ending of a file's name alone decides its project: see docs/development/testing.md#write-a-test. */
@@ -51,6 +53,8 @@ const project = (name, include, exclude, { isolate = true, external = [], maxWor
     maxConcurrency: 3,
     testTimeout: chooseTimeoutMs(name),
     hookTimeout: chooseTimeoutMs(name),
+    expect: { poll: { timeout: chooseWaitTimeoutMs(name) } },
+    provide: { testTimeoutMs: chooseTimeoutMs(name), waitTimeoutMs: chooseWaitTimeoutMs(name) },
     setupFiles: ['test/setup/property-report.ts', 'test/setup/bundled-nodes.ts'],
     server: { deps: { external } },
   },

@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { shouldSkip } from '../kit/skip.ts'
-import { build, BUILD_MS_MAX, CLIENTS, PROXY, whyNot } from './clients.ts'
+import { build, CLIENTS, PROXY, whyNot } from './clients.ts'
 import { gradeRow, GRADES_FILE, measuredOf, nameRow, readGrades, ROWS, summarize, type Measured } from './graded.ts'
 
 const reasons = new Map(await Promise.all(CLIENTS.map(async (client) => [client, await whyNot(client)] as const)))
@@ -20,9 +20,9 @@ function store(name: string, measured: Measured) {
   writeFileSync(GRADES_FILE, `{\n${lines.join(',\n')}\n}\n`)
 }
 
-describe.concurrent.each(CLIENTS)('$name', { timeout: BUILD_MS_MAX }, (client) => {
+describe.concurrent.each(CLIENTS)('$name', (client) => {
   const reason = reasons.get(client) ?? null
-  beforeAll(() => (reason === null ? build(client) : undefined), BUILD_MS_MAX)
+  beforeAll(() => (reason === null ? build(client) : undefined))
 
   for (const row of ROWS.filter((each) => each.client === client))
     test.skipIf(shouldSkip(reason ?? (row.isProxied ? (reasons.get(PROXY) ?? null) : null)))(row.setting, async () => {

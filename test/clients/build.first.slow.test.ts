@@ -3,14 +3,13 @@
 import { expect, test } from 'vitest'
 import { leaveRowsToLong } from '../kit/long-tests.ts'
 import { shouldSkip } from '../kit/skip.ts'
-import { build, BUILD_MS_MAX, CLIENTS, SLOW_TO_BUILD, whyNot } from './clients.ts'
+import { build, CLIENTS, SLOW_TO_BUILD, whyNot } from './clients.ts'
 
 // `CLIENTS` has these only in `test:long`.
 leaveRowsToLong(SLOW_TO_BUILD)
 
 test.concurrent.for(CLIENTS.filter((client) => client.build.length > 0))(
   '$name builds in its pinned version',
-  { timeout: BUILD_MS_MAX },
   async (client, { skip }) => {
     skip(shouldSkip(await whyNot(client)))
     await expect(build(client)).resolves.toBeUndefined()

@@ -7,7 +7,7 @@ import type { TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { sampleRows } from '../kit/long-tests.ts'
 import { shouldSkip } from '../kit/skip.ts'
-import { build, BUILD_MS_MAX, CLIENTS, runEveryday, whyNot } from './clients.ts'
+import { build, CLIENTS, runEveryday, whyNot } from './clients.ts'
 import { ACTIVE, clusterForClients, STANDBY } from './cluster-for-clients.ts'
 
 const PATHS = [
@@ -34,7 +34,7 @@ afterAll(() => cluster.stop())
 
 describe.each(clients)('$name', (client) => {
   describe.skipIf(shouldSkip(client.skipped))(`in ${client.language}`, () => {
-    beforeAll(() => build(client), BUILD_MS_MAX)
+    beforeAll(() => build(client))
 
     test.each(
       sampleRows(4, [

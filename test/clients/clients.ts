@@ -10,14 +10,10 @@ import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { IS_LONG } from '../kit/random-runs.ts'
+import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
 
 const HERE = fileURLToPath(new URL('./', import.meta.url))
 const BUILT = fileURLToPath(new URL('../../tmp/clients/', import.meta.url))
-
-/** Long enough to download and compile everything on a slow machine. */
-export const BUILD_MS_MAX = 900_000
-/** A task is a few seconds; a client that waits longer than this is stuck. */
-const TASK_MS_MAX = 300_000
 
 type Command = readonly [file: string, ...rest: string[]]
 
@@ -197,7 +193,7 @@ const checks = new Map<Command, Promise<string>>()
 /** Why a client cannot run on this machine; null if it can. */
 export async function whyNot({ tools }: Client): Promise<string | null> {
   for (const tool of tools) {
-    const check = checks.get(tool) ?? start(tool, process.env, BUILD_MS_MAX)
+    const check = checks.get(tool) ?? start(tool, process.env)
     checks.set(tool, check)
     try {
       await check
@@ -209,7 +205,7 @@ export async function whyNot({ tools }: Client): Promise<string | null> {
 }
 
 export async function build(client: Client): Promise<void> {
-  for (const command of client.build) await start(command, { ...process.env, ...client.environment }, BUILD_MS_MAX)
+  for (const command of client.build) await start(command, { ...process.env, ...client.environment })
 }
 
 /** The environment may be configured for another Vault. Without an address of D-Bus, `vault` can start a daemon. */
@@ -221,8 +217,8 @@ export const cleanEnvironment = (): NodeJS.ProcessEnv => ({
 
 /** Throws if an operation fails. */
 export const runEveryday = (client: Client, cluster: NodeJS.ProcessEnv): Promise<string> =>
-  start(client.run, { ...cleanEnvironment(), ...cluster, CLIENT_TASK: 'everyday' }, TASK_MS_MAX)
+  start(client.run, { ...cleanEnvironment(), ...cluster, CLIENT_TASK: 'everyday' })
 
-async function start([file, ...rest]: Command, env: NodeJS.ProcessEnv, timeout: number): Promise<string> {
-  return (await promisify(execFile)(file, rest, { env, timeout, maxBuffer: 16 * 1024 * 1024 })).stdout
+async function start([file, ...rest]: Command, env: NodeJS.ProcessEnv): Promise<string> {
+  return (await promisify(execFile)(file, rest, { env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 16 * 1024 * 1024 })).stdout
 }

@@ -9,7 +9,7 @@ import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { createSharedFolder } from '../kit/folders.ts'
 import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
 import { shouldSkip } from '../kit/skip.ts'
-import { build, BUILD_MS_MAX, cleanEnvironment, whyNot } from './clients.ts'
+import { build, cleanEnvironment, whyNot } from './clients.ts'
 import { PLAIN_PROGRAMS, type PlainProgram } from './plain-programs.ts'
 
 const ROOT = createSharedFolder('fourtwelve-fixes-')
@@ -43,7 +43,7 @@ async function expectPass(program: PlainProgram, flags: readonly string[]): Prom
   expect(trials['bad-login']?.reason).toBe('It sent the rejected login once.')
 }
 
-describe.concurrent('with the printed fix,', { timeout: BUILD_MS_MAX }, () => {
+describe.concurrent('with the printed fix,', () => {
   for (const program of sampleRows(5, programs))
     test.skipIf(shouldSkip(program.skipped))(`${program.name} passes`, () => expectPass(program, []))
 

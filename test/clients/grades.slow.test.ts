@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest'
 import { PROXY as PROXY_SNIPPET, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { lacks, shouldSkip } from '../kit/skip.ts'
-import { build, BUILD_MS_MAX, GO, HVAC, OPENTOFU, PROXY, VAULT, whyNot, type Client } from './clients.ts'
+import { build, GO, HVAC, OPENTOFU, PROXY, VAULT, whyNot, type Client } from './clients.ts'
 import { gradeRow, measuredOf, ROWS, summarize } from './graded.ts'
 
 interface Case {
@@ -39,7 +39,7 @@ const CASES: readonly Case[] = [
 const cases = await Promise.all(CASES.map(async (each) => ({ ...each, skipped: await whyNot(each.client) })))
 const builds = new Map<Client, Promise<void>>()
 
-describe.concurrent('grade', { timeout: BUILD_MS_MAX }, () => {
+describe.concurrent('grade', () => {
   test.skipIf(lacks('curl', '--version'))('fails curl --retry-all-errors in bad-login', async () => {
     const curl = `curl --retry 5 --retry-all-errors --fail -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci"`
     const { code, trials } = await grade(['--only', 'bad-login'], ['sh', '-c', curl])

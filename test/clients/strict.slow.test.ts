@@ -8,18 +8,7 @@ import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { createFolder } from '../kit/folders.ts'
 import { leaveToLong } from '../kit/long-tests.ts'
 import { shouldSkip } from '../kit/skip.ts'
-import {
-  build,
-  BUILD_MS_MAX,
-  cleanEnvironment,
-  GO,
-  HVAC,
-  NPM_CLIENTS,
-  PROXY,
-  VAULT,
-  whyNot,
-  type Client,
-} from './clients.ts'
+import { build, cleanEnvironment, GO, HVAC, NPM_CLIENTS, PROXY, VAULT, whyNot, type Client } from './clients.ts'
 import { CONFIG } from './cluster-for-clients.ts'
 
 const [lacksGo, lacksHvac, lacksProxy] = await Promise.all([whyNot(GO), whyNot(HVAC), whyNot(PROXY)])
@@ -42,7 +31,7 @@ test('the Go program has the code that follows redirects', () => {
   expect(compact(readFileSync(new URL('go/main.go', import.meta.url), 'utf8'))).toContain(compact(GO_REDIRECTS.text))
 })
 
-describe.concurrent('grade --strict', { timeout: BUILD_MS_MAX }, () => {
+describe.concurrent('grade --strict', () => {
   test.skipIf(shouldSkip(lacksGo))('the Go client needs the printed code to pass redirect', async () => {
     const flags = ['--only', 'redirect', '--client', 'go']
     const { trials } = await gradeStrictly(GO, {}, flags)

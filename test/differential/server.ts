@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { launch } from '../kit/programs.ts'
 import { freePort } from '../kit/real-servers.ts'
+import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
 import { eventually } from '../kit/waiting.ts'
 import type { Referee } from './referees.ts'
 import { textAt, type StepRequest } from './sequence.ts'
@@ -31,8 +32,6 @@ export interface Server extends Connection {
 }
 
 const LAUNCH = fileURLToPath(new URL('../../packages/fourtwelve/launch.js', import.meta.url))
-const START_MS_MAX = 120_000
-const ANSWER_MS_MAX = 60_000
 
 /** A file system in memory spares the real server a flush for every write. */
 const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'differential-'))
@@ -79,10 +78,10 @@ async function setUp(connection: Connection, address: string): Promise<Server> {
     const attempt = async (): Promise<JsonValue> => {
       const answer = await connection.send({ method, path, token, ...(body && { body }) }).catch(String)
       if (typeof answer !== 'string' && answer.status < 300) return answer.body
-      throw new Error(`${method} ${path} at ${address} fails after ${START_MS_MAX} ms: ${JSON.stringify(answer)}`)
+      throw new Error(`${method} ${path} at ${address} fails after ${WAIT_TIMEOUT_MS} ms: ${JSON.stringify(answer)}`)
     }
     try {
-      return await eventually(attempt, { timeout: START_MS_MAX })
+      return await eventually(attempt)
     } catch (error) {
       await connection.stop()
       throw error
@@ -117,7 +116,7 @@ function send(
   const length = text === undefined ? {} : { 'content-length': String(Buffer.byteLength(text)) }
   const sent = { ...(token === null ? {} : { 'x-vault-token': token }), ...length, ...headers }
   return new Promise((done, fail) => {
-    const options = { method, path: `/v1/${path}`, agent, headers: sent, timeout: ANSWER_MS_MAX }
+    const options = { method, path: `/v1/${path}`, agent, headers: sent, timeout: WAIT_TIMEOUT_MS }
     const call = httpRequest(address, options, (response) => {
       const chunks: Buffer[] = []
       response.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -126,7 +125,7 @@ function send(
         done({ status: response.statusCode ?? 0, body: parseBody(Buffer.concat(chunks).toString()) }),
       )
     })
-    call.on('timeout', () => call.destroy(new Error(`${method} ${path}: no response after ${ANSWER_MS_MAX} ms`)))
+    call.on('timeout', () => call.destroy(new Error(`${method} ${path}: no response after ${WAIT_TIMEOUT_MS} ms`)))
     call.on('error', fail)
     call.end(text)
   })

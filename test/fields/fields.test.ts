@@ -5,6 +5,7 @@ import { CATALOG } from '@fourtwelve/vault-plugins'
 import { entriesBelow, fieldsOf, readString, withoutEffect } from '@fourtwelve/vault-sdk'
 import { expect, test } from 'vitest'
 import { oneNode } from '../../packages/vault/node/test/one-node.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { findIdleFields } from './find-idle-fields.ts'
 import { TOUR } from './tour.ts'
 
@@ -18,7 +19,7 @@ const OUT_OF_REACH = {
   'sys/replication/performance/primary/paths-filter/:id': 'mode paths',
 }
 
-test('every declared field has an effect, or is marked as having none', { timeout: 120_000 }, () => {
+test('every declared field has an effect, or is marked as having none', { timeout: extendTimeout(120_000) }, () => {
   const known = Object.entries(OUT_OF_REACH).flatMap(([path, names]) =>
     names.split(' ').map((name) => `${path} ${name}`),
   )

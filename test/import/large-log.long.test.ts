@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream/promises'
 import { expect, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { logIn, makeToken, send } from '../../packages/tools/importer/test/made-up-log.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 
 const BYTES = 1e9
 /** Without a limit, V8 lets garbage grow to several times the live heap, so the peak depends on when it collects. */
@@ -15,7 +16,7 @@ const LIMIT_HEAP = '--max-old-space-size=128'
 const REPORT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))'
 
-test('a log of 1 GB, with 500 roles and a new path for each job', { timeout: 1_800_000 }, async () => {
+test('a log of 1 GB, with 500 roles and a new path for each job', { timeout: extendTimeout(1_800_000) }, async () => {
   const child = spawn(process.execPath, [LIMIT_HEAP, '--import', REPORT_USAGE, BIN, 'import', '-', '--json'])
   let jobs = 0
   function* writeLog() {

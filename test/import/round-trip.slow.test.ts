@@ -96,55 +96,51 @@ interface Imported {
   scenario: string
 }
 
-test.each(['vault', 'openbao'] as const)(
-  'jobs on %s come back from the audit log',
-  { timeout: 900_000 },
-  async (dialect) => {
-    const cluster = await startCluster({ dialect, lag: '2ms', given, storage: 'memory' })
-    onTestFinished(() => cluster.stop())
-    const file = saveFile('audit.log', '')
-    const body = { type: 'file', options: { file_path: file } }
-    await send(cluster.url, cluster.token, { method: 'PUT', path: 'sys/audit/file', body })
-    // Only a node that has the device logs.
-    for (const address of cluster.addresses)
-      await expect
-        .poll(() => send(address, cluster.token, { method: 'GET', path: 'sys/audit' }))
-        .toHaveProperty(['file/'])
-    let forwarded = 0
-    await fc.assert(
-      fc.asyncProperty(fc.array(job, { minLength: 1, maxLength: ROLES.length }), async (jobs) => {
-        const start = statSync(file).size
-        const planned = jobs.map(({ method, hasChild, revokes, requests, nodes }, at) => {
-          const role = ROLES[at] ?? ''
-          const all = [
-            logIn(role, method),
-            ...(hasChild ? [CREATE_CHILD] : []),
-            ...requests,
-            ...(revokes ? [REVOKE] : []),
-          ]
-          return { role, nodes, requests: all }
-        })
-        await Promise.all(planned.map(({ requests, nodes }) => runJob(cluster, requests, nodes)))
-        const files = { 'audit.log': readFileSync(file).subarray(start).toString() }
-        const { out } = await command(['import', 'audit.log', '--dialect', dialect, '--json'], { files })
-        const { clients, log, scenario } = JSON.parse(out) as Imported
-        const found = clients.map(({ role, jobs: count, steps }) => [
-          role,
-          [count, ...steps.map(({ action, path }) => `${action.replace(/create|update/, 'write')} ${path}`)],
-        ])
-        const sent = planned.map(({ role, requests }) => [
-          role,
-          [1, ...requests.map(({ action, path }) => `${action} ${path}`)],
-        ])
-        expect(Object.fromEntries(found)).toEqual(Object.fromEntries(sent))
-        expect(log.failed_requests).toBe(0)
-        expect(out).not.toContain('Edit the scenario')
-        forwarded += log.forwarded_requests
-        const run = await command(['run', 'mine.yaml', '--set', 'duration=1s'], { files: { 'mine.yaml': scenario } })
-        expect([0, 3], run.err).toContain(run.code)
-      }),
-      { numRuns: runs(6, 200), seed: 1, endOnFailure: true },
-    )
-    expect(forwarded).toBeGreaterThan(0)
-  },
-)
+test.each(['vault', 'openbao'] as const)('jobs on %s come back from the audit log', async (dialect) => {
+  const cluster = await startCluster({ dialect, lag: '2ms', given, storage: 'memory' })
+  onTestFinished(() => cluster.stop())
+  const file = saveFile('audit.log', '')
+  const body = { type: 'file', options: { file_path: file } }
+  await send(cluster.url, cluster.token, { method: 'PUT', path: 'sys/audit/file', body })
+  // Only a node that has the device logs.
+  for (const address of cluster.addresses)
+    await expect
+      .poll(() => send(address, cluster.token, { method: 'GET', path: 'sys/audit' }))
+      .toHaveProperty(['file/'])
+  let forwarded = 0
+  await fc.assert(
+    fc.asyncProperty(fc.array(job, { minLength: 1, maxLength: ROLES.length }), async (jobs) => {
+      const start = statSync(file).size
+      const planned = jobs.map(({ method, hasChild, revokes, requests, nodes }, at) => {
+        const role = ROLES[at] ?? ''
+        const all = [
+          logIn(role, method),
+          ...(hasChild ? [CREATE_CHILD] : []),
+          ...requests,
+          ...(revokes ? [REVOKE] : []),
+        ]
+        return { role, nodes, requests: all }
+      })
+      await Promise.all(planned.map(({ requests, nodes }) => runJob(cluster, requests, nodes)))
+      const files = { 'audit.log': readFileSync(file).subarray(start).toString() }
+      const { out } = await command(['import', 'audit.log', '--dialect', dialect, '--json'], { files })
+      const { clients, log, scenario } = JSON.parse(out) as Imported
+      const found = clients.map(({ role, jobs: count, steps }) => [
+        role,
+        [count, ...steps.map(({ action, path }) => `${action.replace(/create|update/, 'write')} ${path}`)],
+      ])
+      const sent = planned.map(({ role, requests }) => [
+        role,
+        [1, ...requests.map(({ action, path }) => `${action} ${path}`)],
+      ])
+      expect(Object.fromEntries(found)).toEqual(Object.fromEntries(sent))
+      expect(log.failed_requests).toBe(0)
+      expect(out).not.toContain('Edit the scenario')
+      forwarded += log.forwarded_requests
+      const run = await command(['run', 'mine.yaml', '--set', 'duration=1s'], { files: { 'mine.yaml': scenario } })
+      expect([0, 3], run.err).toContain(run.code)
+    }),
+    { numRuns: runs(6, 200), seed: 1, endOnFailure: true },
+  )
+  expect(forwarded).toBeGreaterThan(0)
+})

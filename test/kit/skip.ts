@@ -8,8 +8,7 @@
  */
 
 import { spawnSync } from 'node:child_process'
-
-const PROBE_MS_MAX = 60_000
+import { WAIT_TIMEOUT_MS } from './timeouts.ts'
 
 /** Tells whether there is a reason to skip, and prints it. */
 export function shouldSkip(reason: string | null): boolean {
@@ -20,7 +19,7 @@ export function shouldSkip(reason: string | null): boolean {
 
 /** Tells whether a command such as `go version` fails on this machine, and prints that as the reason to skip. */
 export function lacks(program: string, ...words: readonly string[]): boolean {
-  const { status } = spawnSync(program, words, { stdio: 'ignore', timeout: PROBE_MS_MAX })
+  const { status } = spawnSync(program, words, { stdio: 'ignore', timeout: WAIT_TIMEOUT_MS })
   return shouldSkip(status === 0 ? null : `\`${[program, ...words].join(' ')}\` does not work on this machine`)
 }
 

@@ -13,8 +13,6 @@ interface NodeRow {
   readonly chain: number | null
 }
 
-const CAUGHT_UP_MS_MAX = 15_000
-
 /**
  * Waits until every node follows the same active one and has applied the same index, without clients that write. Then
  * they must have applied the same entries.
@@ -44,7 +42,7 @@ async function waitForNodes(
     nodes = ((await reply.json()) as { readonly nodes: readonly NodeRow[] }).nodes
     return isSo(nodes)
   }
-  await until(check, { timeout: CAUGHT_UP_MS_MAX }).catch((cause: unknown) => {
+  await until(check).catch((cause: unknown) => {
     throw new Error(`the nodes do not agree: ${JSON.stringify(nodes)}`, { cause })
   })
   return nodes

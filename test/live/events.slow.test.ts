@@ -13,7 +13,6 @@ import { lacks } from '../kit/skip.ts'
 import { serveForEvents, TOKEN_HEADER as headers } from './events-cluster.ts'
 
 const VAULT2 = process.env['VAULT2'] ?? 'vault2'
-const PATIENT = { timeout: 30_000, interval: 50 }
 const SECRET = '/v1/secret/data/app'
 
 async function start(...flags: readonly string[]) {
@@ -53,7 +52,7 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
     // The command does not report that it has subscribed, so the write is repeated.
     const printed = expect.stringMatching(/"data_path":"secret\/data\/app".*"vault_index":.*"kv-v2\/data-write"/)
     await expect
-      .poll(() => write('red').then(() => outputs.map((output) => output())), PATIENT)
+      .poll(() => write('red').then(() => outputs.map((output) => output())))
       .toEqual([printed, printed, printed])
   })
 
@@ -63,7 +62,7 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
       VAULT_ADDR: cluster.address('n1'),
       VAULT_TOKEN: 'root',
     })
-    await expect.poll(() => write('red').then(output), PATIENT).toContain('"source":"vault://n0"')
+    await expect.poll(() => write('red').then(output)).toContain('"source":"vault://n0"')
   })
 
   test.each(['--tls', '--one-port', '--tls --one-port'])(
@@ -81,7 +80,7 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
         return outputs.map((output) => output())
       }
       const printed = expect.stringContaining('"kv-v2/data-write"')
-      await expect.poll(writeAndListen, PATIENT).toEqual([printed, printed])
+      await expect.poll(writeAndListen).toEqual([printed, printed])
     },
   )
 
@@ -98,7 +97,7 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
     )
     const readStandby = () => fetch(cluster.address('n1') + SECRET, { headers }).then((reply) => reply.text())
     await write('old')
-    await expect.poll(readStandby, PATIENT).toContain('"old"')
+    await expect.poll(readStandby).toContain('"old"')
     const socketPath = join(home, 'socket')
     writeFileSync(join(home, 'token'), 'root')
     writeFileSync(
@@ -125,17 +124,17 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
       await fetch(`${cluster.address('n0')}${SECRET}-${name}`, { method: 'POST', headers, body: '{"data":{}}' })
       return log().includes(`app-${name}`)
     }
-    await expect.poll(() => sendMarker('before'), PATIENT).toBe(true)
-    await expect.poll(read, PATIENT).toContain('"old"')
+    await expect.poll(() => sendMarker('before')).toBe(true)
+    await expect.poll(read).toContain('"old"')
 
     // The standby stays behind until it has answered the Proxy's read with a 412, or until that read is over.
     const earlier = listReads(await cluster.control('history')).length
     await cluster.control('hold', { link: 'n1', rejections: 1 })
     await write('new')
-    await expect.poll(() => sendMarker('after'), PATIENT).toBe(true)
-    await expect.poll(async () => listReads(await cluster.control('history')).slice(earlier), PATIENT).toEqual(reads)
+    await expect.poll(() => sendMarker('after')).toBe(true)
+    await expect.poll(async () => listReads(await cluster.control('history')).slice(earlier)).toEqual(reads)
     await cluster.control('release', { link: 'n1' })
-    await expect.poll(readStandby, PATIENT).toContain('"new"')
+    await expect.poll(readStandby).toContain('"new"')
     expect(await read()).toContain(`"${cached}"`)
   })
 })

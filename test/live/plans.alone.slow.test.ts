@@ -9,6 +9,7 @@ import { expect, test } from 'vitest'
 import type { Plan } from '../../packages/runtimes/simulation/test/plan.ts'
 import { plans } from '../../packages/runtimes/simulation/test/random-plans.ts'
 import { runs } from '../kit/random-runs.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { runLivePlan } from './run-live-plan.ts'
 
 const PLANS = runs(6, 24)
@@ -35,5 +36,5 @@ test(
       { numRuns: PLANS, endOnFailure: true },
     )
   },
-  PLANS * PLAN_TIMEOUT_MS,
+  extendTimeout(PLANS * PLAN_TIMEOUT_MS),
 )

@@ -11,6 +11,7 @@ import { expect, test } from 'vitest'
 import { createSharedFolder } from '../kit/folders.ts'
 import { launchForTest, type Program } from '../kit/programs.ts'
 import { SERVE, waitUntilReady, type Ready } from '../kit/serve.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { until } from '../kit/waiting.ts'
 import { activeNode, agree } from './agree.ts'
 import { leaveToLong, sampleRows } from '../kit/long-tests.ts'
@@ -70,7 +71,7 @@ async function disksAreAlike(data: string): Promise<void> {
 }
 
 async function firstToken({ tokens }: Acknowledged): Promise<void> {
-  await until(() => tokens.length > 0, { timeout: 20_000 })
+  await until(() => tokens.length > 0)
 }
 
 const rows = (['durable', 'nosync'] as const).flatMap((storage) =>
@@ -124,7 +125,7 @@ test.each(sampleRows(3, rows))(
     expect(await again.end('SIGTERM')).toBe(0)
     await disksAreAlike(data)
   },
-  (ROUNDS + 3) * KILL_MS_MAX,
+  extendTimeout((ROUNDS + 3) * KILL_MS_MAX),
 )
 
 leaveToLong(() =>
@@ -175,5 +176,5 @@ test.each(sampleRows(2, ['durable', 'nosync'] as const))(
     expect([await process_.end('SIGTERM'), process_.printed.errors]).toEqual([0, ''])
     await disksAreAlike(join(folder, `threads ${storage}`))
   },
-  Math.max(3, ROUNDS) * KILL_MS_MAX,
+  extendTimeout(Math.max(3, ROUNDS) * KILL_MS_MAX),
 )

@@ -14,6 +14,7 @@ import { startScenarioCluster } from '../../packages/tools/test-cluster/dist/clu
 import type { RunningCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { configOf, GIVEN, lagOf, type Plan } from '../../packages/runtimes/simulation/test/plan.ts'
 import { runActions, type ActionResults } from '../../packages/runtimes/simulation/test/run-actions.ts'
+import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
 import { eventually } from '../kit/waiting.ts'
 import { readDisks } from './read-disks.ts'
 
@@ -27,9 +28,6 @@ export interface LivePlanResult {
 
 /** Entries between checkpoints, so that even a short plan has several. */
 const CHECKPOINT_EVERY = 60
-/** Longer than any wait of a request, on a busy machine. */
-const REPLIES_TIMEOUT_MS = 40_000
-const SETTLE_TIMEOUT_MS = 20_000
 const POLL_MS = 10
 /** The last records arrive after the nodes have settled. */
 const LAST_RECORDS_MS = 100
@@ -116,12 +114,12 @@ async function stopWhenAnswered({ results, sent, last }: ActionResults, now: () 
     if (now() <= last || results.size < sent())
       throw new Error(`${sent() - results.size} of ${sent()} requests have no reply`)
   }
-  await eventually(checkReplies, { timeout: REPLIES_TIMEOUT_MS, interval: POLL_MS })
+  await eventually(checkReplies, { interval: POLL_MS })
 }
 
 /** Waits until all nodes have applied the same log, and records their final state. */
 async function recordFinalState({ cluster }: RunningCluster, records: HistoryRecord[]): Promise<void> {
-  const end = performance.now() + SETTLE_TIMEOUT_MS
+  const end = performance.now() + WAIT_TIMEOUT_MS
   for (;;) {
     const nodes = await Promise.all(cluster.nodes.map((node) => cluster.status(node)))
     const all = nodes.flatMap((status) => (status === null ? [] : [status]))

@@ -20,8 +20,6 @@ const files = [...runnable.filter((name) => !others.includes(name)), ...sampleRo
 /** The active node fails in these. How long an election takes depends on the machine, and so does what clients see. */
 const WITH_ELECTION = ['22', '23', '24', '29', '30', '31']
 const isTimed = (name: string): boolean => WITH_ELECTION.includes(name.slice(0, 2))
-/** The longest of them play for half a minute, on a machine that does other things too. */
-const RUN_MS_MAX = 240_000
 /** A machine that stands still for 300 ms misses the moment at which a standby lags. */
 const ATTEMPTS_MAX = 5
 
@@ -52,7 +50,7 @@ async function runChecked(file: string): ReturnType<typeof runLive> {
 
 const listMissedSteps = ({ steps }: Printed): readonly string[] => steps.flatMap(({ failures }) => failures)
 
-describe('run --live', { timeout: RUN_MS_MAX * ATTEMPTS_MAX }, () => {
+describe('run --live', () => {
   test.concurrent.each(files.filter(isTimed))('%s violates no invariant on a live cluster', async (file) => {
     const { printed } = await runChecked(file)
     expect(printed.invariants.filter(({ verdict }) => verdict === 'held')).not.toEqual([])

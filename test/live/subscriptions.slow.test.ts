@@ -4,11 +4,11 @@ import { simulate } from 'fourtwelve'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { serveForEvents, TOKEN_HEADER } from './events-cluster.ts'
 
-const PATIENT = { timeout: 30_000, interval: 20 }
 const ALL = 'kv*?json=true'
 
 interface EventData {
@@ -61,8 +61,8 @@ test('every write of KV 1 and 2 has its event, and a pattern selects among them'
     ['DELETE', 'secret/metadata/a', undefined, 'kv-v2/metadata-delete'],
   ] as const
   for (const [method, path, body] of writes) await cluster.send(method, path, body)
-  await expect.poll(all.list, PATIENT).toEqual(writes.map(([, path, , type]) => `${type} ${path}`))
-  await expect.poll(deletions.list, PATIENT).toEqual(['kv-v1/delete one/a', 'kv-v2/delete secret/delete/a'])
+  await expect.poll(all.list).toEqual(writes.map(([, path, , type]) => `${type} ${path}`))
+  await expect.poll(deletions.list).toEqual(['kv-v1/delete one/a', 'kv-v2/delete secret/delete/a'])
   expect(all.events[0]?.event.metadata).toEqual({
     data_path: 'one/a',
     modified: 'true',
@@ -86,7 +86,7 @@ test('a subscription covers its own namespace and those that it names', async ()
   ]
   for (const prefix of ['red/', '', 'blue/']) await cluster.send('POST', `${prefix}one/a`, { a: 'b' })
   await expect
-    .poll(() => subscribers.map(({ events }) => events.map(({ namespace = '' }) => namespace)), PATIENT)
+    .poll(() => subscribers.map(({ events }) => events.map(({ namespace = '' }) => namespace)))
     .toEqual([[''], ['red/', ''], ['red/', '', 'blue/'], ['blue/']])
 })
 
@@ -128,8 +128,9 @@ test('a subscription ends with its token, its node or the cluster', async () => 
 
   // A subscriber that does not read never answers the closing handshake, and must not delay the shutdown.
   for (const { socket } of others) socket.pause()
-  expect(await cluster.stop()).toBe(0)
-}, 25_000)
+  // The library `ws` would give up the handshake after 30 s, so the limit must be shorter than that.
+  expect(await Promise.race([cluster.stop(), sleep(25_000, 'still running', { ref: false })])).toBe(0)
+})
 
 test('a subscriber that does not read is disconnected, and writes and other subscribers continue', async () => {
   const cluster = await serveForEvents('--standbys=0', '--no-history')
@@ -140,7 +141,7 @@ test('a subscriber that does not read is disconnected, and writes and other subs
   // Each event has its path twice, so these events have 24 MB, which is more than the operating system buffers.
   const writes = 400
   for (let at = 0; at < writes; at++) await cluster.send('POST', `one/${'a'.repeat(30_000)}`, { at })
-  await expect.poll(() => quick.events.length, PATIENT).toBe(writes)
+  await expect.poll(() => quick.events.length).toBe(writes)
   slow.socket.resume()
   expect(await slow.closed).toBe('1006 ')
   expect(slow.events.length).toBeLessThan(writes)

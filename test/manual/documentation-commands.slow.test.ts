@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { leaveRowsToLong } from '../kit/long-tests.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const FILES = [
@@ -136,7 +137,7 @@ test.each(FILES)(
       }
     }
   },
-  TIMEOUT_MS,
+  extendTimeout(TIMEOUT_MS),
 )
 
 test(
@@ -156,5 +157,5 @@ test(
     expect(out).not.toContain('node -e')
     expect(out.endsWith(readFileSync(join(ROOT, 'scenarios/next-steps.txt'), 'utf8'))).toBe(true)
   },
-  TIMEOUT_MS,
+  extendTimeout(TIMEOUT_MS),
 )

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { BUILD_MS_MAX, cleanEnvironment } from '../clients/clients.ts'
+import { cleanEnvironment } from '../clients/clients.ts'
 import { CONFIG } from '../clients/cluster-for-clients.ts'
 import { BAO } from '../kit/real-servers.ts'
 import { serve } from '../kit/serve.ts'
@@ -52,14 +52,14 @@ describe.skipIf(lacks(BAO, 'version'))('the bao command', () => {
     await bao('token revoke -self', { BAO_TOKEN })
 
     await control('release')
-    await expect.poll(() => bao('kv get -field=color secret/given'), { timeout: 30_000 }).toBe('green')
+    await expect.poll(() => bao('kv get -field=color secret/given')).toBe('green')
   })
 })
 
 describe.skipIf(lacks('go', 'version'))("OpenBao's Go client", () => {
   beforeAll(async () => {
     await execute('go', ['build', '-C', fileURLToPath(new URL('go', import.meta.url)), '-o', GO_CLIENT, '.'])
-  }, BUILD_MS_MAX)
+  })
 
   test.each([
     ['default', 'blue', false],

@@ -1,7 +1,7 @@
 /** Tests the model of a secret as a register (`porcupine/register.go`) on short histories. */
 
 import { beforeAll, describe, expect, test } from 'vitest'
-import { BUILD_MS_MAX, oracleFor, whyNot } from './oracle.ts'
+import { oracleFor, whyNot } from './oracle.ts'
 import { shouldSkip } from '../kit/skip.ts'
 
 const { build, check } = oracleFor('model')
@@ -28,7 +28,7 @@ function exported(operations: readonly string[]): string {
 }
 
 describe.skipIf(isSkipped)('a register', () => {
-  beforeAll(build, BUILD_MS_MAX)
+  beforeAll(build)
 
   test.each<readonly [string, 'Ok' | 'Illegal', readonly string[]]>([
     ['returns the last write', 'Ok', ['w1 1-2', 'r1 3-4', 'w2 5-6', 'r2 7-8']],

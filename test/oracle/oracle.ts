@@ -7,14 +7,11 @@
 import { execFile, spawnSync } from 'node:child_process'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
+import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
 
 const SOURCE = fileURLToPath(new URL('porcupine', import.meta.url))
 const BUILT = fileURLToPath(new URL('../../tmp/oracle/', import.meta.url))
 
-/** Long enough to download and compile everything on a slow machine. */
-export const BUILD_MS_MAX = 300_000
-const TOOL_MS_MAX = 60_000
-const CHECK_MS_MAX = 60_000
 /** Maximum output in bytes. */
 const PRINTED_MAX = 64 * 1024 * 1024
 
@@ -38,7 +35,7 @@ interface OracleResult {
 /** Why Porcupine cannot run on this machine; null if it can. */
 export async function whyNot(): Promise<string | null> {
   try {
-    await promisify(execFile)('go', ['version'], { timeout: TOOL_MS_MAX })
+    await promisify(execFile)('go', ['version'], { timeout: WAIT_TIMEOUT_MS })
     return null
   } catch {
     return '`go version` does not work on this machine'
@@ -56,13 +53,13 @@ export function oracleFor(name: string): Oracle {
   const program = `${BUILT}${name}`
   return {
     async build() {
-      await promisify(execFile)('go', ['build', '-C', SOURCE, '-o', program, '.'], { timeout: BUILD_MS_MAX })
+      await promisify(execFile)('go', ['build', '-C', SOURCE, '-o', program, '.'], { timeout: WAIT_TIMEOUT_MS })
     },
     check(exported) {
       const { status, stdout, stderr, error } = spawnSync(program, ['-'], {
         input: exported,
         encoding: 'utf8',
-        timeout: CHECK_MS_MAX,
+        timeout: WAIT_TIMEOUT_MS,
         maxBuffer: PRINTED_MAX,
       })
       if (error !== undefined) throw error

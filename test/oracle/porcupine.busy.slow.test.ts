@@ -9,8 +9,9 @@ import { createRandomStreams } from '@fourtwelve/simulation'
 import { registerLines } from 'fourtwelve/commands'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { runs } from '../kit/random-runs.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { checkByLog } from './check-by-log.ts'
-import { BUILD_MS_MAX, oracleFor, whyNot, type Verdict } from './oracle.ts'
+import { oracleFor, whyNot, type Verdict } from './oracle.ts'
 import { simulateRegisters, type Mitigation, type RunWish } from './register-runs.ts'
 import { corrupt, type Corruption } from './corrupt-history.ts'
 import { shouldSkip } from '../kit/skip.ts'
@@ -92,8 +93,8 @@ const wrong = (checked: readonly Checked[]): readonly string[] =>
 const bothWays = (mitigation: Mitigation): readonly RunWish[] =>
   [false, true].map((withFaults) => ({ mitigation, withFaults }))
 
-describe.skipIf(isSkipped)('Porcupine', { timeout: seeds.length * SEED_MAX_MS }, () => {
-  beforeAll(build, BUILD_MS_MAX)
+describe.skipIf(isSkipped)('Porcupine', { timeout: extendTimeout(seeds.length * SEED_MAX_MS) }, () => {
+  beforeAll(build)
 
   test.each(bothWays('unconditional-forward'))('finds forwarded reads linearizable (faults: $withFaults)', (wish) => {
     const checked = checkAll(runsOf(wish))

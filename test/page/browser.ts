@@ -7,6 +7,7 @@ import axe, { type AxeResults } from 'axe-core'
 import { existsSync } from 'node:fs'
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
 import { onTestFinished } from 'vitest'
+import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
 import { findBadLabels } from './find-bad-labels.js'
 
 const EXECUTABLE = process.env['CHROMIUM'] ?? '/usr/bin/chromium'
@@ -20,7 +21,11 @@ export function hasBrowser(): boolean {
 
 /** Chromium's own sandbox does not work in most containers. */
 export const launch = (): Promise<Browser> =>
-  chromium.launch({ executablePath: EXECUTABLE, args: ['--no-sandbox', '--disable-dev-shm-usage'] })
+  chromium.launch({
+    executablePath: EXECUTABLE,
+    args: ['--no-sandbox', '--disable-dev-shm-usage'],
+    timeout: WAIT_TIMEOUT_MS,
+  })
 
 export interface WatchedPage {
   readonly page: Page
@@ -63,16 +68,16 @@ export async function accessibilityProblems(page: Page): Promise<readonly string
 
 const WIDTHS = [375, 768, 1440]
 /** A page is drawn again some time after its window has another size. */
-const MEASURED_MAX = 10
 const PAUSE_MS = 200
 
 /** Labels that overlap, are covered by a mark, or are cut off, on a phone, a tablet and a desk. */
 export async function badLabels(page: Page): Promise<readonly string[]> {
   const found: string[] = []
+  const end = performance.now() + WAIT_TIMEOUT_MS
   for (const width of WIDTHS) {
     await page.setViewportSize({ width, height: HEIGHT })
     let labels = await page.evaluate(findBadLabels)
-    for (let times = 1; times < MEASURED_MAX && labels.length > 0; times += 1) {
+    while (labels.length > 0 && performance.now() < end) {
       await page.waitForTimeout(PAUSE_MS)
       labels = await page.evaluate(findBadLabels)
     }

@@ -24,9 +24,6 @@ async function report(...argv: readonly string[]): Promise<string> {
 /** The simulator has answered, and the picture is that of the state. */
 export const settled = (page: Page): Promise<void> => page.locator('.stale').first().waitFor({ state: 'detached' })
 
-/** Five commands with many runs, on a machine that others use. */
-const PAGES_TIMEOUT_MS = 300_000
-
 export function saveViews() {
   let browser: Browser
   const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-page-'))
@@ -40,7 +37,7 @@ export function saveViews() {
     await save('workload', 'run', 'scenarios/30-rolling-restart-under-load.yaml', ...out)
     await save('comparison', 'compare', '--runs', '1', '--only', 'none,go,sticky,proxy-retry', ...out)
     await save('sweep', 'sweep', '--over', 'lag=1s..3s', '--only', 'none,batch', ...out)
-  }, PAGES_TIMEOUT_MS)
+  })
   afterAll(async () => {
     await browser.close()
     rmSync(folder, { recursive: true })

@@ -14,7 +14,6 @@ import { leaveRowsToLong, leaveToLong } from '../kit/long-tests.ts'
 import { IS_LONG } from '../kit/random-runs.ts'
 import { hashFiles, NODES, readRecorded, unpackDataDir } from './recorded-data.ts'
 
-const TIMEOUT_MS = 600_000
 /** CI kills the process at every fourth step. */
 const STRIDE = IS_LONG ? 1 : 4
 
@@ -52,26 +51,21 @@ test.each([...leaveRowsToLong(['32c340d']), 'd0990ee'])(
     }
     expect([...new Set(wasOld)]).toEqual(IS_LONG ? [true, false] : expect.arrayContaining([true]))
   },
-  TIMEOUT_MS,
 )
 
 leaveToLong(() =>
-  test(
-    'a killed promotion keeps all secrets and tokens',
-    async () => {
-      const readData = async (folder: string) =>
-        (await reopen(folder))[1]?.values.filter(([key]) => !key.startsWith('core/'))
-      const expected = await readData(unpackDataDir('format-4'))
-      let step = 1
-      for (; ; step += STRIDE) {
-        const folder = unpackDataDir('format-4')
-        if (!(await isKilledAt('promote', folder, step))) break
-        expect(await readData(folder), `step ${step}`).toEqual(expected)
-      }
-      expect(step).toBeGreaterThan(6)
-    },
-    TIMEOUT_MS,
-  ),
+  test('a killed promotion keeps all secrets and tokens', async () => {
+    const readData = async (folder: string) =>
+      (await reopen(folder))[1]?.values.filter(([key]) => !key.startsWith('core/'))
+    const expected = await readData(unpackDataDir('format-4'))
+    let step = 1
+    for (; ; step += STRIDE) {
+      const folder = unpackDataDir('format-4')
+      if (!(await isKilledAt('promote', folder, step))) break
+      expect(await readData(folder), `step ${step}`).toEqual(expected)
+    }
+    expect(step).toBeGreaterThan(6)
+  }),
 )
 
 test('a promotion keeps what the active node has stored but not yet seen committed, as after a restart', async () => {
@@ -81,7 +75,7 @@ test('a promotion keeps what the active node has stored but not yet seen committ
   for (const node of ['n1', 'n2']) await cluster.slowDisk(node, '1s')
   const written = fetch(url, { ...secret, method: 'POST', body: '{"data":{"a":"b"}}' }).catch(() => null)
   const isStored = async () => (await cluster.history()).some(({ key }) => key?.endsWith('/metadata/last'))
-  await expect.poll(isStored, { timeout: 30_000 }).toBe(true)
+  await expect.poll(isStored).toBe(true)
   await setTimeout(100)
   await cluster.promote()
   await written

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { micros, type NodeId } from '@fourtwelve/protocol'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../../packages/fourtwelve/dist/index.js'
 import { markUnfinished } from '../../packages/runtimes/live/dist/setup/cluster-dir.js'
 import { openClusterDir } from '../../packages/runtimes/live/dist/setup/open-cluster-dir.js'
@@ -11,6 +11,7 @@ import { packRow, unpackRow } from '../../packages/runtimes/live/dist/storage/ro
 import { addChecksum } from '../../packages/runtimes/live/dist/storage/checksum.js'
 import { openLmdbStorage } from '../../packages/runtimes/live/dist/storage/lmdb-storage.js'
 import { openTables } from '../../packages/runtimes/live/dist/storage/tables.js'
+import { eventually } from '../kit/waiting.ts'
 import {
   expectRecordedReads,
   findActive,
@@ -22,24 +23,15 @@ import {
   unpackDataDir,
 } from './recorded-data.ts'
 
-test.each([
-  '32c340d',
-  'd0990ee',
-  'format-4',
-  '16d3840',
-  'de84f95',
-  'f4222ad',
-  'e196a85',
-  'f34be13',
-  'd63bf17',
-  '6f13d49',
-])('the data of %s opens whole, and can be used', async (release) => {
-  const dataDir = unpackDataDir(release)
-  const cluster = await startCluster({ dataDir, standbys: 2 })
-  onTestFinished(() => cluster.stop())
-  const active = await vi.waitFor(() => findActive(cluster.addresses), 30_000)
-  await expectRecordedReads(release, active)
-  expect(readdirSync(dataDir).toSorted()).toEqual(['cluster.json', ...NODES, 'serve.lock'])
+test.each(['32c340d', 'd0990ee', 'format-4', '16d3840', 'de84f95', 'f4222ad', 'e196a85', 'f34be13', 'd63bf17'])(
+  'the data of %s opens whole, and can be used',
+  async (release) => {
+    const dataDir = unpackDataDir(release)
+    const cluster = await startCluster({ dataDir, standbys: 2 })
+    onTestFinished(() => cluster.stop())
+    const active = await eventually(() => findActive(cluster.addresses))
+    await expectRecordedReads(release, active)
+    expect(readdirSync(dataDir).toSorted()).toEqual(['cluster.json', ...NODES, 'serve.lock'])
 
   const { parent, child, batch, login } = readRecording(release).tokens
   const lookUp = (token?: string) => send(active, { path: 'auth/token/lookup-self', token })

@@ -9,6 +9,7 @@ import { reproCommand } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
 import { runs } from '../kit/random-runs.ts'
 import { explainVerdict, runScenario } from '../kit/run-scenario.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 
 const FILE = 'scenarios/31-random-faults.yaml'
 const PATH = fileURLToPath(new URL(`../../${FILE}`, import.meta.url))
@@ -38,7 +39,7 @@ test(
     }
     expect(wrong.join('\n')).toBe('')
   },
-  SEEDS * SEED_MS_MAX,
+  extendTimeout(SEEDS * SEED_MS_MAX),
 )
 
 test('every seed has different faults, and elections', async () => {

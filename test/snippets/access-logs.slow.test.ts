@@ -90,7 +90,7 @@ async function expectCounts(
           { name: active, count: 0 },
         ]
   await expect
-    .poll(async (): Promise<unknown> => JSON.parse((await run('explain', 'lb.log', '--json')).out), { timeout: 30_000 })
+    .poll(async (): Promise<unknown> => JSON.parse((await run('explain', 'lb.log', '--json')).out))
     .toMatchObject({
       errors: [{ name: 'index-not-present', count: refused }],
       access_log: {
@@ -110,7 +110,7 @@ describe.skipIf(lacks('haproxy', '-v'))('HAProxy', () => {
   it.each(['tcplog', ''])('logs no status with the option "%s", and both commands say so', async (option) => {
     const { run } = await sendThrough(startHaproxy(option))
     await expect
-      .poll(() => run('explain', 'lb.log'), { timeout: 30_000 })
+      .poll(() => run('explain', 'lb.log'))
       .toMatchObject({ code: 2, out: expect.stringContaining('httplog') })
     expect(await run('import', 'lb.log')).toMatchObject({ code: 4, err: expect.stringContaining('httplog') })
   })

@@ -4,7 +4,7 @@ import { SNIPPETS, writeSidecarSnippet } from '@fourtwelve/comparison'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
-import { ANSIBLE, build, BUILD_MS_MAX, cleanEnvironment, JAVA, PROXY, SPRING, whyNot } from '../clients/clients.ts'
+import { ANSIBLE, build, cleanEnvironment, JAVA, PROXY, SPRING, whyNot } from '../clients/clients.ts'
 import { CONFIG } from '../clients/cluster-for-clients.ts'
 import { saveFile } from '../kit/folders.ts'
 import { shouldSkip } from '../kit/skip.ts'
@@ -23,7 +23,7 @@ const [noAnsible, noJava, noSpring, noProxy] = await Promise.all([
   whyNot(PROXY),
 ])
 
-describe('the lines for', { timeout: BUILD_MS_MAX }, () => {
+describe('the lines for', () => {
   test.skipIf(shouldSkip(noAnsible))('Ansible', async () => {
     await build(ANSIBLE)
     const play = (lines: string) => [

@@ -4,7 +4,6 @@ import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe } from 'vitest'
-import { BUILD_MS_MAX } from '../clients/clients.ts'
 import { lacks } from '../kit/skip.ts'
 import { checkClient, useTlsCluster } from './client-checks.ts'
 
@@ -68,7 +67,7 @@ describe.skipIf(lacks('go', 'version'))('the Go client', () => {
       copyFileSync(new URL(`../clients/go/${file}`, import.meta.url), FOLDER + file)
     writeFileSync(`${FOLDER}main.go`, PROGRAM)
     await promisify(execFile)('go', ['build', '-C', FOLDER, '-buildvcs=false', '-o', 'client', '.'])
-  }, BUILD_MS_MAX)
+  })
   const getCluster = useTlsCluster()
 
   describe.each(CASES)('%s', (preset) => checkClient(getCluster, preset, () => [`${FOLDER}client`, preset]))

@@ -23,7 +23,6 @@ for (const [binary, snippets] of [
 ] as const)
   test.skipIf(lacks(binary, 'version') || lacks('haproxy', '-v') || lacks('openssl', 'version'))(
     `HAProxy finds the active node of ${binary}, however it handles TLS`,
-    { timeout: 240_000 },
     async () => {
       const [cert, key] = [saveFile('cert.pem', ''), saveFile('key.pem', '')]
       const words = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=vault.test'.split(' ')

@@ -1,6 +1,6 @@
 import { SNIPPETS } from '@fourtwelve/comparison'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
+import { build, HVAC, whyNot } from '../clients/clients.ts'
 import { startTool } from '../kit/programs.ts'
 import { shouldSkip } from '../kit/skip.ts'
 import { checkClient, pointAtStandby, useTlsCluster } from './client-checks.ts'
@@ -20,7 +20,7 @@ for path, body in zip(sys.argv[1::2], sys.argv[2::2]):
 `
 
 describe.skipIf(shouldSkip(await whyNot(HVAC)))('hvac', () => {
-  beforeAll(() => build(HVAC), BUILD_MS_MAX)
+  beforeAll(() => build(HVAC))
   const getCluster = useTlsCluster()
 
   describe.each([

@@ -6,7 +6,7 @@ import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { buildGoProgram, writeNewClient } from '../../bench/dist/accuracy/openbao-go.js'
-import { build, BUILD_MS_MAX, HVAC, whyNot } from '../clients/clients.ts'
+import { build, HVAC, whyNot } from '../clients/clients.ts'
 import { saveFile } from '../kit/folders.ts'
 import { startTool } from '../kit/programs.ts'
 import { ask, BAO, planListener, startRealCluster, startServer } from '../kit/real-servers.ts'
@@ -143,45 +143,37 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
     expect(await runOnce([read(''), read(SNIPPETS.baoEnvRetry5.text)])).toEqual(['429', '429 429 429 429 429 429'])
   })
 
-  test.skipIf(lacks('go', 'version'))(
-    'and its Go client',
-    async () => {
-      const program = await buildGoProgram(GO_PROGRAM)
-      const names = Object.keys(GO_SNIPPETS)
-      const results = await runOnce([...names.map((name) => [[program, name]]), [[program, 'await'], waiting.address]])
-      expect(Object.fromEntries([...names, 'await longer'].map((name, at) => [name, results[at]]))).toEqual({
-        none: '204 200 blue',
-        strong: '204 200 red',
-        forward: '204 200 red',
-        await: '204 429 429 429',
-        fail: '204 429 429 429',
-        'fail-5': '204 429 429 429 429 429 429',
-        shared: '200 204 200 blue',
-        'await longer': '204 200 red',
-      })
-    },
-    BUILD_MS_MAX,
-  )
+  test.skipIf(lacks('go', 'version'))('and its Go client', async () => {
+    const program = await buildGoProgram(GO_PROGRAM)
+    const names = Object.keys(GO_SNIPPETS)
+    const results = await runOnce([...names.map((name) => [[program, name]]), [[program, 'await'], waiting.address]])
+    expect(Object.fromEntries([...names, 'await longer'].map((name, at) => [name, results[at]]))).toEqual({
+      none: '204 200 blue',
+      strong: '204 200 red',
+      forward: '204 200 red',
+      await: '204 429 429 429',
+      fail: '204 429 429 429',
+      'fail-5': '204 429 429 429 429 429 429',
+      shared: '200 204 200 blue',
+      'await longer': '204 200 red',
+    })
+  })
 
-  test.skipIf(LACKS_HVAC)(
-    'and hvac',
-    async () => {
-      await build(HVAC)
-      const [forward, wait] = [SNIPPETS.baoHvacForward, SNIPPETS.baoHvacAwait].map(({ text }) => [
-        HVAC.run[0],
-        '-c',
-        writeHvacProgram(text),
-      ])
-      const handOver = [HVAC.run[0], '-c', HVAC_HAND_OVER]
-      expect(await runOnce([[forward], [handOver], [wait], [wait, waiting.address]])).toEqual([
-        '204 200 red',
-        '204 200 red',
-        '204 429',
-        '204 200 red',
-      ])
-    },
-    BUILD_MS_MAX,
-  )
+  test.skipIf(LACKS_HVAC)('and hvac', async () => {
+    await build(HVAC)
+    const [forward, wait] = [SNIPPETS.baoHvacForward, SNIPPETS.baoHvacAwait].map(({ text }) => [
+      HVAC.run[0],
+      '-c',
+      writeHvacProgram(text),
+    ])
+    const handOver = [HVAC.run[0], '-c', HVAC_HAND_OVER]
+    expect(await runOnce([[forward], [handOver], [wait], [wait, waiting.address]])).toEqual([
+      '204 200 red',
+      '204 200 red',
+      '204 429',
+      '204 200 red',
+    ])
+  })
 
   test.skipIf(lacks('curl', '--version'))('and curl', async () => {
     const [forward, wait] = [SNIPPETS.baoCurlForward, SNIPPETS.baoCurlAwait].map(({ text }) =>

@@ -199,30 +199,26 @@ const LIMITS = [
   ['forwarded', ['count<=5']],
 ]
 
-it(
-  'meets the limits of a file with the recommended mitigation, unless compare names them',
-  { timeout: 900_000 },
-  async () => {
-    const exitCodes = new Set()
-    const limits = fc.subarray(LIMITS, { minLength: 1, maxLength: 2 })
-    const lags = fc.constantFrom('200ms', '10ms..400ms')
-    const property = fc.asyncProperty(CHOICES, fc.nat(2), limits, lags, async (choices, age, drawn, lag) => {
-      const file = writeFile(choices)
-      const server = { ...file.server, version: VERSIONS[file.dialect][age] }
-      const thresholds = { wrong_jobs: ['count==0'], ...Object.fromEntries(drawn) }
-      const text = JSON.stringify({ ...file, lag, server, expect: { thresholds } })
-      const { out } = await runOn(text, 'compare', '--only', ROWS[file.dialect], '--runs', '1', '--jobs', '1', '--json')
-      const { recommendation } = JSON.parse(out)
-      if (recommendation?.mitigation == null) return
-      const result = await runJson(text, '--mitigation', recommendation.mitigation)
-      const missed =
-        result.lag_range?.failure?.thresholds ?? result.thresholds.flatMap((one) => (one.holds ? [] : one.text))
-      expect(recommendation.missed_thresholds).toEqual(missed)
-      for (const threshold of missed) expect(recommendation.text).toContain(threshold)
-      if (recommendation.verdict === 'safe') expect(result.counters.wrong_jobs).toBe(0)
-      exitCodes.add(result.code)
-    })
-    await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
-    expect(exitCodes).toEqual(new Set([0, 3]))
-  },
-)
+it('meets the limits of a file with the recommended mitigation, unless compare names them', async () => {
+  const exitCodes = new Set()
+  const limits = fc.subarray(LIMITS, { minLength: 1, maxLength: 2 })
+  const lags = fc.constantFrom('200ms', '10ms..400ms')
+  const property = fc.asyncProperty(CHOICES, fc.nat(2), limits, lags, async (choices, age, drawn, lag) => {
+    const file = writeFile(choices)
+    const server = { ...file.server, version: VERSIONS[file.dialect][age] }
+    const thresholds = { wrong_jobs: ['count==0'], ...Object.fromEntries(drawn) }
+    const text = JSON.stringify({ ...file, lag, server, expect: { thresholds } })
+    const { out } = await runOn(text, 'compare', '--only', ROWS[file.dialect], '--runs', '1', '--jobs', '1', '--json')
+    const { recommendation } = JSON.parse(out)
+    if (recommendation?.mitigation == null) return
+    const result = await runJson(text, '--mitigation', recommendation.mitigation)
+    const missed =
+      result.lag_range?.failure?.thresholds ?? result.thresholds.flatMap((one) => (one.holds ? [] : one.text))
+    expect(recommendation.missed_thresholds).toEqual(missed)
+    for (const threshold of missed) expect(recommendation.text).toContain(threshold)
+    if (recommendation.verdict === 'safe') expect(result.counters.wrong_jobs).toBe(0)
+    exitCodes.add(result.code)
+  })
+  await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
+  expect(exitCodes).toEqual(new Set([0, 3]))
+})

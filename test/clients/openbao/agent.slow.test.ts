@@ -6,15 +6,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { TestCluster } from 'fourtwelve'
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { eventually } from '../../kit/waiting.ts'
 import { APPROLE, clusterForClients, STANDBY } from '../cluster-for-clients.ts'
-import { BAO, build, BUILD_MS_MAX, whyNot } from '../clients.ts'
+import { BAO, build, whyNot } from '../clients.ts'
 import { shouldSkip } from '../../kit/skip.ts'
 
 const isSkipped = shouldSkip(await whyNot(BAO))
 
 const PROGRAM = fileURLToPath(new URL('../../../tmp/clients/openbao/bin/bao', import.meta.url))
-const RENDERED_WITHIN_MS = 30_000
 
 describe.skipIf(isSkipped)('bao agent', () => {
   let cluster: TestCluster
@@ -24,7 +24,7 @@ describe.skipIf(isSkipped)('bao agent', () => {
   beforeAll(async () => {
     await build(BAO)
     cluster = await clusterForClients()
-  }, BUILD_MS_MAX)
+  })
   afterEach(() => {
     agent?.kill()
     rmSync(folder, { recursive: true, force: true })
@@ -58,9 +58,6 @@ describe.skipIf(isSkipped)('bao agent', () => {
       template { source = "${folder}/template" destination = "${folder}/rendered" }`
     writeFileSync(join(folder, 'agent.hcl'), config)
     agent = spawn(PROGRAM, ['agent', `-config=${folder}/agent.hcl`], { stdio: 'ignore', env: { HOME: folder } })
-    await vi.waitFor(() => expect(readFileSync(join(folder, 'rendered'), 'utf8')).toBe('blue'), {
-      timeout: RENDERED_WITHIN_MS,
-      interval: 100,
-    })
+    await eventually(() => expect(readFileSync(join(folder, 'rendered'), 'utf8')).toBe('blue'))
   })
 })

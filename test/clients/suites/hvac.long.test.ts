@@ -8,12 +8,12 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { BUILD_MS_MAX, HVAC, versionOf, whyNot } from '../clients.ts'
+import { WAIT_TIMEOUT_MS } from '../../kit/timeouts.ts'
+import { HVAC, versionOf, whyNot } from '../clients.ts'
 import { shouldSkip } from '../../kit/skip.ts'
 
 const HERE = fileURLToPath(new URL('./', import.meta.url))
 const WORK = fileURLToPath(new URL('../../../tmp/clients/hvac-suite/', import.meta.url))
-const SUITE_MS_MAX = 600_000
 
 /** Tests that fail with the version of Vault that is simulated, too. */
 const OWN_FAILURES: ReadonlyMap<string, string> = new Map([
@@ -41,7 +41,7 @@ interface SuiteTest {
 
 const run = async (file: string, ...args: readonly string[]): Promise<void> => {
   const env = { ...process.env, PATH: `${WORK}bin:${process.env['PATH'] ?? ''}` }
-  await promisify(execFile)(file, args, { cwd: WORK, env, timeout: SUITE_MS_MAX, maxBuffer: 64 * 1024 * 1024 })
+  await promisify(execFile)(file, args, { cwd: WORK, env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 64 * 1024 * 1024 })
 }
 
 describe.skipIf(isSkipped)(`hvac ${version}`, () => {
@@ -54,20 +54,16 @@ describe.skipIf(isSkipped)(`hvac ${version}`, () => {
     await run('python/bin/pip', 'download', '--quiet', '--no-deps', '--no-binary', ':all:', `hvac==${version}`)
     await run('tar', 'xzf', `hvac-${version}.tar.gz`, '--strip-components', '1')
     mkdirSync(`${WORK}tests/config_files/generated`, { recursive: true })
-  }, BUILD_MS_MAX)
+  })
 
-  test(
-    'passes its own tests, but for engines that are not simulated',
-    async () => {
-      const tests = await runSuite()
-      const unexpected = tests.filter(
-        ({ name, failure }) => failure !== null && !NOT_SIMULATED.test(failure) && !OWN_FAILURES.has(name),
-      )
-      expect(unexpected).toEqual([])
-      expect(tests.filter(({ failure }) => failure === null).length).toBeGreaterThan(297)
-    },
-    SUITE_MS_MAX,
-  )
+  test('passes its own tests, but for engines that are not simulated', async () => {
+    const tests = await runSuite()
+    const unexpected = tests.filter(
+      ({ name, failure }) => failure !== null && !NOT_SIMULATED.test(failure) && !OWN_FAILURES.has(name),
+    )
+    expect(unexpected).toEqual([])
+    expect(tests.filter(({ failure }) => failure === null).length).toBeGreaterThan(297)
+  })
 })
 
 /** pytest exits with an error if a test fails, so only its report counts. */

@@ -10,6 +10,7 @@ import { expect, test } from 'vitest'
 import { BAO } from '../../kit/real-servers.ts'
 import { FIRST_SEED, IS_LONG, runs } from '../../kit/random-runs.ts'
 import { lacks } from '../../kit/skip.ts'
+import { extendTimeout } from '../../kit/timeouts.ts'
 import { judgeRecording, mergeLogs, type Judged } from './judge.ts'
 import { recordWorkloads } from './record.ts'
 import { describeWorkload, generateWorkload, type Workload } from './workloads.ts'
@@ -40,7 +41,7 @@ const hasLostErrors = ({ wrong, lagErrors, activeRefusals }: Judged): boolean =>
 
 test.skipIf(lacks(BAO, 'version'))(
   'no harmed workload is called safe, and healthy workloads need no change',
-  { timeout: TIMEOUT_MS },
+  { timeout: extendTimeout(TIMEOUT_MS) },
   async () => {
     const byFolder = new Map(WORKLOADS.map((workload) => [join(FOLDER, `seed-${workload.seed}`), workload]))
     rmSync(FOLDER, { recursive: true, force: true })

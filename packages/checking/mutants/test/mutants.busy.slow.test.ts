@@ -9,6 +9,7 @@ import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, inject, it } from 'vitest'
 import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
+import { extendTimeout } from '../../../../test/kit/timeouts.ts'
 import { runFuzzThread } from '../../../fourtwelve/dist/fuzzing/threads.js'
 
 const BASELINE_SEEDS = runs(25, 1_000)
@@ -28,7 +29,7 @@ const fuzz = (
 
 it.each(ALL_MUTANTS)(
   '$caughtBy catches $name',
-  { timeout: SEEDS * SEED_MS_MAX },
+  { timeout: extendTimeout(SEEDS * SEED_MS_MAX) },
   async ({ name, caughtBy, dialect, liveness }) => {
     const task = { mutant: name, dialect, liveness, endsAt: { invariant: caughtBy } }
     const finding =
@@ -46,14 +47,18 @@ it('a mutant is also loaded without the bundle, as in a clone after an edit', as
   expect(await runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, () => {})).not.toBeNull()
 })
 
-it('no other invariant catches the mutant of majority-progress', { timeout: SEEDS * SEED_MS_MAX }, async () => {
-  const mutant = 'election-needs-all-nodes'
-  const violated = new Set<string>()
-  const task = { mutant, liveness: true, endsAt: 'none', first: 1, step: 1, count: runs(10, 200) } as const
-  const onRun = ({ totals }: SeedRun): void => totals.violated.forEach((name) => violated.add(name))
-  await runFuzzThread({ ...task, milliseconds: null, shrinks: false }, onRun, ENTRY)
-  expect([...violated]).toEqual(['majority-progress'])
-})
+it(
+  'no other invariant catches the mutant of majority-progress',
+  { timeout: extendTimeout(SEEDS * SEED_MS_MAX) },
+  async () => {
+    const mutant = 'election-needs-all-nodes'
+    const violated = new Set<string>()
+    const task = { mutant, liveness: true, endsAt: 'none', first: 1, step: 1, count: runs(10, 200) } as const
+    const onRun = ({ totals }: SeedRun): void => totals.violated.forEach((name) => violated.add(name))
+    await runFuzzThread({ ...task, milliseconds: null, shrinks: false }, onRun, ENTRY)
+    expect([...violated]).toEqual(['majority-progress'])
+  },
+)
 
 it('every invariant catches a mutant', () => {
   const catching = new Set<string>(ALL_MUTANTS.map(({ caughtBy }) => caughtBy))
@@ -66,7 +71,7 @@ it.each([
   ['vault', runs(20, 600), true],
 ] as const)(
   'the baseline of %s has no violations in %d seeds, with liveness: %s',
-  { timeout: BASELINE_SEEDS * SEED_MS_MAX },
+  { timeout: extendTimeout(BASELINE_SEEDS * SEED_MS_MAX) },
   async (dialect, count, liveness) => {
     let runCount = 0
     expect(

@@ -3,10 +3,9 @@
 import { startCluster } from 'fourtwelve'
 import { spawnSync } from 'node:child_process'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { call } from '../vault-calls.ts'
 import useEveryWait from './use-every-wait.cjs'
-
-const PATIENTLY = { timeout: 50_000 }
 
 /** Blocks this thread until a child process has written a secret, and returns the node that received the write. */
 function writeFromChild(url: string, token: string, notOn = ''): string {
@@ -21,7 +20,7 @@ function writeFromChild(url: string, token: string, notOn = ''): string {
       break
     }`
   const words = ['--input-type=module', '--eval', program, url, token, notOn]
-  return spawnSync(process.execPath, words, { encoding: 'utf8', ...PATIENTLY }).stdout.trim()
+  return spawnSync(process.execPath, words, { encoding: 'utf8', timeout: WAIT_TIMEOUT_MS }).stdout.trim()
 }
 
 test.each(['plain', 'perfstandbyok', 'worst-case'] as const)(
@@ -51,7 +50,7 @@ test.each([
       return header('X-Fourtwelve-Node') ?? body.errors
     }
     await expect
-      .poll(route, { ...PATIENTLY, message: condition })
+      .poll(route, { message: condition })
       .toEqual(status === 200 ? 'n1' : [`no healthy node: n0 returned 503, n1 returned ${status}`])
   }
 })
@@ -63,9 +62,9 @@ test('a killed node is left out until it has restarted and is healthy', async ()
     return new Set(responses.map(({ header }) => header('X-Fourtwelve-Node')))
   }
   await cluster.kill('n1')
-  await expect.poll(listNodes, PATIENTLY).toEqual(new Set(['n0', 'n2']))
+  await expect.poll(listNodes).toEqual(new Set(['n0', 'n2']))
   await cluster.restart('n1')
-  await expect.poll(listNodes, PATIENTLY).toEqual(new Set(['n0', 'n1', 'n2']))
+  await expect.poll(listNodes).toEqual(new Set(['n0', 'n1', 'n2']))
 })
 
 test('a node that works through a queue of slow requests stays healthy', async () => {
@@ -79,7 +78,7 @@ test('a node that works through a queue of slow requests stays healthy', async (
   const signing = Promise.all(Array.from({ length: 30 }, () => post('transit/sign/release', batch)))
   void signing.finally(() => (isDone = true))
   const writes = []
-  await expect.poll(() => writes.push(post('secret/data/app', { data: {} })) && isDone, PATIENTLY).toBe(true)
+  await expect.poll(() => writes.push(post('secret/data/app', { data: {} })) && isDone).toBe(true)
   expect(new Set([...(await signing), ...(await Promise.all(writes))])).toEqual(new Set([200]))
 })
 

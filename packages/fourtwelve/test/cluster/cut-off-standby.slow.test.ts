@@ -5,7 +5,6 @@ import { expect, test } from 'vitest'
 import { serve } from '../../../../test/kit/serve.ts'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
-const PATIENTLY = { timeout: 50_000 }
 /** With this election timeout, a cut-off node stays a performance standby, so only its 474 can fail a health check. */
 const FLAGS = ['--set', 'version=1.19.0+ent', '--set', 'election_timeout=20s', '--balancer', 'perfstandbyok']
 
@@ -16,7 +15,6 @@ async function askHealth(address: string) {
 
 test.skipIf(lacksOnWindows('signals'))(
   'a stall causes no 474, but a cut does, and the load balancer then leaves the standby out',
-  { timeout: 120_000 },
   async () => {
     const { ready, child: server } = await serve({}, ...FLAGS)
     const { n1, n2 } = ready.addresses
@@ -31,8 +29,8 @@ test.skipIf(lacksOnWindows('signals'))(
     const headers = { 'Content-Type': 'application/json' }
     const cut = await fetch(`${ready.control}/cut`, { method: 'POST', headers, body: '{"link":"n0->n1"}' })
     expect(cut.ok).toBe(true)
-    await expect.poll(() => askHealth(n1), PATIENTLY).toEqual([474, false])
+    await expect.poll(() => askHealth(n1)).toEqual([474, false])
     const askInTurn = () => Promise.all([1, 2, 3].map(async () => (await askHealth(ready.vault_addr))[0]))
-    await expect.poll(askInTurn, PATIENTLY).toEqual([200, 200, 200])
+    await expect.poll(askInTurn).toEqual([200, 200, 200])
   },
 )

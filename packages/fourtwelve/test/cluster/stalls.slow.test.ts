@@ -14,7 +14,6 @@ import { startIn } from '../start-process.ts'
 
 const QUICK = ['--root-token', 'root', '--set', 'election_timeout=500ms', '--set', 'switches.failover=quick']
 const HOUR_MS = 3_600_000
-const PATIENTLY = { timeout: 50_000 }
 
 async function send(url: string, body?: object, token = 'root') {
   const headers = { 'X-Vault-Token': token, 'Content-Type': 'application/json' }
@@ -41,7 +40,7 @@ test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
 
     await send(`${ready.control}/${fault}`, { node: 'n0' })
     const isActive = async (node: string) => (await send(`${ready.addresses[node]}/v1/sys/health`)).status === 200
-    await expect.poll(() => Promise.all(['n1', 'n2'].map(isActive)), PATIENTLY).toContain(true)
+    await expect.poll(() => Promise.all(['n1', 'n2'].map(isActive))).toContain(true)
   },
 )
 
@@ -51,7 +50,7 @@ test.skipIf(lacksOnWindows('signals'))('a secondary does not lose its primary in
   await send(`${east}/v1/sys/policy/writer`, { policy: 'path "secret/*" { capabilities = ["create", "update"] }' })
   const { auth } = await send(`${east}/v1/auth/token/create-orphan`, { type: 'batch', policies: ['writer'] })
   const write = async () => (await send(`${west}/v1/secret/data/app`, { data: { v: 1 } }, auth.client_token)).status
-  await expect.poll(write, PATIENTLY).toBe(200)
+  await expect.poll(write).toBe(200)
   // The pause keeps a forwarded write in flight. The suspension is longer than a primary may be silent.
   await send(`${ready.control}/pause`, { node: 'east/n0' })
   const writing = write()
@@ -79,11 +78,11 @@ test('a paused node fails its health check until it resumes, or the cluster is r
   await using cluster = await startCluster({ standbys: 0, balancer: 'plain' })
   const askHealth = () => fetch(`${cluster.url}/v1/sys/health`, { signal: AbortSignal.timeout(300) })
   await cluster.pause('n0')
-  await expect.poll(async () => (await askHealth()).status, PATIENTLY).toBe(503)
+  await expect.poll(async () => (await askHealth()).status).toBe(503)
   await cluster.resume('n0')
   expect((await send(`${cluster.url}/v1/sys/health`)).status, 'right after the pause').toBe(200)
   await cluster.pause('n0')
-  await expect.poll(async () => (await askHealth()).status, PATIENTLY).toBe(503)
+  await expect.poll(async () => (await askHealth()).status).toBe(503)
   await cluster.reset()
   expect((await send(`${cluster.url}/v1/sys/health`)).status, 'right after a reset').toBe(200)
 })

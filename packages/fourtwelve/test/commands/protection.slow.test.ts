@@ -11,6 +11,7 @@ import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, test, vi, type TestContext } from 'vitest'
 import { lacks } from '../../../../test/kit/skip.ts'
+import { eventually } from '../../../../test/kit/waiting.ts'
 import { BIN } from '../start-process.ts'
 
 const BAO = process.env['BAO'] ?? 'bao'
@@ -20,7 +21,6 @@ const APPLY = 'apply -auto-approve -var'
 const READ = 'curl -sf --retry 2 -o /dev/null -H "X-Vault-Token: $VAULT_TOKEN" "$VAULT_ADDR/v1/sys/mounts"'
 const ONE_NODE = ['--standbys', '0']
 const BASELINE = ['grade', ...ONE_NODE, '--only', 'baseline']
-const PATIENT = { timeout: 60_000, interval: 50 }
 
 /** Joins the lines of messages. A path stays on its own line, because it is indented. */
 const unwrap = (err: string) => err.replaceAll(/(?<!^  .*)\n(?=\S)/gm, ' ')
@@ -58,7 +58,7 @@ function createProject({ onTestFinished }: TestContext, files: Record<string, st
     start,
     run: (words: string[], variables = {}) => start(words, variables).ended,
     read: (name: string) => fs.readFileSync(join(cwd, name), 'utf8'),
-    waitFor: (name: string) => vi.waitFor(() => fs.accessSync(join(cwd, name)), PATIENT),
+    waitFor: (name: string) => eventually(() => fs.accessSync(join(cwd, name))),
     /** Returns the names and digests of all files outside the home directory. */
     digest: () => shell(`cd ..; find . -path ./home -prune -o -type f -exec cksum {} + -o -path '*.d/*' -print | sort`),
   }
@@ -247,9 +247,9 @@ describe.concurrent('signals', () => {
       await waitFor('pid')
       const children = (await shell(`cat /proc/${child.pid}/task/*/children`)).trim().split(' ')
       child.kill('SIGKILL')
-      await vi.waitFor(async () => {
+      await eventually(async () => {
         context.expect([[...children, read('pid')].filter(isRunning), await shell('ls ../tmp')]).toEqual([[], ''])
-      }, PATIENT)
+      })
       const { err } = await run(['exec', ...ONE_NODE, '--', 'true'])
       const originals = /killed before it restored terraform.tfstate and .*\.vault-token.*\n +(.*)/.exec(err)?.[1]
       context.expect(originals).toMatch(/\/home\/\.local\/state\/fourtwelve\/saved\/[\w-]+$/)

@@ -22,7 +22,7 @@ function createBundle(statement = '') {
   return { write, run, cache: join(folder, `code-cache/${process.version}-${process.arch}/test/part.cjs`) }
 }
 
-test('is written once, and again when the bundle or the cache has changed', { timeout: 60_000 }, () => {
+test('is written once, and again when the bundle or the cache has changed', () => {
   const { write, run, cache } = createBundle()
   expect(run()).toBe('old')
   const { ino, mode } = statSync(cache)
@@ -36,14 +36,14 @@ test('is written once, and again when the bundle or the cache has changed', { ti
   expect(run()).toBe('new')
 })
 
-test('is left out where it cannot be written', { timeout: 60_000 }, () => {
+test('is left out where it cannot be written', () => {
   const { run, cache } = createBundle()
   mkdirSync(cache, { recursive: true })
   expect(run()).toBe('old')
   expect(readdirSync(dirname(cache))).toEqual(['bundle.cjs', 'part.cjs'])
 })
 
-test('is accepted although the command changes a flag of V8', { timeout: 60_000 }, () => {
+test('is accepted although the command changes a flag of V8', () => {
   const { run, cache } = createBundle(
     "require('node:v8').setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')",
   )

@@ -9,12 +9,12 @@ import { shellQuote } from '@fourtwelve/text'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { lacks, shouldSkip } from '../../../../test/kit/skip.ts'
-import { COMMAND_MS_MAX, copyExample, folder, must, ROOT, run } from './packed-package.ts'
+import { copyExample, folder, must, ROOT, run } from './packed-package.ts'
 import { buildImage, IMAGE, PODMAN } from './podman.ts'
 import { kubernetesMachines, runOneMachine } from '../shards/several-machines.ts'
 import { tokenStatus } from '../vault-calls.ts'
 
-const POLL = { timeout: COMMAND_MS_MAX, interval: 500 }
+const POLL = { interval: 500 }
 /** Docker mounts no /tmp of its own, as podman would. */
 const RUN = `${PODMAN} run --read-only --read-only-tmpfs=false --cap-drop all`
 const USER = 1000
@@ -90,8 +90,8 @@ const isSkipped =
   lacks('slirp4netns', '--version') ||
   shouldSkip(process.getuid?.() === 0 ? null : 'the tests of the image need root')
 
-describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
-  beforeAll(buildImage, 2 * COMMAND_MS_MAX)
+describe.skipIf(isSkipped)('the image', () => {
+  beforeAll(buildImage)
   afterAll(() => podman('rm --all --force --volumes --time 0'))
 
   test('serves as a user, stays healthy without its active node, and stops cleanly', async () => {
@@ -213,7 +213,7 @@ describe.skipIf(isSkipped)('the image', { timeout: COMMAND_MS_MAX }, () => {
     beforeAll(async () => {
       const requirements = `${ROOT}test/clients/python/requirements.txt`
       await must(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${requirements} testcontainers`)
-    }, COMMAND_MS_MAX)
+    })
 
     test.each([
       ['compose.yaml', 'services.vault.environment'],

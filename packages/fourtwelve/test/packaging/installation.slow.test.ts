@@ -6,14 +6,14 @@ import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { writeExamples } from './manual-examples.ts'
-import { cloneRepository, COMMAND_MS_MAX, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
+import { cloneRepository, findBrokenLinks, folder, must, ROOT } from './packed-package.ts'
 
 const clone = join(folder, 'clone')
 const address = `git+${pathToFileURL(clone).href}`
 const COMPARE = 'compare --lag 300ms --only go --runs 1'
 const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
 
-beforeAll(() => cloneRepository(clone), COMMAND_MS_MAX)
+beforeAll(() => cloneRepository(clone))
 
 const USE = `import { startCluster, type StartOptions } from 'fourtwelve'
 const options: StartOptions = { standbys: 0 }
@@ -39,13 +39,13 @@ describe.each(
     ['pack', () => pack('.')],
     ['release', () => pack('./release')],
   ] as const),
-)('npm install from %s', { timeout: COMMAND_MS_MAX }, (name, findSource) => {
+)('npm install from %s', (name, findSource) => {
   const project = join(folder, name)
   beforeAll(async () => {
     mkdirSync(project)
     writeFileSync(join(project, '.npmrc'), 'allow-git=root\n')
     await must(`npm init --yes && ${INSTALL} ${await findSource()}`, project)
-  }, COMMAND_MS_MAX)
+  })
 
   test.each([
     ['run scenarios/01*.yaml', /^PASS /m],

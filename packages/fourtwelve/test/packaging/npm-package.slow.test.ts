@@ -10,24 +10,14 @@ import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/kit/l
 import { runs } from '../../../../test/kit/random-runs.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
 import { convertForJest, PROPERTY_GUIDE, readExamples, readPage } from './manual-examples.ts'
-import {
-  COMMAND_MS_MAX,
-  copyExample,
-  findBrokenLinks,
-  folder,
-  installNode,
-  installPacked,
-  must,
-  ROOT,
-  run,
-} from './packed-package.ts'
+import { copyExample, findBrokenLinks, folder, installNode, installPacked, must, ROOT, run } from './packed-package.ts'
 
 beforeAll(async () => {
   await installPacked('vitest@4', 'jest@30', 'typescript@7', '@types/node', 'fast-check@3')
   for (const name of ['vitest.test.js', 'jest.test.cjs', 'node.test.mjs']) copyExample(name)
   await writePropertyTests()
   writeTimerTests()
-}, COMMAND_MS_MAX)
+})
 
 /** Writes a test for Jest and one for `node:test`. Each installs its fake timers before it loads the package. */
 function writeTimerTests(): void {
@@ -59,12 +49,12 @@ const MODULE_KINDS = sampleRows(3, [
   '--module esnext --moduleResolution bundler',
 ])
 
-describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', { timeout: COMMAND_MS_MAX }, (version) => {
+describe.each([...leaveRowsToLong(['20.19', '22']), '24'])('on Node.js %s', (version) => {
   let path: readonly string[] = []
   beforeAll(async () => {
     path = [await installNode(version)]
     expect((await run('node --version', path)).out).toContain(`v${version}.`)
-  }, COMMAND_MS_MAX)
+  })
 
   test.each([
     ['npx fourtwelve --version', /^\d+\.\d+\.\d+$/],
@@ -279,8 +269,6 @@ test('names the license of everything in it', () => {
   expect(licenses.split(/^-{80}$/m).filter((notice) => notice.length < 500)).toEqual([])
 })
 
-const options = { timeout: COMMAND_MS_MAX }
-
 const CLIENTS = fileURLToPath(new URL('../../../../test/clients/', import.meta.url))
 const readExample = (name: string): string => readFileSync(new URL(`../../examples/${name}`, import.meta.url), 'utf8')
 
@@ -290,7 +278,6 @@ const commandIn = (name: string): string => /npx fourtwelve exec [^"\n]+/.exec(r
 leaveToLong(() =>
   test.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))(
     'pytest with hvac, with the command of the GitHub Actions workflow',
-    options,
     async () => {
       await run(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${CLIENTS}python/requirements.txt`)
       copyExample('test_vault.py')
@@ -303,7 +290,7 @@ leaveToLong(() =>
   ),
 )
 
-test.skipIf(lacks('go', 'version'))('go test with the client of HashiCorp', options, async () => {
+test.skipIf(lacks('go', 'version'))('go test with the client of HashiCorp', async () => {
   mkdirSync(join(folder, 'go'))
   copyExample('vault_test.go', 'go/vault_test.go')
   for (const file of ['go.mod', 'go.sum']) writeFileSync(join(folder, 'go', file), readFileSync(`${CLIENTS}go/${file}`))
@@ -343,7 +330,7 @@ const POM = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 
 // Maven first downloads its plugins, which takes too long for CI.
 leaveToLong(() =>
-  test.skipIf(lacks('mvn', '--version'))('JUnit', options, async () => {
+  test.skipIf(lacks('mvn', '--version'))('JUnit', async () => {
     mkdirSync(join(folder, 'java/src/test/java'), { recursive: true })
     copyExample('VaultTest.java', 'java/src/test/java/VaultTest.java')
     writeFileSync(join(folder, 'java/pom.xml'), POM)
@@ -353,7 +340,7 @@ leaveToLong(() =>
   }),
 )
 
-test('the entry point, the options and the health check of the Dockerfile', options, async () => {
+test('the entry point, the options and the health check of the Dockerfile', async () => {
   const dockerfile = readFileSync(join(ROOT, 'Dockerfile'), 'utf8')
   const [, flags = ''] = /FOURTWELVE_OPTIONS="(.+)"/.exec(dockerfile) ?? []
   const [, words = ''] = /^HEALTHCHECK .* CMD (.+)$/m.exec(dockerfile) ?? []
@@ -371,7 +358,7 @@ test('the entry point, the options and the health check of the Dockerfile', opti
 })
 
 leaveToLong(() =>
-  test('the workflows install the packed file', options, async () => {
+  test('the workflows install the packed file', async () => {
     const [line, other] = ['github-actions.yaml', 'several-machines.github.yaml'].map(
       (name) => /(?<=run: )npm install .+/.exec(readExample(name))?.[0],
     )

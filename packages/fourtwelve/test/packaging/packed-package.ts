@@ -6,15 +6,13 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { findDeadLinks } from '../../../../test/manual/markdown-links.ts'
 
 export const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const EXAMPLES = fileURLToPath(new URL('../../examples/', import.meta.url))
 
 export const folder: string = createSharedFolder('fourtwelve-npm-')
-
-/** Downloads and tests of a slow machine. */
-export const COMMAND_MS_MAX = 600_000
 
 export interface Ended {
   readonly code: number
@@ -26,7 +24,7 @@ export async function run(line: string, path: readonly string[] = [], cwd: strin
   // The tests run in vitest and npm, whose variables would change what is started here.
   const own = Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST|NODE_ENV|NODE_OPTIONS|VAULT_)/i.test(name))
   const env = { ...Object.fromEntries(own), NO_COLOR: '1', PATH: [...path, process.env['PATH']].join(':') }
-  const options = { cwd, env, timeout: COMMAND_MS_MAX, maxBuffer: 16 * 1024 * 1024 }
+  const options = { cwd, env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 16 * 1024 * 1024 }
   try {
     const { stdout, stderr } = await promisify(execFile)('sh', ['-c', line], options)
     return { code: 0, out: stdout + stderr }

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
-import { COMMAND_MS_MAX, folder, installNode, installPacked, run } from './packed-package.ts'
+import { folder, installNode, installPacked, run } from './packed-package.ts'
 
 /** Prints the shortest lag at which each client fails. The proxy of the environment must see no request. */
 const PROGRAM = `
@@ -54,7 +54,7 @@ for (const [name, list] of Object.entries(LISTS))
 beforeAll(async () => {
   await installPacked('fast-check@4', 'undici@7', 'axios@1', 'got@14', 'node-vault@0.12', 'hashi-vault-js@0.5')
   writeFileSync(join(folder, 'clients.mjs'), PROGRAM)
-}, COMMAND_MS_MAX)
+})
 
 test.each(['20.19', '22', '24'])('on Node.js %s, each fails at one millisecond more than its wait', async (version) => {
   const { code, out } = await run('node --no-deprecation clients.mjs', [await installNode(version)])

@@ -41,7 +41,7 @@ describe('vault status', () => {
       const { n0, n1 } = ready.addresses
       await expectSameStatus(cli, n0, 2)
       const { keys } = (await call(n0, 'PUT', 'sys/init', { body: { secret_shares: 1, secret_threshold: 1 } })).body
-      await expect.poll(async () => (await call(n1, 'GET', 'sys/health')).status, { timeout: 60_000 }).toBe(503)
+      await expect.poll(async () => (await call(n1, 'GET', 'sys/health')).status).toBe(503)
       await expectSameStatus(cli, n0, 2)
       for (const address of [n0, n1]) {
         await call(address, 'PUT', 'sys/unseal', { body: { key: keys[0] } })

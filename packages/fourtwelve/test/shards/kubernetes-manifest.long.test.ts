@@ -7,7 +7,8 @@ import { freePorts } from '@fourtwelve/test-cluster/preflight'
 import { expect, test } from 'vitest'
 import { launchForTest } from '../../../../test/kit/programs.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
-import { COMMAND_MS_MAX, copyExample, folder, must, run } from '../packaging/packed-package.ts'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
+import { copyExample, folder, must, run } from '../packaging/packed-package.ts'
 
 const HOST = '127.0.0.1'
 
@@ -45,9 +46,7 @@ async function startKubernetes(): Promise<string> {
   })
   const server = `--server https://${HOST}:${port} --certificate-authority certificates/apiserver.crt`
   const kubectl = `kubectl --kubeconfig kubeconfig --cache-dir cache ${server} --token ${token}`
-  await expect
-    .poll(() => run(`${kubectl} get namespace default`), { timeout: COMMAND_MS_MAX / 2, interval: 2_000 })
-    .toMatchObject({ code: 0 })
+  await expect.poll(() => run(`${kubectl} get namespace default`), { interval: 2_000 }).toMatchObject({ code: 0 })
   return kubectl
 }
 
@@ -80,5 +79,5 @@ test.skipIf(isSkipped)('kube-apiserver accepts the indexed job, and would notice
   expect((await run(`${kubectl} ${wait} --timeout=1s`)).out).toContain('timed out')
   writeFileSync(join(folder, 'ready.json'), JSON.stringify({ status: { active: 1, ready: 1 } }))
   await must(`${kubectl} patch job/fourtwelve-merge --subresource=status --type=merge --patch-file ready.json`)
-  expect(await must(`${kubectl} ${wait} --timeout=30s`)).toContain('condition met')
+  expect(await must(`${kubectl} ${wait} --timeout=${WAIT_TIMEOUT_MS}ms`)).toContain('condition met')
 })

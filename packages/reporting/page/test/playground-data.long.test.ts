@@ -6,16 +6,9 @@ import { expect, it } from 'vitest'
 
 const FILE = new URL('../playground.json', import.meta.url)
 
-/** About 600 runs, on a machine that others use. */
-const TIMEOUT_MS = 600_000
-
-it(
-  'the figures, the limits and the first picture of the playground are those of the simulator',
-  { timeout: TIMEOUT_MS },
-  async () => {
-    expect(
-      JSON.parse(readFileSync(FILE, 'utf8')),
-      'playground.json is stale. Renew it, which takes a minute: node packages/reporting/page/playground-data.js',
-    ).toEqual(await computePlayground(() => undefined))
-  },
-)
+it('the figures, the limits and the first picture of the playground are those of the simulator', async () => {
+  expect(
+    JSON.parse(readFileSync(FILE, 'utf8')),
+    'playground.json is stale. Renew it, which takes a minute: node packages/reporting/page/playground-data.js',
+  ).toEqual(await computePlayground(() => undefined))
+})

@@ -2,7 +2,8 @@
 
 import { encodeScenario, simulate, type PlaygroundData } from '@fourtwelve/page'
 import { readFileSync } from 'node:fs'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 import { sweepResult } from '../dist/lag/sweep-data.js'
 import { openAddress } from '../dist/playground/address.js'
 import { openWorkload } from '../dist/playground/own-workload.js'
@@ -48,9 +49,9 @@ it.each([
 ])('opens #%s with the flow %s at %s, on a job with the outcome %s', async (hash, flow, lag, outcome) => {
   const state = createPlayground(DATA)
   openAddress(state, `#${hash}${flow === null ? '' : `&scenario=${await encodeScenario(flow)}`}`)
-  await vi.waitUntil(() => state.own.value !== null, { timeout: 10_000 })
+  await until(() => state.own.value !== null)
   keepSimulating(state, { run: (task, done) => queueMicrotask(() => done(simulate(task))), runLater: () => undefined })
-  await vi.waitUntil(() => !state.isStale.value, { timeout: 10_000 })
+  await until(() => !state.isStale.value)
   expect([describeShownLag(state), state.recordedJob.value?.outcome]).toEqual([lag, outcome])
   expect(state.isEstimate.value).toBe(false)
 })

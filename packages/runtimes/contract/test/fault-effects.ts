@@ -23,6 +23,7 @@ import {
   type ServedReply,
 } from '@fourtwelve/protocol'
 import { expect } from 'vitest'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { body, createToken, inject, lookupStatus, send, wait, type Script } from './conformance.ts'
 
 export interface FaultEffect {
@@ -36,7 +37,7 @@ const link = linkId(N0, N1)
 const DELAY = milliseconds(200)
 const NO_DELAY = micros(0)
 const POLL = milliseconds(25)
-const POLLS_MAX = 800
+const POLLS_MAX = milliseconds(WAIT_TIMEOUT_MS) / POLL
 
 function* until(what: string, isDone: () => Script<boolean> | boolean): Script {
   for (let polls = 0; polls < POLLS_MAX; polls++) {

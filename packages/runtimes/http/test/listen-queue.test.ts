@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { serveNode } from './served-node.ts'
 
 const CONNECTIONS = 600
 const KERNEL_LIMIT = '/proc/sys/net/core/somaxconn'
-const CONNECTING_MS_MAX = 30_000
 
 test('a blocked node queues more new connections than the 511 of Node.js', async ({ skip, onTestFinished }) => {
   const hasRoom = existsSync(KERNEL_LIMIT) && Number(readFileSync(KERNEL_LIMIT, 'utf8')) >= CONNECTIONS
@@ -17,6 +17,6 @@ test('a blocked node queues more new connections than the 511 of Node.js', async
     for (let count = 0; count < ${CONNECTIONS}; count++) await once(connect(${server.port}, '127.0.0.1'), 'connect')
     process.exit(0)`
   // The server runs in this thread, so it accepts no connection until the child process has ended.
-  const child = spawnSync(process.execPath, ['--input-type=module', '-e', script], { timeout: CONNECTING_MS_MAX })
+  const child = spawnSync(process.execPath, ['--input-type=module', '-e', script], { timeout: WAIT_TIMEOUT_MS })
   expect(child.status, String(child.stderr)).toBe(0)
 })

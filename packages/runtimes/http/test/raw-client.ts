@@ -1,6 +1,7 @@
 /** An HTTP client that sends any bytes, valid or not. A library would refuse most of what these tests send. */
 
 import { connect, type Socket } from 'node:net'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 
 export interface RawResponse {
   readonly status: number
@@ -27,15 +28,17 @@ async function sendParts(socket: Socket, parts: readonly string[]): Promise<void
   }
 }
 
-/** Reads `count` responses and closes the connection. Rejects after TIMEOUT_MS. */
+/** Reads `count` responses and closes the connection. Rejects after WAIT_TIMEOUT_MS. */
 export function readResponses(socket: Socket, count: number): Promise<readonly RawResponse[]> {
   return new Promise((resolve, reject) => {
     const responses: RawResponse[] = []
     let unparsed = ''
     const timer = setTimeout(() => {
       socket.destroy()
-      reject(new Error(`no response after ${TIMEOUT_MS} ms; received: ${JSON.stringify([...responses, unparsed])}`))
-    }, TIMEOUT_MS)
+      reject(
+        new Error(`no response after ${WAIT_TIMEOUT_MS} ms; received: ${JSON.stringify([...responses, unparsed])}`),
+      )
+    }, WAIT_TIMEOUT_MS)
     const settle = (): void => {
       clearTimeout(timer)
       socket.destroy()
@@ -51,8 +54,6 @@ export function readResponses(socket: Socket, count: number): Promise<readonly R
     socket.on('error', () => undefined)
   })
 }
-
-const TIMEOUT_MS = 10_000
 
 /** Returns the complete responses, and the text after them. A response without Content-Length has no body. */
 function parseResponses(received: string): { responses: RawResponse[]; rest: string } {

@@ -16,6 +16,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { afterEach, expect, test } from 'vitest'
+import { extendTimeout } from '../../../../test/kit/timeouts.ts'
 import { until } from '../../../../test/kit/waiting.ts'
 import { FIRST_TERM, createClusters } from '../src/create-cluster.ts'
 import { createLiveNode } from '../src/node/live-node.ts'
@@ -185,33 +186,37 @@ test('the active node serves other requests while RSA keys are generated, also f
   expect(await listKeys()).toMatchObject({ value: { reply: { status: 200 } } })
   for (const write of writes) expect(await write).toMatchObject({ value: { reply: { status: 204 } } })
   expect(new Set(JSON.stringify(await listKeys()).match(/[\w-]{342}/g)).size).toBe(3)
-}, 60_000)
+})
 
-test('a transit request waits for primes of its size only if it generates an RSA key', async () => {
-  const [a, b] = await twoNodes()
-  const post = (node: typeof a, path: string, value: object) =>
-    ask(node, vaultRequest('POST', path, { token: 'root', body: { kind: 'json', value } }))
-  const waits = async (path: string, value: object): Promise<boolean> => {
-    const before = a.node.state.raft.log.applied
-    const write = post(a, path, value)
-    const isWaiting = a.node.state.raft.log.applied === before
-    expect(await write).toMatchObject({ value: { reply: { status: 200 } } })
-    return isWaiting
-  }
-  await post(a, 'sys/mounts/keys', { type: 'transit' })
-  expect([
-    await waits('keys/keys/aes', {}),
-    await waits('keys/keys/aes/rotate', {}),
-    await waits('keys/keys/rsa', { type: 'rsa-2048' }),
-    await waits('keys/keys/rsa/rotate', {}),
-    await waits('keys/encrypt/large', { type: 'rsa-3072', plaintext: '' }),
-  ]).toEqual([false, false, true, true, true])
-  const { ciphertext } = (await post(b, 'keys/encrypt/large', { plaintext: 'YQ==' })).value.reply.body.data
-  expect(Buffer.from(ciphertext.split(':')[2], 'base64')).toHaveLength(3072 / 8)
-  expect(await post(a, 'keys/decrypt/large', { ciphertext })).toMatchObject({
-    value: { reply: { body: { data: { plaintext: 'YQ==' } } } },
-  })
-}, 120_000)
+test(
+  'a transit request waits for primes of its size only if it generates an RSA key',
+  async () => {
+    const [a, b] = await twoNodes()
+    const post = (node: typeof a, path: string, value: object) =>
+      ask(node, vaultRequest('POST', path, { token: 'root', body: { kind: 'json', value } }))
+    const waits = async (path: string, value: object): Promise<boolean> => {
+      const before = a.node.state.raft.log.applied
+      const write = post(a, path, value)
+      const isWaiting = a.node.state.raft.log.applied === before
+      expect(await write).toMatchObject({ value: { reply: { status: 200 } } })
+      return isWaiting
+    }
+    await post(a, 'sys/mounts/keys', { type: 'transit' })
+    expect([
+      await waits('keys/keys/aes', {}),
+      await waits('keys/keys/aes/rotate', {}),
+      await waits('keys/keys/rsa', { type: 'rsa-2048' }),
+      await waits('keys/keys/rsa/rotate', {}),
+      await waits('keys/encrypt/large', { type: 'rsa-3072', plaintext: '' }),
+    ]).toEqual([false, false, true, true, true])
+    const { ciphertext } = (await post(b, 'keys/encrypt/large', { plaintext: 'YQ==' })).value.reply.body.data
+    expect(Buffer.from(ciphertext.split(':')[2], 'base64')).toHaveLength(3072 / 8)
+    expect(await post(a, 'keys/decrypt/large', { ciphertext })).toMatchObject({
+      value: { reply: { body: { data: { plaintext: 'YQ==' } } } },
+    })
+  },
+  extendTimeout(120_000),
+)
 
 test('a request for RSA keys is lost if too many wait, or if the node stops', async () => {
   const [a] = await twoNodes()

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
+import { eventually } from '../../../../test/kit/waiting.ts'
 import { loadSodium, NOBLE, useCiphers } from '../src/machine/token-ciphers.ts'
 
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
@@ -22,5 +23,5 @@ test('both libraries give the same bytes, and refuse a changed token', async () 
 
 test('a busy thread changes to libsodium', async () => {
   for (let use = 0; use < 500; use++) useCiphers()
-  await vi.waitFor(() => expect(useCiphers()).not.toBe(NOBLE), { timeout: 30_000 })
+  await eventually(() => expect(useCiphers()).not.toBe(NOBLE))
 })

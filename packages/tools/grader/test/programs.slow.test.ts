@@ -14,11 +14,10 @@ import { client, grade } from './run-grade.ts'
 
 const folder = createSharedFolder('fourtwelve-grade-')
 
-const TIMEOUT = { timeout: 600_000 }
 const CURL = 'curl --fail --silent --show-error -H "X-Vault-Token: $VAULT_TOKEN"'
 const READ = '"$VAULT_ADDR/v1/secret/data/app"'
 
-describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', TIMEOUT, () => {
+describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
   test('whose last request alone lacks retries fails, and the reason names that request', async () => {
     const script = `set -e
       VAULT_TOKEN=$(curl -fsS --retry 3 -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci" | sed 's/.*"client_token":"//; s/".*//')
@@ -91,7 +90,7 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', TIMEOUT,
   )
 })
 
-describe.concurrent.skipIf(lacks('curl', '--version'))('the effects', TIMEOUT, () => {
+describe.concurrent.skipIf(lacks('curl', '--version'))('the effects', () => {
   const flags = ['--standbys', '1', '--only', 'step-down']
 
   test('of a script that drops the result of its retry differ, and reports hide the secret', async () => {
@@ -126,7 +125,7 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('the effects', TIMEOUT, (
   )
 })
 
-describe.concurrent('a daemon', TIMEOUT, () => {
+describe.concurrent('a daemon', () => {
   const daemon = (file: string, before = '') => [
     'sh',
     '-c',
@@ -197,7 +196,7 @@ describe.concurrent('a daemon', TIMEOUT, () => {
 })
 
 leaveToLong(() =>
-  test('a stale read beyond --positions is not denied', TIMEOUT, async () => {
+  test('a stale read beyond --positions is not denied', async () => {
     const { trials } = await grade(
       ['--only', 'own-write', '--positions', '1'],
       client({ steps: ['write', 'list', 'read'] }),

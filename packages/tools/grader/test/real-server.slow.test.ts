@@ -14,7 +14,6 @@ import { lacks } from '../../../../test/kit/skip.ts'
 import { client, grade, startGrade } from './run-grade.ts'
 
 const BAO = process.env['BAO'] ?? 'bao'
-const TIMEOUT = { timeout: 600_000 }
 const folder = createSharedFolder('fourtwelve-grade-')
 
 /** Returns a shell command that enters a new copy of the folder `real-server`. */
@@ -31,7 +30,7 @@ const API = `api() { curl -fsS -H "X-Vault-Token: $VAULT_TOKEN" \${2:+-d "$2"} "
 `
 
 for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['openbao', BAO] as const])] as const)
-  describe.concurrent.skipIf(lacks(program, 'version'))(`on a real ${dialect}`, TIMEOUT, () => {
+  describe.concurrent.skipIf(lacks(program, 'version'))(`on a real ${dialect}`, () => {
     const REAL = ['--real-server', program]
     const steps = ['login', 'preflight', 'write', 'read']
     const careless = ['never retries', { steps }, IS_LONG ? [] : ['--positions', '1']] as const
@@ -214,7 +213,7 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
   })
 
 leaveToLong(() =>
-  describe.concurrent.skipIf(lacks('vault', 'version'))('--real-server refuses', TIMEOUT, () => {
+  describe.concurrent.skipIf(lacks('vault', 'version'))('--real-server refuses', () => {
     test.each([
       [['vault', '--failover', 'real'], 'needs an election'],
       [['vault', '--clusters', '2'], 'needs replication'],
@@ -241,7 +240,7 @@ leaveToLong(() =>
   }),
 )
 
-test('an engine that is not simulated points to --real-server', TIMEOUT, async () => {
+test('an engine that is not simulated points to --real-server', async () => {
   const inSetup = ['--setup', `${API} api sys/mounts/pki '{"type":"pki"}'`]
   const inGiven = ['--set', 'given.requests=[{ put: sys/mounts/pki, body: { type: pki } }]']
   for (const flags of [inSetup, inGiven])

@@ -3,15 +3,15 @@
 import { listTrials } from '@fourtwelve/report'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { runs } from '../../../../test/kit/random-runs.ts'
+import { eventually } from '../../../../test/kit/waiting.ts'
 import { startClient } from '../dist/client-process.js'
 import { client, grade, startGrade } from './run-grade.ts'
 
 const GOOD = { retries: 5, sendsIndex: true }
-const TIMEOUT = { timeout: 600_000 }
 
 const resultsOf = (others: string, named: object = {}) => ({
   ...Object.fromEntries(listTrials('vault').map((name) => [name, name === 'baseline' ? 'pass' : others])),
@@ -20,7 +20,7 @@ const resultsOf = (others: string, named: object = {}) => ({
 
 const folder = createSharedFolder('fourtwelve-grade-')
 
-describe.concurrent('a client', TIMEOUT, () => {
+describe.concurrent('a client', () => {
   test('that retries with growing waits and sends the index passes every trial, over TLS', async () => {
     const words = ['sh', '-c', 'NODE_EXTRA_CA_CERTS="$VAULT_CACERT" exec "$@"', 'sh', ...client(GOOD)]
     const { code, results, trials, report } = await grade(['--tls'], words)
@@ -171,7 +171,7 @@ describe.concurrent('a client', TIMEOUT, () => {
   })
 })
 
-describe.concurrent('a hanging client is ended with its children', TIMEOUT, () => {
+describe.concurrent('a hanging client is ended with its children', () => {
   /** One child ignores SIGTERM, and another has left the process group. */
   const hang = (file: string) => [
     'sh',
@@ -203,7 +203,7 @@ describe.concurrent('a hanging client is ended with its children', TIMEOUT, () =
   test('when grade is interrupted', async () => {
     const file = join(folder, 'interrupted')
     const { child, ended } = startGrade([], hang(file))
-    await vi.waitFor(() => expect(listAlive(file)).toHaveLength(3), { timeout: 120_000 })
+    await eventually(() => expect(listAlive(file)).toHaveLength(3))
     child.kill('SIGINT')
     expect(await ended).toMatchObject({ code: 130, out: '' })
     expect(listAlive(file)).toEqual([])

@@ -19,7 +19,6 @@ import { call, probe, startProbe, watchNode, type Seen } from './probing.ts'
 const WRITE = ['--write', 'secret/data/canary']
 const SHORT = ['--duration', '3s']
 const LONG = ['--duration', '1h']
-const TIMEOUT = { timeout: 180_000 }
 
 async function start(context: TestContext, options: Parameters<typeof startCluster>[0] = {}) {
   const cluster = await startCluster({ lag: '300ms', config: { election_timeout: '5s' }, ...options })
@@ -39,7 +38,7 @@ async function start(context: TestContext, options: Parameters<typeof startClust
 
 const listWrites = (requests: readonly Seen[]) => requests.filter(({ method }) => method === 'POST')
 
-describe.concurrent('probe', TIMEOUT, () => {
+describe.concurrent('probe', () => {
   test('reads only status paths, without a token and within its rate, and saves what compare accepts', async (context) => {
     const { nodes, env } = await start(context, { lag: { default: '300ms', links: { 'n0->n2': '1s' } } })
     const watched = await Promise.all(nodes.map((node) => watchNode(context, node)))
@@ -134,7 +133,7 @@ describe.concurrent('probe', TIMEOUT, () => {
     await cluster.cut('n1')
     const readHealth = async () => (await fetch(`${nodes[1]}/v1/sys/health`)).json()
     await expect
-      .poll(readHealth, { timeout: 60_000, interval: 250 })
+      .poll(readHealth, { interval: 250 })
       .toMatchObject({ ha_connection_healthy: false, performance_standby: false })
     const { json } = await probe([...nodes.slice(0, 2), ...SHORT, '--json'], env)
     expect(json.summary).toContain('cut off')

@@ -19,7 +19,6 @@ import { BIN } from '../../../fourtwelve/test/start-process.ts'
 
 const READ = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }]'
 const FAST = ['--rate', '1000', '--yes']
-const TIMEOUT = { timeout: 240_000 }
 const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8')
 const POLICY = /```hcl\n([^`]+)```/.exec(read('docs/guides/against.md'))?.[1]
 
@@ -160,14 +159,13 @@ async function checkQuota({ active, addresses }: RealCluster, token: string) {
 }
 
 describe.concurrent('run --against', () => {
-  test.skipIf(lacks(VAULT, 'version'))('leaves a real Vault as it was', TIMEOUT, async (context) => {
+  test.skipIf(lacks(VAULT, 'version'))('leaves a real Vault as it was', async (context) => {
     await using cluster = await startRealCluster(VAULT, { standbys: 0, raft: () => ({ performance_multiplier: '1' }) })
     await checkQuota(cluster, (await checkServer(context, cluster, VAULT)).token)
   })
 
   test.skipIf(lacks(BAO, 'version'))(
     'leaves a real OpenBao as it was, and shows that a mitigation helps',
-    TIMEOUT,
     async (context) => {
       await using cluster = await startRealCluster(BAO, { delayable: true, waitsForVoters: false })
       const { token, stock, before } = await checkServer(context, cluster, BAO)
@@ -188,7 +186,7 @@ describe.concurrent('run --against', () => {
     },
   )
 
-  test('shows the first job that failed, on one screen', TIMEOUT, async () => {
+  test('shows the first job that failed, on one screen', async () => {
     await using cluster = await startCluster({ standbys: 1, lag: '0s' })
     const file = writeJobs('200ms').replace('{ get: plain/key }', '{ get: plain/missing, expect: 200 }')
     const env = { VAULT_TOKEN: cluster.token, COLUMNS: '80' }
@@ -200,27 +198,23 @@ describe.concurrent('run --against', () => {
     expect(out.split('\n').length, out).toBeLessThanOrEqual(24)
   })
 
-  test(
-    'leaves nothing after Ctrl-C at any point of the setup, or after too many requests at once',
-    TIMEOUT,
-    async (context) => {
-      await using cluster = await startCluster({ standbys: 0 })
-      const env = { VAULT_TOKEN: cluster.token }
-      const stock = () => takeStock(cluster.url, cluster.token)
-      const before = await stock()
-      for (const place of ['policies/acl', 'auth/token/create', 'sys/auth', 'cubbyhole', '/login']) {
-        const pressed = new AbortController()
-        const signal = once(pressed.signal, 'abort').then(() => 'SIGINT' as const)
-        const refuse = ({ path }: { path: string }) => (path.includes(place) && pressed.abort(), null)
-        const { address } = await watchNode(context, cluster.url, { refuse })
-        const { code, out } = await against(writeJobs('1s'), [address, ...FAST], env, { untilSignal: () => signal })
-        expect([place, code, out, await stock()]).toEqual([place, 130, '', before])
-      }
-      const crowd = 'duration: 1s\nclients: [{ name: a, sessions: 600, arrival: once, flow: [{ get: secret/data/a }] }]'
-      const { code, text } = await against(crowd, [cluster.url, '--yes'], env)
-      expect([code, text, await stock()]).toEqual([2, expect.stringContaining('500 requests wait at once'), before])
-    },
-  )
+  test('leaves nothing after Ctrl-C at any point of the setup, or after too many requests at once', async (context) => {
+    await using cluster = await startCluster({ standbys: 0 })
+    const env = { VAULT_TOKEN: cluster.token }
+    const stock = () => takeStock(cluster.url, cluster.token)
+    const before = await stock()
+    for (const place of ['policies/acl', 'auth/token/create', 'sys/auth', 'cubbyhole', '/login']) {
+      const pressed = new AbortController()
+      const signal = once(pressed.signal, 'abort').then(() => 'SIGINT' as const)
+      const refuse = ({ path }: { path: string }) => (path.includes(place) && pressed.abort(), null)
+      const { address } = await watchNode(context, cluster.url, { refuse })
+      const { code, out } = await against(writeJobs('1s'), [address, ...FAST], env, { untilSignal: () => signal })
+      expect([place, code, out, await stock()]).toEqual([place, 130, '', before])
+    }
+    const crowd = 'duration: 1s\nclients: [{ name: a, sessions: 600, arrival: once, flow: [{ get: secret/data/a }] }]'
+    const { code, text } = await against(crowd, [cluster.url, '--yes'], env)
+    expect([code, text, await stock()]).toEqual([2, expect.stringContaining('500 requests wait at once'), before])
+  })
 
   test.each([
     ['{ get: secret/config }, { get: secret/data/a }', 'old_value_jobs: [count==0]', 2, 'every job of a failed'],
@@ -237,7 +231,7 @@ describe.concurrent('run --against', () => {
       0,
       'On Vault',
     ],
-  ])('jobs of %s with %s exit with %i', TIMEOUT, async (flow, threshold, code, text) => {
+  ])('jobs of %s with %s exit with %i', async (flow, threshold, code, text) => {
     await using cluster = await startCluster({ standbys: 0 })
     const env = { VAULT_TOKEN: cluster.token }
     const file = `
@@ -252,23 +246,19 @@ expect: { thresholds: { ${threshold} } }`
     })
   })
 
-  test(
-    'the token is checked again for each file, and JUnit names the file that was not played',
-    TIMEOUT,
-    async (context) => {
-      await using cluster = await startCluster({ standbys: 0 })
-      const env = { VAULT_TOKEN: cluster.token }
-      let checks = 0
-      const refuse = ({ path }: { path: string }) => (path === 'sys/capabilities-self' && ++checks === 3 ? 403 : null)
-      const { address } = await watchNode(context, cluster.url, { refuse })
-      const readText = () => ({ text: READ })
-      const { code, files } = await against(READ, [address, ...FAST, '--junit', 'j.xml', 'b.yaml'], env, { readText })
-      expect(code).toBe(4)
-      expect(files.get('j.xml')).toMatch(/name="a\.yaml"[^]*name="b on Vault/)
-    },
-  )
+  test('the token is checked again for each file, and JUnit names the file that was not played', async (context) => {
+    await using cluster = await startCluster({ standbys: 0 })
+    const env = { VAULT_TOKEN: cluster.token }
+    let checks = 0
+    const refuse = ({ path }: { path: string }) => (path === 'sys/capabilities-self' && ++checks === 3 ? 403 : null)
+    const { address } = await watchNode(context, cluster.url, { refuse })
+    const readText = () => ({ text: READ })
+    const { code, files } = await against(READ, [address, ...FAST, '--junit', 'j.xml', 'b.yaml'], env, { readText })
+    expect(code).toBe(4)
+    expect(files.get('j.xml')).toMatch(/name="a\.yaml"[^]*name="b on Vault/)
+  })
 
-  test('begins no other file once its output is closed', TIMEOUT, async (context) => {
+  test('begins no other file once its output is closed', async (context) => {
     await using cluster = await startCluster({ standbys: 0 })
     const { child, output, ended } = startRun(context, READ, cluster.url, cluster.token, 2)
     child.stdout.destroy()
@@ -277,7 +267,7 @@ expect: { thresholds: { ${threshold} } }`
     expect(output.text).not.toContain('remain on the cluster')
   })
 
-  test('is inconclusive if --rate delays the requests', TIMEOUT, async () => {
+  test('is inconclusive if --rate delays the requests', async () => {
     await using cluster = await startCluster({ standbys: 0 })
     const file = `
 duration: 1ms
@@ -289,7 +279,7 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
     expect(json?.reason, text).toContain('--rate delayed 20 of 60')
   })
 
-  test('prints what remains when a third Ctrl-C ends the removal', TIMEOUT, async (context) => {
+  test('prints what remains when a third Ctrl-C ends the removal', async (context) => {
     await using cluster = await startCluster({ standbys: 0 })
     const { address, logins } = await loseLogins(context, cluster.url, () => 503)
     const { child, output, ended } = startRun(context, writeJobs('1m'), address, cluster.token)
@@ -301,7 +291,7 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
     )
   })
 
-  test('tries every removal once before it retries one that fails', TIMEOUT, async (context) => {
+  test('tries every removal once before it retries one that fails', async (context) => {
     await using cluster = await startCluster({ standbys: 0 })
     const before = await takeStock(cluster.url, cluster.token)
     const failing = /revoke-accessor|unlock|lookup\/entity|^sys\/mounts\/.*plain$/
@@ -324,7 +314,7 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
     expect(findLast('/approle')).toBeLessThan(findLast('revoke-accessor'))
   })
 
-  test('stops when the connection is lost, and cleans up when it is back', TIMEOUT, async (context) => {
+  test('stops when the connection is lost, and cleans up when it is back', async (context) => {
     await using cluster = await startCluster({ standbys: 0 })
     const before = await takeStock(cluster.url, cluster.token)
     let isDown = false
@@ -346,7 +336,7 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
 })
 
 // This test runs after the others, because their simulations can block this process for longer than the lag of 1 s.
-test('agrees with the simulation on a live cluster that has the lag of the file', TIMEOUT, async () => {
+test('agrees with the simulation on a live cluster that has the lag of the file', async () => {
   await using cluster = await startCluster({ standbys: 1, lag: '1s' })
   const addresses = `${cluster.address('n1')},${cluster.url}`
   const names = ['36-terraform-reads-back-too-early', '41-stop-a-leaked-batch-token']

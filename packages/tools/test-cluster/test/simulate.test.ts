@@ -13,6 +13,7 @@ import tls from 'node:tls'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
 import { createClient, given, readAsNewUser } from './simulated-client.ts'
 
 const START = Date.parse('2026-01-01T00:00:00Z')
@@ -202,7 +203,7 @@ describe('the process', () => {
     onTestFinished(() => clearInterval(older))
     await simulate({}, ({ url }) => ping(url).then(() => void older.refresh()))
     onTick.mockClear()
-    await vi.waitUntil(() => onTick.mock.calls.length > 1, 30_000)
+    await until(() => onTick.mock.calls.length > 1)
   })
 
   test('is as before after a throw, and no timer of the program fires', async () => {

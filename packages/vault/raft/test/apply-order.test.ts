@@ -210,4 +210,4 @@ test('entries that arrive in any order, repeated and in any batches lead to the 
     ),
   )
   if (process.env['FOURTWELVE_PROPERTY'] === undefined) expect(refused).toBeGreaterThan(0)
-}, 30_000)
+})

@@ -263,7 +263,7 @@ describe.each([1, 2, 3, 5])('in a cluster of %i nodes', (nodes) => {
       }),
       { numRuns: leaveRunsToCi(20) },
     )
-  }, 20_000)
+  })
 })
 
 test('each wait ends once, when its time has passed', () => {

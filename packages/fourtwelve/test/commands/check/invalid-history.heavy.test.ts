@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { Packr } from 'msgpackr'
 import { HISTORY_VERSION } from '@fourtwelve/protocol'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { extendTimeout } from '../../../../../test/kit/timeouts.ts'
 import { command, type Ended } from '../../memory-io.ts'
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json }
@@ -185,28 +186,32 @@ describe('an invalid field', () => {
     fc.string(),
   )
 
-  it('never causes an internal error', async () => {
-    const change = fc.record({
-      of: fc.constantFrom<'storm' | 'tokens'>('storm', 'tokens'),
-      record: fc.nat(),
-      field: fc.nat(),
-      put: PUT,
-    })
-    await fc.assert(
-      fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 3 }), async (changes) => {
-        const records = [...(changes[0]?.of === 'tokens' ? tokens : storm)]
-        for (const { record, field, put } of changes) {
-          const at = record % records.length
-          const before = records[at] ?? RUN
-          const paths = pathsIn(before)
-          records[at] = withPut(before, paths[field % paths.length] ?? [], put) as Fields
-        }
-        const { code, err } = await check(linesOf(records))
-        expect([0, 1, 2, 4]).toContain(code)
-        if (code === 4) expect(err).toMatch(/^fourtwelve: h\.ndjson(:\d+: | is not a history: )/)
-      }),
-    )
-  }, 120_000)
+  it(
+    'never causes an internal error',
+    async () => {
+      const change = fc.record({
+        of: fc.constantFrom<'storm' | 'tokens'>('storm', 'tokens'),
+        record: fc.nat(),
+        field: fc.nat(),
+        put: PUT,
+      })
+      await fc.assert(
+        fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 3 }), async (changes) => {
+          const records = [...(changes[0]?.of === 'tokens' ? tokens : storm)]
+          for (const { record, field, put } of changes) {
+            const at = record % records.length
+            const before = records[at] ?? RUN
+            const paths = pathsIn(before)
+            records[at] = withPut(before, paths[field % paths.length] ?? [], put) as Fields
+          }
+          const { code, err } = await check(linesOf(records))
+          expect([0, 1, 2, 4]).toContain(code)
+          if (code === 4) expect(err).toMatch(/^fourtwelve: h\.ndjson(:\d+: | is not a history: )/)
+        }),
+      )
+    },
+    extendTimeout(120_000),
+  )
 })
 
 /** The paths of all fields of a record, at any depth. */

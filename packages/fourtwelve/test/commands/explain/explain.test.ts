@@ -29,7 +29,7 @@ it('explains the 412 of a live standby, and how far that standby was behind', as
 
     await cluster.release('n1')
     await expect
-      .poll(async () => JSON.parse((await explainNow('--json')).out).distances, { timeout: 30_000 })
+      .poll(async () => JSON.parse((await explainNow('--json')).out).distances)
       .toMatchObject([{ from: 'token', behind: 0 }])
   } finally {
     await cluster.stop()

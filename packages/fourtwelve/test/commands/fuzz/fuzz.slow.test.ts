@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../../test/kit/long-tests.ts'
 import { runs } from '../../../../../test/kit/random-runs.ts'
+import { WAIT_TIMEOUT_MS } from '../../../../../test/kit/timeouts.ts'
 import { BIN, startIn, type EndedProcess } from '../../start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-fuzz-')
@@ -52,7 +53,8 @@ describe('fuzz', () => {
   it('prints its totals at Ctrl-C', async () => {
     // If the signal arrives before its handler is installed, the code is null: then wait longer.
     let ended = await interrupted(500)
-    for (let after = 1_000; ended.code === null && after <= 16_000; after *= 2) ended = await interrupted(after)
+    for (let after = 1_000; ended.code === null && after <= WAIT_TIMEOUT_MS; after *= 2)
+      ended = await interrupted(after)
     expect(ended.code).toBe(130)
     expect(JSON.parse(ended.out)).toMatchObject({ interrupted: true, finding: null })
   })

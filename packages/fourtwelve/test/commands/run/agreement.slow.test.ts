@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../../test/kit/folders.ts'
 import { FIRST_SEED, runs } from '../../../../../test/kit/random-runs.ts'
+import { extendTimeout } from '../../../../../test/kit/timeouts.ts'
 import { command } from '../../memory-io.ts'
 import { NO_WRONG_JOBS, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
@@ -52,7 +53,7 @@ test(
     )
     expect([...seen].toSorted()).toEqual(['failed', 'safe'])
   },
-  runs(8, 100) * FILE_TIMEOUT_MS,
+  extendTimeout(runs(8, 100) * FILE_TIMEOUT_MS),
 )
 
 test.each([

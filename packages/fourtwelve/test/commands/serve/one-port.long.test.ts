@@ -48,9 +48,7 @@ test('an invalid Host is not repeated, and a secret keeps an address that it con
 test('a secondary names its primary by the mapped address, and accepts that address', async () => {
   const { send } = await startMapped('--clusters', '2', '--standbys', '0')
   const primary = `http://${MAPPED}/east/n0`
-  await expect
-    .poll(async () => (await send('/west/n0/v1/sys/replication/status')).body, { timeout: 60_000 })
-    .toContain(`"${primary}"`)
+  await expect.poll(async () => (await send('/west/n0/v1/sys/replication/status')).body).toContain(`"${primary}"`)
   const path = '/west/n0/v1/sys/replication/performance/secondary/update-primary'
   const updated = await send(path, { update_primary_addrs: primary })
   expect(updated.status, updated.body).toBeLessThan(300)

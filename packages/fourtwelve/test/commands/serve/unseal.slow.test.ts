@@ -7,7 +7,7 @@ import { lacks } from '../../../../../test/kit/skip.ts'
 import { folder, run } from '../../packaging/packed-package.ts'
 import { call } from '../../vault-calls.ts'
 
-const POLL = { timeout: 60_000, interval: 200 }
+const POLL = { interval: 200 }
 
 async function startUninitialized(...flags: readonly string[]) {
   const { ready } = await serve({}, '--one-port', '--uninitialized', '--lag', '0s', ...flags)

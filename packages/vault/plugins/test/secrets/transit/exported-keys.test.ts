@@ -71,7 +71,7 @@ test('a derived Ed25519 key signs with the public key that it names', () => {
   expect(data('verify/ed', { input: BLUE, context: encode('other'), signature }).valid).toBe(false)
 })
 
-test('RSA encrypts and signs in both directions, with every padding', { timeout: 60_000 }, () => {
+test('RSA encrypts and signs in both directions, with every padding', () => {
   const { RSA_PKCS1_PADDING, RSA_PKCS1_PSS_PADDING } = openssl.constants
   const publicKey = data('keys/rsa', { type: 'rsa-2048', ...OPEN }).keys[1].public_key
   const key = exported('encryption-key', 'rsa')
