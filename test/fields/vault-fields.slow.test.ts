@@ -11,9 +11,9 @@ const shapeOf = (path: string) => path.replaceAll(/^\/|\/$/g, '').replaceAll(/\{
 
 test.skipIf(lacks('vault', 'version'))("every write declares the fields in Vault's OpenAPI document", async () => {
   const url = await startVault()
-  for (const { type } of CATALOG.auth) await send(url, `sys/auth/${type}`, 'root', { type })
-  for (const { type } of CATALOG.secret) await send(url, `sys/mounts/${type}`, 'root', { type })
-  const { paths, components } = JSON.parse((await send(url, 'sys/internal/specs/openapi', 'root')).text)
+  for (const { type } of CATALOG.auth) await send(url, `sys/auth/${type}`, { token: 'root', body: { type } })
+  for (const { type } of CATALOG.secret) await send(url, `sys/mounts/${type}`, { token: 'root', body: { type } })
+  const { paths, components } = (await send(url, 'sys/internal/specs/openapi', { token: 'root' })).body
   const known = new Map(
     Object.entries(paths).map(([path, { post }]) => {
       const schema = post?.requestBody?.content['application/json']?.schema.$ref?.split('/').at(-1)

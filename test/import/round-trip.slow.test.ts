@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { saveFile } from '../kit/folders.ts'
 import { runs } from '../kit/random-runs.ts'
+import { send } from '../kit/requests.ts'
 
 interface Request {
   readonly method: string
@@ -68,16 +69,15 @@ const given = {
 }
 
 /** A 412 is in no log, so a retry leaves no trace. */
-async function send(address: string, token: string, { method, path, body }: Omit<Request, 'action'>) {
+async function sendUntilServed(address: string, token: string, { method, path, body }: Omit<Request, 'action'>) {
   for (;;) {
-    const response = await fetch(`${address}/v1/${path}${method === 'LIST' ? '?list=true' : ''}`, {
+    const response = await send(address, method === 'LIST' ? `${path}?list=true` : path, {
       method: method === 'LIST' ? 'GET' : method,
-      headers: token === '' ? {} : { 'X-Vault-Token': token },
-      ...(body && { body: JSON.stringify(body) }),
+      token,
+      body,
     })
-    const text = await response.text()
-    if (response.ok || response.status === 404) return JSON.parse(text || '{}') as { auth?: { client_token: string } }
-    if (response.status !== 412) throw new Error(`${path}: ${text}`)
+    if (response.ok || response.status === 404) return response.body
+    if (response.status !== 412) throw new Error(`${path}: ${response.text}`)
     await sleep(2)
   }
 }
@@ -85,7 +85,7 @@ async function send(address: string, token: string, { method, path, body }: Omit
 async function runJob({ addresses }: TestCluster, requests: readonly Request[], nodes: readonly number[]) {
   let token = ''
   for (const [at, request] of requests.entries()) {
-    const { auth } = await send(addresses[nodes[at] ?? 0] ?? '', token, request)
+    const { auth } = await sendUntilServed(addresses[nodes[at] ?? 0] ?? '', token, request)
     if (request.action === 'login' || request.action === 'child') token = auth?.client_token ?? ''
   }
 }
@@ -101,11 +101,11 @@ test.each(['vault', 'openbao'] as const)('jobs on %s come back from the audit lo
   onTestFinished(() => cluster.stop())
   const file = saveFile('audit.log', '')
   const body = { type: 'file', options: { file_path: file } }
-  await send(cluster.url, cluster.token, { method: 'PUT', path: 'sys/audit/file', body })
+  await sendUntilServed(cluster.url, cluster.token, { method: 'PUT', path: 'sys/audit/file', body })
   // Only a node that has the device logs.
   for (const address of cluster.addresses)
     await expect
-      .poll(() => send(address, cluster.token, { method: 'GET', path: 'sys/audit' }))
+      .poll(() => sendUntilServed(address, cluster.token, { method: 'GET', path: 'sys/audit' }))
       .toHaveProperty(['file/'])
   let forwarded = 0
   await fc.assert(

@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { createFolder, saveFile } from '../kit/folders.ts'
 import { startTool } from '../kit/programs.ts'
+import { send } from '../kit/requests.ts'
 import { eventually } from '../kit/waiting.ts'
 
 test('serve names the node that answered, and uses neither the listener nor the storage path', async () => {
@@ -23,7 +24,7 @@ test('serve names the node that answered, and uses neither the listener nor the 
   const { end, printed } = startTool([process.execPath, BIN, 'serve', ...flags])
   const { addresses } = await eventually(() => JSON.parse(readFileSync(ready, 'utf8')) as { addresses: { n1: string } })
   const ask = async (headers: object) => {
-    const response = await fetch(`${addresses.n1}/v1/sys/mounts`, { headers: { 'X-Vault-Token': 'root', ...headers } })
+    const response = await send(addresses.n1, 'sys/mounts', { headers: { 'X-Vault-Token': 'root', ...headers } })
     return [response.status, response.headers.get('X-Vault-Hostname'), response.headers.get('X-Vault-Raft-Node-ID')]
   }
   expect(await ask({})).toEqual([200, 'n1', 'n1'])

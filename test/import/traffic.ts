@@ -3,24 +3,17 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { saveFile } from '../kit/folders.ts'
+import { send } from '../kit/requests.ts'
 
 export const ROOT = 'root'
 export const DEPLOY_PAUSE_MS = 150
 
-interface Answer {
-  auth: { client_token: string }
-  data: { secret_id: string }
-  wrap_info: { token: string }
-}
-
 /** Returns the audit log of jobs that use transit in each way. */
 export async function recordTransit(url: string) {
   const post = async (token: string, path: string, body: object = {}) => {
-    const request = { method: 'POST', headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) }
-    const response = await fetch(`${url}/v1/${path}`, request)
-    const text = await response.text()
-    if (!response.ok) throw new Error(`${path}: ${text}`)
-    return JSON.parse(text || '{}') as { auth: Answer['auth']; data: Record<string, string> }
+    const response = await send(url, path, { token, body })
+    if (!response.ok) throw new Error(`${path}: ${response.text}`)
+    return response
   }
   const [input, plaintext] = ['Ymx1ZQ==', 'Ymx1ZQ==']
   await post(ROOT, 'sys/policies/acl/app', { policy: 'path "crypto/*" { capabilities = ["create", "update"] }' })
@@ -57,17 +50,17 @@ export async function recordTransit(url: string) {
 /** Returns the text of the audit log, and every token that the server has issued. */
 export async function recordTraffic(url: string) {
   const tokens: string[] = []
-  const send = async (token: string, method: string, path: string, body?: object, headers = {}) => {
-    const response = await fetch(`${url}/v1/${path}`, {
+  const record = async (token: string, method: string, path: string, body?: object, headers = {}) => {
+    const { body: answer } = await send(url, path, {
       method,
-      headers: { 'User-Agent': 'python-requests/2.32.3', ...(token !== '' && { 'X-Vault-Token': token }), ...headers },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
+      token,
+      body,
+      headers: { 'User-Agent': 'python-requests/2.32.3', ...headers },
     })
-    const answer = JSON.parse((await response.text()) || '{}') as Answer
     tokens.push(...[answer.auth?.client_token, answer.wrap_info?.token].filter(Boolean))
     return answer
   }
-  const put = (path: string, body: object) => send(ROOT, 'PUT', path, body)
+  const put = (path: string, body: object) => record(ROOT, 'PUT', path, body)
   await put('sys/policies/acl/app', {
     policy: ['secret/*', 'legacy/*', 'auth/token/create']
       .map((path) => `path "${path}" { capabilities = ["create", "read", "update", "delete", "list"] }`)
@@ -91,31 +84,31 @@ export async function recordTraffic(url: string) {
   const file = saveFile('audit.log', '')
   await put('sys/audit/file', { type: 'file', options: { file_path: file } })
 
-  const logIn = async (path: string, body: object) => (await send('', 'POST', path, body)).auth.client_token
+  const logIn = async (path: string, body: object) => (await record('', 'POST', path, body)).auth.client_token
   const logInAs = (role: string) => logIn('auth/machines/login', { role_id: role, secret_id: 'battery-staple' })
-  for (let job = 0; job < 6; job += 1) await send(await logInAs('ci'), 'GET', 'secret/data/registry')
+  for (let job = 0; job < 6; job += 1) await record(await logInAs('ci'), 'GET', 'secret/data/registry')
   for (let job = 0; job < 3; job += 1) {
     const token = await logInAs('deploy')
     await sleep(DEPLOY_PAUSE_MS)
-    await send(token, 'POST', `secret/data/release-${job}`, { data: { password: 'hunter2' } })
-    await send(token, 'GET', `secret/data/release-${job}?version=1`)
-    await send(token, 'POST', 'auth/token/revoke-self')
-    await send(token, 'GET', 'secret/data/registry')
+    await record(token, 'POST', `secret/data/release-${job}`, { data: { password: 'hunter2' } })
+    await record(token, 'GET', `secret/data/release-${job}?version=1`)
+    await record(token, 'POST', 'auth/token/revoke-self')
+    await record(token, 'GET', 'secret/data/registry')
   }
   const { data } = await put('auth/machines/role/deploy/secret-id', {})
   await logIn('auth/machines/login', { role_id: 'deploy', secret_id: data.secret_id })
-  await send('', 'POST', 'auth/people/login/ada', { password: 'wrong' })
+  await record('', 'POST', 'auth/people/login/ada', { password: 'wrong' })
   const token = await logIn('auth/people/login/ada', { password: 'correct-horse' })
-  await send(token, 'GET', 'secret/data/missing')
-  await send(token, 'LIST', 'secret/metadata')
-  await send(token, 'PUT', 'legacy/a', { value: 'hunter2' })
-  await send(token, 'PUT', 'legacy/a', { value: 'hunter2' })
-  await send(token, 'DELETE', 'legacy/a')
-  await send(token, 'GET', 'sys/audit')
-  await send(token, 'POST', 'auth/token/renew-self')
-  const child = await send(token, 'POST', 'auth/token/create', {})
-  await send(child.auth.client_token, 'GET', 'secret/data/registry')
-  const wrapped = await send(token, 'GET', 'legacy/b', undefined, { 'X-Vault-Wrap-TTL': '60' })
-  await send(wrapped.wrap_info.token, 'POST', 'sys/wrapping/unwrap')
+  await record(token, 'GET', 'secret/data/missing')
+  await record(token, 'LIST', 'secret/metadata')
+  await record(token, 'PUT', 'legacy/a', { value: 'hunter2' })
+  await record(token, 'PUT', 'legacy/a', { value: 'hunter2' })
+  await record(token, 'DELETE', 'legacy/a')
+  await record(token, 'GET', 'sys/audit')
+  await record(token, 'POST', 'auth/token/renew-self')
+  const child = await record(token, 'POST', 'auth/token/create', {})
+  await record(child.auth.client_token, 'GET', 'secret/data/registry')
+  const wrapped = await record(token, 'GET', 'legacy/b', undefined, { 'X-Vault-Wrap-TTL': '60' })
+  await record(wrapped.wrap_info.token, 'POST', 'sys/wrapping/unwrap')
   return { file, text: readFileSync(file, 'utf8'), tokens }
 }

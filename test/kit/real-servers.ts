@@ -3,6 +3,7 @@
 import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
 import { expect } from 'vitest'
 import { startTool } from './programs.ts'
+import { send } from './requests.ts'
 import { eventually } from './waiting.ts'
 
 // The command `bench` also starts real Raft clusters, so their launcher is a part of the product.
@@ -21,7 +22,7 @@ export async function startServer(writeCommand: (address: string) => readonly st
   const address = `127.0.0.1:${await freePort()}`
   const { printed } = startTool(writeCommand(address))
   await eventually(async () => {
-    const response = await fetch(`http://${address}/v1/sys/health?perfstandbyok=true`).catch(() => null)
+    const response = await send(`http://${address}`, 'sys/health?perfstandbyok=true').catch(() => null)
     if (response?.ok !== true) throw new Error(`the server does not answer: ${printed.errors}`)
   })
   return { url: `http://${address}`, printed }

@@ -1,5 +1,7 @@
 /** Saves and restores the snapshots of a real or a served Vault. */
 
+import { send } from './requests.ts'
+
 export interface Access {
   readonly url: string
   readonly token: string
@@ -7,13 +9,7 @@ export interface Access {
 
 const SNAPSHOT = 'sys/storage/raft/snapshot'
 
-export const save = async ({ url, token }: Access): Promise<Uint8Array> =>
-  new Uint8Array(await (await fetch(`${url}/v1/${SNAPSHOT}`, { headers: { 'X-Vault-Token': token } })).arrayBuffer())
+export const save = async ({ url, token }: Access): Promise<Uint8Array> => (await send(url, SNAPSHOT, { token })).bytes
 
-/** A standby redirects this request, and the `fetch` of Node.js 20 can send bytes again only from a Blob. */
-export const restore = ({ url, token }: Access, snapshot: Uint8Array, force: '' | '-force'): Promise<Response> =>
-  fetch(`${url}/v1/${SNAPSHOT}${force}`, {
-    method: 'POST',
-    headers: { 'X-Vault-Token': token },
-    body: new Blob([snapshot]),
-  })
+export const restore = ({ url, token }: Access, snapshot: Uint8Array, force: '' | '-force') =>
+  send(url, `${SNAPSHOT}${force}`, { token, body: snapshot })

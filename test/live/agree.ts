@@ -1,6 +1,7 @@
 /** Waits until the nodes of a cluster agree, according to the control API. */
 
 import { expect } from 'vitest'
+import { send } from '../kit/requests.ts'
 import { until } from '../kit/waiting.ts'
 
 interface NodeRow {
@@ -38,8 +39,8 @@ async function waitForNodes(
 ): Promise<readonly NodeRow[]> {
   let nodes: readonly NodeRow[] = []
   const check = async (): Promise<boolean> => {
-    const reply = await fetch(`${control}/status`)
-    nodes = ((await reply.json()) as { readonly nodes: readonly NodeRow[] }).nodes
+    const reply = await send(control, '/status')
+    nodes = reply.body.nodes
     return isSo(nodes)
   }
   await until(check).catch((cause: unknown) => {

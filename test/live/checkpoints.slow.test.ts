@@ -9,13 +9,14 @@ import { join } from 'node:path'
 import { constantLag, oneCluster } from '@fourtwelve/runtime-contract'
 import { DEFAULT_SERVER_CONFIG, micros } from '@fourtwelve/protocol'
 import { afterAll, afterEach, expect, test } from 'vitest'
+import { send } from '../kit/requests.ts'
 import { until } from '../kit/waiting.ts'
 import { sampleRows } from '../kit/long-tests.ts'
 import { serveCluster, type RunningCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
 import { testControl, type ControlMethods } from '../../packages/tools/test-cluster/dist/fixture/test-control.js'
 import { agree } from './agree.ts'
 import { readDisks } from './read-disks.ts'
-import { ask, missingOn, nothingAcknowledged, writeLoad } from './write-load.ts'
+import { missingOn, nothingAcknowledged, writeLoad } from './write-load.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-checkpoints-'))
 const CHECKPOINT_EVERY = 100
@@ -144,7 +145,7 @@ test('a reset under load leaves nothing of the old cluster, in memory and on dis
     await agree(cluster.serving.controlAddress)
     const [token = ''] = before.tokens
     for (const address of addresses)
-      expect((await ask(address, 'GET', 'auth/token/lookup-self', token))?.status, `in round ${round}`).toBe(403)
+      expect((await send(address, 'auth/token/lookup-self', { token })).status, `in round ${round}`).toBe(403)
   }
   const known = nothingAcknowledged()
   const load = writeLoad(addresses, known)

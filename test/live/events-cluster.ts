@@ -1,6 +1,7 @@
 /** Runs `fourtwelve serve` for one test of event notifications, and ends it with that test. */
 
 import { expect, onTestFinished } from 'vitest'
+import { send, type Reply } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 
 export const TOKEN_HEADER = { 'X-Vault-Token': 'root' }
@@ -26,19 +27,13 @@ export async function serveForEvents(...flags: readonly string[]): Promise<Serve
     url: ready.vault_addr,
     caFile: ready.ca_file ?? '',
     address,
-    send: (method, path, body) => call(method, `${address('n0')}/v1/${path}`, body),
-    control: (path, body) => call(body === undefined ? 'GET' : 'POST', `${ready.control}/${path}`, body),
+    send: (method, path, body) => send(address('n0'), path, { method, token: 'root', body }).then(expectSuccess),
+    control: (path, body) => send(ready.control, `/${path}`, { body }).then(expectSuccess),
     stop,
   }
 }
 
-async function call(method: string, url: string, body?: object): Promise<string> {
-  const reply = await fetch(url, {
-    method,
-    headers: TOKEN_HEADER,
-    body: body === undefined ? null : JSON.stringify(body),
-  })
-  const text = await reply.text()
-  expect(reply.ok, text).toBe(true)
+function expectSuccess({ ok, text }: Reply): string {
+  expect(ok, text).toBe(true)
   return text
 }

@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
+import { send } from '../kit/requests.ts'
 import { lacks } from '../kit/skip.ts'
 import { serveForEvents, TOKEN_HEADER as headers } from './events-cluster.ts'
 
@@ -95,7 +96,7 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
       `--set=replication.allow_forwarding_via_header=${forwarding}`,
       '--set=replication.best_effort_wal_wait_duration=10ms',
     )
-    const readStandby = () => fetch(cluster.address('n1') + SECRET, { headers }).then((reply) => reply.text())
+    const readStandby = () => send(cluster.address('n1'), SECRET, { headers }).then((reply) => reply.text)
     await write('old')
     await expect.poll(readStandby).toContain('"old"')
     const socketPath = join(home, 'socket')
@@ -121,7 +122,7 @@ describe.skipIf(lacks('vault', 'version') || lacks(VAULT2, 'version'))('event no
       })
     // The Proxy handles events in order, so it has finished with all earlier ones when it logs this one.
     const sendMarker = async (name: string): Promise<boolean> => {
-      await fetch(`${cluster.address('n0')}${SECRET}-${name}`, { method: 'POST', headers, body: '{"data":{}}' })
+      await send(cluster.address('n0'), `${SECRET}-${name}`, { headers, body: '{"data":{}}' })
       return log().includes(`app-${name}`)
     }
     await expect.poll(() => sendMarker('before')).toBe(true)

@@ -19,9 +19,9 @@ const LARGE = { data: { text: 'x'.repeat(900_000) } }
 const FULL = /failed, and the data is unchanged: the disk of .* is full/
 
 const read = async ({ url, token }: Access, name: string): Promise<number> =>
-  (await send(url, `secret/data/${name}`, token)).status
+  (await send(url, `secret/data/${name}`, { token })).status
 const write = async ({ url, token }: Access, name: string, secret: object = { data: {} }): Promise<void> =>
-  expect((await send(url, `secret/data/${name}`, token, secret)).status).toBe(200)
+  expect((await send(url, `secret/data/${name}`, { token, body: secret })).status).toBe(200)
 
 let foreign: Uint8Array
 beforeAll(async () => {
@@ -33,7 +33,7 @@ beforeAll(async () => {
 async function failRestore(cluster: Access): Promise<string> {
   const response = await restore(cluster, foreign, '-force')
   expect(response.status).toBe(500)
-  return response.text()
+  return response.text
 }
 
 test.each(['kept', 'temporary'])('on a full disk, %s data and its faults stay as they are', async (kind) => {
@@ -65,9 +65,9 @@ test.skipIf(lacksOnWindows('ulimit'))('a failed write names its cause, and chang
   const { vault_addr: url, control } = await waitUntilReady(program)
   const cluster = { url, token: 'root' }
   const cause = String.raw`cannot write to .*n0 \((Input/output error|File too large).*ulimit -f`
-  await fetch(`${control}/forwarding`, { method: 'POST', body: '{"node": "n0", "delay": "1ms"}' })
+  await send(control, '/forwarding', { body: { node: 'n0', delay: '1ms' } })
   expect(await failRestore(cluster)).toMatch(new RegExp(`the data is unchanged: ${cause}`))
-  expect(await (await fetch(`${control}/status`)).json()).toMatchObject({ faults: [{ fault: 'forwarding' }] })
+  expect((await send(control, '/status')).body).toMatchObject({ faults: [{ fault: 'forwarding' }] })
   await write(cluster, 'own')
 
   await expect(write(cluster, 'large', LARGE)).rejects.toThrow('fetch failed')
@@ -112,7 +112,7 @@ leaveToLong(() =>
       const empty = await save(source)
       await write(source, 'large', LARGE)
       // Tokens take more room in a restored state than in the log.
-      const createToken = () => send(source.url, 'auth/token/create', 'root', { ttl: '1h' })
+      const createToken = () => send(source.url, 'auth/token/create', { token: 'root', body: { ttl: '1h' } })
       for (let batch = 0; batch < 20; batch++) await Promise.all(Array.from({ length: 50 }, createToken))
       const snapshot = await save(source)
       expect((await restore(source, empty, '')).status).toBe(204)
@@ -122,7 +122,7 @@ leaveToLong(() =>
         execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + (refusals + 2) * 2 ** 20}`, disk])
         const response = await restore(cluster, snapshot, '-force')
         if (response.status === 204) break
-        expect(await response.text()).toMatch(FULL)
+        expect(response.text).toMatch(FULL)
         expect(await read(cluster, 'large')).toBe(404)
       }
       expect(refusals).toBeGreaterThan(0)

@@ -40,9 +40,10 @@ async function startRealVault(): Promise<Vault> {
   return { addresses, url: active.address, token: active.token, unsealKey }
 }
 
-const unseal = (url: string, key: string) => send(url, 'sys/unseal', '', { key })
-const statusOf = async (url: string, path: string, token = ''): Promise<number> => (await send(url, path, token)).status
-const readSealStatus = async (url: string) => JSON.parse((await send(url, 'sys/seal-status', '')).text)
+const unseal = (url: string, key: string) => send(url, 'sys/unseal', { body: { key } })
+const statusOf = async (url: string, path: string, token = ''): Promise<number> =>
+  (await send(url, path, { token })).status
+const readSealStatus = async (url: string) => (await send(url, 'sys/seal-status')).body
 const readClusterFile = (folder: string) => JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8'))
 
 function expectValidHistory(controlAddress: string): void {
@@ -56,7 +57,7 @@ function expectValidHistory(controlAddress: string): void {
 
 /** Stores a secret, tokens and logins. Returns a function that expects all of them to work at an address. */
 async function fill({ url, token }: Access): Promise<(address: string) => Promise<void>> {
-  const write = (path: string, body: object) => send(url, path, token, body)
+  const write = (path: string, body: object) => send(url, path, { token, body })
   await write('sys/mounts/kv', { type: 'kv' })
   await write('kv/app', { color: 'blue' })
   for (const type of ['userpass', 'approle']) await write(`sys/auth/${type}`, { type })
@@ -66,11 +67,11 @@ async function fill({ url, token }: Access): Promise<(address: string) => Promis
   const service = await write('auth/token/create', { policies: ['default'] })
   const batch = await write('auth/token/create', { policies: ['default'], type: 'batch' })
   return async (address) => {
-    expect((await send(address, 'kv/app', token)).data).toEqual({ color: 'blue' })
+    expect((await send(address, 'kv/app', { token })).data).toEqual({ color: 'blue' })
     for (const { auth } of [service, batch])
       expect(await statusOf(address, 'auth/token/lookup-self', auth.client_token)).toBe(200)
-    expect((await send(address, 'auth/userpass/login/ci', '', { password: 'pw' })).status).toBe(200)
-    expect((await send(address, 'auth/approle/login', '', { role_id: 'role', secret_id })).status).toBe(200)
+    expect((await send(address, 'auth/userpass/login/ci', { body: { password: 'pw' } })).status).toBe(200)
+    expect((await send(address, 'auth/approle/login', { body: { role_id: 'role', secret_id } })).status).toBe(200)
   }
 }
 
@@ -79,19 +80,22 @@ async function drill(source: Vault, target: Vault, onUnsealed?: () => void): Ret
   const expectData = await fill(source)
   const snapshot = await save(source)
   const refused = await restore(target, snapshot, '')
-  expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining('could not verify hash file')])
+  expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('could not verify hash file')])
   expect(await statusOf(target.url, 'sys/mounts', target.token)).toBe(200)
 
   expect((await restore(target, snapshot, '-force')).status).toBe(204)
   for (const address of target.addresses) {
     // Vault responds first, and seals itself a moment later.
     await eventually(async () => expect(await statusOf(address, 'sys/health')).toBe(503))
-    expect(await send(address, 'kv/app', source.token)).toMatchObject({ status: 503, errors: ['Vault is sealed'] })
+    expect(await send(address, 'kv/app', { token: source.token })).toMatchObject({
+      status: 503,
+      body: { errors: ['Vault is sealed'] },
+    })
     expect(await unseal(address, target.unsealKey)).toMatchObject({
       status: 400,
-      errors: [expect.stringContaining('cipher: message authentication failed')],
+      body: { errors: [expect.stringContaining('cipher: message authentication failed')] },
     })
-    expect(await unseal(address, source.unsealKey)).toMatchObject({ status: 200, sealed: false })
+    expect(await unseal(address, source.unsealKey)).toMatchObject({ status: 200, body: { sealed: false } })
   }
   for (const address of target.addresses) await eventually(() => expectData(address))
   expect(await statusOf(target.url, 'kv/app', target.token)).toBe(403)
@@ -152,10 +156,8 @@ test('if another node becomes active, the first redirects a restore to it, and t
 test('a rekeyed snapshot needs its own shares, a stopped node gets the keys, and any node can take over', async () => {
   const source = await serveVault('--standbys', '0', '--clusters', '2')
   const expectData = await fill(source)
-  const { nonce } = JSON.parse(
-    (await send(source.url, 'sys/rekey/init', '', { secret_shares: 3, secret_threshold: 2 })).text,
-  )
-  const { keys } = JSON.parse((await send(source.url, 'sys/rekey/update', '', { key: source.unsealKey, nonce })).text)
+  const { nonce } = (await send(source.url, 'sys/rekey/init', { body: { secret_shares: 3, secret_threshold: 2 } })).body
+  const { keys } = (await send(source.url, 'sys/rekey/update', { body: { key: source.unsealKey, nonce } })).body
   await using target = await startCluster({ storage: 'memory' })
   await target.kill('n2')
   expect((await restore(target, await save(source), '-force')).status).toBe(204)
@@ -168,7 +170,7 @@ test('a rekeyed snapshot needs its own shares, a stopped node gets the keys, and
   for (const key of keys.slice(1)) await unseal(last, key)
   await eventually(() => expectData(last))
   expect(await statusOf(target.url, 'sys/health')).toBe(503)
-  expect((await send(last, 'sys/replication/status', '')).data).toMatchObject({ performance: { mode: 'disabled' } })
+  expect((await send(last, 'sys/replication/status')).data).toMatchObject({ performance: { mode: 'disabled' } })
 })
 
 test('several clusters refuse a foreign snapshot of any format, change nothing, and still restore their own', async () => {
@@ -177,7 +179,7 @@ test('several clusters refuse a foreign snapshot of any format, change nothing, 
   const expectData = await fill(target)
   for (const snapshot of [await save(source), readRecorded('e196a85', 'snapshot.tar.gz')]) {
     const refused = await restore(target, snapshot, '-force')
-    expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining('into a single cluster')])
+    expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('into a single cluster')])
     await expectData(target.url)
   }
   expect((await restore(target, await save(target), '-force')).status).toBe(204)
@@ -196,7 +198,7 @@ test('the snapshots of earlier releases open in a new cluster, which keeps its r
     )
     expect(secrets).not.toEqual([])
     for (const { request, ...reply } of secrets)
-      expect(await send(target.url, request.path, target.token)).toMatchObject({
+      expect(await send(target.url, request.path, { token: target.token })).toMatchObject({
         status: reply.status,
         data: reply.data,
       })
@@ -242,7 +244,7 @@ test('the ready file follows a foreign snapshot, and the unsealKey of startClust
   const file = join(createFolder('fourtwelve-ready-'), 'ready.json')
   const target = await serveVault('--standbys', '0', '--ready-file', file)
   expect((await restore(target, await save(source), '-force')).status).toBe(204)
-  expect(await unseal(target.url, source.unsealKey)).toMatchObject({ sealed: false })
+  expect(await unseal(target.url, source.unsealKey)).toMatchObject({ body: { sealed: false } })
   const { cluster_id } = await readSealStatus(source.url)
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ cluster_id, root_token: null, unseal_key: null })
 })

@@ -15,7 +15,11 @@ const SECRET = { data: { text: 'x'.repeat(900_000) } }
 async function interruptWrites(url: string, end: () => Promise<void>): Promise<readonly string[]> {
   const written: string[] = []
   const write = async (client: number): Promise<void> => {
-    for (let nth = 0; (await send(url, `secret/data/${client}-${nth}`, 'root', SECRET)).status === 200; nth++)
+    for (
+      let nth = 0;
+      (await send(url, `secret/data/${client}-${nth}`, { token: 'root', body: SECRET })).status === 200;
+      nth++
+    )
       written.push(`${client}-${nth}`)
   }
   const clients = Promise.allSettled(Array.from({ length: CLIENTS }, (_, client) => write(client)))
@@ -29,14 +33,14 @@ test('every kill and a stop return', async () => {
   const flags = ['--standbys', '0', '--root-token', 'root', '--no-history']
   const { ready, end } = await serve({}, ...flags, '--data-dir', createFolder('fourtwelve-large-'))
   const control = async (verb: string, body: object): Promise<void> => {
-    const response = await fetch(`${ready.control}/${verb}`, { method: 'POST', body: JSON.stringify(body) })
-    expect(response.status, await response.text()).toBe(200)
+    const response = await send(ready.control, `/${verb}`, { body })
+    expect(response.status, response.text).toBe(200)
   }
   for (let kill = 0; kill < KILLS; kill++) {
     const written = await interruptWrites(ready.vault_addr, () => control('kill', { node: 'n0' }))
     await control('restart', { node: 'n0' })
     await eventually(async () => {
-      const { data } = await send(ready.vault_addr, 'secret/metadata?list=true', 'root')
+      const { data } = await send(ready.vault_addr, 'secret/metadata?list=true', { token: 'root' })
       expect(data['keys']).toEqual(expect.arrayContaining([...written]))
     })
     await control('reset', {})

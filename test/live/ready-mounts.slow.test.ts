@@ -10,7 +10,9 @@ const OPTIONS = { standbys: 1, lag: '0ms', given: { requests: [{ put: 'sys/mount
 const readConfigs = (cluster: TestCluster, mounts: readonly string[]) =>
   Promise.all(
     ['n0', 'n1'].flatMap((node) =>
-      mounts.map(async (mount) => (await send(cluster.address(node), `${mount}/config`, cluster.token)).status),
+      mounts.map(
+        async (mount) => (await send(cluster.address(node), `${mount}/config`, { token: cluster.token })).status,
+      ),
     ),
   )
 
@@ -18,10 +20,7 @@ test('secret/ and given mounts are ready at the start and after a reset', async 
   await using cluster = await startCluster(OPTIONS)
   expect(await readConfigs(cluster, ['secret', 'given'])).toEqual([200, 200, 200, 200])
   for (const mount of ['secret', 'given'])
-    await fetch(`${cluster.url}/v1/sys/mounts/${mount}`, {
-      method: 'DELETE',
-      headers: { 'X-Vault-Token': cluster.token },
-    })
+    await send(cluster.url, `sys/mounts/${mount}`, { method: 'DELETE', token: cluster.token })
   await cluster.waitUntilApplied('all')
   await cluster.reset()
   expect(await readConfigs(cluster, ['secret', 'given'])).toEqual([200, 200, 200, 200])
@@ -32,7 +31,7 @@ test('a stored mount is ready when its data directory is opened', async () => {
   const options = { standbys: 2, lag: '0ms', rootToken: 'root', dataDir }
   const first = await startCluster(options)
   await first.hold('n1')
-  await send(first.address('n0'), 'sys/mounts/stored', 'root', { type: 'kv-v2' })
+  await send(first.address('n0'), 'sys/mounts/stored', { token: 'root', body: { type: 'kv-v2' } })
   await first.stop()
   await using cluster = await startCluster(options)
   await cluster.waitUntilApplied('all')

@@ -18,8 +18,8 @@ test('after a start from a data directory, every node knows the active node, and
   for (let start = 0; start < runs(2, 50); start++) {
     await using cluster = await startCluster(options)
     for (const address of cluster.addresses) {
-      expect(await send(address, 'sys/leader', '')).toMatchObject({ leader_address: cluster.url })
-      expect((await send(address, 'secret/data/a', 'root', { data: {} })).status).toBe(200)
+      expect((await send(address, 'sys/leader')).body).toMatchObject({ leader_address: cluster.url })
+      expect((await send(address, 'secret/data/a', { token: 'root', body: { data: {} } })).status).toBe(200)
     }
   }
 })
@@ -35,9 +35,9 @@ test('a node accepts a foreign snapshot as soon as it is healthy, and the ready 
     const file = join(dataDir, 'ready.json')
     const flags = ['--standbys=0', '--root-token=root', '--control-port=0', '--data-dir', dataDir, '--ready-file', file]
     const restoreEarly = async (): Promise<void> => {
-      await eventually(async () => expect((await send(url, 'sys/health', '')).status).toBe(200), { interval: 1 })
+      await eventually(async () => expect((await send(url, 'sys/health')).status).toBe(200), { interval: 1 })
       const response = await restore({ url, token: 'root' }, snapshot, '-force')
-      expect(response.status, await response.text()).toBe(204)
+      expect(response.status, response.text).toBe(204)
     }
     const [{ end }] = await Promise.all([serve({}, ...flags, '--port', new URL(url).port), restoreEarly()])
     const { cluster_id } = await source.status()
@@ -53,6 +53,6 @@ test.skipIf(shouldSkip(hasIpv6 ? null : 'this machine lacks the address ::1'))(
   async () => {
     const { ready } = await serve({}, '--host', '::1', '--balancer', 'plain', '--standbys', '0')
     expect(ready.balancer).toContain('//[::1]:')
-    expect((await send(ready.balancer ?? '', 'sys/health', '')).status).toBe(200)
+    expect((await send(ready.balancer ?? '', 'sys/health')).status).toBe(200)
   },
 )

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { createSharedFolder } from '../kit/folders.ts'
 import { launchForTest, type Program } from '../kit/programs.ts'
+import { send } from '../kit/requests.ts'
 import { SERVE, waitUntilReady, type Ready } from '../kit/serve.ts'
 import { extendTimeout } from '../kit/timeouts.ts'
 import { until } from '../kit/waiting.ts'
@@ -155,8 +156,8 @@ test.each(sampleRows(2, ['durable', 'nosync'] as const))(
     const process_ = startServing('frequent checkpoints', join(folder, `threads ${storage}`), storage)
     const ready = await waitUntilReady(process_)
     const order = async (verb: string, node: string): Promise<void> => {
-      const reply = await fetch(`${ready.control}/${verb}`, { method: 'POST', body: JSON.stringify({ node }) })
-      expect(reply.status, await reply.text()).toBe(200)
+      const reply = await send(ready.control, `/${verb}`, { body: { node } })
+      expect(reply.status, reply.text).toBe(200)
     }
     const known = nothingAcknowledged()
     let tried = 0

@@ -69,7 +69,7 @@ test('keys and values come back on every node, and after a promotion, a restore 
   })
   onTestFinished(() => cluster.stop())
   const reads: ((address: string) => Promise<void>)[] = [
-    async (address) => expectPairs((await send(address, 'secret/data/given', 'root')).data['data'], given),
+    async (address) => expectPairs((await send(address, 'secret/data/given', { token: 'root' })).data['data'], given),
   ]
   const readEverywhere = async (some = reads): Promise<void> => {
     await cluster.waitUntilApplied('all')
@@ -79,17 +79,20 @@ test('keys and values come back on every node, and after a promotion, a restore 
   await fc.assert(
     fc.asyncProperty(anyPairs, async (pairs) => {
       const [name, data] = [`s${reads.length}`, Object.fromEntries(pairs)]
-      await send(cluster.url, `secret/data/${name}`, 'root', { data })
-      await send(cluster.url, `cubbyhole/${name}`, 'root', data)
-      const { auth } = await send(cluster.url, 'auth/token/create', 'root', { meta: data })
-      await send(cluster.url, `identity/entity/name/${name}`, 'root', {
-        metadata: { text: pairs[0]?.[1].slice(0, 99) },
+      await send(cluster.url, `secret/data/${name}`, { token: 'root', body: { data } })
+      await send(cluster.url, `cubbyhole/${name}`, { token: 'root', body: data })
+      const { auth } = await send(cluster.url, 'auth/token/create', { token: 'root', body: { meta: data } })
+      await send(cluster.url, `identity/entity/name/${name}`, {
+        token: 'root',
+        body: {
+          metadata: { text: pairs[0]?.[1].slice(0, 99) },
+        },
       })
       const read = async (address: string): Promise<void> => {
-        expectPairs((await send(address, `secret/data/${name}`, 'root')).data['data'], pairs)
-        expectPairs((await send(address, `cubbyhole/${name}`, 'root')).data, pairs)
-        expectPairs((await send(address, 'auth/token/lookup-self', auth.client_token)).data['meta'], pairs)
-        const { metadata } = (await send(address, `identity/entity/name/${name}`, 'root')).data
+        expectPairs((await send(address, `secret/data/${name}`, { token: 'root' })).data['data'], pairs)
+        expectPairs((await send(address, `cubbyhole/${name}`, { token: 'root' })).data, pairs)
+        expectPairs((await send(address, 'auth/token/lookup-self', { token: auth.client_token })).data['meta'], pairs)
+        const { metadata } = (await send(address, `identity/entity/name/${name}`, { token: 'root' })).data
         expectPairs(metadata, [['text', pairs[0]?.[1].slice(0, 99) ?? '']])
       }
       await readEverywhere([read])
@@ -98,14 +101,13 @@ test('keys and values come back on every node, and after a promotion, a restore 
     { numRuns: runs(25, 300), examples: [[NAMES.map((name): [string, string] => [name, name])]] },
   )
 
-  const snapshot = `${cluster.url}/v1/sys/storage/raft/snapshot`
-  const headers = { 'X-Vault-Token': 'root' }
-  const body = await (await fetch(snapshot, { headers })).blob()
+  const snapshot = 'sys/storage/raft/snapshot'
+  const { bytes } = await send(cluster.url, snapshot, { token: 'root' })
   // The promotion decodes all values in this thread, and writes them into a checkpoint.
   await cluster.promote()
   await readEverywhere()
-  await send(cluster.url, 'secret/data/given', 'root', { data: {} })
-  expect((await fetch(snapshot, { method: 'POST', headers, body })).status).toBe(204)
+  await send(cluster.url, 'secret/data/given', { token: 'root', body: { data: {} } })
+  expect((await send(cluster.url, snapshot, { token: 'root', body: bytes })).status).toBe(204)
   await cluster.stop()
   cluster = await startCluster(options)
   await eventually(readEverywhere)

@@ -3,6 +3,8 @@
  * Invariant: every acknowledged write is checked after each failure. Other writes may have succeeded or not.
  */
 
+import { send, type Reply } from '../kit/requests.ts'
+
 export interface Acknowledged {
   /** The last acknowledged value at each path of the kv store. A later one that was sent may have replaced it. */
   readonly values: Map<string, number>
@@ -15,35 +17,6 @@ export const nothingAcknowledged = (): Acknowledged => ({ values: new Map(), sen
 export interface WriteLoad {
   /** Stops sending, and waits for pending requests. */
   stop(): Promise<void>
-}
-
-export interface VaultResponse {
-  readonly status: number
-  readonly body: {
-    readonly errors?: readonly string[]
-    readonly auth?: { readonly client_token: string }
-    readonly data?: { readonly data?: { readonly v?: number } }
-  }
-}
-
-/** Null without a response: the outcome is unknown. */
-export async function ask(
-  address: string,
-  method: string,
-  path: string,
-  token: string,
-  body?: object,
-): Promise<VaultResponse | null> {
-  try {
-    const reply = await fetch(`${address}/v1/${path}`, {
-      method,
-      headers: { 'X-Vault-Token': token },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    })
-    return { status: reply.status, body: (await reply.json()) as VaultResponse['body'] }
-  } catch {
-    return null
-  }
 }
 
 /** Paths that each client writes repeatedly. */
@@ -73,7 +46,10 @@ export function writeLoad(addresses: readonly string[], known: Acknowledged): Wr
 }
 
 async function makeToken(address: string, { tokens }: Acknowledged): Promise<boolean> {
-  const made = await ask(address, 'POST', 'auth/token/create', 'root', { policies: ['default'], ttl: '24h' })
+  const made = await send(address, 'auth/token/create', {
+    token: 'root',
+    body: { policies: ['default'], ttl: '24h' },
+  }).catch(() => null)
   if (made?.body.auth !== undefined) tokens.push(made.body.auth.client_token)
   return made !== null
 }
@@ -81,7 +57,11 @@ async function makeToken(address: string, { tokens }: Acknowledged): Promise<boo
 async function writeValue(address: string, path: string, { values, sent }: Acknowledged): Promise<boolean> {
   const v = (sent.get(path) ?? 0) + 1
   sent.set(path, v)
-  const written = await ask(address, 'PUT', `secret/data/${path}`, 'root', { data: { v } })
+  const written = await send(address, `secret/data/${path}`, {
+    method: 'PUT',
+    token: 'root',
+    body: { data: { v } },
+  }).catch(() => null)
   if (written?.status === 200) values.set(path, v)
   return written !== null
 }
@@ -93,17 +73,17 @@ export async function missingOn(
   tokens: readonly string[],
 ): Promise<readonly string[]> {
   const values = Array.from(known.values, async ([path, acknowledged]) => {
-    const read = await ask(address, 'GET', `secret/data/${path}`, 'root')
+    const read = await send(address, `secret/data/${path}`, { token: 'root' }).catch(() => null)
     const v = read?.body.data?.data?.v ?? 0
     const isThere = v >= acknowledged && v <= (known.sent.get(path) ?? 0)
     return isThere ? [] : [`${path} was acknowledged with ${acknowledged} and is ${v} (${describe(read)})`]
   })
   const works = tokens.map(async (token) => {
-    const looked = await ask(address, 'GET', 'auth/token/lookup-self', token)
+    const looked = await send(address, 'auth/token/lookup-self', { token }).catch(() => null)
     return looked?.status === 200 ? [] : [`an acknowledged token returns ${describe(looked)}`]
   })
   return (await Promise.all([...values, ...works])).flat()
 }
 
-const describe = (response: VaultResponse | null): string =>
+const describe = (response: Reply | null): string =>
   response === null ? 'no response' : [response.status, ...(response.body.errors ?? [])].join(' ')

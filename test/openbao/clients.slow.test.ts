@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { cleanEnvironment } from '../clients/clients.ts'
 import { CONFIG } from '../clients/cluster-for-clients.ts'
 import { BAO } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { lacks } from '../kit/skip.ts'
 
@@ -17,12 +18,12 @@ async function start() {
   const { ready } = await serve({}, '--dialect', 'openbao', '--standbys', '1', '--lag', '0ms', '--config', CONFIG)
   const env = { ...cleanEnvironment(), BAO_ADDR: ready.addresses['n1'], BAO_TOKEN: ready.root_token }
   const control = async (fault: string, more = {}): Promise<void> => {
-    const body = JSON.stringify({ link: 'n0->n1', ...more })
-    const response = await fetch(`${ready.control}/${fault}`, { method: 'POST', body })
-    expect(response.status, await response.text()).toBe(200)
+    const body = { link: 'n0->n1', ...more }
+    const response = await send(ready.control, `/${fault}`, { body })
+    expect(response.status, response.text).toBe(200)
   }
   const listStatuses = async (): Promise<number[]> => {
-    const lines = (await (await fetch(`${ready.control}/history`)).text()).trim().split('\n')
+    const lines = (await send(ready.control, '/history')).text.trim().split('\n')
     return lines.map((line) => JSON.parse(line)).flatMap((record) => (record.kind === 'reply' ? record.status : []))
   }
   const run = async (program: string, words: string, more = {}): Promise<string> =>

@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { leaveToLong } from '../kit/long-tests.ts'
+import { send } from '../kit/requests.ts'
 import { accessibilityProblems, badLabels, hasBrowser, launch, openPage } from './browser.ts'
 
 const COMMAND = fileURLToPath(new URL('../../node_modules/.bin/fourtwelve', import.meta.url))
@@ -23,12 +24,6 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
     await cluster.stop()
   })
 
-  const send = async (node: number, path: string, token: string, body?: object): Promise<Response> =>
-    fetch(`${cluster.addresses[node]}/v1/${path}`, {
-      method: body === undefined ? 'GET' : 'POST',
-      headers: { 'X-Vault-Token': token },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    })
   const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click()
   const see = (page: Page, text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
 
@@ -38,16 +33,18 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
 
     await press(page, 'Hold n2')
     await page.getByRole('button', { name: 'Release n2' }).waitFor()
-    const created = await send(0, 'auth/token/create', cluster.token, { policies: ['default'] })
-    const { auth } = (await created.json()) as { readonly auth: { readonly client_token: string } }
-    expect((await send(2, 'auth/token/lookup-self', auth.client_token)).status).toBe(412)
+    const { auth } = await send(cluster.address('n0'), 'auth/token/create', {
+      token: cluster.token,
+      body: { policies: ['default'] },
+    })
+    expect((await send(cluster.address('n2'), 'auth/token/lookup-self', { token: auth.client_token })).status).toBe(412)
     await see(page, /^n2 is \d+ entr(y|ies) behind/)
     await page.getByRole('row', { name: /GET auth\/token\/lookup-self n2 412/ }).waitFor()
     await page.locator('.timeline .mark.bad').first().waitFor()
 
     await press(page, 'Release n2')
     await see(page, 'All standbys keep up')
-    expect((await send(2, 'auth/token/lookup-self', auth.client_token)).status).toBe(200)
+    expect((await send(cluster.address('n2'), 'auth/token/lookup-self', { token: auth.client_token })).status).toBe(200)
 
     await press(page, 'Kill n1')
     await see(page, 'is not running')
@@ -88,7 +85,7 @@ describe.skipIf(!hasBrowser())('the console in a browser', () => {
       // A report opens at its first problem, which on the shared cluster is that of another test.
       const own = await startCluster({ standbys: 1 })
       onTestFinished(() => own.stop())
-      await fetch(`${own.addresses[0]}/v1/secret/data/saved`, { headers: { 'X-Vault-Token': own.token } })
+      await send(own.address('n0'), 'secret/data/saved', { token: own.token })
       const { page } = await openPage(browser, own.controlAddress)
       const [download] = await Promise.all([
         page.waitForEvent('download'),

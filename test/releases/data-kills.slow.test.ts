@@ -9,6 +9,7 @@ import { micros } from '@fourtwelve/protocol'
 import { startCluster } from 'fourtwelve'
 import { expect, test } from 'vitest'
 import { openClusterDir } from '../../packages/runtimes/live/dist/setup/open-cluster-dir.js'
+import { send } from '../kit/requests.ts'
 import { readDisks } from '../live/read-disks.ts'
 import { leaveRowsToLong, leaveToLong } from '../kit/long-tests.ts'
 import { IS_LONG } from '../kit/random-runs.ts'
@@ -70,14 +71,13 @@ leaveToLong(() =>
 
 test('a promotion keeps what the active node has stored but not yet seen committed, as after a restart', async () => {
   await using cluster = await startCluster({ config: { election_timeout: '10s' } })
-  const secret = { headers: { 'X-Vault-Token': cluster.token } }
-  const url = `${cluster.url}/v1/secret/data/last`
+  const { url, token } = cluster
   for (const node of ['n1', 'n2']) await cluster.slowDisk(node, '1s')
-  const written = fetch(url, { ...secret, method: 'POST', body: '{"data":{"a":"b"}}' }).catch(() => null)
+  const written = send(url, 'secret/data/last', { token, body: { data: { a: 'b' } } }).catch(() => null)
   const isStored = async () => (await cluster.history()).some(({ key }) => key?.endsWith('/metadata/last'))
   await expect.poll(isStored).toBe(true)
   await setTimeout(100)
   await cluster.promote()
   await written
-  expect((await fetch(url, secret)).status).toBe(200)
+  expect((await send(url, 'secret/data/last', { token })).status).toBe(200)
 })

@@ -11,6 +11,7 @@ import { packRow, unpackRow } from '../../packages/runtimes/live/dist/storage/ro
 import { addChecksum } from '../../packages/runtimes/live/dist/storage/checksum.js'
 import { openLmdbStorage } from '../../packages/runtimes/live/dist/storage/lmdb-storage.js'
 import { openTables } from '../../packages/runtimes/live/dist/storage/tables.js'
+import { send } from '../kit/requests.ts'
 import { eventually } from '../kit/waiting.ts'
 import {
   expectRecordedReads,
@@ -19,41 +20,49 @@ import {
   NODES,
   readRecorded,
   readRecording,
-  send,
   unpackDataDir,
 } from './recorded-data.ts'
 
-test.each(['32c340d', 'd0990ee', 'format-4', '16d3840', 'de84f95', 'f4222ad', 'e196a85', 'f34be13', 'd63bf17'])(
-  'the data of %s opens whole, and can be used',
-  async (release) => {
-    const dataDir = unpackDataDir(release)
-    const cluster = await startCluster({ dataDir, standbys: 2 })
-    onTestFinished(() => cluster.stop())
-    const active = await eventually(() => findActive(cluster.addresses))
-    await expectRecordedReads(release, active)
-    expect(readdirSync(dataDir).toSorted()).toEqual(['cluster.json', ...NODES, 'serve.lock'])
+test.each([
+  '32c340d',
+  'd0990ee',
+  'format-4',
+  '16d3840',
+  'de84f95',
+  'f4222ad',
+  'e196a85',
+  'f34be13',
+  'd63bf17',
+  '6f13d49',
+])('the data of %s opens whole, and can be used', async (release) => {
+  const dataDir = unpackDataDir(release)
+  const cluster = await startCluster({ dataDir, standbys: 2 })
+  onTestFinished(() => cluster.stop())
+  const active = await eventually(() => findActive(cluster.addresses))
+  await expectRecordedReads(release, active)
+  expect(readdirSync(dataDir).toSorted()).toEqual(['cluster.json', ...NODES, 'serve.lock'])
 
   const { parent, child, batch, login } = readRecording(release).tokens
-  const lookUp = (token?: string) => send(active, { path: 'auth/token/lookup-self', token })
+  const lookUp = (token?: string) => send(active, 'auth/token/lookup-self', { token })
   const entity = String((await lookUp(login)).data['entity_id'])
-  const { auth } = await send(active, { path: 'auth/people/login/ci', body: { password: 'pw' } })
+  const { auth } = await send(active, 'auth/people/login/ci', { token: 'root', body: { password: 'pw' } })
   expect(auth).toMatchObject({ entity_id: entity, policies: ['app', 'default'] })
-  expect((await send(active, { path: `identity/entity/id/${entity}` })).data).toMatchObject({
+  expect((await send(active, `identity/entity/id/${entity}`, { token: 'root' })).data).toMatchObject({
     disabled: false,
     aliases: [{ name: 'ci', creation_time: expect.stringMatching(/^20/) }],
   })
   for (const token of [parent, login])
-    expect((await send(active, { path: 'auth/token/renew-self', body: {}, token })).status).toBe(200)
-  const next = await send(active, { path: 'secret/data/app', body: { options: { cas: 3 }, data: {} } })
+    expect((await send(active, 'auth/token/renew-self', { token, body: {} })).status).toBe(200)
+  const next = await send(active, 'secret/data/app', { token: 'root', body: { options: { cas: 3 }, data: {} } })
   expect(next.data).toMatchObject({ version: 4 })
   expect((await lookUp(`${batch?.slice(0, 60)}AAAA${batch?.slice(64)}`)).status).toBe(403)
-  await send(active, { path: 'auth/token/revoke', body: { token: parent } })
+  await send(active, 'auth/token/revoke', { token: 'root', body: { token: parent } })
   for (const token of [parent, child, batch]) expect((await lookUp(token)).status).toBe(403)
 
   // The first release saved no snapshots.
   if (release === '32c340d') return
   const body = readRecorded(release, 'snapshot.tar.gz')
-  expect((await send(active, { path: 'sys/storage/raft/snapshot', body })).status).toBe(204)
+  expect((await send(active, 'sys/storage/raft/snapshot', { token: 'root', body })).status).toBe(204)
   await expectRecordedReads(release, active)
 })
 

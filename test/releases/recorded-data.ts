@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib'
 import { nodeId } from '@fourtwelve/protocol'
 import { expect } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
+import { send } from '../kit/requests.ts'
 
 export const NODES = [0, 1, 2].map((number) => nodeId(number))
 
@@ -51,22 +52,14 @@ interface Recording {
 export const readRecording = (release: string): Recording =>
   JSON.parse(gunzipSync(readRecorded(release, 'reads.json.gz')).toString()) as Recording
 
-export async function send(address: string, { path, token = 'root', body }: Request): Promise<Reply> {
-  const response = await fetch(`${address}/v1/${path}`, {
-    headers: { 'X-Vault-Token': token },
-    ...(body === undefined
-      ? {}
-      : { method: 'POST', body: Buffer.isBuffer(body) ? new Uint8Array(body) : JSON.stringify(body) }),
-  })
-  return { data: {}, ...(response.status === 204 ? {} : ((await response.json()) as object)), status: response.status }
-}
-
 export async function findActive(addresses: readonly string[]): Promise<string> {
-  for (const address of addresses) if ((await send(address, { path: 'sys/health' })).status === 200) return address
+  for (const address of addresses) if ((await send(address, 'sys/health')).status === 200) return address
   throw new Error('no node is active')
 }
 
 export async function expectRecordedReads(release: string, address: string): Promise<void> {
-  for (const { request, ...reply } of readRecording(release).reads)
-    expect.soft(await send(address, request), request.path).toMatchObject(reply)
+  for (const { request, ...reply } of readRecording(release).reads) {
+    const { status, body } = await send(address, request.path, { token: request.token ?? 'root', body: request.body })
+    expect.soft({ data: {}, ...body, status }, request.path).toMatchObject(reply)
+  }
 }

@@ -7,8 +7,8 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { saveFile } from '../kit/folders.ts'
 import { startServer } from '../kit/real-servers.ts'
-import { send } from '../kit/requests.ts'
 import { leaveToLong } from '../kit/long-tests.ts'
+import { send } from '../kit/requests.ts'
 import { lacks } from '../kit/skip.ts'
 
 interface Balancer {
@@ -67,10 +67,13 @@ async function sendThrough(start: (hosts: readonly string[]) => Promise<Balancer
   const hosts = ['n0', 'n1'].map((node) => new URL(cluster.address(node)).host)
   const { url, readLog } = await start(hosts)
   await cluster.hold('n1')
-  const { auth } = await send(cluster.address('n0'), 'auth/token/create', cluster.rootToken, { policies: ['default'] })
+  const { auth } = await send(cluster.address('n0'), 'auth/token/create', {
+    token: cluster.rootToken,
+    body: { policies: ['default'] },
+  })
   let refused = 0
   for (let at = 0; at < REQUESTS; at++)
-    refused += Number((await send(url, 'auth/token/lookup-self', auth.client_token)).status === 412)
+    refused += Number((await send(url, 'auth/token/lookup-self', { token: auth.client_token })).status === 412)
   const run = (...argv: readonly string[]) => command(argv, { files: { 'lb.log': readLog() } })
   return { hosts, refused, run }
 }

@@ -40,7 +40,7 @@ const BATCH = { token_type: 'batch', token_ttl: 600 }
 const runAsRoot = (url: string, script: string) => runShell(script, { VAULT_ADDR: url, VAULT_TOKEN: 'root' })
 
 async function configure(url: string, path: string, body: object) {
-  const { status, text } = await send(url, path, 'root', body)
+  const { status, text } = await send(url, path, { token: 'root', body })
   expect(status, text).toBeLessThan(300)
 }
 
@@ -55,25 +55,25 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
         runAsRoot(url, writeBatchRoleSnippet({ type, mount, role, namespace: '' }, '10m').text)
       await configure(url, `sys/auth/${mount}`, { type })
       await configure(url, `${roles}/ci`, { ...TOKENS, ...ROLES[type] })
-      const before = await send(url, `${roles}/ci`, 'root')
+      const before = await send(url, `${roles}/ci`, { token: 'root' })
 
       expect(await change('ci')).toMatchObject({ code: 0 })
-      expect((await send(url, `${roles}/ci`, 'root')).data).toEqual({
+      expect((await send(url, `${roles}/ci`, { token: 'root' })).data).toEqual({
         ...before.data,
         ...BATCH,
         ...(type === 'jwt' ? EMPTY_LISTS : {}),
       })
       expect((await change('YOUR_ROLE')).code).not.toBe(0)
-      expect((await send(url, `${roles}?list=true`, 'root')).data['keys']).toEqual(['ci'])
+      expect((await send(url, `${roles}?list=true`, { token: 'root' })).data['keys']).toEqual(['ci'])
 
       // These two logins would need an identity provider or a Kubernetes cluster.
       if (type === 'oidc' || type === 'kubernetes') return
       const keys = { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })] }
       if (type === 'jwt') await configure(url, `auth/${mount}/config`, keys)
       const credentials = { password: 'pw', role_id: 'ci', role: 'ci', jwt }
-      const { auth } = await send(url, `auth/${mount}/login${type === 'userpass' ? '/ci' : ''}`, '', credentials)
+      const { auth } = await send(url, `auth/${mount}/login${type === 'userpass' ? '/ci' : ''}`, { body: credentials })
       expect(auth).toMatchObject({ token_type: 'batch', lease_duration: 600, policies: ['app', 'default'] })
-      expect((await send(url, 'auth/token/revoke-self', auth.client_token, {})).status).toBe(400)
+      expect((await send(url, 'auth/token/revoke-self', { token: auth.client_token, body: {} })).status).toBe(400)
     },
   )
 
@@ -87,7 +87,7 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
     await configure(url, `auth/${type}/role/ci`, { ...(type === 'jwt' ? ROLES.jwt : {}), ...settings })
     const { text } = writeBatchRoleSnippet({ type, mount: type, role: 'ci', namespace: '' }, '10m')
     expect(await runAsRoot(url, text)).toMatchObject({ code })
-    expect((await send(url, `auth/${type}/role/ci`, 'root')).data).toMatchObject(after)
+    expect((await send(url, `auth/${type}/role/ci`, { token: 'root' })).data).toMatchObject(after)
   })
 
   test.each(['approle', 'jwt'] as const)('a role of %s changes in its own namespace only', async (type) => {
@@ -100,9 +100,9 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
     }
     const { text } = writeBatchRoleSnippet({ type, mount: 'ci', role: 'ci', namespace: 'admin' }, '10m')
     expect(await runAsRoot(url, text)).toMatchObject({ code: 0 })
-    const { data } = await send(url, 'auth/ci/role/ci', 'root')
+    const { data } = await send(url, 'auth/ci/role/ci', { token: 'root' })
     expect(data['token_type']).toBe('default')
-    expect((await send(url, 'admin/auth/ci/role/ci', 'root')).data).toEqual({
+    expect((await send(url, 'admin/auth/ci/role/ci', { token: 'root' })).data).toEqual({
       ...data,
       ...BATCH,
       ...(type === 'jwt' ? EMPTY_LISTS : {}),
@@ -115,17 +115,17 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
     // The first login creates an entity, which the standby needs.
     await logIn(url)
     await holdStandby(cluster)
-    expect((await send(cluster.address('n1'), SECRET, await logIn(url))).status).toBe(412)
+    expect((await send(cluster.address('n1'), SECRET, { token: await logIn(url) })).status).toBe(412)
     await runAsRoot(
       url,
       writeBatchRoleSnippet({ type: 'userpass', mount: 'userpass', role: 'ci', namespace: '' }, '10m').text,
     )
-    expect((await send(cluster.address('n1'), SECRET, await logIn(url))).status).toBe(200)
+    expect((await send(cluster.address('n1'), SECRET, { token: await logIn(url) })).status).toBe(200)
   })
 
   test('a job on Vault gets a short-lived child with the policy, and stops without it', async () => {
     const url = await startVault()
-    const { auth } = await send(url, 'auth/token/create', 'root', { policies: ['children'] })
+    const { auth } = await send(url, 'auth/token/create', { token: 'root', body: { policies: ['children'] } })
     const runJob = () =>
       runShell(`${writeChildBatchSnippet('10m').text}\necho continued >&2\nvault token lookup -format=json`, {
         VAULT_ADDR: url,

@@ -35,7 +35,7 @@ export async function releaseStandby(cluster: TestCluster) {
   await cluster.waitUntilApplied('n1')
 }
 
-export const logIn = async (url: string) => (await send(url, LOGIN, '', { password: 'pw' })).auth.client_token
+export const logIn = async (url: string) => (await send(url, LOGIN, { body: { password: 'pw' } })).auth.client_token
 
 /** Lists the statuses of all responses for one path, in their order. */
 export async function listStatuses(cluster: TestCluster, path: string) {

@@ -38,7 +38,7 @@ describe.skipIf(lacks('vault', 'version')).each([
 ])('%s', (_, start) => {
   test('fills aliases, locks and unlocks users, and accepts a wrong HMAC', async () => {
     const url = await start()
-    const ask = (path, body) => send(url, path, 'root', body)
+    const ask = (path, body) => send(url, path, { token: 'root', body })
     const accessors = {}
     for (const type of ['approle', 'jwt', 'kubernetes', 'userpass']) {
       await ask(`sys/auth/${type}`, { type })
@@ -48,7 +48,7 @@ describe.skipIf(lacks('vault', 'version')).each([
     await checkLockout(url, ask, accessors)
     const token = (await ask('auth/token/create', { policies: ['default'] })).auth.client_token
     const changed = token.slice(0, 15) + (token[15] === 'A' ? 'B' : 'A') + token.slice(16)
-    expect((await send(url, 'auth/token/lookup-self', changed)).status).toBe(200)
+    expect((await send(url, 'auth/token/lookup-self', { token: changed })).status).toBe(200)
   })
 })
 
@@ -71,9 +71,9 @@ async function checkAliases(url, ask, accessors) {
   await ask('auth/kubernetes/role/web', { ...role, ...bounds })
 
   async function logIn(type, body) {
-    const { auth, text } = await send(url, `auth/${type}/login`, '', body)
+    const { auth, text } = await send(url, `auth/${type}/login`, { body })
     expect(auth, text).toBeDefined()
-    const read = async (name) => (await send(url, `secret/data/${name}`, auth.client_token)).status
+    const read = async (name) => (await send(url, `secret/data/${name}`, { token: auth.client_token })).status
     const [alias] = (await ask(`identity/entity/id/${auth.entity_id}`)).data.aliases
     return { ...alias, read, status: await read('prod') }
   }
@@ -104,7 +104,7 @@ async function checkAliases(url, ask, accessors) {
 
 async function checkLockout(url, ask, accessors) {
   const tune = (user_lockout_config, type = 'userpass') => ask(`sys/auth/${type}/tune`, { user_lockout_config })
-  const logIn = async (password) => (await send(url, 'auth/userpass/login/ann', '', { password })).status
+  const logIn = async (password) => (await send(url, 'auth/userpass/login/ann', { body: { password } })).status
   const listLocked = async (query = '') => (await ask(`sys/locked-users${query}`)).data
   const listOf = (alias_identifiers, counts) => {
     const mount_accessors = [{ mount_accessor: accessors.userpass, counts, alias_identifiers }]

@@ -187,7 +187,7 @@ describe.skipIf(lacks(BAO, 'version'))('a real OpenBao', () => {
   })
 
   test.skipIf(lacks('haproxy', '-v'))('and HAProxy, whose check a forwarding standby does not deceive', async () => {
-    expect((await send(forwarding.address, 'sys/health', '')).status).toBe(200)
+    expect((await send(forwarding.address, 'sys/health')).status).toBe(200)
     const servers = [cluster.active.address, forwarding.address, cluster.node(2).address]
     const { url } = await startServer((address) => {
       const config = `
@@ -209,7 +209,7 @@ ${servers.map((server, at) => `  server n${at} ${new URL(server).host} inter 200
       return ['haproxy', '-db', '-f', saveFile('haproxy.cfg', config)]
     })
     await eventually(async () => {
-      const responses = await Promise.all([...servers, ...servers].map(() => fetch(`${url}/v1/sys/seal-status`)))
+      const responses = await Promise.all([...servers, ...servers].map(() => send(url, 'sys/seal-status')))
       expect([...new Set(responses.map(({ headers }) => headers.get('X-Server')))]).toEqual(['n0'])
     })
   })
@@ -224,7 +224,7 @@ ${servers.map((server, at) => `  server n${at} ${new URL(server).host} inter 200
     await ask(alone.active, 'POST', 'sys/seal')
     const { errors } = await startTool([BAO, 'operator', 'unseal', 'abcd'], { BAO_ADDR: address }).ended
     expect(errors).toContain('Code: 503')
-    expect((await send(address, 'sys/seal-status', '')).status).toBe(503)
-    expect((await send(alone.active.address, 'sys/seal-status', '')).status).toBe(200)
+    expect((await send(address, 'sys/seal-status')).status).toBe(503)
+    expect((await send(alone.active.address, 'sys/seal-status')).status).toBe(200)
   })
 })

@@ -39,26 +39,26 @@ test.concurrent.each([
   async (lines, token, color, header, health) => {
     await using cluster = await startWith(lines)
     const standby = cluster.address('n1')
-    await send(cluster.url, SECRET, cluster.token, RED)
-    expect((await send(standby, SECRET, await logIn(cluster.url))).status).toBe(token)
-    expect((await send(standby, SECRET, cluster.token)).data['data']).toEqual({ color })
-    expect((await send(standby, SECRET, cluster.token, undefined, { 'X-Vault-Forward': 'active-node' })).status).toBe(
-      header,
-    )
-    expect((await send(standby, 'sys/health', '')).status).toBe(health)
+    await send(cluster.url, SECRET, { token: cluster.token, body: RED })
+    expect((await send(standby, SECRET, { token: await logIn(cluster.url) })).status).toBe(token)
+    expect((await send(standby, SECRET, { token: cluster.token })).data['data']).toEqual({ color })
+    expect(
+      (await send(standby, SECRET, { token: cluster.token, headers: { 'X-Vault-Forward': 'active-node' } })).status,
+    ).toBe(header)
+    expect((await send(standby, 'sys/health')).status).toBe(health)
   },
 )
 
 test.concurrent('by default, a login through a standby that lags returns a token that the standby lacks', async () => {
   await using cluster = await startWith('')
   const standby = cluster.address('n1')
-  expect((await send(standby, SECRET, await logIn(standby))).status).toBe(412)
+  expect((await send(standby, SECRET, { token: await logIn(standby) })).status).toBe(412)
 })
 
 test.concurrent('with a longer wait, it returns when the standby has the token', async () => {
   await using cluster = await startWith(writeWalWaitSnippet('30s').text)
   const standby = cluster.address('n1')
-  const read = logIn(standby).then((token) => send(standby, SECRET, token))
+  const read = logIn(standby).then((token) => send(standby, SECRET, { token }))
   await setTimeout(LONGER_THAN_DEFAULT_WAIT_MS)
   await releaseStandby(cluster)
   expect((await read).status).toBe(200)

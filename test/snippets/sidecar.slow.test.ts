@@ -37,16 +37,15 @@ ${writeSidecarSnippet(kind, when).text}`
         return ['vault', kind, '-config', saveFile(`${kind}.hcl`, config)]
       })
       // The reader has a token of its own, as in a hand-over.
-      const reader = JSON.parse((await send(cluster.address('n0'), LOGIN, '', { password: 'pw' })).text).auth
-        .client_token
+      const reader = (await send(cluster.address('n0'), LOGIN, { body: { password: 'pw' } })).body.auth.client_token
       await releaseStandby(cluster)
       await holdStandby(cluster, when === 'retry' ? 1 : undefined)
-      await send(url, SECRET, cluster.token, RED)
-      expect((await send(url, SECRET, reader)).text).toContain(text)
+      await send(url, SECRET, { token: cluster.token, body: RED })
+      expect((await send(url, SECRET, { token: reader })).text).toContain(text)
       expect((await listStatuses(cluster, SECRET)).join()).toMatch(statuses)
 
       await releaseStandby(cluster)
-      await send(url, LOGIN, '', { password: 'wrong' })
+      await send(url, LOGIN, { body: { password: 'wrong' } })
       expect(await listStatuses(cluster, LOGIN)).toEqual([200, 400])
     },
   )

@@ -3,6 +3,7 @@
 import { SNIPPETS } from '@fourtwelve/comparison'
 import { expect, test } from 'vitest'
 import { ask, BAO, startRealCluster } from '../kit/real-servers.ts'
+import { send } from '../kit/requests.ts'
 import { eventually } from '../kit/waiting.ts'
 import { lacks } from '../kit/skip.ts'
 import { SECRET } from './cluster.ts'
@@ -12,7 +13,7 @@ import { FRESH_EVERYWHERE, readAfterStepDown, STALE_BEHIND_SERVICE } from './ste
 const waitForOwnReads = ({ address, token }) =>
   eventually(async () => {
     const headers = { 'X-Vault-Token': token, 'X-Vault-No-Request-Forwarding': 'true' }
-    expect((await fetch(`${address}/v1/${SECRET}`, { headers, redirect: 'manual' })).status).toBe(200)
+    expect((await send(address, SECRET, { headers, redirect: 'manual' })).status).toBe(200)
   })
 
 test.skipIf(lacks(BAO, 'version') || lacks('haproxy', '-v')).each([

@@ -57,7 +57,7 @@ export async function readAfterStepDown({ addresses, token, holdFirst }: Nodes, 
   const [first = '', ...others] = addresses
   const headers = { 'X-Vault-Token': token }
   const write = async (address: string, color: string) =>
-    expect((await send(address, SECRET, token, { data: { color } })).status).toBe(200)
+    expect((await send(address, SECRET, { token, body: { data: { color } } })).status).toBe(200)
   await eventually(() => write(first, 'blue'))
 
   const service = await startService(first)
@@ -82,9 +82,9 @@ export async function readAfterStepDown({ addresses, token, holdFirst }: Nodes, 
   }
   expect(new Set(Object.values(await readAll()))).toEqual(new Set(['blue']))
 
-  await send(first, 'sys/step-down', token, {})
+  await send(first, 'sys/step-down', { token, body: {} })
   service.target = await eventually(async () => {
-    const statuses = await Promise.all(others.map(async (address) => (await send(address, 'sys/health', '')).status))
+    const statuses = await Promise.all(others.map(async (address) => (await send(address, 'sys/health')).status))
     return others[statuses.indexOf(200)] ?? expect.fail('no other node is active')
   })
   for (const haproxy of balancers) await eventually(() => expect(haproxy.listDown()).toContain('n0'))

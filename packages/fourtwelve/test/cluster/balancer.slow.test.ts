@@ -3,8 +3,8 @@
 import { startCluster } from 'fourtwelve'
 import { spawnSync } from 'node:child_process'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
-import { call } from '../vault-calls.ts'
 import useEveryWait from './use-every-wait.cjs'
 
 /** Blocks this thread until a child process has written a secret, and returns the node that received the write. */
@@ -44,10 +44,10 @@ test.each([
   const ofVault = dialect === 'vault' ? (['dr-secondary', 'overloaded'] as const) : []
   for (const condition of ['sealed', 'uninitialized', 'plain-standby', 'normal', ...ofVault] as const) {
     await cluster.condition('n1', condition)
-    const { status } = await call(cluster.address('n1'), 'GET', check)
+    const { status } = await send(cluster.address('n1'), check)
     const route = async () => {
-      const { header, body } = await call(cluster.url, 'GET', 'sys/mounts')
-      return header('X-Fourtwelve-Node') ?? body.errors
+      const { headers, body } = await send(cluster.url, 'sys/mounts', { redirect: 'manual' })
+      return headers.get('X-Fourtwelve-Node') ?? body.errors
     }
     await expect
       .poll(route, { message: condition })
@@ -58,8 +58,8 @@ test.each([
 test('a killed node is left out until it has restarted and is healthy', async () => {
   await using cluster = await startCluster({ balancer: 'perfstandbyok', lag: '0s' })
   const listNodes = async () => {
-    const responses = await Promise.all([1, 2, 3].map(() => call(cluster.url, 'GET', 'sys/seal-status')))
-    return new Set(responses.map(({ header }) => header('X-Fourtwelve-Node')))
+    const responses = await Promise.all([1, 2, 3].map(() => send(cluster.url, 'sys/seal-status')))
+    return new Set(responses.map(({ headers }) => headers.get('X-Fourtwelve-Node')))
   }
   await cluster.kill('n1')
   await expect.poll(listNodes).toEqual(new Set(['n0', 'n2']))
@@ -70,7 +70,7 @@ test('a killed node is left out until it has restarted and is healthy', async ()
 test('a node that works through a queue of slow requests stays healthy', async () => {
   await using cluster = await startCluster({ balancer: 'plain', standbys: 1 })
   const post = async (path: string, body: object) =>
-    (await call(cluster.url, 'POST', path, { token: cluster.token, body })).status
+    (await send(cluster.url, path, { token: cluster.token, body, redirect: 'manual' })).status
   await post('sys/mounts/transit', { type: 'transit' })
   await post('transit/keys/release', { type: 'rsa-2048' })
   const batch = { batch_input: Array.from({ length: 100 }, () => ({ input: 'YQ==' })) }

@@ -2,6 +2,7 @@
 
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { createToken, tokenStatus } from '../vault-calls.ts'
 
 let cluster: TestCluster
@@ -49,25 +50,22 @@ const linesOf = (events: readonly ServerEvent[]): string =>
 
 describe('the console', () => {
   test('is a page for browsers only', async () => {
-    const page = await fetch(cluster.controlAddress, { headers: { Accept: 'text/html,*/*' } })
+    const page = await send(cluster.controlAddress, '/', { headers: { Accept: 'text/html,*/*' } })
     expect(page.status).toBe(200)
     expect(page.headers.get('x-frame-options')).toBe('DENY')
-    const html = await page.text()
+    const html = page.text
     expect(html).toContain('No request has arrived yet.')
     expect(html).not.toContain(cluster.token)
-    const program = await fetch(cluster.controlAddress)
-    expect([program.status, await program.text()]).toEqual([
-      404,
-      expect.stringContaining('unknown path /: use /status'),
-    ])
+    const program = await send(cluster.controlAddress, '/')
+    expect([program.status, program.text]).toEqual([404, expect.stringContaining('unknown path /: use /status')])
   })
 
   test('injects faults from its own page', async () => {
-    const hold = (origin: string): Promise<Response> =>
-      fetch(`${cluster.controlAddress}/hold`, { method: 'POST', headers: { Origin: origin }, body: '{"link": "n1"}' })
+    const hold = (origin: string) =>
+      send(cluster.controlAddress, '/hold', { body: '{"link": "n1"}', headers: { Origin: origin } })
     expect((await hold('http://127.0.0.1:1')).status).toBe(403)
     const held = await hold(cluster.controlAddress)
-    expect(await held.json()).toMatchObject({ links: [{ held: true }] })
+    expect(held.body).toMatchObject({ links: [{ held: true }] })
     await cluster.release('n1')
   })
 

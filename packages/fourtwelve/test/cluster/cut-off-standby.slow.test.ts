@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { serve } from '../../../../test/kit/serve.ts'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
@@ -9,8 +10,8 @@ import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 const FLAGS = ['--set', 'version=1.19.0+ent', '--set', 'election_timeout=20s', '--balancer', 'perfstandbyok']
 
 async function askHealth(address: string) {
-  const response = await fetch(`${address}/v1/sys/health?standbyok=true&perfstandbyok=true`)
-  return [response.status, (await response.json()).ha_connection_healthy]
+  const response = await send(address, 'sys/health?standbyok=true&perfstandbyok=true')
+  return [response.status, response.body.ha_connection_healthy]
 }
 
 test.skipIf(lacksOnWindows('signals'))(
@@ -27,7 +28,7 @@ test.skipIf(lacksOnWindows('signals'))(
     expect((await asked).flat()).toEqual([200, true, 200, true])
 
     const headers = { 'Content-Type': 'application/json' }
-    const cut = await fetch(`${ready.control}/cut`, { method: 'POST', headers, body: '{"link":"n0->n1"}' })
+    const cut = await send(ready.control, '/cut', { body: '{"link":"n0->n1"}', headers })
     expect(cut.ok).toBe(true)
     await expect.poll(() => askHealth(n1)).toEqual([474, false])
     const askInTurn = () => Promise.all([1, 2, 3].map(async () => (await askHealth(ready.vault_addr))[0]))

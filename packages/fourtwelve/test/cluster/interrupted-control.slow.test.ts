@@ -6,12 +6,10 @@ import { startCluster, type TestCluster } from 'fourtwelve'
 import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../test/kit/long-tests.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { createToken, tokenStatus } from '../vault-calls.ts'
 
 const folder = createSharedFolder('fourtwelve-interrupted-')
-
-const post = (control: string, verb: string, body: object = {}): Promise<Response> =>
-  fetch(`${control}/${verb}`, { method: 'POST', body: JSON.stringify(body) })
 
 function listen(address: string): Promise<Server> {
   const { hostname, port } = new URL(address)
@@ -27,17 +25,17 @@ describe('a node that exits', () => {
     const cluster = await startCluster({ standbys: 1, config: { election_timeout: '5s' } })
     const states = async (): Promise<void> => {
       for (let at = 0; at < 40; at++) {
-        const response = await fetch(`${cluster.controlAddress}/status`)
+        const response = await send(cluster.controlAddress, '/status')
         expect(response.status).toBe(200)
       }
     }
     try {
       for (let round = 0; round < 3; round++) {
         const requests = [states(), states()]
-        expect((await post(cluster.controlAddress, 'kill', { node: 'n1' })).status).toBe(200)
+        expect((await send(cluster.controlAddress, '/kill', { body: { node: 'n1' } })).status).toBe(200)
         await Promise.all(requests)
         expect(await cluster.status()).toMatchObject({ nodes: [{ running: true }, { running: false }] })
-        expect((await post(cluster.controlAddress, 'restart', { node: 'n1' })).status).toBe(200)
+        expect((await send(cluster.controlAddress, '/restart', { body: { node: 'n1' } })).status).toBe(200)
       }
     } finally {
       await cluster.stop()

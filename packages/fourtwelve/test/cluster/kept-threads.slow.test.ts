@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 
 /** Returns a list that collects the new threads. The threads that other tests have left are ended first. */
 async function watchThreads() {
@@ -20,16 +21,12 @@ async function watchThreads() {
 const runNode = (...words: string[]) =>
   spawnSync(process.execPath, words, { cwd: new URL('../../../../test/', import.meta.url), encoding: 'utf8' })
 
-const send = (url: string, path: string, token = 'root', body?: object) =>
-  fetch(`${url}/v1/${path}`, {
-    headers: { 'X-Vault-Token': token },
-    ...(body && { method: 'POST', body: JSON.stringify(body) }),
-  })
-
 test('no data, port, connection or fault survives in the threads, which end when they stay unused', async () => {
   const threads = await watchThreads()
   const first = await startCluster({ rootToken: 'root', given: { secrets: { 'secret/data/old': { v: 1 } } } })
-  const { auth } = await (await send(first.url, 'auth/token/create', 'root', { type: 'batch', policies: ['a'] })).json()
+  const { auth } = (
+    await send(first.url, 'auth/token/create', { token: 'root', body: { type: 'batch', policies: ['a'] } })
+  ).body
   const socket = connect(Number(new URL(first.url).port), '127.0.0.1').on('error', () => undefined)
   const closed = new Promise((resolve) => socket.resume().on('close', resolve))
   await once(socket, 'connect')
@@ -47,10 +44,10 @@ test('no data, port, connection or fault survives in the threads, which end when
   expect(threads).toHaveLength(3)
   expect(await second.history()).not.toContainEqual(expect.objectContaining({ kind: 'fault' }))
   for (const address of second.addresses) {
-    expect((await send(address, 'secret/data/old')).status).toBe(404)
-    expect((await send(address, 'auth/token/lookup-self', auth.client_token)).status).toBe(403)
-    expect((await send(address, 'secret/data/new', 'root', { data: {} })).status).toBe(200)
-    const { server_time_utc } = await (await send(address, 'sys/health')).json()
+    expect((await send(address, 'secret/data/old', { token: 'root' })).status).toBe(404)
+    expect((await send(address, 'auth/token/lookup-self', { token: auth.client_token })).status).toBe(403)
+    expect((await send(address, 'secret/data/new', { token: 'root', body: { data: {} } })).status).toBe(200)
+    const { server_time_utc } = (await send(address, 'sys/health')).body
     expect(server_time_utc).toBeLessThan(Date.now() / 1000 + 3600)
   }
   await second.waitUntilApplied('all')
@@ -89,9 +86,9 @@ test('a thread that still waits for keys ends with its cluster, and closes that 
   const server = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   const cluster = await startCluster({ standbys: 0, rootToken: 'root' })
-  await send(cluster.url, 'sys/auth/jwt', 'root', { type: 'jwt' })
+  await send(cluster.url, 'sys/auth/jwt', { token: 'root', body: { type: 'jwt' } })
   const config = { jwks_url: `http://127.0.0.1:${server.address().port}/keys` }
-  const sent = send(cluster.url, 'auth/jwt/config', 'root', config).catch(() => null)
+  const sent = send(cluster.url, 'auth/jwt/config', { token: 'root', body: config }).catch(() => null)
   const [socket] = await once(server, 'connection')
   const closed = once(socket.resume(), 'close')
   await cluster.stop()

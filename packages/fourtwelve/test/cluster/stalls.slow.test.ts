@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { serve } from '../../../../test/kit/serve.ts'
 import { runs } from '../../../../test/kit/random-runs.ts'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
@@ -15,20 +16,15 @@ import { startIn } from '../start-process.ts'
 const QUICK = ['--root-token', 'root', '--set', 'election_timeout=500ms', '--set', 'switches.failover=quick']
 const HOUR_MS = 3_600_000
 
-async function send(url: string, body?: object, token = 'root') {
-  const headers = { 'X-Vault-Token': token, 'Content-Type': 'application/json' }
-  const response = await fetch(url, { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) })
-  return { ...(await response.json().catch(() => ({}))), status: response.status }
-}
-
-const readHistory = async (control: string) => (await fetch(`${control}/history`)).text()
-const readServerTime = async (url: string) => (await send(`${url}/v1/sys/health`)).server_time_utc * 1000
+const readHistory = async (control: string) => (await send(control, '/history')).text
+const readServerTime = async (url: string) => (await send(url, 'sys/health')).body.server_time_utc * 1000
 
 test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
   'suspensions fail no request and cause no failover, but %s then does',
   async (fault) => {
     const { ready, child: server } = await serve({}, ...QUICK, '--balancer', 'plain')
-    const write = async () => (await send(`${ready.vault_addr}/v1/secret/data/app`, { data: { v: 1 } })).status
+    const write = async () =>
+      (await send(ready.vault_addr, 'secret/data/app', { token: 'root', body: { data: { v: 1 } } })).status
     for (let round = 0; round < runs(2, 10); round++) {
       const writing = write()
       server.kill('SIGSTOP')
@@ -38,8 +34,8 @@ test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
     }
     expect(await readHistory(ready.control)).not.toContain('"resign"')
 
-    await send(`${ready.control}/${fault}`, { node: 'n0' })
-    const isActive = async (node: string) => (await send(`${ready.addresses[node]}/v1/sys/health`)).status === 200
+    await send(ready.control, `/${fault}`, { body: { node: 'n0' } })
+    const isActive = async (node: string) => (await send(ready.addresses[node], 'sys/health')).status === 200
     await expect.poll(() => Promise.all(['n1', 'n2'].map(isActive))).toContain(true)
   },
 )
@@ -47,44 +43,51 @@ test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
 test.skipIf(lacksOnWindows('signals'))('a secondary does not lose its primary in a suspension', async () => {
   const { ready, child: server } = await serve({}, ...QUICK, '--clusters', '2', '--standbys', '0')
   const [east, west] = Object.values(ready.addresses)
-  await send(`${east}/v1/sys/policy/writer`, { policy: 'path "secret/*" { capabilities = ["create", "update"] }' })
-  const { auth } = await send(`${east}/v1/auth/token/create-orphan`, { type: 'batch', policies: ['writer'] })
-  const write = async () => (await send(`${west}/v1/secret/data/app`, { data: { v: 1 } }, auth.client_token)).status
+  await send(east, 'sys/policy/writer', {
+    token: 'root',
+    body: { policy: 'path "secret/*" { capabilities = ["create", "update"] }' },
+  })
+  const { auth } = await send(east, 'auth/token/create-orphan', {
+    token: 'root',
+    body: { type: 'batch', policies: ['writer'] },
+  })
+  const write = async () =>
+    (await send(west, 'secret/data/app', { token: auth.client_token, body: { data: { v: 1 } } })).status
   await expect.poll(write).toBe(200)
   // The pause keeps a forwarded write in flight. The suspension is longer than a primary may be silent.
-  await send(`${ready.control}/pause`, { node: 'east/n0' })
+  await send(ready.control, '/pause', { body: { node: 'east/n0' } })
   const writing = write()
   await sleep(100)
   server.kill('SIGSTOP')
   await sleep(4_200)
   server.kill('SIGCONT')
-  await send(`${ready.control}/resume`, { node: 'east/n0' })
+  await send(ready.control, '/resume', { body: { node: 'east/n0' } })
   expect(await writing).toBe(200)
 })
 
 test.skipIf(lacksOnWindows('signals'))('a suspension does not count toward the timeout of a health check', async () => {
   const { ready, child: server } = await serve({}, ...QUICK, '--standbys', '0', '--balancer', 'plain')
-  await send(`${ready.control}/pause`, { node: 'n0' })
+  await send(ready.control, '/pause', { body: { node: 'n0' } })
   server.kill('SIGSTOP')
   await sleep(1_500)
-  const asking = send(`${ready.vault_addr}/v1/sys/health`)
+  const asking = send(ready.vault_addr, 'sys/health')
   server.kill('SIGCONT')
   await sleep(50)
-  await send(`${ready.control}/resume`, { node: 'n0' })
+  await send(ready.control, '/resume', { body: { node: 'n0' } })
   expect((await asking).status).toBe(200)
 })
 
 test('a paused node fails its health check until it resumes, or the cluster is reset', async () => {
   await using cluster = await startCluster({ standbys: 0, balancer: 'plain' })
-  const askHealth = () => fetch(`${cluster.url}/v1/sys/health`, { signal: AbortSignal.timeout(300) })
+  const askHealth = () => send(cluster.url, 'sys/health', { signal: AbortSignal.timeout(300) })
   await cluster.pause('n0')
   await expect.poll(async () => (await askHealth()).status).toBe(503)
   await cluster.resume('n0')
-  expect((await send(`${cluster.url}/v1/sys/health`)).status, 'right after the pause').toBe(200)
+  expect((await send(cluster.url, 'sys/health')).status, 'right after the pause').toBe(200)
   await cluster.pause('n0')
   await expect.poll(async () => (await askHealth()).status).toBe(503)
   await cluster.reset()
-  expect((await send(`${cluster.url}/v1/sys/health`)).status, 'right after a reset').toBe(200)
+  expect((await send(cluster.url, 'sys/health')).status, 'right after a reset').toBe(200)
 })
 
 test('after a sleep, a fresh JWT is accepted and an expired token is refused, without a failover', async () => {
@@ -97,22 +100,33 @@ test('after a sleep, a fresh JWT is accepted and an expired token is refused, wi
   )
   const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }
   const { ready } = await serve({ env }, ...QUICK)
-  const auth = `${ready.vault_addr}/v1/auth`
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  await send(`${ready.vault_addr}/v1/sys/auth/jwt`, { type: 'jwt' })
-  await send(`${auth}/jwt/config`, { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })] })
-  await send(`${auth}/jwt/role/app`, { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['vault'] })
+  await send(ready.vault_addr, 'sys/auth/jwt', { token: 'root', body: { type: 'jwt' } })
+  await send(ready.vault_addr, 'auth/jwt/config', {
+    token: 'root',
+    body: { jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })] },
+  })
+  await send(ready.vault_addr, 'auth/jwt/role/app', {
+    token: 'root',
+    body: { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['vault'] },
+  })
   const nbf = Math.floor(Date.now() / 1000)
   const signed = [{ alg: 'ES256' }, { sub: 'app', aud: 'vault', nbf, exp: nbf + 600 }]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.')
   const signature = sign('sha256', Buffer.from(signed), { key: privateKey, dsaEncoding: 'ieee-p1363' })
-  const create = async (ttl: string) => (await send(`${auth}/token/create`, { ttl })).auth.client_token
+  const create = async (ttl: string) =>
+    (await send(ready.vault_addr, 'auth/token/create', { token: 'root', body: { ttl } })).auth.client_token
   const [short, long] = [await create('30m'), await create('90m')]
   const tryAll = async () => ({
-    short: (await send(`${auth}/token/lookup-self`, undefined, short)).status,
-    long: (await send(`${auth}/token/lookup-self`, undefined, long)).status,
-    jwt: (await send(`${auth}/jwt/login`, { role: 'app', jwt: `${signed}.${signature.toString('base64url')}` })).status,
+    short: (await send(ready.vault_addr, 'auth/token/lookup-self', { token: short })).status,
+    long: (await send(ready.vault_addr, 'auth/token/lookup-self', { token: long })).status,
+    jwt: (
+      await send(ready.vault_addr, 'auth/jwt/login', {
+        token: 'root',
+        body: { role: 'app', jwt: `${signed}.${signature.toString('base64url')}` },
+      })
+    ).status,
   })
 
   expect(await tryAll()).toEqual({ short: 200, long: 200, jwt: 400 })

@@ -6,9 +6,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { until } from '../../../../test/kit/waiting.ts'
 import { command } from '../memory-io.ts'
-import { call, createToken, tokenStatus, type VaultResponse } from '../vault-calls.ts'
+import { createToken, tokenStatus } from '../vault-calls.ts'
 
 const dataDir = mkdtempSync(join(tmpdir(), 'fourtwelve-two-clusters-'))
 const start = (config: StartOptions['config'] = {}): Promise<TestCluster> =>
@@ -26,10 +27,10 @@ afterAll(async () => {
 
 /** `west/n1` is a standby of the secondary. */
 const at = (node: string): string => both.address(node)
-const write = (node: string, color: string): Promise<VaultResponse> =>
-  call(at(node), 'POST', 'secret/data/app', { token: 'root', body: { data: { color } } })
+const write = (node: string, color: string) =>
+  send(at(node), 'secret/data/app', { token: 'root', body: { data: { color } }, redirect: 'manual' })
 const read = async (node: string): Promise<unknown> =>
-  (await call(at(node), 'GET', 'secret/data/app', { token: 'root' })).body.data?.['data']
+  (await send(at(node), 'secret/data/app', { token: 'root', redirect: 'manual' })).body.data?.['data']
 
 describe('two clusters', () => {
   test('west rejects a service token of east: 412, and 403 once its own log is as long', async () => {
@@ -47,14 +48,14 @@ describe('two clusters', () => {
 
   test('west accepts an orphan batch token of east', async () => {
     const body = { type: 'batch', policies: ['default'] }
-    const created = await call(at('east/n0'), 'POST', 'auth/token/create-orphan', { token: 'root', body })
+    const created = await send(at('east/n0'), 'auth/token/create-orphan', { token: 'root', body, redirect: 'manual' })
     const token = created.body.auth?.client_token ?? ''
     for (const address of both.addresses) expect(await tokenStatus(address, token)).toBe(200)
   })
 
   test('a write at a standby of west is executed in east, and comes back', async () => {
     const response = await write('west/n1', 'blue')
-    expect([response.status, response.header('x-fourtwelve-served-by')]).toEqual([200, 'east/n0'])
+    expect([response.status, response.headers.get('x-fourtwelve-served-by')]).toEqual([200, 'east/n0'])
     expect([await read('east/n0'), await read('west/n1')]).toEqual([{ color: 'blue' }, { color: 'blue' }])
   })
 

@@ -2,7 +2,8 @@
 
 import { simulate, startCluster, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { call, createToken, tokenStatus } from '../vault-calls.ts'
+import { send } from '../../../../test/kit/requests.ts'
+import { createToken, tokenStatus } from '../vault-calls.ts'
 
 /** A canary could put one standby ahead of the other. */
 const replication = { replication_canary_write_interval_seconds: 0 }
@@ -17,7 +18,9 @@ beforeEach(async () => {
 })
 
 const nodeOf = async (method: string, path: string, body?: object): Promise<string | null> =>
-  (await call(cluster.url, method, path, { token: cluster.token, ...(body && { body }) })).header('x-fourtwelve-node')
+  (await send(cluster.url, path, { method, token: cluster.token, body, redirect: 'manual' })).headers.get(
+    'x-fourtwelve-node',
+  )
 
 test('worst-case writes on the active node, and reads on the standby that is furthest behind', async () => {
   await cluster.hold('n2')
@@ -35,7 +38,7 @@ test('of standbys that are equally far behind, worst-case takes the slowest, liv
     const choices = []
     for (const change of [() => tested.lag('n2', '1s'), () => tested.slowApply('n1', '2s'), () => tested.hold('n2')]) {
       await change()
-      choices.push((await fetch(`${tested.url}/v1/sys/leader`)).headers.get('x-fourtwelve-node'))
+      choices.push((await send(tested.url, 'sys/leader')).headers.get('x-fourtwelve-node'))
     }
     return choices
   }
@@ -45,9 +48,9 @@ test('of standbys that are equally far behind, worst-case takes the slowest, liv
 
 test('worst-case sends health checks to the active node, live and simulated', async () => {
   const listStatuses = async ({ url }: { readonly url: string }): Promise<number[]> => [
-    (await fetch(`${url}/v1/sys/health`)).status,
-    (await fetch(`${url}/v1/sys/health`, { method: 'HEAD' })).status,
-    (await fetch(`${url}/v1/sys/health?standbyok=true`)).status,
+    (await send(url, 'sys/health')).status,
+    (await send(url, 'sys/health', { method: 'HEAD' })).status,
+    (await send(url, 'sys/health?standbyok=true')).status,
   ]
   expect(await listStatuses(cluster)).toEqual([200, 200, 200])
   expect(await simulate({}, listStatuses)).toEqual([200, 200, 200])
@@ -57,7 +60,7 @@ test('worst-case sends health checks to the active node, live and simulated', as
 test('a hold of the control API ends after its rejections, also for the status and a restart', async () => {
   const body = JSON.stringify({ link: 'n2', rejections: 2 })
   const headers = { 'Content-Type': 'application/json' }
-  expect((await fetch(`${cluster.controlAddress}/hold`, { method: 'POST', headers, body })).status).toBe(200)
+  expect((await send(cluster.controlAddress, '/hold', { body, headers })).status).toBe(200)
   const token = await createToken(cluster.url, cluster.token)
   await cluster.waitUntilApplied('n1')
   expect(await tokenStatus(cluster.url, token)).toBe(412)

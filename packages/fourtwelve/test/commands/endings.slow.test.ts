@@ -22,6 +22,7 @@ import { extname, join } from 'node:path'
 import { beforeAll, describe, expect, test, type TestContext } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { launch } from '../../../../test/kit/programs.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { waitUntilReady } from '../../../../test/kit/serve.ts'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { shouldSkip } from '../../../../test/kit/skip.ts'
@@ -29,7 +30,6 @@ import { takeStock } from '../../../tools/real-run/test/against.ts'
 import { BAD_MOMENTS, INPUTS, ROWS, type Row } from './endings.ts'
 import { command } from '../memory-io.ts'
 import { BIN, startIn } from '../start-process.ts'
-import { call } from '../vault-calls.ts'
 
 type Ending = 'a closed pipe' | 'a full disk' | 'SIGINT' | 'SIGTERM'
 
@@ -145,7 +145,7 @@ describe.skipIf(shouldSkip(process.platform === 'linux' ? null : 'it needs /dev/
     })
     const ready = await waitUntilReady(npx)
     await npx.end('SIGTERM')
-    await expect(call(ready.vault_addr, 'GET', 'sys/health')).rejects.toThrow()
+    await expect(send(ready.vault_addr, 'sys/health')).rejects.toThrow()
   })
 
   test.each([

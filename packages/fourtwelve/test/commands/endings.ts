@@ -5,6 +5,7 @@ import { constants, existsSync, openSync, closeSync, readdirSync, readFileSync, 
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { until } from '../../../../test/kit/waiting.ts'
 import { writeJobs } from '../../../tools/real-run/test/against.ts'
 import { FAILS, ONLY_CLIENTS, PASSES } from '../scenarios.ts'
@@ -88,8 +89,7 @@ async function readReady(started: Started): Promise<{ readonly control: string }
 
 const performs = (verb: 'restart' | 'reset') => async (started: Started) => {
   const { control } = await readReady(started)
-  const post = (path: string, body: object) =>
-    fetch(`${control}/${path}`, { method: 'POST', body: JSON.stringify(body) })
+  const post = (path: string, body: object) => send(control, `/${path}`, { body })
   await post('kill', { node: 'n2' })
   post(verb, verb === 'reset' ? {} : { node: 'n2' }).catch(() => undefined)
   // Long enough for it to begin.

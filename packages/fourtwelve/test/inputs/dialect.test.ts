@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { statusText } from '../../dist/commands/ctl/text.js'
 import { summarizeRequests } from '../../dist/commands/exec/summary.js'
 import { generateDraft } from '../../dist/fuzzing/shrink-finding.js'
@@ -65,7 +66,7 @@ test('a live cluster refuses the faults that OpenBao lacks, and its status names
   await using cluster = await startCluster({ dialect: 'openbao', standbys: 0 })
   await expect(cluster.promote()).rejects.toThrow('OpenBao has no DR secondary to promote')
   await expect(cluster.condition('n0', 'dr-secondary')).rejects.toThrow('OpenBao has no DR secondary')
-  expect(await (await fetch(`${cluster.controlAddress}/status`)).json()).toMatchObject({
+  expect((await send(cluster.controlAddress, '/status')).body).toMatchObject({
     dialect: 'openbao',
     faults: [],
   })
@@ -164,10 +165,8 @@ test('a data directory and a history remember their dialect', async () => {
 
 test('OpenBao has namespaces, and a recursive listing is marked as not simulated', async () => {
   await using cluster = await startCluster({ dialect: 'openbao', standbys: 0, storage: 'memory' })
-  const send = (method: string, path: string) =>
-    fetch(`${cluster.url}/v1/${path}`, { method, headers: { 'X-Vault-Token': cluster.token } })
-  expect((await send('POST', 'sys/namespaces/team')).status).toBe(200)
-  expect((await send('GET', 'team/sys/mounts')).status).toBe(200)
-  const scan = await send('GET', 'secret/metadata?scan=true')
-  expect([scan.ok, await scan.json()]).toEqual([false, { errors: expect.arrayContaining(['not simulated: SCAN']) }])
+  expect((await send(cluster.url, 'sys/namespaces/team', { method: 'POST', token: cluster.token })).status).toBe(200)
+  expect((await send(cluster.url, 'team/sys/mounts', { token: cluster.token })).status).toBe(200)
+  const scan = await send(cluster.url, 'secret/metadata?scan=true', { token: cluster.token })
+  expect([scan.ok, scan.body]).toEqual([false, { errors: expect.arrayContaining(['not simulated: SCAN']) }])
 })

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { shellQuote } from '@fourtwelve/text'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { parse, stringify } from 'yaml'
+import { send } from '../../../../test/kit/requests.ts'
 import { lacks, shouldSkip } from '../../../../test/kit/skip.ts'
 import { copyExample, folder, must, ROOT, run } from './packed-package.ts'
 import { buildImage, IMAGE, PODMAN } from './podman.ts'
@@ -97,8 +98,8 @@ describe.skipIf(isSkipped)('the image', () => {
   test('serves as a user, stays healthy without its active node, and stops cleanly', async () => {
     const { id, url } = await startContainer()
     expect(await podman(`exec ${id} node -p 'process.getuid()'`)).toBe(String(USER))
-    const leader = await fetch(`${url}/n1/v1/sys/leader`)
-    expect(await leader.json()).toMatchObject({ is_self: false, leader_address: `${url}/n0` })
+    const leader = await send(url, '/n1/v1/sys/leader')
+    expect(leader.body).toMatchObject({ is_self: false, leader_address: `${url}/n0` })
     await podman(`exec ${id} fourtwelve ctl kill active`)
     await podman(`healthcheck run ${id}`)
     expect(await stopContainer(id)).toBe(0)
@@ -110,7 +111,7 @@ describe.skipIf(isSkipped)('the image', () => {
     const { url } = await startContainer('', '--root-token other')
     const path = 'sys/storage/raft/snapshot'
     const headers = { 'X-Vault-Token': 'other' }
-    const redirect = await fetch(`${url}/n1/v1/${path}`, { headers, redirect: 'manual' })
+    const redirect = await send(url, `/n1/v1/${path}`, { headers, redirect: 'manual' })
     expect(redirect.headers.get('Location')).toBe(`${url}/n0/v1/${path}`)
     await must(`VAULT_ADDR=${url}/n1 VAULT_TOKEN=other vault read -format=raw ${path} > saved.snap`)
     expect(readFileSync(join(folder, 'saved.snap')).toString('hex', 0, 2)).toBe(GZIP_START)

@@ -5,9 +5,9 @@ import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { BAO } from '../../../../test/kit/real-servers.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { serve } from '../../../../test/kit/serve.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
-import { call } from '../vault-calls.ts'
 import { folder, ROOT, run } from './packed-package.ts'
 
 const runOurs = (line: string) => run(line, [`${ROOT}packages/fourtwelve/image/bin`])
@@ -40,11 +40,17 @@ describe('vault status', () => {
       const { ready } = await serve({}, '--one-port', '--standbys', '1', '--uninitialized', ...cli.flags)
       const { n0, n1 } = ready.addresses
       await expectSameStatus(cli, n0, 2)
-      const { keys } = (await call(n0, 'PUT', 'sys/init', { body: { secret_shares: 1, secret_threshold: 1 } })).body
-      await expect.poll(async () => (await call(n1, 'GET', 'sys/health')).status).toBe(503)
+      const { keys } = (
+        await send(n0, 'sys/init', {
+          method: 'PUT',
+          body: { secret_shares: 1, secret_threshold: 1 },
+          redirect: 'manual',
+        })
+      ).body
+      await expect.poll(async () => (await send(n1, 'sys/health')).status).toBe(503)
       await expectSameStatus(cli, n0, 2)
       for (const address of [n0, n1]) {
-        await call(address, 'PUT', 'sys/unseal', { body: { key: keys[0] } })
+        await send(address, 'sys/unseal', { method: 'PUT', body: { key: keys[0] }, redirect: 'manual' })
         await expectSameStatus(cli, address, 0)
       }
     })

@@ -23,6 +23,7 @@ import { parseFaultParameters } from '@fourtwelve/scenario'
 import fc from 'fast-check'
 import { request } from 'node:http'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 
 const nodes = [nodeId(0), nodeId(1), nodeId(2)]
 const lag = (ms: number): ControlCommand & { kind: 'lag' } => ({
@@ -111,23 +112,19 @@ interface ControlResponse {
   readonly body: JsonObject
 }
 
-async function send(method: string, path: string, body?: JsonValue | string): Promise<ControlResponse> {
-  const text = typeof body === 'string' || body === undefined ? body : JSON.stringify(body)
-  const reply = await fetch(`http://127.0.0.1:${port}${path}`, {
-    method,
-    ...(text === undefined ? {} : { body: text }),
-  })
-  return { status: reply.status, body: (await reply.json()) as JsonObject }
+async function ask(method: string, path: string, body?: JsonValue | string): Promise<ControlResponse> {
+  const reply = await send(`http://127.0.0.1:${port}`, path, { method, body })
+  return { status: reply.status, body: reply.body }
 }
 /** Expects a 409, for a valid command that is impossible now. */
 async function expectConflict(verb: string, body: JsonObject, why: string): Promise<void> {
   expect(await post(verb, body)).toEqual({ status: 409, body: { errors: [why] } })
 }
-const post = (verb: string, body?: JsonValue | string): Promise<ControlResponse> => send('POST', `/${verb}`, body)
+const post = (verb: string, body?: JsonValue | string): Promise<ControlResponse> => ask('POST', `/${verb}`, body)
 
 describe('the control API', () => {
   test('returns every node and link', async () => {
-    const { status, body } = await send('GET', '/status')
+    const { status, body } = await ask('GET', '/status')
     expect(status).toBe(200)
     expect(body).toMatchObject({
       cluster_id: 'c',
@@ -242,7 +239,7 @@ describe('the control API', () => {
 
   test('finds the active node for each command: the one with the highest term', async () => {
     now = elected
-    const { body } = await send('GET', '/status')
+    const { body } = await ask('GET', '/status')
     expect(body['nodes']).toMatchObject([{ term: 1, behind: 5 }, { term: 2, behind: 10 }, { term: null }])
     await post('kill', { node: 'active' })
     await post('step-down')
@@ -343,9 +340,9 @@ describe('the control API', () => {
 
   test('returns 404, 405 and 413', async () => {
     expect((await post('explode')).status).toBe(404)
-    expect((await send('GET', '/')).status).toBe(404)
-    expect((await send('GET', '/hold')).status).toBe(405)
-    expect((await send('POST', '/status')).status).toBe(405)
+    expect((await ask('GET', '/')).status).toBe(404)
+    expect((await ask('GET', '/hold')).status).toBe(405)
+    expect((await ask('POST', '/status')).status).toBe(405)
     expect((await post('hold', 'x'.repeat(70_000))).status).toBe(413)
   })
 
@@ -361,7 +358,7 @@ describe('the control API', () => {
     const reply = await fetch(`http://127.0.0.1:${port}/history`, { signal: leave.signal })
     leave.abort()
     await expect(reply.text()).rejects.toThrow()
-    expect((await send('GET', '/status')).status).toBe(200)
+    expect((await ask('GET', '/status')).status).toBe(200)
   })
 
   test.each([

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { packSnapshot, readSnapshot } from '../dist/server/snapshot-archive.js'
 import { ROOT, serveNode } from './served-node.ts'
 
@@ -36,20 +37,17 @@ test.each([
 test('a snapshot may be larger and deeper than other bodies, and its token is checked first', async () => {
   const server = await serveNode({ limits: { body: 4000 } })
   onTestFinished(() => server.close())
-  const send = (path: string, body?: string | ArrayBuffer, token = ROOT) =>
-    fetch(`http://127.0.0.1:${server.port}/v1/${path}`, {
-      headers: { 'X-Vault-Token': token },
-      ...(body === undefined ? {} : { method: 'POST', body }),
-    })
-  expect((await send('secret/data/deep', `{"data":{"a":${'['.repeat(498)}${']'.repeat(498)}}}`)).status).toBe(200)
-  for (const name of 'abc') await send(`cubbyhole/${name}`, JSON.stringify({ a: randomBytes(1900).toString('hex') }))
+  const ask = (path: string, body?: string | Uint8Array, token = ROOT) =>
+    send(`http://127.0.0.1:${server.port}`, path, { token, body })
+  expect((await ask('secret/data/deep', `{"data":{"a":${'['.repeat(498)}${']'.repeat(498)}}}`)).status).toBe(200)
+  for (const name of 'abc') await ask(`cubbyhole/${name}`, JSON.stringify({ a: randomBytes(1900).toString('hex') }))
   const path = 'sys/storage/raft/snapshot'
-  const archive = await (await send(path)).arrayBuffer()
-  expect(readSnapshot(new Uint8Array(archive))).toMatchObject({ format: 3 })
-  expect((await send(path, archive)).status).toBe(204)
-  expect((await send('secret/data/a', archive)).status).toBe(413)
-  expect((await send(path, 'no archive', '')).status).toBe(403)
-  expect((await send(path, 'no archive')).status).toBe(400)
-  const later = new Uint8Array(await packSnapshot('{"format":4}')).buffer
-  expect(await (await send(path, later)).text()).toContain('has format 4')
+  const archive = (await ask(path)).bytes
+  expect(readSnapshot(archive)).toMatchObject({ format: 3 })
+  expect((await ask(path, archive)).status).toBe(204)
+  expect((await ask('secret/data/a', archive)).status).toBe(413)
+  expect((await ask(path, 'no archive', '')).status).toBe(403)
+  expect((await ask(path, 'no archive')).status).toBe(400)
+  const later = await packSnapshot('{"format":4}')
+  expect((await ask(path, later)).text).toContain('has format 4')
 })

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 import { command, memoryIo } from '../../../fourtwelve/test/memory-io.ts'
 import { readOptions } from '../../test-cluster/dist/simulate/options/read-options.js'
@@ -21,19 +22,18 @@ const PATH = dirname(process.execPath)
 const inspect = (VERSION: string, more: object = {}) => inspectProgram(STAND_IN, { PATH, VERSION, ...more })
 
 /** Sends a request such as `n1 GET secret/a` to a node. */
-async function send(stage: Stage, line: string, body?: object | string, headers: object = {}) {
+async function ask(stage: Stage, line: string, body?: object | string, headers: object = {}) {
   const [node, method, path] = line.split(' ')
-  const response = await fetch(`${stage.backendOf(node).address}/v1/${path}`, {
+  const response = await send(stage.backendOf(node).address, path, {
     method,
+    body,
     headers: { 'X-Vault-Token': 'root', 'X-Forwarded-For': '127.0.0.1', ...headers },
-    body: typeof body === 'string' ? body : JSON.stringify(body),
   })
-  const text = await response.text()
   return {
     status: response.status,
     index: response.headers.get('X-Vault-Index'),
     served: parseDebugHeaders(node, (name) => response.headers.get(name) ?? undefined),
-    ...(text === '' ? {} : JSON.parse(text)),
+    ...response.body,
   }
 }
 
@@ -85,7 +85,7 @@ describe.skipIf(lacksOnWindows('executable scripts'))('--real-server', () => {
     expect(prepare(VAULT, { rootToken: 'a.b' }).run()).rejects.toThrow(/refuses this --root-token.*400.*a dot/))
 
   test('gives no verdict after its server has died', () =>
-    expect(prepare(VAULT).run((stage) => send(stage, 'n0 GET crash').catch(() => undefined))).rejects.toThrow(
+    expect(prepare(VAULT).run((stage) => ask(stage, 'n0 GET crash').catch(() => undefined))).rejects.toThrow(
       /closed|reset/i,
     ))
 
@@ -95,43 +95,43 @@ describe.skipIf(lacksOnWindows('executable scripts'))('--real-server', () => {
   ])('%s runs on %s storage, is reset, and leaves nothing behind', async (version, storage, more, getsIndex) => {
     const env = { VAULT_SEAL_TYPE: 'awskms', BAO_RAFT_PATH: 'other', VAULT_LICENSE_PATH: 'license' }
     const { pid, config } = await prepare(version, {}, env).run(async (stage) => {
-      const seen = await send(stage, 'n0 GET inspect')
+      const seen = await ask(stage, 'n0 GET inspect')
       expect(seen.variables.filter((name: string) => /^(?:VAULT|BAO)_/.test(name))).toEqual(['VAULT_LICENSE_PATH'])
       expect(seen.config).toMatchObject({ api_addr: stage.backendOf('n0').address, ...more })
       expect([Object.keys(seen.config.storage), seen.config.listener.tcp.tls_disable]).toEqual([[storage], true])
       await stage.save()
       await stage.reset()
-      const read = await send(stage, 'n0 GET inspect')
+      const read = await ask(stage, 'n0 GET inspect')
       expect([read.pid, read.index !== null]).toEqual([seen.pid, getsIndex])
-      const { index, served } = await send(stage, 'n0 POST secret/data/a', { n: 2 })
+      const { index, served } = await ask(stage, 'n0 POST secret/data/a', { n: 2 })
       expect(served).toMatchObject({ lastWritten: 2, forwarded: null })
-      const { headers } = await send(stage, 'n0 GET inspect', undefined, { 'X-Vault-Index': index })
+      const { headers } = await ask(stage, 'n0 GET inspect', undefined, { 'X-Vault-Index': index })
       expect('x-vault-index' in headers).toBe(getsIndex)
       await stage.reset()
       expect(sendSignal(seen.pid, 0)).toBe(false)
-      expect(await send(stage, 'n0 GET secret/data/a')).toMatchObject({
+      expect(await ask(stage, 'n0 GET secret/data/a')).toMatchObject({
         data: { data: { n: 1 } },
         served: { applied: 1 },
       })
       // A read that writes, and a POST that does not, each make the next reset restart the server.
       for (const line of ['n0 GET secret/creds/a', 'n0 POST inspect']) {
-        const before = await send(stage, 'n0 GET inspect')
-        await send(stage, line)
+        const before = await ask(stage, 'n0 GET inspect')
+        await ask(stage, line)
         await stage.reset()
         expect(sendSignal(before.pid, 0), line).toBe(false)
       }
-      return send(stage, 'n0 GET inspect')
+      return ask(stage, 'n0 GET inspect')
     })
     expect([sendSignal(pid, 0), existsSync(dirname(config.storage[storage].path))]).toEqual([false, false])
   })
 
   test('imitates a lagging standby', () =>
     prepare(VAULT).run(async (stage) => {
-      await send(stage, 'n0 POST secret/encrypt/old')
+      await ask(stage, 'n0 POST secret/encrypt/old')
       await stage.save()
       await stage.hold('n1')
-      expect(await send(stage, 'n1 GET secret/data/a')).toMatchObject({ served: { servedBy: 'n1', applied: 1 } })
-      const written = await send(stage, 'n1 POST secret/data/a', { n: 2 })
+      expect(await ask(stage, 'n1 GET secret/data/a')).toMatchObject({ served: { servedBy: 'n1', applied: 1 } })
+      const written = await ask(stage, 'n1 POST secret/data/a', { n: 2 })
       expect(written.served).toMatchObject({
         servedBy: 'n0',
         forwarded: 'write',
@@ -139,33 +139,33 @@ describe.skipIf(lacksOnWindows('executable scripts'))('--real-server', () => {
         keys: [2],
         nodeApplied: 1,
       })
-      const { auth } = await send(stage, 'n0 POST auth/userpass/login/ci')
-      await send(stage, 'n0 POST secret/encrypt/new')
-      await send(stage, 'n0 POST secret/data/b', { n: 1 })
+      const { auth } = await ask(stage, 'n0 POST auth/userpass/login/ci')
+      await ask(stage, 'n0 POST secret/encrypt/new')
+      await ask(stage, 'n0 POST secret/data/b', { n: 1 })
 
       const stale = { data: { data: { n: 1 } }, served: { servedBy: 'n1', applied: 1, keys: [2] } }
-      expect(await send(stage, 'n1 GET secret/data/a')).toMatchObject(stale)
-      expect(await send(stage, 'n2 GET secret/data/a')).toMatchObject({ data: { n: 2 }, served: { applied: 5 } })
-      expect((await send(stage, 'n1 GET secret/data?list=true')).served.keys).toEqual([2, 3, 4, 5])
-      const random = await send(stage, 'n1 POST secret/encrypt/old')
+      expect(await ask(stage, 'n1 GET secret/data/a')).toMatchObject(stale)
+      expect(await ask(stage, 'n2 GET secret/data/a')).toMatchObject({ data: { n: 2 }, served: { applied: 5 } })
+      expect((await ask(stage, 'n1 GET secret/data?list=true')).served.keys).toEqual([2, 3, 4, 5])
+      const random = await ask(stage, 'n1 POST secret/encrypt/old')
       expect([random.served.servedBy, random.served.keys]).toEqual(['n1', undefined])
       for (const _ of ['a missing key is created', 'and removed again'])
-        expect((await send(stage, 'n1 POST secret/encrypt/new')).served).toMatchObject({ forwarded: 'write' })
-      expect((await send(stage, 'n1 GET sys/ha-status')).served).toMatchObject({ servedBy: 'n0', forwarded: 'always' })
+        expect((await ask(stage, 'n1 POST secret/encrypt/new')).served).toMatchObject({ forwarded: 'write' })
+      expect((await ask(stage, 'n1 GET sys/ha-status')).served).toMatchObject({ servedBy: 'n0', forwarded: 'always' })
 
       const needs = [{ 'X-Vault-Token': auth.client_token }, { 'X-Vault-Index': written.index }]
-      const readWith = (need: object) => send(stage, 'n1 GET secret/data/a', undefined, need)
+      const readWith = (need: object) => ask(stage, 'n1 GET secret/data/a', undefined, need)
       const read = async () => [await readWith(needs[0]), await readWith(needs[1])]
       expect(await read()).toMatchObject(needs.map(() => ({ status: 412, index: null, served: { applied: 1 } })))
       await stage.hold('n1')
-      await send(stage, 'n0 POST auth/token/renew-self', { id: auth.client_token })
+      await ask(stage, 'n0 POST auth/token/renew-self', { id: auth.client_token })
       expect(await read()).toMatchObject(needs.map(() => ({ status: 200, data: { n: 2 } })))
     }))
 
   test('imitates failing nodes and a rate limit', () =>
     prepare(VAULT).run(async (stage) => {
       const read = (node: string) =>
-        send(stage, `${node} GET secret/data/a`).then(
+        ask(stage, `${node} GET secret/data/a`).then(
           ({ status }) => status,
           () => 'closed',
         )
@@ -220,7 +220,7 @@ describe.skipIf(lacksOnWindows('executable scripts'))('--real-server', () => {
         ['DELETE sys/mounts/pki', DATABASE, {}, null],
         ['POST secret/rotate-root', {}, {}, null],
       ] as const)
-        expect((await send(stage, `n0 ${line}`, body, headers)).errors, line).toEqual(
+        expect((await ask(stage, `n0 ${line}`, body, headers)).errors, line).toEqual(
           error === null ? undefined : [expect.stringContaining(error)],
         )
     })
@@ -230,21 +230,21 @@ describe.skipIf(lacksOnWindows('executable scripts'))('--real-server', () => {
   test('revokes the leases of outside systems, and keeps them from a standby', async () => {
     const { run, warnings, readEvents } = prepare(OPENBAO, { allowsOutsideSystems: true })
     await run(async (stage) => {
-      expect((await send(stage, 'n0 POST sys/mounts/db', DATABASE)).status).toBe(204)
-      await send(stage, 'n0 POST db/config', { password: 'pw' })
-      await send(stage, 'n0 GET db/creds/setup')
+      expect((await ask(stage, 'n0 POST sys/mounts/db', DATABASE)).status).toBe(204)
+      await ask(stage, 'n0 POST db/config', { password: 'pw' })
+      await ask(stage, 'n0 GET db/creds/setup')
       await stage.save()
       await stage.hold('n1')
-      for (const path of ['db/creds/run', 'db/creds/stuck', 'secret/creds/own']) await send(stage, `n0 GET ${path}`)
+      for (const path of ['db/creds/run', 'db/creds/stuck', 'secret/creds/own']) await ask(stage, `n0 GET ${path}`)
       for (const path of ['db/config', 'sys/leases/lookup/db/?list=true'])
-        expect((await send(stage, `n1 GET ${path}`)).served.servedBy).toBe('n0')
-      expect((await send(stage, 'n1 GET secret/data/a')).served.servedBy).toBe('n1')
+        expect((await ask(stage, `n1 GET ${path}`)).served.servedBy).toBe('n0')
+      expect((await ask(stage, 'n1 GET secret/data/a')).served.servedBy).toBe('n1')
       expect(readEvents()).toEqual(['erased sys/expire/id/db/creds/setup', 'erased logical/db/config'])
       await stage.reset()
       expect(readEvents().slice(2)).toEqual(['revoked db/creds/run'])
-      await send(stage, 'n0 POST team/sys/mounts/db', DATABASE)
-      await send(stage, 'n0 POST db/rotate-root/a')
-      expect((await send(stage, 'n0 POST sys/mounts/a', DATABASE, { 'X-Vault-Namespace': 'team' })).status).toBe(400)
+      await ask(stage, 'n0 POST team/sys/mounts/db', DATABASE)
+      await ask(stage, 'n0 POST db/rotate-root/a')
+      expect((await ask(stage, 'n0 POST sys/mounts/a', DATABASE, { 'X-Vault-Namespace': 'team' })).status).toBe(400)
     })
     expect(readEvents().slice(3)).toEqual(['revoked db/creds/setup'])
     expect(warnings).toEqual([

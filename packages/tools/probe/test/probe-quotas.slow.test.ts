@@ -3,9 +3,10 @@
 import { startCluster } from 'fourtwelve'
 import { describe, expect, test } from 'vitest'
 import { ask, BAO, startRealCluster, VAULT } from '../../../../test/kit/real-servers.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
-import { call, probe, watchNode, type Seen } from './probing.ts'
+import { probe, watchNode, type Seen } from './probing.ts'
 
 const QUOTA = 'sys/quotas/rate-limit/all'
 
@@ -17,7 +18,7 @@ describe.concurrent('probe', () => {
         raft: () => ({ performance_multiplier: '1' }),
       })
       const { address, token } = cluster.active
-      const readAsOther = async () => (await call(address, token, 'sys/mounts')).status
+      const readAsOther = async () => (await send(address, 'sys/mounts', { token })).status
       await ask(cluster.active, 'PUT', QUOTA, { rate: 12, block_interval: '10m' })
       expect((await probe([address, '--duration', '3s', '--json'], {}, [])).json).toMatchObject({
         rate: 5,
@@ -68,7 +69,7 @@ describe.concurrent('probe', () => {
     const after = active.requests.slice(active.requests.findLastIndex(({ method }) => method === 'POST') + 1)
     expect([writes, after.filter(({ method }) => method !== 'DELETE').length <= 1]).toEqual([4, true])
     await eventually(async () =>
-      expect((await call(cluster.url, cluster.token, 'secret/metadata/canary?list=true')).status).toBe(404),
+      expect((await send(cluster.url, 'secret/metadata/canary?list=true', { token: cluster.token })).status).toBe(404),
     )
   })
 

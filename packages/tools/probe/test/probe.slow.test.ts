@@ -9,12 +9,13 @@ import { join } from 'node:path'
 import { describe, expect, test, type TestContext } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { BAO, startRealCluster } from '../../../../test/kit/real-servers.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
 import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { prepareNodes } from '../../../../bench/dist/accuracy/write-and-poll.js'
 import { lacks } from '../../../../test/kit/skip.ts'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
-import { call, probe, startProbe, watchNode, type Seen } from './probing.ts'
+import { probe, startProbe, watchNode, type Seen } from './probing.ts'
 
 const WRITE = ['--write', 'secret/data/canary']
 const SHORT = ['--duration', '3s']
@@ -25,12 +26,15 @@ async function start(context: TestContext, options: Parameters<typeof startClust
   context.onTestFinished(() => cluster.stop())
   const nodes = ['n0', 'n1', 'n2'].map((node) => cluster.address(node))
   const listKeys = async (path = 'secret/metadata/canary', node = nodes[0]) => {
-    const { status, data } = await call(node, cluster.token, `${path}?list=true`)
+    const { status, data } = await send(node, `${path}?list=true`, { token: cluster.token })
     return status === 404 ? [] : data.keys
   }
   const createToken = async (policy: string, more = {}) => {
-    await call(nodes[0], cluster.token, 'sys/policies/acl/probe', { policy })
-    const { auth } = await call(nodes[0], cluster.token, 'auth/token/create', { policies: ['probe'], ...more })
+    await send(nodes[0], 'sys/policies/acl/probe', { token: cluster.token, body: { policy } })
+    const { auth } = await send(nodes[0], 'auth/token/create', {
+      token: cluster.token,
+      body: { policies: ['probe'], ...more },
+    })
     return { VAULT_TOKEN: auth.client_token }
   }
   return { cluster, nodes, env: { VAULT_TOKEN: cluster.token }, listKeys, createToken }
@@ -91,7 +95,7 @@ describe.concurrent('probe', () => {
       const look = () => startProbe(context, [...nodes, '--duration', '1s', '--json']).ended
       expect(await look()).toMatchObject({ code: 2, json: { outcome: 'no-writes', lag: null } })
       await cluster.hold('n2')
-      await call(nodes[0], cluster.token, 'secret/data/a', { data: { a: 'b' } })
+      await send(nodes[0], 'secret/data/a', { token: cluster.token, body: { data: { a: 'b' } } })
       const { code, json } = await look()
       expect([code, json.outcome]).toEqual([0, 'never-catches-up'])
       expect(json.standbys.map(({ state }) => state)).toEqual(['no-writes', 'never-catches-up'])
@@ -131,7 +135,7 @@ describe.concurrent('probe', () => {
   test('says that a standby is cut off', async (context) => {
     const { cluster, nodes, env } = await start(context, { config: { version: '1.19.0+ent', election_timeout: '1s' } })
     await cluster.cut('n1')
-    const readHealth = async () => (await fetch(`${nodes[1]}/v1/sys/health`)).json()
+    const readHealth = async () => (await send(nodes[1], 'sys/health')).body
     await expect
       .poll(readHealth, { interval: 250 })
       .toMatchObject({ ha_connection_healthy: false, performance_standby: false })
@@ -157,7 +161,7 @@ describe.concurrent('probe', () => {
     const { cluster, nodes, listKeys, createToken } = await start(context)
     const { err } = await probe([...nodes, ...WRITE])
     const env = await createToken(err.slice(err.indexOf('path "')), { no_default_policy: true })
-    await call(nodes[0], cluster.token, 'secret/config', { cas_required: true })
+    await send(nodes[0], 'secret/config', { token: cluster.token, body: { cas_required: true } })
     const { address, requests } = await watchNode(context, nodes[0])
     const [saved, page] = ['lag.json', 'lag.html'].map((name) =>
       join(createFolder('fourtwelve-probe-', context.onTestFinished), name),
@@ -184,9 +188,10 @@ describe.concurrent('probe', () => {
     test('removes a key of KV 1 in a namespace after its terminal is closed', async (context) => {
       const { cluster, nodes, env } = await start(context)
       const team = { 'X-Vault-Namespace': 'team' }
-      await call(nodes[0], cluster.token, 'sys/namespaces/team', {})
-      await call(nodes[0], cluster.token, 'sys/mounts/plain', { type: 'kv' }, team)
-      const list = async () => (await call(nodes[0], cluster.token, 'plain/data?list=true', undefined, team)).status
+      await send(nodes[0], 'sys/namespaces/team', { token: cluster.token, body: {} })
+      await send(nodes[0], 'sys/mounts/plain', { token: cluster.token, body: { type: 'kv' }, headers: team })
+      const list = async () =>
+        (await send(nodes[0], 'plain/data?list=true', { token: cluster.token, headers: team })).status
       const { child, ended } = startProbe(context, [...nodes, '--write', 'plain/data', ...LONG], {
         ...env,
         VAULT_NAMESPACE: 'team',
@@ -302,6 +307,6 @@ describe.concurrent('probe', () => {
     const { code, json } = await startProbe(context, words, { BAO_TOKEN: token }).ended
     expect({ code, ...json }).toMatchObject({ code: 0, product: 'openbao', outcome: 'lag', inferred: [] })
     expect(json.standbys).toMatchObject([{ state: 'measured' }, { state: 'serves-no-reads' }])
-    expect((await call(address, token, 'plain/canary?list=true')).status).toBe(404)
+    expect((await send(address, 'plain/canary?list=true', { token })).status).toBe(404)
   })
 })

@@ -77,15 +77,3 @@ export async function watchNode({ onTestFinished }: TestContext, node: string, o
   const { port } = server.address() as AddressInfo
   return { address: `http://127.0.0.1:${port}`, port, requests }
 }
-
-export async function call(address: string, token: string, path: string, body?: object, headers = {}) {
-  const response = await fetch(`${address}/v1/${path}`, {
-    headers: { 'X-Vault-Token': token, ...headers },
-    ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
-  })
-  const json = JSON.parse((await response.text()) || '{}') as {
-    auth: { client_token: string }
-    data: { keys: string[] }
-  }
-  return { status: response.status, ...json }
-}

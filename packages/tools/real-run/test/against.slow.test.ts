@@ -11,10 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { describe, expect, test, type TestContext } from 'vitest'
 import { ask, BAO, startRealCluster, VAULT, type RealCluster } from '../../../../test/kit/real-servers.ts'
+import { send } from '../../../../test/kit/requests.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
 import { against, cleanUp, takeStock, TOUR, writeJobs } from './against.ts'
-import { call, watchNode, type Seen } from '../../probe/test/probing.ts'
+import { watchNode, type Seen } from '../../probe/test/probing.ts'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
 
 const READ = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }]'
@@ -33,7 +34,7 @@ async function logInOperator({ active }: RealCluster) {
     token_policies: 'operator',
     token_no_default_policy: true,
   })
-  return (await call(active.address, '', 'auth/userpass/login/me', { password: 'pw' })).auth.client_token
+  return (await send(active.address, 'auth/userpass/login/me', { body: { password: 'pw' } })).auth.client_token
 }
 
 function startRun({ onTestFinished }: TestContext, scenario: string, address: string, token: string, times = 1) {

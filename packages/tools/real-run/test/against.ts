@@ -3,6 +3,7 @@
 import type { AgainstResult } from '@fourtwelve/real-run'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from '@fourtwelve/comparison'
 import { main, type Io } from 'fourtwelve/commands'
+import { send } from '../../../../test/kit/requests.ts'
 import { memoryIo } from '../../../fourtwelve/test/memory-io.ts'
 
 export async function against(scenario: string, words: readonly string[], env: Io['env'], changes: Partial<Io> = {}) {
@@ -24,8 +25,8 @@ const LISTS = ['sys/policies/acl', 'auth/token/accessors', 'identity/entity/id',
 
 export async function takeStock(address: string, token: string) {
   const read = async (path: string) => {
-    const response = await fetch(`${address}/v1/${path}`, { headers: { 'X-Vault-Token': token } })
-    const { data = {} } = (await response.json()) as { data?: { keys?: string[]; total?: number } }
+    const response = await send(address, path, { token })
+    const { data = {} } = response.body as { data?: { keys?: string[]; total?: number } }
     if (response.status !== 200 && response.status !== 404) throw new Error(`${path}: ${response.status}`)
     return [path, data.total ?? (data.keys ?? Object.keys(data)).toSorted()] as const
   }

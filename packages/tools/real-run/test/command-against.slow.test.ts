@@ -2,9 +2,10 @@ import { connect, surveyCluster } from '@fourtwelve/real-run'
 import { startCluster } from 'fourtwelve'
 import { createServer } from 'node:http'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { against, takeStock, TOUR, writeJobs } from './against.ts'
 import { command } from '../../../fourtwelve/test/memory-io.ts'
-import { call, watchNode } from '../../probe/test/probing.ts'
+import { watchNode } from '../../probe/test/probing.ts'
 
 const READ = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }]'
 const FAST = ['--rate', '1000', '--yes']
@@ -104,7 +105,7 @@ test.for([
   context.onTestFinished(() => balanced.stop())
   // The load balancer takes the nodes in turn, so the requests in between let the runs start on different nodes.
   for (let skipped = 0; skipped < 3; skipped++) {
-    for (let count = 0; count < skipped; count++) await fetch(`${balanced.url}/v1/sys/health`, { method: 'HEAD' })
+    for (let count = 0; count < skipped; count++) await send(balanced.url, 'sys/health', { method: 'HEAD' })
     const result = await against(READ, [balanced.url, ...FAST], { VAULT_TOKEN: balanced.token })
     expect(result).toMatchObject({ code, text: expect.stringContaining(text) })
   }
@@ -123,11 +124,11 @@ test('an address that fails a status request is not taken for the active node', 
 test('all addresses share half of a quota, and the cautious rate after a refusal', async (context) => {
   const { address } = await watchNode(context, cluster.url, { refuse: ({ path }) => (path === 'full' ? 429 : null) })
   const quota = 'sys/quotas/rate-limit/all'
-  await call(cluster.url, cluster.token, quota, { rate: 400 })
+  await send(cluster.url, quota, { token: cluster.token, body: { rate: 400 } })
   const connection = await connect([address, cluster.address('n1')], env, 101, new AbortController().signal)
   context.onTestFinished(async () => {
     connection.close()
-    await fetch(`${cluster.url}/v1/${quota}`, { method: 'DELETE', headers: { 'X-Vault-Token': cluster.token } })
+    await send(cluster.url, quota, { method: 'DELETE', token: cluster.token })
   })
   expect(await surveyCluster(connection, env)).toEqual([
     { text: expect.stringContaining('--rate 101 to each of 2 addresses may use more than half') },
@@ -140,9 +141,12 @@ test('all addresses share half of a quota, and the cautious rate after a refusal
 })
 
 test('a token that could not clean up is told its policy', async () => {
-  const { auth } = await call(cluster.url, cluster.token, 'auth/token/create', { policies: ['default'] })
+  const { auth } = await send(cluster.url, 'auth/token/create', {
+    token: cluster.token,
+    body: { policies: ['default'] },
+  })
   const { code, text } = await against(READ, [cluster.url, ...FAST], { VAULT_TOKEN: auth.client_token })
-  await call(cluster.url, auth.client_token, 'auth/token/revoke-self', {})
+  await send(cluster.url, 'auth/token/revoke-self', { token: auth.client_token, body: {} })
   expect([code, text]).toEqual([
     4,
     expect.stringMatching(/lacks update, sudo on auth\/token\/create.*"sys\/mounts\/fourtwelve-\*"/),

@@ -1,7 +1,8 @@
 import { startCluster } from 'fourtwelve'
 import { expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { cleanUp, takeStock } from './against.ts'
-import { call, watchNode, type Seen } from '../../probe/test/probing.ts'
+import { watchNode, type Seen } from '../../probe/test/probing.ts'
 
 const [OLD, RUNNING] = ['fourtwelve-0123456789', 'fourtwelve-abcdefabcd']
 const POLICY = 'path "a" { capabilities = ["read"] }'
@@ -23,11 +24,11 @@ test('a prefix that is none is refused before any request', async () => {
 test('only with --run it removes what release 1.1.0 has left, and nothing that is only similar or still runs', async (context) => {
   await using cluster = await startCluster({ standbys: 0 })
   const env = { VAULT_TOKEN: cluster.token }
-  const write = (path: string, body: object) => call(cluster.url, cluster.token, path, body)
+  const write = (path: string, body: object) => send(cluster.url, path, { token: cluster.token, body })
   const logIn = async (mount: string, user: string) => {
     await write(`sys/auth/${mount}`, { type: 'userpass' })
     await write(`auth/${mount}/users/${user}`, { password: 'pw' })
-    return (await call(cluster.url, '', `auth/${mount}/login/${user}`, { password: 'pw' })).auth.client_token
+    return (await send(cluster.url, `auth/${mount}/login/${user}`, { body: { password: 'pw' } })).auth.client_token
   }
   const policy = POLICY
   const weak = await logIn('people', `${OLD}-bob`)
@@ -69,11 +70,11 @@ test('only with --run it removes what release 1.1.0 has left, and nothing that i
 
 test('a record is needed, goes last, and revokes only a token that names its run', async (context) => {
   await using cluster = await startCluster({ standbys: 0 })
-  const write = (path: string, body: object) => call(cluster.url, cluster.token, path, body)
+  const write = (path: string, body: object) => send(cluster.url, path, { token: cluster.token, body })
   const [stuck, forged, hidden, mine] = ['fourtwelve-1111111111', 'fourtwelve-2222222222', 'fourtwelve-3333333333', OLD]
   const createToken = async (name: string) => {
     const { auth } = await write('auth/token/create', { display_name: name, policies: ['default'] })
-    return (auth as typeof auth & { accessor: string }).accessor
+    return auth.accessor
   }
   const [ofUser, ofHidden] = [await createToken('deploy'), await createToken(hidden)]
   await write(`sys/policies/acl/${mine}`, { policy: `# ends by: 2000-01-01T00:00:00.000Z\n${POLICY}` })
@@ -88,7 +89,7 @@ test('a record is needed, goes last, and revokes only a token that names its run
     path.startsWith('sys/mounts/') || (path.endsWith('lookup-accessor') && body.includes(ofHidden)) ? 403 : null
   const partly = await clean((await watchNode(context, cluster.url, { refuse })).address)
   expect([partly.code, partly.text]).toEqual([1, expect.stringMatching(/display name is not.*accessor answered 403/)])
-  const { data } = await call(cluster.url, cluster.token, 'sys/policies/acl?list=true')
+  const { data } = await send(cluster.url, 'sys/policies/acl?list=true', { token: cluster.token })
   expect(data.keys.filter((name) => name.startsWith('fourtwelve')).toSorted()).toEqual([mine, stuck])
   const { code, text } = await clean(cluster.url)
   expect([code, await takeStock(cluster.url, cluster.token)], text).toEqual([2, before])

@@ -6,6 +6,7 @@ import { createServer, type RequestListener, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { afterAll, describe, expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { createCertificate } from '../dist/cluster/self-signed-certificate.js'
 import { startCluster, type StartOptions } from '../dist/fixture/start-cluster.js'
 
@@ -50,9 +51,8 @@ async function start(options: StartOptions = {}, config?: Record<string, string>
   const usual = { standbys: 1, lag: '0s', storage: 'memory', config: { election_timeout: '20s' } } as const
   const cluster = await startCluster({ ...usual, given: { requests }, ...options })
   async function put(path: string, body: object, token: string, node: string) {
-    const init = { method: 'PUT', headers: { 'X-Vault-Token': token }, body: JSON.stringify(body) }
-    const response = await fetch(`${cluster.address(node)}/v1/auth/jwt/${path}`, init)
-    return response.ok ? 'ok' : `${response.status} ${((await response.json()) as { errors: string[] }).errors.join()}`
+    const response = await send(cluster.address(node), `auth/jwt/${path}`, { method: 'PUT', token, body })
+    return response.ok ? 'ok' : `${response.status} ${response.body.errors.join()}`
   }
   return Object.assign(cluster, {
     configure: (body: object, token = cluster.token) => put('config', body, token, 'n1'),
@@ -88,11 +88,10 @@ describe.concurrent('keys at a URL', () => {
         `X-Vault-Inline-Auth-Parameter-${key}`,
         Buffer.from(JSON.stringify({ key, value })).toString('base64url'),
       )
-    const send = () =>
-      fetch(`${cluster.address('n1')}/v1/sys/tools/hash`, { method: 'POST', headers, body: '{"input":"YQ=="}' })
-    expect((await send()).status).toBe(200)
+    const hash = () => send(cluster.address('n1'), 'sys/tools/hash', { body: '{"input":"YQ=="}', headers })
+    expect((await hash()).status).toBe(200)
     headers.delete('X-Vault-Inline-Auth-Parameter-role')
-    expect((await send()).headers.get('X-Vault-Inline-Auth-Failed')).toBe('true')
+    expect((await hash()).headers.get('X-Vault-Inline-Auth-Failed')).toBe('true')
   })
 
   test('are found by discovery over TLS, also if `given` names them before they exist', async () => {

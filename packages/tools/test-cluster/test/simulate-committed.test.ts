@@ -2,6 +2,7 @@ import { anyConditions, simulate, type SimulatedCluster, type SimulateOptions } 
 import fc from 'fast-check'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { createClient, given } from './simulated-client.ts'
 
 const APP = 'secret/data/app'
@@ -9,13 +10,14 @@ const readCount = ({ readCommitted }: SimulatedCluster, cluster?: string): numbe
   readCommitted(APP, { cluster }).data.count
 const write = ({ url, token }: SimulatedCluster, count: number) => createClient(url, 10).write(token, count)
 
-async function send({ addresses, token }: SimulatedCluster, method: string, path: string, body = {}): Promise<void> {
-  const response = await fetch(`${addresses[0]}/v1/${path}`, {
-    method,
-    headers: { 'X-Vault-Token': token },
-    body: JSON.stringify(body),
-  })
-  expect(response.ok, await response.text()).toBe(true)
+async function change(
+  { addresses: [first = ''], token }: SimulatedCluster,
+  method: string,
+  path: string,
+  body = {},
+): Promise<void> {
+  const response = await send(first, path, { method, token, body })
+  expect(response.ok, response.text).toBe(true)
 }
 
 test('the read sees every acknowledged write under any faults, and does not change the run', async () => {
@@ -42,8 +44,11 @@ test.each<[string, (cluster: SimulatedCluster) => Promise<unknown>]>([
   ['all nodes are killed', (cluster) => Promise.all(['n0', 'n1', 'n2'].map((node) => cluster.kill(node)))],
   ['the active node loses the write in a restart', (cluster) => cluster.restart('n0')],
   ['the active node is sealed', (cluster) => cluster.condition('n0', 'sealed')],
-  ['the root token is revoked', (cluster) => send(cluster, 'POST', 'auth/token/revoke-self')],
-  ['a quota allows hardly any request', (cluster) => send(cluster, 'POST', 'sys/quotas/rate-limit/all', { rate: 0.1 })],
+  ['the root token is revoked', (cluster) => change(cluster, 'POST', 'auth/token/revoke-self')],
+  [
+    'a quota allows hardly any request',
+    (cluster) => change(cluster, 'POST', 'sys/quotas/rate-limit/all', { rate: 0.1 }),
+  ],
 ])('the read sees a write after %s', (_, disturb) =>
   simulate({ lag: '1m', given }, async (cluster) => {
     await cluster.slowDisk('n0', '100ms')
@@ -78,7 +83,7 @@ test.each(['vault', 'openbao'] as const)(
       expect(readCommitted('auth/userpass/users/ci').token_policies).toEqual(['app'])
       expect(listCommitted('auth/token/accessors')).toHaveLength(1)
       expect(['secret/metadata', 'secret/metadata/none/'].map((path) => listCommitted(path))).toEqual([['app'], []])
-      await send(cluster, 'DELETE', APP)
+      await change(cluster, 'DELETE', APP)
       expect([readCommitted(APP), readCommitted('secret/data/none')]).toEqual([null, null])
     }),
 )
@@ -93,7 +98,7 @@ test.each([
   ['/a/../b', 'b'],
 ])('the path %s means what it means in a URL', (written, name) =>
   simulate({}, async (cluster) => {
-    await send(cluster, 'POST', `secret/data/${written}/${written}`.replaceAll('//', '/'), { data: { name } })
+    await change(cluster, 'POST', `secret/data/${written}/${written}`.replaceAll('//', '/'), { data: { name } })
     expect(cluster.readCommitted(`secret/data/${written}/${written}?version=%31`).data).toEqual({ name })
     expect(cluster.listCommitted(`secret/metadata/${written}`)).toEqual([name])
   }),
@@ -102,7 +107,7 @@ test.each([
 test('each of several clusters has its own committed data', () =>
   simulate({ clusters: 2, given }, async (cluster) => {
     await cluster.lag('east->west', '1s')
-    await send(cluster, 'POST', APP, { data: { count: 1 } })
+    await change(cluster, 'POST', APP, { data: { count: 1 } })
     expect([readCount(cluster), readCount(cluster, 'west')]).toEqual([1, 0])
     await sleep(2_000)
     expect(readCount(cluster, 'west')).toBe(1)

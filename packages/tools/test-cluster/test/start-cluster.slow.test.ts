@@ -3,7 +3,8 @@
 import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
 import { startCluster, type StartOptions, type TestCluster } from 'fourtwelve'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { call, createToken, tokenStatus } from '../../../fourtwelve/test/vault-calls.ts'
+import { send } from '../../../../test/kit/requests.ts'
+import { createToken, tokenStatus } from '../../../fourtwelve/test/vault-calls.ts'
 
 let cluster: TestCluster
 let [n0, n1, n2] = ['', '', '']
@@ -42,7 +43,7 @@ describe('the test fixture', () => {
     // On a busy machine, the lag of the other tests can pass before the request.
     await cluster.lag('n1', '1m')
     const token = await createToken(n0, cluster.token)
-    const soon = await call(n1, 'GET', 'auth/token/lookup-self', { token })
+    const soon = await send(n1, 'auth/token/lookup-self', { token, redirect: 'manual' })
     expect([soon.status, soon.body.errors]).toEqual([412, ['required index state not present']])
     await cluster.lag('n1', '0s')
     await cluster.waitUntilApplied('n1')
@@ -52,11 +53,14 @@ describe('the test fixture', () => {
   test('has the `given` data on every node', async () => {
     for (const address of cluster.addresses) {
       for (const login of [
-        await call(address, 'POST', 'auth/userpass/login/alice', { body: { password: 'wonderland' } }),
-        await call(address, 'POST', 'auth/approle/login', { body: { role_id: 'app', secret_id: 's3cret' } }),
+        await send(address, 'auth/userpass/login/alice', { body: { password: 'wonderland' }, redirect: 'manual' }),
+        await send(address, 'auth/approle/login', {
+          body: { role_id: 'app', secret_id: 's3cret' },
+          redirect: 'manual',
+        }),
       ]) {
         const token = login.body.auth?.client_token ?? ''
-        const read = await call(n0, 'GET', 'secret/data/app', { token })
+        const read = await send(n0, 'secret/data/app', { token, redirect: 'manual' })
         expect(read.body.data).toMatchObject({ data: { color: 'blue' } })
       }
     }
@@ -94,7 +98,7 @@ describe('the test fixture', () => {
 
   test('lets a paused node accept connections, and respond only after it resumes', async () => {
     await cluster.pause('n1')
-    const late = call(n1, 'GET', 'sys/health')
+    const late = send(n1, 'sys/health')
     const first = await Promise.race([late, new Promise((done) => setTimeout(() => done('nothing'), 80))])
     expect(first).toBe('nothing')
     expect(await node('n1')).toMatchObject({ running: true, paused: true })
@@ -106,7 +110,7 @@ describe('the test fixture', () => {
     const token = await createToken(n0, cluster.token)
     await cluster.waitUntilApplied('n1')
     await cluster.kill('n1')
-    await expect(call(n1, 'GET', 'sys/health')).rejects.toThrow()
+    await expect(send(n1, 'sys/health')).rejects.toThrow()
     expect(await node('n1')).toMatchObject({ running: false, role: null })
     await expect(cluster.pause('n1')).rejects.toThrow('n1 is not running: restart it first')
     const later = await createToken(n0, cluster.token)
@@ -135,8 +139,12 @@ describe('the test fixture', () => {
   test('keeps every write when the active node is killed and restarted', async () => {
     const token = await createToken(n0, cluster.token)
     await cluster.kill('n0')
-    const forwarded = await call(n1, 'POST', 'secret/data/x', { token: cluster.token, body: { data: { a: 1 } } })
-    expect([forwarded.status, forwarded.header('location')]).toEqual([307, `${n0}/v1/secret/data/x`])
+    const forwarded = await send(n1, 'secret/data/x', {
+      token: cluster.token,
+      body: { data: { a: 1 } },
+      redirect: 'manual',
+    })
+    expect([forwarded.status, forwarded.headers.get('location')]).toEqual([307, `${n0}/v1/secret/data/x`])
     await cluster.restart('n0')
     const active = cluster.address(await cluster.waitUntilActive())
     expect(await tokenStatus(active, token)).toBe(200)
@@ -155,10 +163,10 @@ describe('the test fixture', () => {
   })
 
   test('delays forwarding, and makes it fail', async () => {
-    const write = (): ReturnType<typeof call> =>
-      call(n1, 'POST', 'secret/data/x', { token: cluster.token, body: { data: { a: 1 } } })
+    const write = () =>
+      send(n1, 'secret/data/x', { token: cluster.token, body: { data: { a: 1 } }, redirect: 'manual' })
     await cluster.forwarding('n1', { delay: '150ms' })
-    expect((await write()).header('x-fourtwelve-forwarded')).toBe('write')
+    expect((await write()).headers.get('x-fourtwelve-forwarded')).toBe('write')
     await cluster.forwarding('n1', { fails: true })
     expect((await write()).status).toBe(307)
     await cluster.forwarding('n1')
@@ -179,7 +187,7 @@ describe('the test fixture', () => {
     ['normal', 473],
   ] as const)('a node with the condition %s has the health status %i', async (condition, status) => {
     await cluster.condition('n1', condition)
-    expect((await call(n1, 'GET', 'sys/health')).status).toBe(status)
+    expect((await send(n1, 'sys/health')).status).toBe(status)
     expect(await node('n1')).toMatchObject({ condition })
   })
 
@@ -187,7 +195,7 @@ describe('the test fixture', () => {
     const served = async (): Promise<Set<string | null>> => {
       const nodesSeen = new Set<string | null>()
       for (let at = 0; at < 6; at++) {
-        nodesSeen.add((await call(cluster.url, 'GET', 'sys/leader')).header('x-fourtwelve-node'))
+        nodesSeen.add((await send(cluster.url, 'sys/leader')).headers.get('x-fourtwelve-node'))
       }
       return nodesSeen
     }
@@ -200,7 +208,10 @@ describe('the test fixture', () => {
     await until(['n0', 'n1', 'n2'])
     await cluster.condition('n1', 'sealed')
     await until(['n0', 'n2'])
-    expect((await call(cluster.url, 'LIST', 'sys/policies/acl', { token: cluster.token })).status).toBe(200)
+    expect(
+      (await send(cluster.url, 'sys/policies/acl', { method: 'LIST', token: cluster.token, redirect: 'manual' }))
+        .status,
+    ).toBe(200)
   })
 
   test('after a reset, has no faults and no data, and rejects old tokens', async () => {
@@ -311,9 +322,9 @@ describe('startCluster', () => {
       // oxlint-disable-next-line typescript/await-thenable
       await using other = await startCluster({ standbys: 0, storage: 'memory' })
       address = other.address('n0')
-      expect((await call(address, 'GET', 'sys/health')).status).toBe(200)
+      expect((await send(address, 'sys/health')).status).toBe(200)
     }
-    await expect(call(address, 'GET', 'sys/health')).rejects.toThrow()
+    await expect(send(address, 'sys/health')).rejects.toThrow()
   })
 
   test('starts a second cluster with another configuration', async () => {
@@ -325,8 +336,8 @@ describe('startCluster', () => {
       replication: { allow_forwarding_via_token: 'new_token' },
     })
     const token = await createToken(other.addresses[0] ?? '', 'other-root')
-    const response = await call(other.address('n1'), 'GET', 'auth/token/lookup-self', { token })
-    expect([response.status, response.header('x-fourtwelve-forwarded')]).toEqual([200, 'new-token'])
+    const response = await send(other.address('n1'), 'auth/token/lookup-self', { token, redirect: 'manual' })
+    expect([response.status, response.headers.get('x-fourtwelve-forwarded')]).toEqual([200, 'new-token'])
     await expect(other.restart('n0')).rejects.toThrow('n0 has no log on disk')
     await other.stop()
   })

@@ -1,5 +1,6 @@
 import { startCluster } from 'fourtwelve'
 import { expect, it } from 'vitest'
+import { send } from '../../../../../test/kit/requests.ts'
 import { command } from '../../memory-io.ts'
 
 it('explains the 412 of a live standby, and how far that standby was behind', async () => {
@@ -7,17 +8,15 @@ it('explains the 412 of a live standby, and how far that standby was behind', as
   try {
     await cluster.hold('n1')
     const [active, standby] = [cluster.address('n0'), cluster.address('n1')]
-    const headers = { 'X-Vault-Token': cluster.rootToken }
-    const created = await fetch(`${active}/v1/auth/token/create`, {
-      method: 'POST',
-      headers,
-      body: '{"policies":["default"]}',
+    const created = await send(active, 'auth/token/create', {
+      token: cluster.rootToken,
+      body: { policies: ['default'] },
     })
-    const token = (await created.json()).auth.client_token
-    const refused = await fetch(`${standby}/v1/auth/token/lookup-self`, { headers: { 'X-Vault-Token': token } })
-    const files = { 'job.log': `token ${token}: ${await refused.text()}` }
+    const token = created.body.auth.client_token
+    const refused = await send(standby, 'auth/token/lookup-self', { token })
+    const files = { 'job.log': `token ${token}: ${refused.text}` }
     const explainNow = async (...flags) => {
-      const input = await (await fetch(`${standby}/v1/sys/leader`)).text()
+      const input = (await send(standby, 'sys/leader')).text
       return command(['explain', 'job.log', '-', ...flags], { files, input, isTerminal: true, env: { NO_COLOR: '1' } })
     }
 

@@ -5,6 +5,7 @@ import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { send } from '../../../../../test/kit/requests.ts'
 import { command } from '../../memory-io.ts'
 
 const JWT = 'scenarios/57-jwt-login.yaml'
@@ -81,7 +82,7 @@ test('fuzz gives the advice', async () => {
 test('simulate gives the advice', async () => {
   const run = simulate({ given }, async ({ url }) => {
     expect(ADVICE).toContain(new Date().toISOString().slice(0, 10))
-    const response = await fetch(`${url}/v1/${login.put}`, { method: 'POST', body: JSON.stringify(login.body) })
+    const response = await send(url, login.put, { body: login.body })
     expect(response.status).toBe(200)
   })
   await expect(run).rejects.toThrow(ADVICE)

@@ -7,9 +7,10 @@ import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
+import { send } from '../../../../../test/kit/requests.ts'
 import { serve } from '../../../../../test/kit/serve.ts'
 import { command } from '../../memory-io.ts'
-import { call, createToken, tokenStatus } from '../../vault-calls.ts'
+import { createToken, tokenStatus } from '../../vault-calls.ts'
 import { BIN } from '../../start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-serve-')
@@ -34,7 +35,9 @@ describe('fourtwelve serve', () => {
     const { n0 = '', n1 = '' } = ready.addresses
     expect([ready.vault_addr, ready.root_token]).toEqual([ready.balancer, 'root'])
 
-    expect((await call(n0, 'LIST', 'sys/policies/acl', { token: 'root' })).body.data).toEqual({
+    expect(
+      (await send(n0, 'sys/policies/acl', { method: 'LIST', token: 'root', redirect: 'manual' })).body.data,
+    ).toEqual({
       keys: ['default', 'root'],
     })
     const token = await createToken(n0, 'root')
@@ -43,13 +46,13 @@ describe('fourtwelve serve', () => {
     await new Promise((done) => setTimeout(done, 500))
     expect(await tokenStatus(n1, token)).toBe(200)
 
-    const reset = await fetch(`${ready.control}/reset`, { method: 'POST' })
-    expect(await reset.json()).toMatchObject({ root_token: 'root' })
+    const reset = await send(ready.control, '/reset', { method: 'POST' })
+    expect(reset.body).toMatchObject({ root_token: 'root' })
     expect(await tokenStatus(n0, token)).toBe(403)
 
     expect(await end('SIGINT')).toBe(0)
     expect(existsSync(file)).toBe(false)
-    await expect(call(n0, 'GET', 'sys/health')).rejects.toThrow()
+    await expect(send(n0, 'sys/health')).rejects.toThrow()
   })
 
   test('prints the warnings of Vault for `given` data', async () => {
@@ -65,13 +68,12 @@ describe('fourtwelve serve', () => {
     const { ready, child, end } = await serve({}, '--standbys', '0', '--root-token', 'root')
     let log = ''
     child.stderr?.on('data', (text: Buffer) => (log += text.toString()))
-    const login = (user: string): Promise<Response> =>
-      fetch(`${ready.vault_addr}/v1/auth/ldap/login/${user}`, { method: 'POST', body: '{"password":"x"}' })
+    const login = (user: string) => send(ready.vault_addr, `auth/ldap/login/${user}`, { body: '{"password":"x"}' })
     for (const user of ['alice', 'bob']) {
       const { status, headers } = await login(user)
       expect([status, headers.get('X-Fourtwelve-Unsupported')]).toEqual([403, 'auth/ldap'])
     }
-    expect((await fetch(`${ready.vault_addr}/v1/sys/health`)).headers.has('X-Fourtwelve-Unsupported')).toBe(false)
+    expect((await send(ready.vault_addr, 'sys/health')).headers.has('X-Fourtwelve-Unsupported')).toBe(false)
     expect(await end('SIGTERM')).toBe(0)
     expect(log.split('\n')).toEqual([
       'fourtwelve: n0: not simulated: auth/ldap, requested by POST auth/ldap/login/alice',
@@ -134,7 +136,14 @@ describe('fourtwelve serve', () => {
     const flags = ['--standbys', '0', '--data-dir', data]
     const first = await serve({}, ...flags, '--root-token', 'mine')
     expect(
-      (await call(first.ready.vault_addr, 'PUT', 'secret/data/a', { token: 'mine', body: { data: { x: 1 } } })).status,
+      (
+        await send(first.ready.vault_addr, 'secret/data/a', {
+          method: 'PUT',
+          token: 'mine',
+          body: { data: { x: 1 } },
+          redirect: 'manual',
+        })
+      ).status,
     ).toBe(200)
     const inUse = await command(['serve', '--port', '0', ...flags])
     expect([inUse.code, inUse.err]).toEqual([
@@ -145,7 +154,9 @@ describe('fourtwelve serve', () => {
 
     const second = await serve({}, ...flags)
     expect(second.ready.root_token).toBeNull()
-    expect((await call(second.ready.vault_addr, 'GET', 'secret/data/a', { token: 'mine' })).body.data).toMatchObject({
+    expect(
+      (await send(second.ready.vault_addr, 'secret/data/a', { token: 'mine', redirect: 'manual' })).body.data,
+    ).toMatchObject({
       data: { x: 1 },
     })
     expect(await second.end('SIGTERM')).toBe(0)

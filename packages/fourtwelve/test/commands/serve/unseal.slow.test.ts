@@ -1,11 +1,11 @@
 /** Vault's CLI initializes and unseals a cluster through its one port. */
 
 import { describe, expect, test } from 'vitest'
+import { send } from '../../../../../test/kit/requests.ts'
 import { serve } from '../../../../../test/kit/serve.ts'
 import { leaveRowsToLong } from '../../../../../test/kit/long-tests.ts'
 import { lacks } from '../../../../../test/kit/skip.ts'
 import { folder, run } from '../../packaging/packed-package.ts'
-import { call } from '../../vault-calls.ts'
 
 const POLL = { interval: 200 }
 
@@ -36,13 +36,12 @@ async function startUninitialized(...flags: readonly string[]) {
     expect(JSON.parse(await vault(`kv get ${mount}/app`)).data).toEqual({ color: 'blue' })
   }
   async function inject(fault: string, node?: string): Promise<void> {
-    const options = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ node }) }
-    const response = await fetch(`${ready.control}/${fault}`, options)
-    expect(response.status, await response.text()).toBe(200)
+    const response = await send(ready.control, `/${fault}`, { body: { node } })
+    expect(response.status, response.text).toBe(200)
   }
-  const readHealth = async (node: string) => (await call(ready.addresses[node], 'GET', 'sys/health')).status
+  const readHealth = async (node: string) => (await send(ready.addresses[node], 'sys/health')).status
   const findLeader = async () =>
-    (await (await fetch(`${ready.control}/status`)).json()).nodes.find(({ role }) => role === 'active')?.node
+    (await send(ready.control, '/status')).body.nodes.find(({ role }) => role === 'active')?.node
   return { ready, vault, initialize, unseal, use, inject, readHealth, findLeader }
 }
 
@@ -80,11 +79,11 @@ describe.skipIf(lacks('vault', 'version'))('through one port', () => {
       await vault('operator seal')
       await expect.poll(findLeader, POLL).toBeUndefined()
       // A load balancer with health checks uses n0 until a check has failed.
-      const readError = async () => (await fetch(`${ready.vault_addr}/v1/sys/mounts`)).text()
+      const readError = async () => (await send(ready.vault_addr, 'sys/mounts')).text
       if (mode !== 'worst-case') await expect.poll(readError, POLL).toContain('no healthy node')
       await unseal()
       await expect.poll(() => readHealth('n0'), POLL).toBe(200)
-      await expect.poll(async () => (await call(ready.vault_addr, 'GET', 'sys/health')).status, POLL).toBe(200)
+      await expect.poll(async () => (await send(ready.vault_addr, 'sys/health')).status, POLL).toBe(200)
       await use('first')
     },
   )
@@ -102,7 +101,7 @@ describe.skipIf(lacks('vault', 'version'))('through one port', () => {
     await use('first')
     const leader = await findLeader()
     for (const node of Object.keys(ready.addresses)) if (node !== leader) await inject('kill', node)
-    await expect.poll(async () => (await call(ready.vault_addr, 'GET', 'sys/seal-status')).status, POLL).toBe(503)
+    await expect.poll(async () => (await send(ready.vault_addr, 'sys/seal-status')).status, POLL).toBe(503)
     expect(await vault('status', 1)).toContain('no healthy node')
   })
 })
