@@ -5,9 +5,13 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs'
+import { availableParallelism, cpus } from 'node:os'
 import { join, relative } from 'node:path'
 
-const SLOWEST_FILES = 10
+/** The summary lists the files that take longer than this. */
+const FILE_SECONDS_MAX = 30
+/** The summary warns of a run that takes longer than this. No time makes a run fail. */
+const TOTAL_MINUTES_MAX = 60
 const LOG_LINES_MAX = 30
 const MESSAGE_LENGTH_MAX = 1_000
 const LEFT_TO_LONG = 'left to test:long'
@@ -16,7 +20,7 @@ const SELECTION = ['FOURTWELVE_ROWS', 'FOURTWELVE_SEED', 'DIFFERENTIAL_SEED']
   .filter((name) => process.env[name] !== undefined)
   .map((name) => `${name}=${process.env[name]}`)
 
-const [folder = '.'] = process.argv.slice(2)
+const [folder = '.', totalSeconds = '0'] = process.argv.slice(2)
 
 /** @type {(name: string) => string[]} */
 const readLines = (name) => readFileSync(join(folder, name), 'utf8').trimEnd().split('\n')
@@ -31,20 +35,25 @@ function readResults(step) {
   }
 }
 
-/** @type {(seconds: number, label: string) => void} */
-const printTime = (seconds, label) => console.log(`${seconds.toFixed(0).padStart(6)} s  ${label}`)
+/** @type {(label: string, ...seconds: number[]) => void} */
+const printTimes = (label, ...seconds) =>
+  console.log(`${seconds.map((each) => `${each.toFixed(0).padStart(6)} s`).join('')}  ${label}`)
 
 const total = { passed: 0, failed: 0, skipped: 0 }
 let leftToLong = 0
+let totalCpuSeconds = 0
 /** @type {string[]} */
 const problems = []
 /** @type {{ label: string, seconds: number }[]} */
 const files = []
 
-console.log('Steps:')
+console.log(`Steps, some of which overlap, on ${availableParallelism()} cores (${cpus()[0]?.model}):`)
+console.log('    wall     CPU')
 for (const line of readLines('steps')) {
-  const [kind, step = '', code, seconds] = line.split(' ')
-  printTime(Number(seconds), step)
+  const [kind, step = '', code, wall, user = 0, system = 0] = line.split(' ')
+  const cpuSeconds = Number(user) + Number(system)
+  totalCpuSeconds += cpuSeconds
+  printTimes(step, Number(wall), cpuSeconds)
   const count = { passed: 0, failed: 0, skipped: 0 }
   for (const { name, status: ofFile, message, startTime, endTime, assertionResults } of readResults(step)) {
     const label = `${relative('.', name)} (${step})`
@@ -60,7 +69,7 @@ for (const line of readLines('steps')) {
       const why = (failureMessages ?? []).join('\n').slice(0, MESSAGE_LENGTH_MAX)
       if (outcome !== 'passed') problems.push(`${outcome}: ${label}: ${fullName}\n${why}`.trimEnd())
     }
-    const variables = step === 'long' ? ['FOURTWELVE_LONG=1', ...SELECTION] : SELECTION
+    const variables = step.startsWith('long') ? ['FOURTWELVE_LONG=1', ...SELECTION] : SELECTION
     if (ofFile === 'failed')
       problems.push(['To repeat it:', ...variables, 'npx vitest run', relative('.', name)].join(' '))
   }
@@ -78,9 +87,13 @@ for (const line of readLines('steps')) {
   total.skipped += count.skipped
 }
 
-console.log('Slowest files:')
-for (const { seconds, label } of files.toSorted((a, b) => b.seconds - a.seconds).slice(0, SLOWEST_FILES))
-  printTime(seconds, label)
+printTimes('total', Number(totalSeconds), totalCpuSeconds)
+const slowFiles = files.filter(({ seconds }) => seconds > FILE_SECONDS_MAX).toSorted((a, b) => b.seconds - a.seconds)
+if (slowFiles.length > 0) console.log(`Files with a wall time of over ${FILE_SECONDS_MAX} s:`)
+for (const { seconds, label } of slowFiles) printTimes(label, seconds)
+const minutes = Math.ceil(Number(totalSeconds) / 60)
+if (minutes > TOTAL_MINUTES_MAX)
+  console.log(`warning: this run took ${minutes} minutes, which is more than ${TOTAL_MINUTES_MAX}`)
 for (const problem of problems) console.log(problem)
 const longFiles = existsSync(join(folder, 'long-files')) ? readLines('long-files').length : 0
 const andFiles = longFiles === 0 ? '' : `, and ${longFiles} whole files`

@@ -10,7 +10,12 @@ import { createFolder } from '../kit/folders.ts'
 const SUMMARY = fileURLToPath(new URL('../../.ci/summary.js', import.meta.url))
 
 /** `long` stands for a test that is left to `test:long`. */
-function summarize(step: string, statuses: readonly string[] | null, longFiles?: string) {
+function summarize(
+  step: string,
+  statuses: readonly string[] | null,
+  longFiles?: string,
+  { fileMs = 32_000, totalSeconds = 9 } = {},
+) {
   const folder = createFolder('fourtwelve-ci-')
   writeFileSync(join(folder, 'steps'), `${step}\n`)
   const [, name] = step.split(' ')
@@ -22,10 +27,10 @@ function summarize(step: string, statuses: readonly string[] | null, longFiles?:
       : { status, fullName: 'works', ancestorTitles: [] },
   )
   const status = statuses?.includes('failed') === true ? 'failed' : 'passed'
-  const testResults = [{ name: 'a.test.ts', status, startTime: 0, endTime: 2_000, assertionResults }]
+  const testResults = [{ name: 'a.test.ts', status, startTime: 0, endTime: fileMs, assertionResults }]
   if (statuses !== null) writeFileSync(join(folder, `${name}.json`), JSON.stringify({ testResults }))
   const env = { ...process.env, FOURTWELVE_ROWS: '12ab', FOURTWELVE_SEED: '70000', DIFFERENTIAL_SEED: undefined }
-  return spawnSync(process.execPath, [SUMMARY, folder], { encoding: 'utf8', env })
+  return spawnSync(process.execPath, [SUMMARY, folder, String(totalSeconds)], { encoding: 'utf8', env })
 }
 
 test.each([
@@ -37,8 +42,9 @@ test.each([
     'it: FOURTWELVE_ROWS=12ab FOURTWELVE_SEED=70000 npx vitest run a.test.ts',
   ],
   ['test long 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_LONG=1 FOURTWELVE_ROWS=12ab'],
+  ['test long-busy 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_LONG=1 '],
   ['test one 0 1', ['passed', 'long', 'skipped'], '1 passed, 1 failed, 1 skipped', 1, 'test:long: 1 tests'],
-  ['test one 0 1', ['passed'], '1 passed, 0 failed, 0 skipped', 0, '2 s  a.test.ts'],
+  ['test one 0 1', ['passed'], '1 passed, 0 failed, 0 skipped', 0, '32 s  a.test.ts'],
   ['test one 1 1', ['passed', 'failed'], '1 passed, 1 failed, 0 skipped', 1, 'failed: a.test.ts (one): works'],
   ['test one 0 1', ['passed', 'skipped'], '1 passed, 1 failed, 1 skipped', 1, 'skipped: no Go'],
   ['test one 1 1', ['passed'], '1 passed, 1 failed, 0 skipped', 1, 'one exited with 1'],
@@ -48,6 +54,17 @@ test.each([
   const { status, stdout } = summarize(step, statuses)
   expect([status, stdout.trimEnd().split('\n').at(-1)]).toEqual([code, counts])
   expect(stdout).toContain(shown)
+})
+
+test('each step and the total have a wall time and a CPU time, and a quick file is not listed', () => {
+  const { stdout } = summarize('test one 0 7 10 2', ['passed'], undefined, { fileMs: 30_000, totalSeconds: 3600 })
+  expect(stdout).toMatch(/wall +CPU\n +7 s +12 s {2}one\n +3600 s +12 s {2}total\n1 passed/)
+})
+
+test('a run of over 60 minutes gets a warning, and still passes', () => {
+  const { status, stdout } = summarize('test one 0 1', ['passed'], undefined, { totalSeconds: 3601 })
+  expect(stdout).toContain('warning: this run took 61 minutes')
+  expect(status).toBe(0)
 })
 
 test('what is left to test:long is counted above the last line, and fails nothing', () => {
