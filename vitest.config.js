@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { configDefaults, defineConfig } from 'vitest/config'
 import { listAffectedTests } from './test/setup/dependencies.ts'
+import { listFilesOutside } from './test/setup/long-parts.ts'
 
 // CI reads the results from a file; a person reads them on the screen.
 const resultsFile = process.env.FOURTWELVE_TEST_RESULTS
@@ -38,13 +39,23 @@ const OPTIONS_OF_NPM_TEST = {
 /** Only `npm test` leaves runs of properties to CI: see `test/kit/random-runs.ts`. */
 const OPTIONS_OF_OTHER_TESTS = { execArgv: NODE_FLAGS, env: { FOURTWELVE_ALL_RUNS: '1' } }
 
+/** The script `test:long` sets FOURTWELVE_BEYOND_CI. FOURTWELVE_PART then selects one of its parts. */
+const UNSELECTED = process.env.FOURTWELVE_BEYOND_CI === '1' ? listFilesOutside(process.env.FOURTWELVE_PART) : []
+
+const SHARED_PROCESS = { isolate: false, external: BUILT, setup: ['test/setup/shared-process.ts'] }
+const WAITING = { maxWorkers: WAITING_WORKERS, groupOrder: 2 }
 const FIRST_OF_SLOW = { maxWorkers: availableParallelism(), groupOrder: 1 }
 
-const project = (name, include, exclude, { isolate = true, external = [], maxWorkers, groupOrder = 0 } = {}) => ({
+const project = (
+  name,
+  include,
+  exclude,
+  { isolate = true, external = [], setup = [], maxWorkers, groupOrder = 0 } = {},
+) => ({
   test: {
     name,
     include,
-    exclude: [...configDefaults.exclude, ...exclude],
+    exclude: [...configDefaults.exclude, ...exclude, ...UNSELECTED],
     isolate,
     ...(PROJECTS_OF_NPM_TEST.has(name) ? OPTIONS_OF_NPM_TEST : OPTIONS_OF_OTHER_TESTS),
     maxWorkers,
@@ -55,7 +66,7 @@ const project = (name, include, exclude, { isolate = true, external = [], maxWor
     hookTimeout: chooseTimeoutMs(name),
     expect: { poll: { timeout: chooseWaitTimeoutMs(name) } },
     provide: { testTimeoutMs: chooseTimeoutMs(name), waitTimeoutMs: chooseWaitTimeoutMs(name) },
-    setupFiles: ['test/setup/property-report.ts', 'test/setup/bundled-nodes.ts'],
+    setupFiles: [...setup, 'test/setup/property-report.ts', 'test/setup/thread-entries.ts'],
     server: { deps: { external } },
   },
 })
@@ -84,13 +95,13 @@ export default defineConfig({
         ...FIRST_OF_SLOW,
         external: builtExcept('vault/node', 'runtimes/simulation', 'checking/mutants'),
       }),
-      project('slow-busy', named('busy.slow'), [], { ...FIRST_OF_SLOW, external: BUILT }),
+      project('slow-busy', named('busy.slow'), [], { ...FIRST_OF_SLOW, ...SHARED_PROCESS }),
       project('slow-builds', named('first.slow'), [], { ...FIRST_OF_SLOW, external: BUILT }),
-      project('slow', named('slow'), named('{mocks,busy,first,alone,new-user}.slow'), {
-        external: BUILT,
-        maxWorkers: WAITING_WORKERS,
-        groupOrder: 2,
+      project('slow', named('slow'), named('{mocks,busy,first,isolated,alone,new-user}.slow'), {
+        ...WAITING,
+        ...SHARED_PROCESS,
       }),
+      project('slow-isolated', named('isolated.slow'), [], { ...WAITING, external: BUILT }),
       project('slow-alone', named('alone.slow'), [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
       project('slow-new-user', named('new-user.slow'), [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
       project('long', named('long'), [], { external: BUILT, maxWorkers: 1, groupOrder: 4 }),

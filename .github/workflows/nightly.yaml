@@ -12,7 +12,11 @@ jobs:
   # In `test:long`, properties draw new seeds by themselves. A failure prints the command that repeats it.
   long:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [long-protection, long-corpus, long-clients, long-packaging, long-busy, long-alone, long-waiting]
     env:
       DIFFERENTIAL_SEED: ${{ github.run_number }}
       FOURTWELVE_SEED: ${{ github.run_number }}0000
@@ -27,4 +31,4 @@ jobs:
           init-shell: none
       # The tests of the container image need root, and git accepts only a repository of its user.
       - run: sudo chown -R root .
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run long
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run ${{ matrix.part }}

@@ -9,6 +9,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
+import { DOWNLOAD_ENVIRONMENT, installOnce } from '../kit/installing.ts'
 import { IS_LONG } from '../kit/random-runs.ts'
 import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
 
@@ -187,16 +188,16 @@ export function versionOf({ name, version: [file, pattern] }: Client): string {
   return found
 }
 
-/** Clients from npm share their tools. */
-const checks = new Map<Command, Promise<string>>()
+const prepare = (command: Command, environment: Client['environment'] = {}): Promise<void> =>
+  installOnce(JSON.stringify([command, environment]), () =>
+    start(command, { ...process.env, ...DOWNLOAD_ENVIRONMENT, ...environment }),
+  )
 
 /** Why a client cannot run on this machine; null if it can. */
 export async function whyNot({ tools }: Client): Promise<string | null> {
   for (const tool of tools) {
-    const check = checks.get(tool) ?? start(tool, process.env)
-    checks.set(tool, check)
     try {
-      await check
+      await prepare(tool)
     } catch {
       return `\`${tool.join(' ')}\` does not work on this machine`
     }
@@ -205,7 +206,7 @@ export async function whyNot({ tools }: Client): Promise<string | null> {
 }
 
 export async function build(client: Client): Promise<void> {
-  for (const command of client.build) await start(command, { ...process.env, ...client.environment })
+  for (const command of client.build) await prepare(command, client.environment)
 }
 
 /** The environment may be configured for another Vault. Without an address of D-Bus, `vault` can start a daemon. */

@@ -16,12 +16,10 @@ const ROOT = createSharedFolder('fourtwelve-fixes-')
 
 const programs = await Promise.all(PLAIN_PROGRAMS.map(async (each) => ({ ...each, skipped: await whyNot(each.needs) })))
 const select = (...names: readonly string[]) => programs.filter(({ name }) => names.includes(name))
-const builds = new Map<PlainProgram, Promise<void>>()
 
 /** Grades the plain program with `flags`, and returns a function that grades it with the printed snippet. */
 async function applyFix(program: PlainProgram, flags: readonly string[]) {
-  builds.set(program, builds.get(program) ?? build(program.needs))
-  await builds.get(program)
+  await build(program.needs)
   const folder = mkdtempSync(join(ROOT, program.name))
   const common = ['--tls', '--no-token', ...(program.flags ?? [])]
   // Python's requests would prefer these variables to VAULT_CACERT.

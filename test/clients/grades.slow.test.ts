@@ -37,7 +37,6 @@ const CASES: readonly Case[] = [
 ]
 
 const cases = await Promise.all(CASES.map(async (each) => ({ ...each, skipped: await whyNot(each.client) })))
-const builds = new Map<Client, Promise<void>>()
 
 describe.concurrent('grade', () => {
   test.skipIf(lacks('curl', '--version'))('fails curl --retry-all-errors in bad-login', async () => {
@@ -51,8 +50,7 @@ describe.concurrent('grade', () => {
 
   for (const { client, setting, results, fix, skipped } of cases)
     test.skipIf(shouldSkip(skipped))(`${client.name}, ${setting}: ${JSON.stringify(results)}`, async () => {
-      builds.set(client, builds.get(client) ?? build(client))
-      await builds.get(client)
+      await build(client)
       const row = ROWS.find((each) => each.client === client && each.setting.startsWith(setting))
       if (row === undefined) throw new Error('there is no such row')
       const report = await gradeRow(row, Object.keys(results) as TrialName[])

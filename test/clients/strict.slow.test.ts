@@ -15,11 +15,8 @@ const [lacksGo, lacksHvac, lacksProxy] = await Promise.all([whyNot(GO), whyNot(H
 
 const CORRECT_HVAC = RETRY_SNIPPETS.vault.hvac?.text
 
-const builds = new Map<Client, Promise<void>>()
-
 async function gradeStrictly(client: Client, variables: NodeJS.ProcessEnv, flags: readonly string[] = []) {
-  builds.set(client, builds.get(client) ?? build(client))
-  await builds.get(client)
+  await build(client)
   const env = { ...cleanEnvironment(), CLIENT_TASK: 'job', ...variables }
   return grade(['--strict', '--config', CONFIG, ...flags], client.run, env)
 }

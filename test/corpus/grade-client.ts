@@ -8,10 +8,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { UNTESTED, type CorpusClient } from './results.ts'
 
 const locate = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
-const GRADE = [locate('../../packages/fourtwelve/bin/fourtwelve.js'), 'grade']
+const GRADE = [BIN, 'grade']
 const HAS_PASSWORD = 'grep -q new-db-password password'
 const HELP = execFileSync(process.execPath, [...GRADE, '--help'], { encoding: 'utf8' })
 

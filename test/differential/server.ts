@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { Agent, request as httpRequest } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { launch } from '../kit/programs.ts'
 import { freePort } from '../kit/real-servers.ts'
 import { WAIT_TIMEOUT_MS } from '../kit/timeouts.ts'
@@ -30,8 +30,6 @@ export interface Server extends Connection {
   /** What every sequence may name: `root`, `unsealKey` and `address`. */
   readonly given: Readonly<Record<string, string>>
 }
-
-const LAUNCH = fileURLToPath(new URL('../../packages/fourtwelve/launch.js', import.meta.url))
 
 /** A file system in memory spares the real server a flush for every write. */
 const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'differential-'))
@@ -59,7 +57,7 @@ export async function startFourtwelve({ edition }: Referee, version: string): Pr
   ]
   const options = ['--uninitialized', '--standbys=0', '--storage=memory', '--no-history', ...settings]
   const ports = [`--port=${port}`, `--control-port=${await freePort()}`]
-  return start(process.execPath, [LAUNCH, 'serve', ...options, ...ports], newFolder(), `http://127.0.0.1:${port}`)
+  return start(process.execPath, [BIN, 'serve', ...options, ...ports], newFolder(), `http://127.0.0.1:${port}`)
 }
 
 function start(program: string, words: readonly string[], folder: string, address: string): Promise<Server> {

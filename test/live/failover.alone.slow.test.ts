@@ -8,12 +8,11 @@
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { createSharedFolder } from '../kit/folders.ts'
 import { runs } from '../kit/random-runs.ts'
 
-const COMMAND = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
 const RUNS = runs(3, 24)
 
 const SCENARIO = `
@@ -57,7 +56,7 @@ const run = (seed: number): Promise<Printed> =>
   new Promise((resolve, reject) => {
     execFile(
       process.execPath,
-      [COMMAND, 'run', file, '--live', '--json', '--seed', String(seed)],
+      [BIN, 'run', file, '--live', '--json', '--seed', String(seed)],
       { maxBuffer: 64 * 1024 * 1024 },
       (_error, out, errors) => {
         if (out === '') return reject(new Error(errors))

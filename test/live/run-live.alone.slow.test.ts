@@ -5,9 +5,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { sampleRows } from '../kit/long-tests.ts'
 
-const COMMAND = fileURLToPath(new URL('../../packages/fourtwelve/bin/fourtwelve.js', import.meta.url))
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url))
 const needsExactTimes = (name: string): boolean =>
   /^runtime: simulation\b/m.test(readFileSync(join(FOLDER, name), 'utf8'))
@@ -34,7 +34,7 @@ interface Printed {
 /** The command itself, in a process of its own, as a user runs it. */
 function runLive(file: string): Promise<{ readonly code: number | null; readonly printed: Printed }> {
   return new Promise((resolve, reject) => {
-    execFile(process.execPath, [COMMAND, 'run', join(FOLDER, file), '--live', '--json'], (error, out, errors) => {
+    execFile(process.execPath, [BIN, 'run', join(FOLDER, file), '--live', '--json'], (error, out, errors) => {
       if (out === '') return reject(new Error(errors))
       resolve({ code: error === null ? 0 : Number(error.code), printed: JSON.parse(out) as Printed })
     })

@@ -5,6 +5,9 @@ import { parseServeConfig } from '@fourtwelve/scenario'
 import { lockDataDir } from '../../packages/tools/test-cluster/dist/cluster/data-dir.js'
 import { toReady } from '../../packages/fourtwelve/dist/cluster/ready-file.js'
 import { serveCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
+import { startThreadsFromBundle } from '../setup/use-bundle.js'
+
+startThreadsFromBundle()
 
 const [, , data, storage] = process.argv
 // The canary would write while the nodes stop, so that their disks could differ by one entry.

@@ -3,6 +3,7 @@
 // Arguments: `migrate`, `promote` or `restore`, the directory, n, and for `restore` the snapshot.
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
+import { startThreadsFromBundle } from '../setup/use-bundle.js'
 
 const [work, dataDir, step, snapshot] = process.argv.slice(2)
 
@@ -26,6 +27,7 @@ if (work === 'migrate') {
   await openClusterDir(dataDir, ['n0', 'n1', 'n2'], 1)
 } else {
   const { startCluster } = await import('../../packages/fourtwelve/dist/index.js')
+  startThreadsFromBundle()
   const cluster = await startCluster({ dataDir, standbys: 2, switches: { failover: 'quick' } })
   killAtStep()
   if (work === 'promote') await cluster.promote()

@@ -5,6 +5,7 @@ import { basename } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { listTests } from '../setup/dependencies.ts'
+import { LONG_PARTS } from '../setup/long-parts.ts'
 import { makesAllRuns } from '../kit/random-runs.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
@@ -51,7 +52,9 @@ test('the workflow also runs on macOS and Windows', () => {
 test('the long tests run every night', () => {
   const { on, jobs } = parse(read('.github/workflows/nightly.yaml'))
   expect(on.schedule).toEqual([{ cron: expect.stringMatching(/^\d+ \d+ \* \* \*$/) }])
-  expect(jobs.long.steps.at(-1).run).toMatch(/\.ci\/run long$/)
+  expect(jobs.long.steps.at(-1).run).toMatch(/\.ci\/run \$\{\{ matrix\.part \}\}$/)
+  expect(jobs.long.strategy.matrix.part).toEqual(LONG_PARTS)
+  expect(SCRIPT).toContain(`LONG_PARTS=(${LONG_PARTS.join(' ')})`)
 })
 
 test('no test is hidden behind a condition: `leaveToLong` and `leaveRowsToLong` count it', () => {
@@ -60,6 +63,6 @@ test('no test is hidden behind a condition: `leaveToLong` and `leaveRowsToLong` 
 })
 
 test('no test file has an unknown ending, with which it would silently run in another project', () => {
-  const known = /^[^.]+(\.(heavy|mocks|long|((alone|busy|first|mocks|new-user)\.)?slow))?\.test\.ts$/
+  const known = /^[^.]+(\.(heavy|mocks|long|((alone|busy|first|isolated|mocks|new-user)\.)?slow))?\.test\.ts$/
   expect(listTests().filter((file) => !known.test(basename(file)))).toEqual([])
 })

@@ -9,7 +9,6 @@ const FILES = ['test/*.ts', 'packages/*/test/*.ts', ':!test/releases/*/*', ':!te
 
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'test/kit/waiting.ts': ['vi.waitFor', 'vi.waitUntil'],
-  'test/bench/bench.long.test.ts': ['timeout: 600_000'],
   // The following timeouts belong to clients under test, and run on a simulated clock.
   'packages/checking/client/test/decide-retry.test.ts': ['timeout: NO_TIMEOUT'],
   'packages/fourtwelve/test/packaging/simulate-clients.long.test.ts': ['timeout: 100'],

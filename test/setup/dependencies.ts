@@ -52,7 +52,7 @@ function listReferences(file: string): string[] {
 }
 
 /** Returns those of the tests that depend on a file. */
-function filterDependents(tests: readonly string[], target: string): string[] {
+export function filterDependents(tests: readonly string[], target: string): string[] {
   const dependents = new Map<string, string[]>()
   const files = new Set(tests.map((test) => resolve(test)))
   for (const file of files)

@@ -4,10 +4,13 @@
  */
 
 import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestProject } from 'vitest/node'
 import { compile } from '../../packages/fourtwelve/clone/compile.js'
 import { isBundled, readSources, ROOT } from '../../packages/fourtwelve/clone/sources.js'
+import { updateScenarios } from '../../packages/fourtwelve/clone/update-scenarios.js'
 import { includesCommandStart } from './dependencies.ts'
 
 declare module 'vitest' {
@@ -16,6 +19,9 @@ declare module 'vitest' {
     isBundled: boolean
     /** Why the last build of watch mode has failed, or null. */
     buildError: string | null
+    /** All test files of a run share this folder. */
+    runFolder: string
+    downloadEnvironment: NodeJS.ProcessEnv
   }
 }
 
@@ -28,10 +34,18 @@ async function build(project: TestProject, tests: readonly string[]): Promise<vo
   await compile(ROOT, sources)
   if (!isBundled(ROOT, sources) && needBundle(tests))
     execFileSync(process.execPath, [join(ROOT, 'packages/fourtwelve/clone/release.js')], { stdio: 'inherit' })
+  if (isBundled(ROOT, sources)) updateScenarios()
   project.provide('isBundled', isBundled(ROOT, sources))
 }
 
-export async function setup(project: TestProject): Promise<void> {
+/** With NODE_EXTRA_CA_CERTS, every start of Node.js reads all certificates, which triples its CPU time. */
+function hideCertificates(project: TestProject): void {
+  project.provide('downloadEnvironment', { NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] })
+  delete process.env['NODE_EXTRA_CA_CERTS']
+}
+
+export async function setup(project: TestProject): Promise<() => void> {
+  hideCertificates(project)
   await build(project, project.vitest.state.getPaths())
   project.onTestsRerun(async (tests) => {
     const files = tests.map(({ moduleId }) => moduleId)
@@ -39,4 +53,7 @@ export async function setup(project: TestProject): Promise<void> {
     const error = await build(project, files).then(() => null, String)
     project.provide('buildError', error)
   })
+  const runFolder = mkdtempSync(join(tmpdir(), 'fourtwelve-run-'))
+  project.provide('runFolder', runFolder)
+  return () => rmSync(runFolder, { recursive: true })
 }

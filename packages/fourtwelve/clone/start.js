@@ -3,23 +3,9 @@
  * and `dist` otherwise.
  */
 
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { join } from 'node:path'
-import { isBundled, readIfBuilt, readSources, ROOT } from './sources.js'
-
-/**
- * Updates the bundle's copies of the files in `scenarios/`, so that editing a scenario does not require a new bundle.
- */
-function updateScenarios() {
-  const [originals, copies] = [join(ROOT, 'scenarios'), join(ROOT, 'release/scenarios')]
-  const names = [...readdirSync(originals), ...readdirSync(copies)].filter((name) => name.endsWith('.yaml'))
-  for (const name of new Set(names)) {
-    const [text, copy] = [readIfBuilt(join(originals, name)), join(copies, name)]
-    if (text === null) rmSync(copy, { force: true })
-    else if (text !== readIfBuilt(copy)) writeFileSync(copy, text)
-  }
-}
+import { isBundled, readSources, ROOT } from './sources.js'
+import { updateScenarios } from './update-scenarios.js'
 
 // The bundle has no source maps, so its stack traces cannot name the lines of the source.
 const isDebugging = (process.env['FOURTWELVE_DEBUG'] ?? '') !== ''

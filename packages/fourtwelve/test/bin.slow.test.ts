@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { createSharedFolder } from '../../../test/kit/folders.ts'
 import { BAD_FILE, FAILS, PASSES } from './scenarios.ts'
-import { BIN, startIn } from './start-process.ts'
+import { CLONE_BIN, startIn } from './start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-')
 for (const [name, text] of Object.entries({ 'a.yaml': PASSES, 'fails.yaml': FAILS, 'bad.yaml': BAD_FILE })) {
@@ -21,13 +21,19 @@ const UNBUNDLED = fileURLToPath(new URL('../clone/start-unbundled.js', import.me
 describe('the fourtwelve command', () => {
   it('starts from the bundle in an unchanged clone, and gives the same result without the bundle', () => {
     writeFileSync(join(folder, 'loaded.cjs'), "process.on('exit', () => console.error(Object.keys(require.cache)))")
-    const [bundled, unbundled] = [BIN, UNBUNDLED].map((entry) => {
+    const [bundled, unbundled] = [CLONE_BIN, UNBUNDLED].map((entry) => {
       const words = ['--require', './loaded.cjs', entry, 'run', 'a.yaml', '--verbose']
       const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' })
       return { status, fingerprint: /fingerprint \w+/.exec(stdout)?.[0], isBundle: stderr.includes('launch.cjs') }
     })
     expect(bundled).toEqual({ status: 0, fingerprint: expect.any(String), isBundle: true })
     expect(unbundled).toEqual({ ...bundled, isBundle: false })
+  })
+
+  it('compares in threads without the bundle, too', () => {
+    const words = 'compare --only none --runs 1 --set duration=1s --jobs 1'.split(' ')
+    const { status, stdout } = spawnSync(process.execPath, [UNBUNDLED, ...words], { encoding: 'utf8' })
+    expect([status, stdout]).toEqual([0, start(...words).out])
   })
 
   it('exits with the code of the worst file', () => {

@@ -2,8 +2,14 @@
 
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { inject } from 'vitest'
 
-export const BIN: string = fileURLToPath(new URL('../bin/fourtwelve.js', import.meta.url))
+/** This entry point first compares all sources with the bundle, which the global setup has already done. */
+export const CLONE_BIN: string = fileURLToPath(new URL('../bin/fourtwelve.js', import.meta.url))
+
+export const BIN: string = inject('isBundled')
+  ? fileURLToPath(new URL('../../../release/bin/fourtwelve.js', import.meta.url))
+  : CLONE_BIN
 
 export interface EndedProcess {
   readonly code: number | null

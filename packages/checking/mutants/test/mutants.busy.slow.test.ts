@@ -7,7 +7,7 @@ import { INVARIANTS } from '@fourtwelve/checker'
 import type { FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { expect, inject, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
 import { extendTimeout } from '../../../../test/kit/timeouts.ts'
 import { runFuzzThread } from '../../../fourtwelve/dist/fuzzing/threads.js'
@@ -19,13 +19,12 @@ const SEED_MS_MAX = 60_000
 const FILE = new URL('./mutant-seeds.json', import.meta.url)
 const stored: Record<string, number> = JSON.parse(readFileSync(FILE, 'utf8'))
 
-/** Each mutant needs a new thread, which starts several times as quickly from the bundle. */
-const ENTRY = inject('isBundled') ? new URL('../../../../release/dist/fuzz-worker.cjs', import.meta.url) : undefined
+const UNBUNDLED = new URL('../../../fourtwelve/dist/fuzzing/fuzz-worker.js', import.meta.url)
 
 const fuzz = (
   task: Pick<FuzzTask, 'mutant' | 'dialect' | 'liveness' | 'first' | 'count' | 'endsAt'>,
   onRun = () => {},
-) => runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, onRun, ENTRY)
+) => runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, onRun)
 
 it.each(ALL_MUTANTS)(
   '$caughtBy catches $name',
@@ -44,7 +43,9 @@ it.each(ALL_MUTANTS)(
 
 it('a mutant is also loaded without the bundle, as in a clone after an edit', async () => {
   const task = { mutant: 'index-before-write', dialect: 'vault', endsAt: 'any', first: 1, count: 10 } as const
-  expect(await runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, () => {})).not.toBeNull()
+  expect(
+    await runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, () => {}, UNBUNDLED),
+  ).not.toBeNull()
 })
 
 it(
@@ -55,7 +56,7 @@ it(
     const violated = new Set<string>()
     const task = { mutant, liveness: true, endsAt: 'none', first: 1, step: 1, count: runs(10, 200) } as const
     const onRun = ({ totals }: SeedRun): void => totals.violated.forEach((name) => violated.add(name))
-    await runFuzzThread({ ...task, milliseconds: null, shrinks: false }, onRun, ENTRY)
+    await runFuzzThread({ ...task, milliseconds: null, shrinks: false }, onRun)
     expect([...violated]).toEqual(['majority-progress'])
   },
 )

@@ -5,8 +5,7 @@ import { UserError } from '@fourtwelve/text'
 import { Worker } from 'node:worker_threads'
 import { limitInlining, YOUNG_MB } from '../runners/v8-settings.ts'
 import type { FileTask } from './file-thread.ts'
-
-const ENTRY = new URL('./fuzz-worker.js', import.meta.url)
+import { FUZZ_ENTRY } from './fuzz-entry.ts'
 
 type Ran = { readonly kind: 'ran' }
 type Found = { readonly kind: 'found' }
@@ -27,7 +26,7 @@ export interface FuzzThread<Finding> {
 export function startFuzzThread<Run extends Ran = SeedRun, Finding extends Found = FuzzFinding>(
   task: FuzzTask | FileTask,
   onRun: (run: Run) => void,
-  entry: URL = ENTRY,
+  entry: URL = FUZZ_ENTRY,
 ): FuzzThread<Finding> {
   limitInlining('search')
   const worker = new Worker(entry, { workerData: task, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } })
@@ -61,7 +60,7 @@ export function startFuzzThread<Run extends Ran = SeedRun, Finding extends Found
 export async function runFuzzThread<Run extends Ran = SeedRun, Finding extends Found = FuzzFinding>(
   task: FuzzTask | FileTask,
   onRun: (run: Run) => void,
-  entry: URL = ENTRY,
+  entry: URL = FUZZ_ENTRY,
 ): Promise<Finding | null> {
   const thread = startFuzzThread<Run, Finding>(task, onRun, entry)
   try {

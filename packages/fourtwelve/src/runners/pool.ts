@@ -7,13 +7,12 @@ import { UserError } from '@fourtwelve/text'
 import { Tinypool } from 'tinypool'
 import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
 import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
+import { WORKLOAD_ENTRY } from './workload-entry.ts'
 
 export interface WorkloadRunner {
   run(scenario: Scenario): Promise<JobTotals>
   stop(): Promise<void>
 }
-
-const ENTRY = new URL('./workload-worker.js', import.meta.url)
 
 /** A sweep queues at most 6,400 runs: two for each of 100 values of 32 curves. */
 const QUEUED_RUNS_MAX = 20_000
@@ -21,7 +20,7 @@ const QUEUED_RUNS_MAX = 20_000
 export function createWorkloadPool(threads: number): WorkloadRunner {
   limitInlining('comparison')
   const pool = new Tinypool({
-    filename: ENTRY.href,
+    filename: WORKLOAD_ENTRY.href,
     name: 'simulateWorkload',
     minThreads: threads,
     maxThreads: threads,

@@ -6,13 +6,14 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { IS_LONG } from '../../../../test/kit/random-runs.ts'
 import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { BIN } from '../start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-large-')
 
 /** A full-sized run takes too long for CI, which has a quarter of the text for a quarter of the memory. */
-const SHARE = process.env['FOURTWELVE_LONG'] === undefined ? 4 : 1
+const SHARE = IS_LONG ? 1 : 4
 
 function start(command: string, text: string | Uint8Array, heapMib: number) {
   writeFileSync(join(folder, 'input'), text)

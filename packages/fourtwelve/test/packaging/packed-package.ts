@@ -2,10 +2,12 @@
 
 import { execFile } from 'node:child_process'
 import { cpSync, existsSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
+import { inject } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { DOWNLOAD_ENVIRONMENT } from '../../../../test/kit/installing.ts'
 import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { findDeadLinks } from '../../../../test/manual/markdown-links.ts'
 
@@ -23,7 +25,12 @@ export interface Ended {
 export async function run(line: string, path: readonly string[] = [], cwd: string = folder): Promise<Ended> {
   // The tests run in vitest and npm, whose variables would change what is started here.
   const own = Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST|NODE_ENV|NODE_OPTIONS|VAULT_)/i.test(name))
-  const env = { ...Object.fromEntries(own), NO_COLOR: '1', PATH: [...path, process.env['PATH']].join(':') }
+  const env = {
+    ...Object.fromEntries(own),
+    ...DOWNLOAD_ENVIRONMENT,
+    NO_COLOR: '1',
+    PATH: [...path, process.env['PATH']].join(':'),
+  }
   const options = { cwd, env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 16 * 1024 * 1024 }
   try {
     const { stdout, stderr } = await promisify(execFile)('sh', ['-c', line], options)
@@ -57,12 +64,18 @@ export async function cloneRepository(to: string): Promise<void> {
   await must('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test', to)
 }
 
+/** Writes the folder `release` of the current sources, without the caches that running it has added. */
+export async function copyRelease(to: string): Promise<void> {
+  if (inject('isBundled'))
+    cpSync(join(ROOT, 'release'), to, { recursive: true, filter: (path) => basename(path) !== 'code-cache' })
+  else await must(`node packages/fourtwelve/build/dist/main.js ${to}`, ROOT)
+}
+
 /** Packs the root of the repository, as a release does, and installs that file with other packages. */
 export async function installPacked(...others: readonly string[]): Promise<void> {
   const copy = join(folder, 'copy')
   await copyRepository(copy)
-  // The copy gets its bundle from the compiled original, so that it needs no tools of its own.
-  await must(`node packages/fourtwelve/build/dist/main.js ${join(copy, 'release')}`, ROOT)
+  await copyRelease(join(copy, 'release'))
   const file = await must(`npm pkg delete scripts.prepare && npm pack --silent --pack-destination ${folder}`, copy)
   // Test runners would find the tests of the copy.
   rmSync(copy, { recursive: true })
