@@ -3,10 +3,11 @@
  * README and the manual, and run in empty projects.
  */
 
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { leaveRowsToLong, leaveToLong } from '../../../../test/kit/long-tests.ts'
+import { testInstalledPackage } from './installed-package.ts'
 import { convertForJest, PROPERTY_GUIDE, readExamples, readPage, writeExamples } from './manual-examples.ts'
 import { cloneRepository, folder, must, run } from './packed-package.ts'
 
@@ -111,6 +112,8 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
       await must(complete(`npm install --prefix ${home}/tools --no-audit --no-fund --ignore-scripts ${names}`))
       await cloneRepository(clone)
       await must('npm install', clone, path)
+      // Packing must work both with and without an earlier bundle.
+      if (versions === OLD) rmSync(join(clone, 'release'), { recursive: true })
       await createProject('project')
       await must(`set -e\n${complete(README_COMMANDS)}`, project, path)
     })
@@ -179,9 +182,12 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
       })
     })
 
+    let installingFromGit
+    const installFromGit = () => (installingFromGit ??= install('from git', 'vitest fast-check'))
+
     const testFromGit = (): void =>
       test("from git, the README's test works too, after npm install and npm ci", async () => {
-        const directory = await install('from git', 'vitest fast-check')
+        const directory = await installFromGit()
         await must('npm install && npm ci', directory, path)
         await expectReadmeTest(directory)
       })
@@ -206,6 +212,13 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
     })
 
     if (versions === OLD) return
+
+    describe('npm install from pack', () => testInstalledPackage(project))
+
+    describe('npm install from git', () => {
+      beforeAll(installFromGit)
+      testInstalledPackage(join(home, 'from-git'))
+    })
 
     test.each([
       ['with pnpm', 'vitest fast-check', 'pnpm install --frozen-lockfile && pnpm exec vitest run'],
