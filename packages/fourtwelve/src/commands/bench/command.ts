@@ -53,7 +53,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
   const command = program
     .command('bench')
     .description(
-      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve, and computes how many jobs a second each allows. Without --only, it measures all tables in under three minutes. It also writes a chart.',
+      'Measures what retries, forwarding and batch tokens cost a client and the active node, on live clusters of fourtwelve, and computes how many jobs a second each allows. Without --only, it measures all tables in about three minutes, or longer on a busy machine. It also writes a chart.',
     )
     .option('--only <list>', `only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`, '')
   addForwardingOptions(command)
