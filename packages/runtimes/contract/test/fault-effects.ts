@@ -23,7 +23,6 @@ import {
   type ServedReply,
 } from '@fourtwelve/protocol'
 import { expect } from 'vitest'
-import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { body, createToken, inject, lookupStatus, send, wait, type Script } from './conformance.ts'
 
 export interface FaultEffect {
@@ -37,7 +36,8 @@ const link = linkId(N0, N1)
 const DELAY = milliseconds(200)
 const NO_DELAY = micros(0)
 const POLL = milliseconds(25)
-const POLLS_MAX = milliseconds(WAIT_TIMEOUT_MS) / POLL
+/** Without its fault, a script must run out of polls before it reaches the limit of `runCase` on actions. */
+const POLLS_MAX = 2_400
 
 function* until(what: string, isDone: () => Script<boolean> | boolean): Script {
   for (let polls = 0; polls < POLLS_MAX; polls++) {
