@@ -32,12 +32,21 @@ function listFaultPeriods({ faults, steps }: Workload): readonly FaultPeriod[] {
   })
 }
 
+/** The worst lag is cached, because a recommendation needs it each time that it judges a result. */
+const WORST_LAGS = new WeakMap<Workload, Micros>()
+
 /**
  * Returns the highest lag to expect on any standby, including the delays that the scenario's faults add. Faults of
  * different kinds add up if they can be in effect at the same time, whichever standbys they target. Outages, such as a
  * partition or a crash, do not count as lag.
  */
 export function findWorstLag(workload: Workload): Micros {
+  const lag = WORST_LAGS.get(workload) ?? computeWorstLag(workload)
+  WORST_LAGS.set(workload, lag)
+  return lag
+}
+
+function computeWorstLag(workload: Workload): Micros {
   const usual = Math.max(...listLags(getStatedLag(workload)).map((model) => findHighLag(model, TAIL_END)))
   const periods = listFaultPeriods(workload)
   const heldTimes = findHeldTimes(workload)
