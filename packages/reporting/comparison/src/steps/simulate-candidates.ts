@@ -3,6 +3,7 @@
 import { micros, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import type { Candidate } from './choose-candidates.ts'
+import { hasCertainHandOvers } from '../measuring/certain-hand-overs.ts'
 import { JOBS_MIN } from '../measuring/fit-jobs.ts'
 import { isBaseline, isEligible } from '../mitigations/mitigation.ts'
 import { isUncertain, rank } from '../recommending/rank.ts'
@@ -63,8 +64,10 @@ export async function simulateCandidates(
 }
 
 /** Returns whether every mitigation finishes the same number of jobs, however slow it makes them. */
-const hasEqualJobs = ({ cooldown, clients }: Workload): boolean =>
-  cooldown === 0 && !hasHandOver(clients) && clients.every(({ arrival }) => arrival.kind !== 'closed')
+export const hasEqualJobs = (workload: Workload): boolean => startsEqualJobs(workload) && !hasHandOver(workload.clients)
+
+const startsEqualJobs = ({ cooldown, clients }: Workload): boolean =>
+  cooldown === 0 && clients.every(({ arrival }) => arrival.kind !== 'closed')
 
 /** Extends a candidate's sample to at least this many runs, and returns its totals. */
 type Sampler = (candidate: Pick<Candidate, 'changed'>, runs: number) => Promise<JobTotals>
@@ -107,6 +110,13 @@ async function countRuns(
     (a, b) => addEffort(a, workload) - addEffort(b, workload),
   )
   const batch = isLazy ? CANDIDATES_PER_BATCH : deciding.length
+  if (isLazy && hasHandOver(workload.clients) && startsEqualJobs(workload)) {
+    // A candidate that abandons no reader's job has at least as many jobs as those of the first batch.
+    const counted = deciding.filter(({ changed }, at) => at < batch || !hasCertainHandOvers(changed))
+    const samples =
+      counted.length < deciding.length ? await Promise.all(counted.map((one) => sample(one, inRound))) : null
+    if (samples?.every(({ jobs }) => jobs >= JOBS_MAX) === true) return inRound
+  }
   const needsMore = async (runs: number): Promise<boolean> => {
     const isLast = hasEqualJobs(workload) && runs >= RUNS_FOR_RANKING_MAX
     for (let count = isLazy && isLast ? 1 : batch; ; count += batch) {
