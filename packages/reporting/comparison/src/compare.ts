@@ -9,6 +9,8 @@ import type { Evidence } from './evidence/gaps.ts'
 import { checkEvidence } from './steps/check-evidence.ts'
 import { findLimits } from './steps/find-limits.ts'
 import { findOtherCauses, type OtherCauses } from './steps/find-other-causes.ts'
+import { createMeasuring } from './steps/measure-candidates.ts'
+import { draftRecommendation } from './recommending/draft.ts'
 import { measureFailover, type Failover } from './steps/read-outage.ts'
 import {
   recommend,
@@ -17,7 +19,7 @@ import {
   type RecommendOptions,
 } from './recommending/recommend.ts'
 import type { RunWorkload } from './measuring/sample.ts'
-import { simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
+import { hasEqualJobs, simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
 import type { Workload } from './workloads/workload.ts'
 import { checkThresholds, listUpperLimits, type ThresholdCheck } from './recommending/check-thresholds.ts'
 import type { Mitigation } from './mitigations/mitigation.ts'
@@ -43,8 +45,23 @@ interface CompareOptions extends CandidateOptions, SampleOptions, Pick<Recommend
   readonly beforeCheck?: (mitigation: Mitigation) => Promise<void>
 }
 
+/** Both functions share their measurements, so `complete` after `draft` simulates only what the draft lacks. */
+interface StartedComparison {
+  /**
+   * Returns a comparison with the same brief advice as the complete one, but with only its first alternatives. Returns
+   * null if the other alternatives could change more than that.
+   */
+  draft(): Promise<Comparison | null>
+  complete(): Promise<Comparison>
+}
+
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function compareMitigations(workload: Workload, options: CompareOptions): Promise<Comparison> {
+  return (await startComparison(workload, options)).complete()
+}
+
+/** Throws GivenError if Vault rejects the `given` data. */
+export async function startComparison(workload: Workload, options: CompareOptions): Promise<StartedComparison> {
   const { simulate = options.run, onlyMain = false, isBrief = false, written = null } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)
   const samples = await simulateCandidates(candidates, workload, options)
@@ -54,9 +71,26 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
     return checkThresholds(mitigation, written === null ? workload : interpretScenario(written))
   }
   const check = listUpperLimits(workload).length === 0 ? null : checkFile
-  const results = await findLimits(candidates, workload, { samples, evidence, simulate, onlyMain, isBrief, check })
-  const otherCauses = await findOtherCauses(results, workload, simulate)
-  const recommendation = otherCauses.failsWithoutLag === null ? recommend(results, workload, { isBrief }) : null
-  const failover = recommendation === null ? null : measureFailover(recommendation, workload)
-  return { results, notApplicable, runs: samples.runs, ...evidence, ...otherCauses, recommendation, failover }
+  const measuring = createMeasuring(workload, { samples, evidence, simulate })
+  const conclude = async (results: Comparison['results'], chosen: Recommendation | null): Promise<Comparison> => {
+    const otherCauses = await findOtherCauses(results, workload, simulate)
+    const recommendation = otherCauses.failsWithoutLag === null ? chosen : null
+    const failover = recommendation === null ? null : measureFailover(recommendation, workload, isBrief)
+    return { results, notApplicable, runs: samples.runs, ...evidence, ...otherCauses, recommendation, failover }
+  }
+  return {
+    async draft() {
+      // A missed threshold can change the advice, and a report states the size of the smallest sample. With several
+      // runs, a draft would change the previews by which the complete comparison chooses its rows.
+      if (check !== null || !hasEqualJobs(workload) || samples.runs > 1) return null
+      const draft = await draftRecommendation(candidates, workload, measuring)
+      if (draft === null) return null
+      const comparison = await conclude(draft.results, draft.recommendation)
+      return comparison.failsWithoutLag === null ? comparison : null
+    },
+    async complete() {
+      const results = await findLimits(candidates, workload, { measuring, onlyMain, isBrief, check })
+      return conclude(results, recommend(results, workload, { isBrief }))
+    },
+  }
 }

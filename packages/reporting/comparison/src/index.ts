@@ -30,13 +30,14 @@ export {
   findNeededLimit,
   countMisses,
   missesThreshold,
+  MUCH_FASTER,
   recommend,
   type ComparedMitigation,
   type Recommendation,
   type Verdict,
 } from './recommending/recommend.ts'
 export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './sweep/axes.ts'
-export { compareMitigations, type Comparison } from './compare.ts'
+export { compareMitigations, startComparison, type Comparison } from './compare.ts'
 export { RUNS_MAX } from './steps/simulate-candidates.ts'
 export { findReadOnlyFix } from './recommending/read-only-fix.ts'
 export { findRequirement } from './mitigations/requirement.ts'

@@ -3,7 +3,7 @@
 export { checkJsonLine, checkText, checkVerdict, type CheckReport } from './check/check-report.ts'
 export { comparisonCsv, comparisonJson, type ComparisonJson } from './compare/comparison-json.ts'
 export { comparisonMarkdown, describeSetup, listExclusions } from './compare/comparison-text.ts'
-export { comparisonText } from './compare/comparison-screen.ts'
+export { comparisonText, isTableFull } from './compare/comparison-screen.ts'
 export { listMainResults, writeAdvice, type Advice } from './compare/comparison-advice.ts'
 export { jobText, listAssumptions, type ComparisonReport } from './compare/comparison-report.ts'
 export type { ComparisonRow } from './compare/comparison-rows.ts'

@@ -3,13 +3,14 @@
 import { OVERLOAD_WARNING, watchOverload } from '@fourtwelve/benchmark/overload'
 import {
   compareAcrossClusters,
-  compareMitigations,
   findReadOnlyFix,
   listDefaultMitigations,
   MITIGATIONS,
   RUNS_MAX,
   shareRuns,
+  startComparison,
   thinSample,
+  type Comparison,
   type Mitigation,
 } from '@fourtwelve/comparison'
 import {
@@ -17,6 +18,7 @@ import {
   comparisonJson,
   comparisonMarkdown,
   comparisonText,
+  isTableFull,
   type ComparisonReport,
 } from '@fourtwelve/report'
 import { count, UserError } from '@fourtwelve/text'
@@ -119,51 +121,60 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const overload = isLive === true ? watchOverload() : null
   const simulate = shareRuns(pool.run)
   const showsClusters = (options.json ?? options.csv) !== undefined || (!isShort && scenario.topology.length > 1)
-  try {
-    const [comparison, acrossClusters, readOnlyFix] = await unlessInterrupted(
-      signal,
-      Promise.all([
-        compareMitigations(scenario, {
-          mitigations,
-          runs: wanted,
-          run: live?.run ?? simulate,
-          simulate,
-          written: workload.written,
-          async beforeCheck({ name }) {
-            line.update(() => `checking the file's thresholds with ${name}`)
-            await deliverSignals()
-            signal?.throwIfAborted()
-          },
-          onlyEligible: isShort,
-          onlyMain: isShort,
-          isBrief: isShort && options.verbose !== true,
-          onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
-        }),
-        isLive === true || !showsClusters || scenario.server.dialect === 'openbao'
-          ? null
-          : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
-        (only ?? options.json ?? options.csv) === undefined ? findReadOnlyFix(scenario, mitigations, simulate) : null,
-      ]),
-    )
-    line.end()
-    if (comparison.results.length === 0) {
-      const reasons = comparison.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
-      throw new UserError(`none of these mitigations applies to ${workload.name}: ${reasons.join(', ')}`)
-    }
-    const report: ComparisonReport = {
+  const isBrief = isShort && options.verbose !== true
+  const command = workloadWords('compare', file, options, [
+    ...(isLive === true ? ['--live'] : []),
+    ...(options.runs === undefined ? [] : ['--runs', String(options.runs)]),
+    '--seed',
+    String(scenario.seed),
+  ])
+  const measure = async (): Promise<ComparisonReport> => {
+    const starting = startComparison(scenario, {
+      mitigations,
+      runs: wanted,
+      run: live?.run ?? simulate,
+      simulate,
+      written: workload.written,
+      async beforeCheck({ name }) {
+        line.update(() => `checking the file's thresholds with ${name}`)
+        await deliverSignals()
+        signal?.throwIfAborted()
+      },
+      onlyEligible: isShort,
+      onlyMain: isShort,
+      isBrief,
+      onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
+    })
+    const wantsDraft = isBrief && isLive !== true
+    const [first, acrossClusters, readOnlyFix] = await Promise.all([
+      starting.then((started) => (wantsDraft ? started.draft() : started.complete())),
+      isLive === true || !showsClusters || scenario.server.dialect === 'openbao'
+        ? null
+        : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
+      (only ?? options.json ?? options.csv) === undefined ? findReadOnlyFix(scenario, mitigations, simulate) : null,
+    ])
+    const toReport = (comparison: Comparison): ComparisonReport => ({
       workload: workload.name,
       scenario,
       runtime: isLive === true ? 'live' : 'simulation',
       ...comparison,
       acrossClusters,
       readOnlyFix,
+      command,
+    })
+    const isEnough = first !== null && (!wantsDraft || isTableFull(toReport(first), textStyle(io.stdout, io.env)))
+    return toReport(isEnough ? first : await (await starting).complete())
+  }
+  try {
+    const measured = await unlessInterrupted(signal, measure())
+    line.end()
+    if (measured.results.length === 0) {
+      const reasons = measured.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
+      throw new UserError(`none of these mitigations applies to ${workload.name}: ${reasons.join(', ')}`)
+    }
+    const report: ComparisonReport = {
+      ...measured,
       machineWarning: overload?.stop() === true ? OVERLOAD_WARNING : null,
-      command: workloadWords('compare', file, options, [
-        ...(isLive === true ? ['--live'] : []),
-        ...(options.runs === undefined ? [] : ['--runs', String(options.runs)]),
-        '--seed',
-        String(scenario.seed),
-      ]),
     }
     print(report, options, io)
     if (report.machineWarning && (options.json ?? options.csv) === true)
@@ -174,7 +185,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
       pages.writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
     }
-    return comparison.recommendation === null ? EXIT.inconclusive : EXIT.pass
+    return report.recommendation === null ? EXIT.inconclusive : EXIT.pass
   } finally {
     line.end()
     // The warnings follow the report, because a report is long enough to scroll them off the screen.

@@ -92,9 +92,17 @@ export interface RecommendOptions {
    * former can take a sample of every mitigation.
    */
   readonly isBrief?: boolean
+  /** No alternative is sought for these parts, and no other results take their places in `main`. */
+  readonly deferredParts?: readonly Part[]
 }
 
-const ALTERNATIVES_MAX = 5
+export const ALTERNATIVES_MAX = 5
+
+/**
+ * If another safe mitigation takes more work to adopt, but makes jobs more than this many times faster than the
+ * recommended one, the advice says so.
+ */
+export const MUCH_FASTER = 2
 
 /** If the active node is busy for more than this share of its time, its queues grow quickly. */
 export const BUSY_MAX = 0.7
@@ -149,7 +157,7 @@ export const isSafeWithoutDrawback = (result: ComparedMitigation, workload: Work
 export function recommend(
   results: Results,
   workload: Workload,
-  { onChoice, isBrief = false }: RecommendOptions = {},
+  { onChoice, isBrief = false, deferredParts = [] }: RecommendOptions = {},
 ): Recommendation | null {
   const possible = results.filter(({ mitigation }) => findObstacle(mitigation, workload) === null)
   // If `--only` names only mitigations for other clients, one of those is still recommended.
@@ -174,7 +182,7 @@ export function recommend(
   const helpful = offered.filter(
     (result) => baseline === undefined || !keepCorrect([result, baseline], workload).includes(baseline),
   )
-  const alternatives = PARTS.flatMap((only) => {
+  const alternatives = PARTS.filter((part) => !deferredParts.includes(part)).flatMap((only) => {
     const [result] = decide(
       helpful.filter(({ mitigation }) => listParts(mitigation).join() === only),
       false,
@@ -198,7 +206,8 @@ export function recommend(
   const rows = first.size + ALTERNATIVES_MAX
   const byPart = putInOrder(offered.filter((one) => alternatives.some(({ result }) => result === one)))
   const main = new Set([...first, whenBusy ?? best, keepsReads ?? best, ...byPart])
-  if (main.size < rows) for (const result of takeInTurn(offered, decide)) if (main.add(result).size === rows) break
+  if (main.size < rows && deferredParts.length === 0)
+    for (const result of takeInTurn(offered, decide)) if (main.add(result).size === rows) break
   return {
     best,
     verdict,

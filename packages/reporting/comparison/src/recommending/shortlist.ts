@@ -12,12 +12,12 @@ import { isSafeWithoutDrawback, judge, recommend, type ComparedMitigation, type 
 import { NO_JOBS, type JobTotals } from '../measuring/results.ts'
 import type { Workload } from '../workloads/workload.ts'
 
-interface Measuring<Candidate> {
+export interface Measuring<Candidate> {
   /** Simulates the whole sample, and finds the lag limit. */
   measure(candidate: Candidate): Promise<ComparedMitigation>
   /**
    * Simulates only a few worst-case jobs. Returns an upper bound of their lag limit, for which `isEnough` gives the
-   * same answer as for the limit itself.
+   * same answer as for the limit itself. Every call for a candidate passes the same condition.
    */
   screen(candidate: Candidate, isEnough: IsEnough): Promise<LagLimit>
   /**
@@ -25,6 +25,12 @@ interface Measuring<Candidate> {
    * that all runs must be simulated.
    */
   preview(candidate: Candidate, runs: number): Promise<readonly Micros[] | null>
+}
+
+export interface Shortlist {
+  readonly measured: readonly ComparedMitigation[]
+  /** Each candidate that was not measured has the best result that is still possible. */
+  readonly assumed: readonly ComparedMitigation[]
 }
 
 interface Assumed extends ComparedMitigation {
@@ -41,9 +47,19 @@ const assumePerfect = (times: readonly Micros[]): JobTotals => ({ ...NO_JOBS, jo
 export async function measureShortlist<Candidate extends { readonly mitigation: Mitigation }>(
   candidates: readonly Candidate[],
   workload: Workload,
-  { measure, screen, preview }: Measuring<Candidate>,
+  measuring: Measuring<Candidate>,
   isBrief: boolean = false,
 ): Promise<readonly ComparedMitigation[]> {
+  return (await settleChoices(candidates, workload, measuring, { isBrief })).measured
+}
+
+/** Measures candidates until no choice that `recommend` makes with these options depends on an assumed result. */
+export async function settleChoices<Candidate extends { readonly mitigation: Mitigation }>(
+  candidates: readonly Candidate[],
+  workload: Workload,
+  { measure, screen, preview }: Measuring<Candidate>,
+  options: RecommendOptions,
+): Promise<Shortlist> {
   const learnMore = async (candidate: Candidate, assumed: Assumed): Promise<Assumed | ComparedMitigation> => {
     const next = { ...assumed, steps: assumed.steps + 1 }
     if (assumed.steps === 0)
@@ -62,8 +78,9 @@ export async function measureShortlist<Candidate extends { readonly mitigation: 
   })
   for (;;) {
     const results = rows.map(({ result }) => result)
-    const { leading, needed } = findOpen(results, workload, isBrief)
-    if (leading.size + needed.size === 0) return results.filter((result) => !isAssumed(result))
+    const { leading, needed } = findOpen(results, workload, options)
+    if (leading.size + needed.size === 0)
+      return { measured: results.filter((result) => !isAssumed(result)), assumed: results.filter(isAssumed) }
     rows = await Promise.all(
       rows.map(async ({ candidate, result }) => {
         if (needed.has(result)) return { candidate, result: await measure(candidate) }
@@ -82,7 +99,7 @@ export async function measureShortlist<Candidate extends { readonly mitigation: 
 function findOpen(
   results: readonly ComparedMitigation[],
   workload: Workload,
-  isBrief: boolean,
+  options: RecommendOptions,
 ): Readonly<Record<'leading' | 'needed', ReadonlySet<ComparedMitigation>>> {
   const leading = new Set<ComparedMitigation>()
   const isShown = ({ mitigation }: ComparedMitigation): boolean =>
@@ -96,6 +113,6 @@ function findOpen(
     if (winner !== undefined && !chosen.some(isAssumed) && !isSafeWithoutDrawback(winner, workload))
       for (const result of among.filter(isAssumed)) needed.add(result)
   }
-  recommend(rank(results), workload, { onChoice, isBrief })
+  recommend(rank(results), workload, { ...options, onChoice })
   return { leading, needed }
 }

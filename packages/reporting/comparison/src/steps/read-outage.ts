@@ -48,17 +48,31 @@ const LOOKUP: FlowRequest = {
 export interface Failover {
   readonly today: ReadOutage
   readonly recommended: ReadOutage
-  /** The outage with the recommendation's `keepsReads`. */
+  /** The outage with the recommendation's `keepsReads`. A brief comparison does not measure it. */
   readonly alternative: ReadOutage | null
 }
 
 const NO_CHANGE: Mitigation = { name: 'none', changes: [CHANGES.none] }
 
-export function measureFailover({ best, keepsReads }: Recommendation, workload: Workload): Failover | null {
-  const today = measureReadOutage(NO_CHANGE, workload)
+export function measureFailover(
+  { best, keepsReads }: Recommendation,
+  workload: Workload,
+  isBrief: boolean = false,
+): Failover | null {
+  const today = getReadOutage(NO_CHANGE, workload)
   if (today === null) return null
-  const measure = ({ mitigation }: ComparedMitigation): ReadOutage => measureReadOutage(mitigation, workload) ?? today
-  return { today, recommended: measure(best), alternative: keepsReads === null ? null : measure(keepsReads) }
+  const measure = ({ mitigation }: ComparedMitigation): ReadOutage => getReadOutage(mitigation, workload) ?? today
+  return { today, recommended: measure(best), alternative: isBrief || keepsReads === null ? null : measure(keepsReads) }
+}
+
+/** The outages are cached by the mitigation's name, because a draft and the complete comparison need the same ones. */
+const OUTAGES = new WeakMap<Workload, Map<string, ReadOutage | null>>()
+
+function getReadOutage(mitigation: Mitigation, workload: Workload): ReadOutage | null {
+  const known = OUTAGES.get(workload) ?? new Map<string, ReadOutage | null>()
+  const outage = known.get(mitigation.name) ?? measureReadOutage(mitigation, workload)
+  OUTAGES.set(workload, known.set(mitigation.name, outage))
+  return outage
 }
 
 /**

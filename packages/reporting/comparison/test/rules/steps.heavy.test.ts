@@ -10,6 +10,7 @@ import { findReadOnlyFix } from '../../dist/recommending/read-only-fix.js'
 import { chooseCandidates } from '../../dist/steps/choose-candidates.js'
 import { findLimits } from '../../dist/steps/find-limits.js'
 import { findOtherCauses } from '../../dist/steps/find-other-causes.js'
+import { createMeasuring } from '../../dist/steps/measure-candidates.js'
 import { measureFailover } from '../../dist/steps/read-outage.js'
 import { simulateCandidates } from '../../dist/steps/simulate-candidates.js'
 import { run } from '../run-comparison.ts'
@@ -167,9 +168,11 @@ describe('thresholds', () => {
   it('are checked for one recommendation after the other, until one meets them', async () => {
     const scenario = ofJob([READ], GO)
     const rows = await findLimits(listCandidates(scenario, 'sticky', 'go', 'agent-retry'), scenario, {
-      samples: { getTotals: () => totals() },
-      evidence: { logChecks: [], lagErrorChecks: [] },
-      simulate: run,
+      measuring: createMeasuring(scenario, {
+        samples: { getTotals: () => totals() },
+        evidence: { logChecks: [], lagErrorChecks: [] },
+        simulate: run,
+      }),
       check: ({ name }) => ({ missed: name === 'sticky' ? [{}] : [] }),
     })
     expect(rows.map(({ thresholds }) => thresholds?.missed.length)).toEqual([1, 0, undefined])
@@ -186,12 +189,12 @@ it.each([
     {},
     { network: { ...workload().network, client: { dist: 'constant', value: 0 } } },
   )
-  const inputs = {
+  const measuring = createMeasuring(scenario, {
     samples: { getTotals: () => totals(counts) },
     evidence: { logChecks: [], lagErrorChecks: [] },
     simulate: run,
-    check: null,
-  }
+  })
+  const inputs = { measuring, check: null }
   expect(await findLimits(listCandidates(scenario, 'none'), scenario, inputs)).toMatchObject([{ limit }])
 })
 

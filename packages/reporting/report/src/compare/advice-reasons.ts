@@ -12,6 +12,7 @@ import {
   jobTime,
   judge,
   missesThreshold,
+  MUCH_FASTER,
   outdatedShare,
   SEARCHED_LAG_MAX,
   TIME_PERCENT,
@@ -25,12 +26,6 @@ import { describeCure, describeLoggedHarm, listHarmlessRisks } from './advice-ga
 import type { ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
-
-/**
- * If another safe mitigation takes more work to adopt, but makes jobs more than this many times faster than the
- * recommended one, the advice says so.
- */
-const MUCH_FASTER = 2
 
 /**
  * Returns a phrase such as `5% of the jobs fail and 2% read a stale value`, or an empty string if no job does either.
@@ -52,6 +47,7 @@ function describeReach({ limit }: ComparedMitigation): string {
   return `up to a lag of ${formatDuration(limit)}${limit === SEARCHED_LAG_MAX ? ' or more' : ''}`
 }
 
+/** A draft lacks some results, so `hasFinalReasons` in the comparison must cover every use of `others` here. */
 function explainWin(report: ComparisonReport, best: ComparedMitigation): string {
   const { results, scenario } = report
   // The headline for a log without harm does not name the mitigation.

@@ -174,7 +174,18 @@ function listHints({ scenario, recommendation }: ComparisonReport, { rows, isVer
   ].filter((hint) => hint !== '')
 }
 
-export function comparisonText(report: ComparisonReport, style: TextStyle, view: ComparisonView): string {
+export const comparisonText = (report: ComparisonReport, style: TextStyle, view: ComparisonView): string =>
+  formatScreen(fillScreen(report, style, view).screen, style)
+
+/** Returns whether the default table has no room for another row, whatever that row contains. */
+export const isTableFull = (report: ComparisonReport, style: TextStyle): boolean =>
+  !fillScreen(report, style, { rows: 'main', isVerbose: false }).hasRoom
+
+function fillScreen(
+  report: ComparisonReport,
+  style: TextStyle,
+  view: ComparisonView,
+): { readonly screen: Screen; readonly hasRoom: boolean } {
   const advice = writeAdvice(report)
   const { recommendation, results } = report
   const isFull = view.isVerbose || view.rows === 'all'
@@ -235,9 +246,9 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
   const chosen = view.rows === 'main' ? listMainResults(report) : results
   if (isFull) {
     const screen = layOut(chosen, true, hints)
-    return formatScreen({ ...screen, results: [...screen.results, howTo] }, style)
+    return { screen: { ...screen, results: [...screen.results, howTo] }, hasRoom: true }
   }
-  if (view.rows === 'named') return formatScreen(placeHowTo(layOut(chosen, true, hints), howTo, style), style)
+  if (view.rows === 'named') return { screen: placeHowTo(layOut(chosen, true, hints), howTo, style), hasRoom: true }
   const codeLines = sumBy(advice.code, ({ text }) => text.split('\n').length)
   const needed = chosen.filter((result) => order(result) < 2 || isAlwaysShown(result.mitigation))
   const fits = (screen: Screen): boolean => countLines(placeHowTo(screen, howTo, style), style) - codeLines <= LINES_MAX
@@ -246,12 +257,15 @@ export function comparisonText(report: ComparisonReport, style: TextStyle, view:
   const keepsTable = (screen: Screen): boolean =>
     fitsScreen(howTo.length === 0 ? screen : { ...screen, hints: [HOW_TO_HINT] }, style)
   const canKeepTable = keepsTable(layOut(needed, hasClients, notes))
+  const isShortEnough = (screen: Screen): boolean => fits(screen) && (keepsTable(screen) || !canKeepTable)
   let shown = needed
-  for (const result of chosen.filter((one) => !needed.includes(one))) {
-    const longer = layOut([...shown, result], hasClients, notes)
-    if (fits(longer) && (keepsTable(longer) || !canKeepTable)) shown = [...shown, result]
-  }
-  return formatScreen(placeHowTo(layOut(shown, hasClients, notes), howTo, style), style)
+  for (const result of chosen.filter((one) => !needed.includes(one)))
+    if (isShortEnough(layOut([...shown, result], hasClients, notes))) shown = [...shown, result]
+  const screen = layOut(shown, hasClients, notes)
+  // Another row can change the table's columns and legends, but the titles and each row take at least one line.
+  const shortestTable = ['titles', ...shown.map(() => 'row'), 'another row']
+  const hasRoom = isShortEnough({ ...screen, results: screen.results.with(0, shortestTable) })
+  return { screen: placeHowTo(screen, howTo, style), hasRoom }
 }
 
 const countLines = (screen: Screen, style: TextStyle): number =>
