@@ -10,7 +10,7 @@ import { checkEvidence } from './steps/check-evidence.ts'
 import { findLimits } from './steps/find-limits.ts'
 import { findOtherCauses, type OtherCauses } from './steps/find-other-causes.ts'
 import { createMeasuring } from './steps/measure-candidates.ts'
-import { draftRecommendation } from './recommending/draft.ts'
+import { draftRecommendation } from './steps/draft-recommendation.ts'
 import { measureFailover, type Failover } from './steps/read-outage.ts'
 import {
   recommend,

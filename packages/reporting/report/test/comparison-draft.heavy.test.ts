@@ -3,7 +3,7 @@ import { comparisonText, isTableFull } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { draftRecommendation } from '../../comparison/dist/recommending/draft.js'
+import { draftRecommendation } from '../../comparison/dist/steps/draft-recommendation.js'
 import { chooseCandidates } from '../../comparison/dist/steps/choose-candidates.js'
 import { load } from '../../comparison/test/run-comparison.ts'
 

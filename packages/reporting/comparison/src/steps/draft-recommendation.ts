@@ -10,9 +10,9 @@
 import type { Part } from '@fourtwelve/scenario'
 import { jobTime } from '../measuring/results.ts'
 import { findObstacle, isAlwaysShown, isBaseline, listParts } from '../mitigations/mitigation.ts'
-import type { Candidate } from '../steps/choose-candidates.ts'
+import type { Candidate } from './choose-candidates.ts'
 import type { Workload } from '../workloads/workload.ts'
-import { rank, TIME_PERCENT } from './rank.ts'
+import { rank, TIME_PERCENT } from '../recommending/rank.ts'
 import {
   addEffort,
   ALTERNATIVES_MAX,
@@ -23,8 +23,8 @@ import {
   type ComparedMitigation,
   type Recommendation,
   type RecommendOptions,
-} from './recommend.ts'
-import { settleChoices, type Measuring, type Shortlist } from './shortlist.ts'
+} from '../recommending/recommend.ts'
+import { settleChoices, type Measuring, type Shortlist } from '../recommending/shortlist.ts'
 
 type Results = readonly ComparedMitigation[]
 
