@@ -80,9 +80,8 @@ export async function startComparison(workload: Workload, options: CompareOption
   }
   return {
     async draft() {
-      // A missed threshold can change the advice, and a report states the size of the smallest sample. With several
-      // runs, a draft would change the previews by which the complete comparison chooses its rows.
-      if (check !== null || !hasEqualJobs(workload) || samples.runs > 1) return null
+      // A missed threshold can change the advice, and a report states the size of the smallest sample.
+      if (check !== null || !hasEqualJobs(workload)) return null
       const draft = await draftRecommendation(candidates, workload, measuring)
       if (draft === null) return null
       const comparison = await conclude(draft.results, draft.recommendation)

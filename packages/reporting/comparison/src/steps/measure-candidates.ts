@@ -33,6 +33,8 @@ export function createMeasuring(
   }
   const rows = new Map<Candidate, ComparedMitigation>()
   const bounds = new Map<Candidate, LagLimit>()
+  // A sample only grows, so a repeated preview would otherwise include later runs, and change the shortlist.
+  const previews = new Map<string, ReturnType<Samples['preview']>>()
   return {
     async measure(candidate) {
       const row = rows.get(candidate) ?? (await measureOnce(candidate))
@@ -44,6 +46,11 @@ export function createMeasuring(
       bounds.set(candidate, bound)
       return bound
     },
-    preview: samples.preview,
+    preview(candidate, runs) {
+      const key = `${candidate.mitigation.name} ${runs}`
+      const times = previews.get(key) ?? samples.preview(candidate, runs)
+      previews.set(key, times)
+      return times
+    },
   }
 }
