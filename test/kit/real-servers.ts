@@ -1,10 +1,13 @@
 /** Starts a real Vault, OpenBao or proxy on loopback. */
 
-import { freePort } from '@fourtwelve/benchmark/servers/real-cluster'
+import { freePort, PATIENCE } from '@fourtwelve/benchmark/servers/real-cluster'
 import { expect } from 'vitest'
 import { startTool } from './programs.ts'
 import { send } from './requests.ts'
+import { WAIT_TIMEOUT_MS } from './timeouts.ts'
 import { eventually } from './waiting.ts'
+
+PATIENCE.startMsMax = WAIT_TIMEOUT_MS
 
 // The command `bench` also starts real Raft clusters, so their launcher is a part of the product.
 export {

@@ -167,6 +167,8 @@ describe.concurrent('run --against', () => {
 
   test.skipIf(lacks(BAO, 'version'))(
     'leaves a real OpenBao as it was, and shows that a mitigation helps',
+    // Raft's messages pass through this thread, so the leader would lose its lease while another test simulates.
+    { concurrent: false },
     async (context) => {
       await using cluster = await startRealCluster(BAO, { delayable: true, waitsForVoters: false })
       const { token, stock, before } = await checkServer(context, cluster, BAO)

@@ -19,7 +19,8 @@ import { newFolder, startProcess, stopProcess } from './processes.ts'
 export const BAO: string = process.env['BAO'] ?? 'bao'
 export const VAULT: string = process.env['VAULT'] ?? 'vault'
 
-const START_MS_MAX = 60_000
+/** `startMsMax` limits each step of a server's start. Tests raise it, because a slow machine must not fail them. */
+export const PATIENCE: { startMsMax: number } = { startMsMax: 60_000 }
 const POLL_MS = 100
 const PORT_MIN = 20_000
 const PORT_MAX = 32_768
@@ -210,15 +211,15 @@ export async function ask(node: Server, method: string, path: string, body?: obj
   return response.status === 204 ? {} : ((await response.json()) as Record<string, unknown>)
 }
 
-/** Repeats an attempt until it does not throw. Throws UserError if it still fails after START_MS_MAX. */
+/** Repeats an attempt until it does not throw. Throws UserError if it still fails after `startMsMax`. */
 export async function until(attempt: () => Promise<unknown>): Promise<void> {
-  for (const end = Date.now() + START_MS_MAX; ;) {
+  for (const end = Date.now() + PATIENCE.startMsMax; ;) {
     try {
       await attempt()
       return
     } catch (error) {
       if (Date.now() > end)
-        throw new UserError(`a server is not ready after ${START_MS_MAX / 1000} s: ${String(error)}`)
+        throw new UserError(`a server is not ready after ${PATIENCE.startMsMax / 1000} s: ${String(error)}`)
       await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   }
