@@ -13,7 +13,7 @@ function bench(flags: string) {
 }
 
 /** A cluster that has hardly warmed up cannot serve this rate. */
-const OVERLOAD = '--only first-read --lags 0 --rate 10000 --jobs 200'
+const OVERLOAD = '--only first-read --lags 0 --rate 10000 --jobs 60'
 
 test.each([
   [`${OVERLOAD} --strict`, 2, true],

@@ -70,5 +70,8 @@ test('a job reports the waits that its mitigation has caused', async () => {
   expect(batch).toMatchObject({ isDone: true, waitedMs: 0 })
   expect(forwarded).toMatchObject({ isForwarded: true, waitedMs: 100 })
   expect(retried).toMatchObject({ isDone: false, rejections: 3 })
-  expect(retried.waitedMs).toBeGreaterThanOrEqual(3000)
+  // The lag explains at most the first wait, of 1 to 1.5 s. The hold stands for a stall, which causes the second.
+  expect(retried.waitedMs).toBeLessThanOrEqual(1500)
+  await setLag(usual, 3_600_000)
+  expect((await run('go')).waitedMs).toBeGreaterThanOrEqual(3000)
 })

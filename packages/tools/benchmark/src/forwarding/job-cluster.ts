@@ -18,6 +18,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startClusterProcess, type ClusterProcess } from '../servers/cluster-process.ts'
 import { CONNECTIONS, type Server } from '../measuring/load.ts'
+import { DELAY_MS_MAX } from '../measuring/overload.ts'
 import { newFolder } from '../servers/processes.ts'
 import type { Job } from './job-tally.ts'
 import {
@@ -120,15 +121,17 @@ export async function runLiveJob(
   const createdAt = performance.now()
   let waitedMs = 0
   for (let number = 1; ; number++) {
+    const isWithinLag = performance.now() - createdAt <= cluster.lagMs + DELAY_MS_MAX
     const { reply, served } = await send(reads, mitigation.reader === 'n0' ? ACTIVE : STANDBY, read)
     const isForwarded = served.forwarded !== null
     if (isForwarded) waitedMs += Math.min(cluster.lagMs, FORWARDED_WAIT_MS_MAX)
-    const job = { creationMs: createdAt - due, totalMs: performance.now() - due, waitedMs, isForwarded }
+    const job = { totalMs: performance.now() - due, waitedMs, isForwarded }
     if (reply.status === 200) return { ...job, isDone: true, rejections: number - 1 }
     const elapsed = micros((performance.now() - createdAt) * MICROS_PER_MS)
     const decision = decide(policy, { number, elapsed, status: reply.status }, Math.random())
     if (decision.kind !== 'retry') return { ...job, isDone: false, rejections: number }
-    waitedMs += decision.after / MICROS_PER_MS
+    // A 412 after the lag has passed means that the machine has delayed the standby.
+    if (isWithinLag) waitedMs += decision.after / MICROS_PER_MS
     await sleep(decision.after / MICROS_PER_MS)
   }
 }

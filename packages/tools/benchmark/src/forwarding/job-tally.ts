@@ -3,12 +3,11 @@
 import { sum } from '@fourtwelve/protocol'
 import { combineCpu, divideCpu } from '../measuring/cpu-time.ts'
 import { Latencies } from '../measuring/latencies.ts'
-import { isDistorted, isOverloaded, isStall } from '../measuring/overload.ts'
+import { DELAY_MS_MAX, isOverloaded, isStall } from '../measuring/overload.ts'
 import type { LiveFigures } from './result.ts'
 
 /** The times of a job are in milliseconds, and count from its scheduled start. */
 export interface Job {
-  readonly creationMs: number
   readonly totalMs: number
   /** The mitigation causes this part of `totalMs`: the waits between retries, and the lag of a forwarded read. */
   readonly waitedMs: number
@@ -17,17 +16,25 @@ export interface Job {
   readonly isForwarded: boolean
 }
 
+/** Even a quiet machine delays its slowest jobs more than its median job. */
+const P99_DELAY_MS_MAX = 2 * DELAY_MS_MAX
+/** This share of a job's waits does not count as a delay, because each retry also takes a timer and a request. */
+const WAIT_OVERHEAD = 0.1
+
+/** Returns the time that the machine has added to the waits of a mitigation. */
+const findDelay = (totalMs: number, waitedMs: number): number => totalMs - (1 + WAIT_OVERHEAD) * waitedMs
+
 export class JobTally {
   readonly #totals = new Latencies()
   readonly #waits = new Latencies()
-  readonly #creations = new Latencies()
+  readonly #delays = new Latencies()
   readonly #cpuMicros: (number | null)[] = []
   #failed = 0
   #rejections = 0
   #forwarded = 0
 
-  add({ creationMs, totalMs, waitedMs, isDone, rejections, isForwarded }: Job): void {
-    this.#creations.add(creationMs)
+  add({ totalMs, waitedMs, isDone, rejections, isForwarded }: Job): void {
+    this.#delays.add(findDelay(totalMs, waitedMs))
     if (isDone) {
       this.#totals.add(totalMs)
       this.#waits.add(waitedMs)
@@ -45,20 +52,18 @@ export class JobTally {
   }
 
   get isOverloaded(): boolean {
-    return isOverloaded(this.#creations) || isStall(this.#creations.percentile(100) ?? 0) || this.#isDistortedAt(50)
-  }
-
-  #isDistortedAt(percentile: 50 | 99): boolean {
-    return isDistorted(this.#totals, this.#waits, percentile)
+    return isOverloaded(this.#delays) || isStall(this.#delays.percentile(100) ?? 0)
   }
 
   summarize(): LiveFigures {
     const jobs = this.#totals.count
+    const p99Ms = this.#totals.percentile(99)
+    const p99DelayMs = findDelay(p99Ms ?? 0, this.#waits.percentile(99) ?? 0)
     return {
       p50Ms: this.#totals.percentile(50),
-      p99Ms: this.#totals.percentile(99),
+      p99Ms,
       isOverloaded: this.isOverloaded,
-      isP99Disturbed: this.isOverloaded || this.#isDistortedAt(99),
+      isP99Disturbed: this.isOverloaded || p99DelayMs > P99_DELAY_MS_MAX,
       failed: this.#failed / jobs,
       rejections: this.#rejections / jobs,
       forwarded: this.#forwarded / jobs,

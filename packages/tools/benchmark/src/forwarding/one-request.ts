@@ -19,10 +19,10 @@ import type { RequestRow } from './result.ts'
 const ONE_CONNECTION_MS = 250
 const MANY_CONNECTIONS_MS = 400
 /**
- * A node of fourtwelve (`own`) or of a real server (`rival`) warms up with this many requests. fourtwelve needs more,
- * because V8 compiles its code while it runs.
+ * A node of fourtwelve (`own`) or of a real server (`rival`) warms up with this many requests for each round.
+ * fourtwelve needs more, because V8 compiles its code while it runs.
  */
-const WARM_UP_REQUESTS = { own: 10_000, rival: 250 } as const
+const WARM_UP_REQUESTS = { own: 2000, rival: 50 } as const
 export const OWN_NAME = 'fourtwelve'
 
 interface Contestant extends Pick<RequestRow, 'server' | 'way'> {
@@ -81,9 +81,9 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
   onStage('one request: starting the clusters')
   const contestants = (
     await Promise.all([
-      startOwn(bin).then((own) => warmUp(own, WARM_UP_REQUESTS.own)),
-      hasVault() ? startVault().then((rivals) => warmUp(rivals, WARM_UP_REQUESTS.rival)) : [],
-      hasOpenBao() ? startOpenBao().then((rivals) => warmUp(rivals, WARM_UP_REQUESTS.rival)) : [],
+      startOwn(bin).then((own) => warmUp(own, rounds * WARM_UP_REQUESTS.own)),
+      hasVault() ? startVault().then((rivals) => warmUp(rivals, rounds * WARM_UP_REQUESTS.rival)) : [],
+      hasOpenBao() ? startOpenBao().then((rivals) => warmUp(rivals, rounds * WARM_UP_REQUESTS.rival)) : [],
     ])
   ).flat()
   onStage('one request: measuring')

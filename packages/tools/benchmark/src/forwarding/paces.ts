@@ -7,14 +7,14 @@ export type Pace = Pick<JobSettings, 'rate' | 'jobs'>
 export const CHOSEN_RATE_MAX = 300
 export const CHOSEN_RATE_MIN = 20
 const RATES: readonly number[] = [CHOSEN_RATE_MAX, 200, 150, 100, 75, 50, 30, CHOSEN_RATE_MIN]
-/** A chosen rate is at most this share of the warm-up's rate, because jobs queue long before a machine is full. */
+/** A chosen rate is at most this share of the warm-up's rate, because jobs queue long before the CPU is saturated. */
 const LOAD_MAX = 0.4
 
 export const DEFAULT_JOBS = 600
 /** With fewer jobs in a row, the p99 would be the time of its slowest job. */
 const DEFAULT_JOBS_MIN = 100
 
-/** A lower rate has fewer jobs, so that the benchmark does not take longer. */
+/** A lower rate has fewer jobs, so that a row takes the same time, until it is down to DEFAULT_JOBS_MIN. */
 const countJobs = (rate: number): number => Math.max(DEFAULT_JOBS_MIN, (DEFAULT_JOBS * rate) / CHOSEN_RATE_MAX)
 
 /**

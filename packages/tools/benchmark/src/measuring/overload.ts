@@ -6,7 +6,7 @@ import { Latencies } from './latencies.ts'
  * The delay in milliseconds above which the machine counts as overloaded. On a quiet machine, work that does not wait
  * for lag finishes a few milliseconds after it was scheduled.
  */
-const DELAY_MS_MAX = 20
+export const DELAY_MS_MAX = 20
 const TICK_MS = 10
 /**
  * The percentile of the timer delays that is checked for overload. It is higher than the median that is used for
@@ -30,17 +30,6 @@ export const OVERLOAD_WARNING: string =
  */
 export const isOverloaded = (delays: Latencies, percentile: number = 50): boolean =>
   (delays.percentile(percentile) ?? 0) > DELAY_MS_MAX
-
-/** At each percentile, a job may take this many milliseconds longer than the waits that its mitigation causes. */
-const ADDED_MS_MAX = { 50: DELAY_MS_MAX, 99: 2 * DELAY_MS_MAX } as const
-/** A job may also take longer by this share of its waits, because each retry adds a timer and a request. */
-const ADDED_SHARE_MAX = 0.1
-
-/** Returns whether the machine has added so much time to the jobs' waits that the percentile is not valid. */
-export function isDistorted(totals: Latencies, waits: Latencies, percentile: 50 | 99): boolean {
-  const [total, waited] = [totals.percentile(percentile) ?? 0, waits.percentile(percentile) ?? 0]
-  return total - waited > ADDED_MS_MAX[percentile] + ADDED_SHARE_MAX * waited
-}
 
 export interface OverloadWatch {
   /** Ends the watch, and returns whether the machine was overloaded. */
