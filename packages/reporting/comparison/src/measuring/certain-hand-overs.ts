@@ -17,7 +17,7 @@ export function hasCertainHandOvers(workload: Workload): boolean {
   )
 }
 
-/** The only request of a new session sends no index, and the root token needs none, so a standby forwards it. */
+/** The only request of a new session sends no index, and the root token needs none, so no standby returns 412. */
 function writesDespiteLag({ flow, sessions, mitigation }: ClientLoad, workload: Workload): boolean {
   const { index, timeout } = CLIENT_PRESETS[mitigation]
   const sharesIndex = sessions !== null || (index.kind === 'remember' && index.sharedBy === 'all')

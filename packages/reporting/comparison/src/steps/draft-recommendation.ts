@@ -100,7 +100,8 @@ function listLeadingRows(
 
 /**
  * Returns whether the complete `main` has these rows in the same order. If `main` has room for all alternatives, they
- * come before the other rows. Within each of these two groups, further results can change the order.
+ * come before the other rows. Within each of these two groups, further results can change the order, so each group may
+ * have at most one row.
  */
 function hasFinalOrder(rows: Results, recommendation: Recommendation): boolean {
   const { whenBusy, keepsReads, alternatives } = recommendation

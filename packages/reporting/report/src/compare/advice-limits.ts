@@ -113,10 +113,9 @@ export function describeFailover(
   const crash = `If the active node crashes, reads ${then}`
   if (isBaseline(best.mitigation)) return `${crash}.`
   if (today === then) return `${crash}, as they do today.`
-  if (leavesReadsToStandbys(best.mitigation, scenario)) return `${crash}; today they ${today}.`
-  const other =
-    keepsReads === null || failover.alternative === null
-      ? 'No safe choice here keeps reads on the standbys.'
-      : `If that is too long, use ${keepsReads.mitigation.name}, which is also safe. With it, reads ${describeOutage(failover.alternative)}.`
-  return `${crash}; today they ${today}. ${other}`
+  const change = `${crash}; today they ${today}.`
+  if (leavesReadsToStandbys(best.mitigation, scenario)) return change
+  if (keepsReads === null) return `${change} No safe choice here keeps reads on the standbys.`
+  if (failover.alternative === null) return change
+  return `${change} If that is too long, use ${keepsReads.mitigation.name}, which is also safe. With it, reads ${describeOutage(failover.alternative)}.`
 }
