@@ -69,16 +69,18 @@ export async function accessibilityProblems(page: Page): Promise<readonly string
 const WIDTHS = [375, 768, 1440]
 /** A page is drawn again some time after its window has another size. */
 const PAUSE_MS = 200
+/** Each measurement waits for a frame, so a slow machine gets as many frames as a fast one. */
+const MEASUREMENTS_MAX = 25
 
 /** Labels that overlap, are covered by a mark, or are cut off, on a phone, a tablet and a desk. */
 export async function badLabels(page: Page): Promise<readonly string[]> {
   const found: string[] = []
-  const end = performance.now() + WAIT_TIMEOUT_MS
   for (const width of WIDTHS) {
     await page.setViewportSize({ width, height: HEIGHT })
     let labels = await page.evaluate(findBadLabels)
-    while (labels.length > 0 && performance.now() < end) {
+    for (let times = 1; times < MEASUREMENTS_MAX && labels.length > 0; times += 1) {
       await page.waitForTimeout(PAUSE_MS)
+      await page.evaluate('new Promise(requestAnimationFrame)')
       labels = await page.evaluate(findBadLabels)
     }
     found.push(...labels.map((label) => `${width}: ${label}`))

@@ -47,13 +47,15 @@ function hideCertificates(project: TestProject): void {
 export async function setup(project: TestProject): Promise<() => void> {
   hideCertificates(project)
   await build(project, project.vitest.state.getPaths())
+  const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-runs-'))
+  const provideRunFolder = (): void => project.provide('runFolder', mkdtempSync(join(folder, 'run-')))
+  provideRunFolder()
   project.onTestsRerun(async (tests) => {
+    provideRunFolder()
     const files = tests.map(({ moduleId }) => moduleId)
     // A rejection here would end watch mode, so the tests fail with the error instead.
     const error = await build(project, files).then(() => null, String)
     project.provide('buildError', error)
   })
-  const runFolder = mkdtempSync(join(tmpdir(), 'fourtwelve-run-'))
-  project.provide('runFolder', runFolder)
-  return () => rmSync(runFolder, { recursive: true })
+  return () => rmSync(folder, { recursive: true })
 }

@@ -21,7 +21,7 @@ export const LONG_PARTS: readonly string[] = Object.keys(PATTERNS)
 /** Returns the part of each slow or long test file, by its path from the root. A file that repeats CI has no part. */
 export function assignLongParts(): ReadonlyMap<string, string | undefined> {
   const tests = listTests().filter((file) => /\.(slow|long)\.test\.ts$/.test(file))
-  // Tests learn their depth only from this kit, and `property-report.ts` gives new seeds to those with properties.
+  // Only this kit exports `IS_LONG` and `runs`. Files that import fast-check get new seeds from `property-report.ts`.
   const deeper = new Set(filterDependents(tests, join(ROOT, 'test/kit/random-runs.ts')))
   const goesBeyondCi = (file: string): boolean =>
     file.endsWith('.long.test.ts') || deeper.has(file) || readFileSync(file, 'utf8').includes("'fast-check'")

@@ -1,6 +1,6 @@
 /**
- * Separates the slow test files that run one after another in a process. They share only the built packages, which
- * take seconds to load and to optimize.
+ * Separates the slow test files that run one after another in a process. The files share the built packages, which
+ * take seconds to load and to optimize, and the settings of V8 that commands make.
  */
 
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
@@ -11,5 +11,6 @@ import { endSpareThreads } from '../../packages/runtimes/live/dist/threads/spare
 vi.resetModules()
 
 afterAll(async () => {
+  vi.restoreAllMocks().unstubAllEnvs().useRealTimers()
   await Promise.all([stopProcesses('SIGKILL'), endSpareThreads()])
 })

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { inject } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { DOWNLOAD_ENVIRONMENT } from '../../../../test/kit/installing.ts'
+import { IS_LONG } from '../../../../test/kit/random-runs.ts'
 import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { findDeadLinks } from '../../../../test/manual/markdown-links.ts'
 
@@ -28,6 +29,8 @@ export async function run(line: string, path: readonly string[] = [], cwd: strin
   const env = {
     ...Object.fromEntries(own),
     ...DOWNLOAD_ENVIRONMENT,
+    // Only `test:long` needs the newest versions. In other runs, npm downloads each list of versions only once.
+    npm_config_prefer_offline: String(!IS_LONG),
     NO_COLOR: '1',
     PATH: [...path, process.env['PATH']].join(':'),
   }

@@ -6,6 +6,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { DOWNLOAD_ENVIRONMENT } from '../../../../test/kit/installing.ts'
 import { folder, must, ROOT } from './packed-package.ts'
 
 export const IMAGE = 'localhost/fourtwelve'
@@ -58,7 +59,7 @@ async function assembleBase(): Promise<void> {
   for (const directory of ['etc', 'root', 'tmp', 'usr/local/bin']) mkdirSync(join(root, directory), { recursive: true })
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\n')
   // A mirror of the registry may have a private CA.
-  const certificates = process.env['NODE_EXTRA_CA_CERTS']
+  const certificates = DOWNLOAD_ENVIRONMENT['NODE_EXTRA_CA_CERTS']
   if (certificates !== undefined) copy(certificates, 'etc/extra-ca.pem')
   const variables = ['PATH=/usr/local/bin:/usr/bin', ...(certificates ? ['NODE_EXTRA_CA_CERTS=/etc/extra-ca.pem'] : [])]
   const changes = variables.map((variable) => `--change 'ENV ${variable}'`).join(' ')

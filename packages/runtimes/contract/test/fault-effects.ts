@@ -36,7 +36,7 @@ const link = linkId(N0, N1)
 const DELAY = milliseconds(200)
 const NO_DELAY = micros(0)
 const POLL = milliseconds(25)
-/** Without its fault, a script must run out of polls before it reaches the limit of `runCase` on actions. */
+/** This limit is below that of `runCase` on actions, so that a script without its fault says what it waited for. */
 const POLLS_MAX = 2_400
 
 function* until(what: string, isDone: () => Script<boolean> | boolean): Script {

@@ -2,8 +2,10 @@
 
 import type { ComparisonJson } from '@fourtwelve/report'
 import { readFileSync } from 'node:fs'
+import { serialize } from 'node:v8'
 import { gunzipSync } from 'node:zlib'
-import { describe, expect, it } from 'vitest'
+import { Tinypool } from 'tinypool'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { command, type Ended } from '../../memory-io.ts'
 
 const compare = (...argv: readonly string[]): Promise<Ended> =>
@@ -11,6 +13,18 @@ const compare = (...argv: readonly string[]): Promise<Ended> =>
 const json = ({ code, out, err }: Ended): ComparisonJson => {
   expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/^comparing .+\n$/) })
   return JSON.parse(out) as ComparisonJson
+}
+
+/** Lets the commands of a test share the results of their threads, so that each format does not simulate again. */
+function simulateOnce(): void {
+  const run = Reflect.get(Tinypool.prototype, 'run')
+  const results = new Map()
+  const spy = vi.spyOn(Tinypool.prototype, 'run').mockImplementation(async function (scenario) {
+    const key = serialize(scenario).toString('latin1')
+    if (!results.has(key)) results.set(key, await run.call(this, scenario))
+    return results.get(key)
+  })
+  onTestFinished(() => spy.mockRestore())
 }
 
 const CODE = /(?<=\(tested\s[^)]*\):\n)(?:(?!For \S+, in ).+\n)+/g
@@ -91,6 +105,7 @@ describe('compare', () => {
   })
 
   it('shows the load of named rows, and says where p95 omits the waiting that it causes', async () => {
+    simulateOnce()
     const argv = '--flow jwt --lag 0..800ms --only active-only --rate'.split(' ')
     const { out } = await compare(...argv, '3000/s')
     expect(out).toMatch(/p95 +busy.*\n\? active-only .* \d+ms +\d{4}% /)
@@ -187,6 +202,7 @@ describe('compare', () => {
   })
 
   it('plays the clients of a file', async () => {
+    simulateOnce()
     const files = { 'ci.yaml': WORKLOAD }
     const argv = ['compare', 'ci.yaml', '--jobs', '1', '--only', 'none,batch,sticky']
     const result = json(await command([...argv, '--json'], { files }))
@@ -201,6 +217,7 @@ describe('compare', () => {
   })
 
   it('prints a table of at most 80 columns with the lines to change, CSV and Markdown', async () => {
+    simulateOnce()
     const argv = ['--only', 'none,batch+fast-read-your-writes', '--rate', '40/s', '--set', 'duration=1s', '--runs', '1']
     const { out } = await compare(...argv, '--verbose')
     expect(Math.max(...(out.split('\nRepeat it')[0] ?? '').split('\n').map((line) => line.length))).toBeLessThanOrEqual(
@@ -223,6 +240,7 @@ describe('compare', () => {
   })
 
   it('shows the highest rate of every row, as an upper bound if jobs fail', async () => {
+    simulateOnce()
     const argv = ['--only', 'none,active-only,batch', '--flow', 'jwt', '--set', 'duration=5s', '--runs', '1']
     const { rows } = JSON.parse((await compare(...argv, '--json')).out)
     for (const format of [[], ['--verbose'], ['--markdown']]) {
