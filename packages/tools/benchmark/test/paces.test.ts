@@ -4,7 +4,7 @@ import { listPaces } from '../dist/forwarding/paces.js'
 test('a fast machine starts with 600 jobs at 300 a second, and can step down to 20', () => {
   const paces = listPaces({}, 1e6)
   expect(paces.map(({ rate }) => rate)).toEqual([300, 200, 150, 100, 75, 50, 30, 20])
-  expect(paces.map(({ jobs }) => jobs)).toEqual([600, 400, 300, 200, 150, 100, 100, 100])
+  expect(paces.map(({ jobs }) => jobs)).toEqual([600, 300, 200, 140, 100, 100, 100, 100])
 })
 
 test.each([

@@ -14,12 +14,14 @@ import { simulateJobs } from './simulated-jobs.ts'
 
 /** Each cluster warms up with the jobs of this many rows, up to the number that V8 needs to optimize the code. */
 const WARM_UP_ROWS = 10
-const WARM_UP_JOBS_MAX = 1000
+const WARM_UP_JOBS_MAX = 800
 /**
  * The most jobs that are simulated for one row. More would add little, because simulated jobs differ only in the random
  * waits between their retries.
  */
 const SIMULATED_JOBS_MAX = 200
+/** Jobs that never retry hardly differ at all. */
+const SIMULATED_JOBS_WITHOUT_RETRIES_MAX = 40
 /**
  * In the simulation `distant`, a message between a client and a node takes this many milliseconds. The delay equals the
  * default between nodes, `network.replication`.
@@ -81,7 +83,8 @@ export async function measureLags(
 }
 
 function addSimulation(settings: JobSettings, live: LiveFigures): FirstReadRow {
-  const shorter = { ...settings, jobs: Math.min(settings.jobs, SIMULATED_JOBS_MAX) }
+  const jobsMax = settings.mitigation.preset === 'none' ? SIMULATED_JOBS_WITHOUT_RETRIES_MAX : SIMULATED_JOBS_MAX
+  const shorter = { ...settings, jobs: Math.min(settings.jobs, jobsMax) }
   const simulated = simulateJobs(shorter)
   const distant = simulateJobs(shorter, DISTANT_CLIENT_MS)
   return { mitigation: settings.mitigation.jsonName, lagMs: settings.lagMs, ...live, simulated, distant }
