@@ -147,7 +147,7 @@ test('a disturbed p99 is not shown, and the medians and the conclusion stay on o
   const conclusion = readConclusion(show(result))
   Object.assign(rows[6], { p50Ms: 2.4, p99Ms: 98_765, isP99Disturbed: true })
   const text = show(result)
-  expect(text).toMatch(/^batch +2\.4 ms +not valid +0%[^]*^warning: A p99 is not valid/m)
+  expect(text).toMatch(/^batch +2\.4 ms +invalid +0%[^]*^warning: A p99 is invalid/m)
   expect(readConclusion(text)).toBe(conclusion)
   expect(text.split('\n').slice(-24).join('\n')).toMatch(/^Retry or forward/m)
   expect(show(result, true)).not.toMatch(/98,765|NOT VALID|UNKNOWN/)

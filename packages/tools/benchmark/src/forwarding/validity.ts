@@ -3,7 +3,7 @@
 import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import type { FirstReadRow, Forwarding, LoadRow } from './result.ts'
 
-const TAIL_WARNING = 'A p99 is not valid where this machine delayed the slowest jobs.'
+const TAIL_WARNING = 'A p99 is invalid where this machine delayed the slowest jobs.'
 
 export const warnOfOverload = (rows: readonly FirstReadRow[]): readonly string[] =>
   rows.some((row) => row.isOverloaded) ? [OVERLOAD_WARNING] : []
@@ -22,4 +22,4 @@ export const markHeading = (heading: string, whyInvalid: readonly string[]): str
   whyInvalid.length === 0 ? heading : `NOT VALID: ${heading}`
 
 export const formatP99 = (row: FirstReadRow, format: (ms: number | null) => string): string =>
-  row.isP99Disturbed && row.p99Ms !== null ? 'not valid' : format(row.p99Ms)
+  row.isP99Disturbed && row.p99Ms !== null ? 'invalid' : format(row.p99Ms)
