@@ -45,7 +45,7 @@ test('a rate that is too high is lowered, and all lags are measured at the lower
   const { pace, rows } = await measureLags(clusters, [0, 5], [TOO_FAST, slower], (...words) => stages.push(words))
   expect(pace).toEqual(slower)
   expect(rows.map(({ lagMs }) => lagMs)).toEqual([...Array(8).fill(0), ...Array(8).fill(5)])
-  expect(stages.map(([name, detail]) => `${/\d+/.exec(name)} ${detail.replaceAll(/\D/g, '')}`)).toEqual([
+  expect(stages.map(([name, detail]) => `${/\d+/.exec(name)?.[0]} ${detail.replaceAll(/\D/g, '')}`)).toEqual([
     '0 1000000000',
     '0 20',
     '5 20',
