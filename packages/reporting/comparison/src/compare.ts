@@ -4,7 +4,7 @@
  */
 
 import { interpretScenario, type Scenario } from '@fourtwelve/scenario'
-import { chooseCandidates, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
+import { chooseCandidates, type Candidate, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
 import type { Evidence } from './evidence/gaps.ts'
 import { checkEvidence } from './steps/check-evidence.ts'
 import { findLimits } from './steps/find-limits.ts'
@@ -18,6 +18,7 @@ import {
   type Recommendation,
   type RecommendOptions,
 } from './recommending/recommend.ts'
+import type { Measuring } from './recommending/shortlist.ts'
 import type { RunWorkload } from './measuring/sample.ts'
 import { hasEqualJobs, simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
 import type { Workload } from './workloads/workload.ts'
@@ -57,11 +58,34 @@ interface StartedComparison {
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function compareMitigations(workload: Workload, options: CompareOptions): Promise<Comparison> {
-  return (await startComparison(workload, options)).complete()
+  return (await prepareComparison(workload, options)).complete()
 }
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function startComparison(workload: Workload, options: CompareOptions): Promise<StartedComparison> {
+  const { candidates, measuring, conclude, complete } = await prepareComparison(workload, options)
+  return {
+    complete,
+    async draft() {
+      // A missed threshold can change the advice, and a report states the size of the smallest sample.
+      if (listUpperLimits(workload).length > 0 || !hasEqualJobs(workload)) return null
+      const draft = await draftRecommendation(candidates, workload, measuring)
+      if (draft === null) return null
+      const comparison = await conclude(draft.results, draft.recommendation)
+      return comparison.failsWithoutLag === null ? comparison : null
+    },
+  }
+}
+
+interface PreparedComparison {
+  readonly candidates: readonly Candidate[]
+  readonly measuring: Measuring<Candidate>
+  readonly conclude: (results: Comparison['results'], chosen: Recommendation | null) => Promise<Comparison>
+  readonly complete: () => Promise<Comparison>
+}
+
+/** This function does not refer to drafts, so that the playground's bundle leaves out their code. */
+async function prepareComparison(workload: Workload, options: CompareOptions): Promise<PreparedComparison> {
   const { simulate = options.run, onlyMain = false, isBrief = false, written = null } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)
   const samples = await simulateCandidates(candidates, workload, options)
@@ -72,21 +96,16 @@ export async function startComparison(workload: Workload, options: CompareOption
   }
   const check = listUpperLimits(workload).length === 0 ? null : checkFile
   const measuring = createMeasuring(workload, { samples, evidence, simulate })
-  const conclude = async (results: Comparison['results'], chosen: Recommendation | null): Promise<Comparison> => {
+  const conclude: PreparedComparison['conclude'] = async (results, chosen) => {
     const otherCauses = await findOtherCauses(results, workload, simulate)
     const recommendation = otherCauses.failsWithoutLag === null ? chosen : null
     const failover = recommendation === null ? null : measureFailover(recommendation, workload, isBrief)
     return { results, notApplicable, runs: samples.runs, ...evidence, ...otherCauses, recommendation, failover }
   }
   return {
-    async draft() {
-      // A missed threshold can change the advice, and a report states the size of the smallest sample.
-      if (check !== null || !hasEqualJobs(workload)) return null
-      const draft = await draftRecommendation(candidates, workload, measuring)
-      if (draft === null) return null
-      const comparison = await conclude(draft.results, draft.recommendation)
-      return comparison.failsWithoutLag === null ? comparison : null
-    },
+    candidates,
+    measuring,
+    conclude,
     async complete() {
       const results = await findLimits(candidates, workload, { measuring, onlyMain, isBrief, check })
       return conclude(results, recommend(results, workload, { isBrief }))
