@@ -30,7 +30,7 @@ export const addForwardingOptions = (command: Command): Command =>
     )
     .option(
       '--jobs <n>',
-      `jobs to send for each lag and mitigation, not threads (default: ${DEFAULT_JOBS}, or fewer if bench lowers the rate)`,
+      `jobs to send for each lag and mitigation, not threads (default: ${DEFAULT_JOBS}, or fewer if bench chooses a rate below ${CHOSEN_RATE_MAX})`,
       between(1, JOBS_MAX),
     )
     .option(

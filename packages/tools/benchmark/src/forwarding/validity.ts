@@ -3,7 +3,7 @@
 import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import type { FirstReadRow, Forwarding, LoadRow } from './result.ts'
 
-const TAIL_WARNING = 'A p99 is invalid where this machine delayed the slowest jobs.'
+const TAIL_WARNING = 'A p99 is invalid, and counts may be off: the machine delayed some jobs.'
 
 export const warnOfOverload = (rows: readonly FirstReadRow[]): readonly string[] =>
   rows.some((row) => row.isOverloaded) ? [OVERLOAD_WARNING] : []
