@@ -46,7 +46,7 @@ interface CompareOptions extends CandidateOptions, SampleOptions, Pick<Recommend
   readonly beforeCheck?: (mitigation: Mitigation) => Promise<void>
 }
 
-/** Both functions share their measurements, so `complete` after `draft` simulates only what the draft lacks. */
+/** `draft` and `complete` share their measurements, so `complete` simulates only what the draft lacks. */
 interface StartedComparison {
   /**
    * Returns a comparison with the same brief advice as the complete one, but with only its first alternatives. Returns

@@ -41,7 +41,7 @@ const OUTCOME = fc.record({
   limit: fc.constantFrom('any', 'any', 0, 2_000_000, 10_000_000, 45_000_000),
 })
 
-/** Returns both reports, and the mitigations that the draft has sampled. A missing outcome is the usual one. */
+/** Returns the reports of the draft and of the complete comparison, and the mitigations that the draft has sampled. */
 async function compareBothWays({ scenario, candidates, notApplicable }, outcomes) {
   const getOutcome = (one) => outcomes[candidates.indexOf(one)] ?? { ...SAFE, ...USUAL[one.mitigation.name] }
   const names = []

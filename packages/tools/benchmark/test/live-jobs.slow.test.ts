@@ -70,7 +70,7 @@ test('a job reports the waits that its mitigation has caused', async () => {
   expect(batch).toMatchObject({ isDone: true, waitedMs: 0 })
   expect(forwarded).toMatchObject({ isForwarded: true, waitedMs: 100 })
   expect(retried).toMatchObject({ isDone: false, rejections: 3 })
-  // The lag explains at most the first wait, of 1 to 1.5 s. The hold stands for a stall, which causes the second.
+  // Only the Go client's first wait, of at most 1.5 s, is due to the lag. The held standby causes its second wait.
   expect(retried.waitedMs).toBeLessThanOrEqual(1500)
   await setLag(usual, 3_600_000)
   expect((await run('go')).waitedMs).toBeGreaterThanOrEqual(3000)

@@ -80,7 +80,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
 async function bench(flags: BenchFlags, io: Io): Promise<ExitCode> {
   const problem = io.dirError(flags.out)
   if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
-  // The benchmark's simulations are as short as those of a comparison.
+  // Less inlining saves CPU time, because the benchmark's simulations are as short as those of a comparison.
   limitInlining('comparison')
   const result = await measureWithProgress(flags, io)
   const lagMs = chooseMainLag(flags.lags)

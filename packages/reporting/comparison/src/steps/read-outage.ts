@@ -48,7 +48,7 @@ const LOOKUP: FlowRequest = {
 export interface Failover {
   readonly today: ReadOutage
   readonly recommended: ReadOutage
-  /** The outage with the recommendation's `keepsReads`. A brief comparison does not measure it. */
+  /** This is the outage with the alternative that keeps reads on the standbys. A brief comparison has null here. */
   readonly alternative: ReadOutage | null
 }
 
