@@ -15,6 +15,7 @@ const ROOT = new URL('../..', import.meta.url)
 const UNITS: Record<string, number> = {
   KiB: 2 ** 10,
   MiB: 2 ** 20,
+  ms: milliseconds(1),
   s: seconds(1),
   minutes: seconds(60),
   hours: seconds(3_600),

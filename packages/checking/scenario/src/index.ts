@@ -31,6 +31,7 @@ export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
 export { describeFault, describeFaultRow } from './run/describe-fault.ts'
 export {
+  acceptsErrors,
   checksContent,
   type FlowRequest,
   type ReplyExpectation,
@@ -40,6 +41,7 @@ export { fillPlaceholders, fillValue, namesUsedBy, placeholdersIn } from './sche
 export { COUNT_NAMES, isCountName, METRIC_NAMES, METRICS, type CountName, type MetricName } from './model/metrics.ts'
 export {
   formatMeasuredTime,
+  checksNothing,
   isAbsolute,
   isUpperLimit,
   isWithinLimit,
@@ -63,7 +65,8 @@ export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './r
 export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export { assessRange, type RangeCheck, type RangeFailure } from './run/range-check.ts'
 export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
-export { joinErrors, notSimulated } from './evaluate/check-reply.ts'
+export { joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
+export { setPatternTest } from './evaluate/patterns.ts'
 export type { Rejection } from './evaluate/measurements.ts'
 export { initialValues, requestOf, valueAt } from './requests/request.ts'
 export { evaluateRun, type ConditionResult, type RunEvaluation, type Verdict } from './run/verdict.ts'

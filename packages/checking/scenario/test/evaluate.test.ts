@@ -1,7 +1,7 @@
 /** Tests how responses become the outcomes of jobs and the metrics of a run. Times are in microseconds. */
 
 import { describe, expect, it } from 'vitest'
-import { checkReply, expectationFor, rejectionReason } from '../dist/evaluate/check-reply.js'
+import { checkReply, findMissedLimit, rejectionReason } from '../dist/evaluate/check-reply.js'
 import { adviseOnLostMajority, explainNewToken } from '../dist/evaluate/explain-failure.js'
 import { FlowSteps } from '../dist/evaluate/flow-steps.js'
 import { JobRecord } from '../dist/evaluate/jobs.js'
@@ -45,7 +45,8 @@ describe('an expectation', () => {
   }
   const body = { errors: ['permission denied'], warnings: ['slow'], name: 'abc', count: 12 }
   const DENIED = endWith(exchange({ status: 403, body, forwarded: 'write' }))
-  const check = (expected, end = DENIED) => checkReply({ ...ANYTHING, ...expected }, end)
+  const check = (expected, end = DENIED, runtime = 'simulation') =>
+    checkReply({ ...ANYTHING, ...expected }, end, { runtime })
   const field = (name, is, rest) => [{ path: [name], is, ...rest }]
 
   it.each([
@@ -53,7 +54,6 @@ describe('an expectation', () => {
     ['error', 'denied', 'slow', 'error "slow", got "permission denied"'],
     ['warning', 'slow', 'denied', 'warning "denied", got "slow"'],
     ['body', field('name', 'present'), field('age', 'present'), 'age in the body, got none'],
-    ['body', field('age', 'absent'), field('count', 'absent'), 'no count in the body, got 12'],
     ['body', field('count', 'equal', { to: 12 }), field('count', 'equal', { to: '12' }), 'count to be "12", got 12'],
     [
       'body',
@@ -79,8 +79,16 @@ describe('an expectation', () => {
     expect(check({}, { ...DENIED, last })).toEqual([`expected a response, but ${reason}`])
   })
 
-  it('has no time limit in a live run', () => {
-    expect(['live', 'simulation'].map((runtime) => expectationFor(runtime, { within: 1 }).within)).toEqual([null, 1])
+  it('of an absent field accepts an error only with its status', () => {
+    expect(check({ body: field('age', 'absent') })).toEqual(['expected status 2xx, got 403 (permission denied)'])
+    expect(check({ body: field('age', 'absent'), status: [403] })).toEqual([])
+    expect(check({ body: field('count', 'absent'), status: [403] })).toEqual(['expected no count in the body, got 12'])
+  })
+
+  it('reports a missed time limit of a live run instead of a failure', () => {
+    const find = (within) => findMissedLimit({ within }, DENIED, { runtime: 'live' })
+    expect(check({ within: 1000 }, DENIED, 'live')).toEqual([])
+    expect([find(1000), find(2000)]).toEqual([{ took: 2000, within: 1000 }, null])
   })
 })
 

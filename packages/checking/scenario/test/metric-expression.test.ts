@@ -45,6 +45,14 @@ test('parses thresholds on durations', () => {
   )
 })
 
+test.each([
+  ['rate<5%', 0.05],
+  ['rate < 0.7 %', 0.007],
+  ['rate<=100%', 1],
+])('%s has the limit %f', (condition, limit) => {
+  expect(parseThreshold('failed_jobs', condition)).toMatchObject({ limit })
+})
+
 test('never throws', () => {
   fc.assert(
     fc.property(fc.string(), fc.string(), (a, b) => {

@@ -20,6 +20,7 @@ import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
 import type { Mitigate } from '../inputs/load-mitigation.ts'
+import { limitPatterns } from '../runners/limit-patterns.ts'
 import { simulateScenario } from '../runners/simulate-scenario.ts'
 import type { FileFinding, SeedCounts } from './file-result.ts'
 
@@ -43,6 +44,7 @@ export interface FileFound extends FileFinding {
 }
 
 export function createSimulator(mitigate: Mitigate = (scenario) => scenario): Simulator {
+  limitPatterns()
   const traces = createTraceSource('.', readTextFile, [])
   return {
     parse(file) {

@@ -11,6 +11,7 @@ import {
 import { explainMistake } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { dirname } from 'node:path'
+import { limitPatterns } from '../runners/limit-patterns.ts'
 import { readScenario } from './shipped-scenarios.ts'
 
 export interface LoadOptions extends Pick<ParseOptions, 'hasLagFlag' | 'findWarnings'> {
@@ -27,6 +28,7 @@ export function loadScenario(
   file: string,
   { set, seed, readText, warn, hasLagFlag, findWarnings }: LoadOptions,
 ): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
+  limitPatterns()
   const read = readScenario(file, readText)
   if ('error' in read) return { problems: [`${file}: ${read.error}`] }
   const typed = set.map(([, value]) => value)

@@ -3,11 +3,13 @@
 import { totalsOf, type JobTotals } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
+import { limitPatterns } from './limit-patterns.ts'
 
 /** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
 
 export function simulateWorkload(scenario: Scenario): WorkloadResult {
+  limitPatterns()
   try {
     return { totals: totalsOf(runWorkload(scenario, { isLean: true }), scenario) }
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   type ClusterId,
   type ClusterName,
   type HistoryRecord,
+  type JsonObject,
   type Micros,
   type NodeId,
   type ServedReply,
@@ -39,6 +40,11 @@ export interface Cluster {
    * `state` has no log indexes.
    */
   awaitApplied?(node: NodeId, done: (problem: string | null) => void): void
+  /**
+   * Returns a response's body with the credentials that the server has issued. A real cluster needs this method,
+   * because its responses have aliases instead. The result must never be printed.
+   */
+  revealCredentials?(body: JsonObject): JsonObject
   inject(fault: Fault): void
   state(): readonly NodeStatus[]
   /** Adds a client's record to the history. The cluster adds the records of its nodes by itself. */

@@ -71,6 +71,7 @@ steps:
 ${[
   logIn('auth/userpass/login/bob', 'password: hunter2'),
   '  - { node: active, get: auth/token/lookup-self, token: tok, expect: { body: { data.policies: [app, default] } } }',
+  "  - { node: active, get: auth/token/lookup-self, token: tok, expect: { matches: { data.id: '^(hvs|s)[.].{24}', data.path: ^auth/userpass/login/bob$ } } }",
   '  - { wait_until: applied, node: active }',
   step('get: secret/data/app, token: tok', 200),
   step('get: auth/userpass/users/bob, token: tok', 200),

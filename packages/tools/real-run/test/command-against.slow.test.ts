@@ -194,7 +194,38 @@ test('a run that checks nothing which a server shows is inconclusive', async () 
     2,
     expect.stringMatching(/In the simulation: all expectations[^]*\nUNKNOWN {2}Inconclusive on Vault/),
   ])
-  expect(out).toContain('Only the simulation checks served_by.')
+  expect(out).toContain('Not checked on the real cluster: served_by (step 1).')
+})
+
+test('`matches` gets the real credentials and the names of the scenario, and prints no credential', async () => {
+  const file = `
+given:
+  requests:
+    - { put: sys/auth/approle, body: { type: approle } }
+    - { put: auth/approle/role/ci, body: { role_id: my-role } }
+steps:
+  - { node: n0, post: auth/token/create, body: { policies: [app] }, expect: { matches: { auth.client_token: '^hvs[.]', auth.policies.0: ^app$ } } }
+  - { node: n0, get: auth/approle/role/ci/role-id, expect: { matches: { data.role_id: ^my-role$ } } }
+  - { node: n0, post: auth/approle/role/ci/secret-id, expect: { matches: { data.secret_id: '^[0-9a-f-]{36}$' } } }
+  - { node: n0, post: auth/token/create, body: { policies: [app] }, expect: { matches: { auth.client_token: ^token } } }
+  - { node: n0, post: auth/token/create, body: { policies: [app] }, expect: { matches: { auth: ^nothing } } }`
+  const { json, files } = await against(file, [cluster.url, ...FAST, '--json', '--junit', 'r.xml'], env)
+  expect(json.real.steps.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass', 'fail', 'fail'])
+  expect(json.real.steps[3].failures.join()).toMatch(/got a credential that is shown as "token-\d+"$/)
+  expect(JSON.stringify([json.real, files.get('r.xml')])).not.toMatch(/hvs\.\w/)
+})
+
+test('an expectation that only the simulation checks is named, and is a skipped test case', async () => {
+  const read = 'node: n0, get: secret/data/a, expect: { status: 404, within: 1s }'
+  const file = `
+duration: 100ms
+steps: [{ ${read} }]
+clients: [{ name: app, arrival: once, flow: [{ ${read} }] }]
+expect: { thresholds: { forwarded: [count==0] } }`
+  const { code, text, files } = await against(file, [cluster.url, ...FAST, '--junit', 'r.xml'], env)
+  expect([code, text]).toEqual([0, expect.stringContaining('within (step 1; client app), forwarded count==0.')])
+  expect(text).toMatch(/PASS On .*: some expectations were not checked/)
+  expect(files.get('r.xml')).toMatch(/<testsuites .* skipped="3"/)
 })
 
 test('a proxy that forces its own token gets no request of the scenario', async (context) => {

@@ -3,6 +3,7 @@
 import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
 import {
   checksContent,
+  checksNothing,
   findJobRate,
   interpretScenario,
   isAbsolute,
@@ -58,12 +59,12 @@ export interface FileSeed {
 
 /**
  * Returns the scenario file in the form in which it is fuzzed. The `crypto` key is removed, so that runs use fake
- * cryptography. If the file has clients but no thresholds, a threshold is added that no job may fail or read a stale
- * value.
+ * cryptography. If the file has clients but no threshold that checks anything, it gets the threshold that no job may
+ * fail or read a stale value.
  */
 export function prepareFile(value: JsonObject, { clients, expect }: Scenario): JsonObject {
   const file = without(value, 'crypto')
-  if (clients.length === 0 || expect.thresholds.length > 0) return file
+  if (clients.length === 0 || !expect.thresholds.every(checksNothing)) return file
   const written = isJsonObject(file['expect']) ? file['expect'] : {}
   return { ...file, expect: { ...written, thresholds: { wrong_jobs: ['count==0'] } } }
 }
@@ -193,9 +194,14 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
           ]
         : [],
     ),
+    ...scenario.expect.thresholds.map(({ text }, at): Goal => [
+      `No run had a job or a request to which ${text} applies.`,
+      ({ result }) => [undefined, 'impossible-rate'].includes(result?.evaluation.thresholds[at]?.unchecked),
+    ]),
     ...scenario.expect.mustHappen.map(({ text }, at): Goal => [
       `No run has met the must-happen condition ${text}.`,
-      ({ result }) => result?.evaluation.mustHappen[at]?.holds === true,
+      ({ result }) =>
+        result?.evaluation.mustHappen[at]?.holds === true && result.evaluation.mustHappen[at].unchecked === undefined,
     ]),
   ]
 }

@@ -4,22 +4,42 @@ import type { Cluster } from '@fourtwelve/runtime-contract'
 import {
   formatDuration,
   isBehind,
+  isSuccessStatus,
   micros,
   textsOf,
   type JsonValue,
+  type Micros,
   type ServeInfo,
   type VaultReply,
 } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
+import { acceptsErrors, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
 import { valueAt } from '../requests/request.ts'
+import { testPattern } from './patterns.ts'
 
-/** Drops the `within` limit in a live run, whose timing depends on the machine. */
-export const expectationFor = (runtime: Cluster['runtime'], expect: ReplyExpectation): ReplyExpectation =>
-  runtime === 'live' ? { ...expect, within: null } : expect
+type Source = Pick<Cluster, 'runtime' | 'revealCredentials'>
 
-/** Returns a message for each way in which an operation's final response differs from `expect`. */
-export function checkReply(expect: ReplyExpectation, end: OperationEnd): readonly string[] {
+/** A live operation took longer than its `within`. That is no failure, because the machine may be slow. */
+export interface MissedLimit {
+  readonly took: Micros
+  readonly within: Micros
+}
+
+export function findMissedLimit(
+  expect: ReplyExpectation | null,
+  end: OperationEnd,
+  { runtime }: Source,
+): MissedLimit | null {
+  const took = micros(end.ended - end.began)
+  return runtime === 'live' && expect?.within != null && took > expect.within ? { took, within: expect.within } : null
+}
+
+/**
+ * Returns a message for each way in which an operation's final response differs from `stated`. In a live run, `within`
+ * is left to `findMissedLimit`.
+ */
+export function checkReply(stated: ReplyExpectation, end: OperationEnd, source: Source): readonly string[] {
+  const expect = source.runtime === 'live' ? { ...stated, within: null } : stated
   const { last } = end
   if (last?.kind !== 'reply' && expect.status.includes(0)) return checkDuration(expect, end)
   if (last === null) return ['expected a response, but the client timed out']
@@ -29,7 +49,7 @@ export function checkReply(expect: ReplyExpectation, end: OperationEnd): readonl
     ...checkStatus(expect, reply, served),
     ...checkText('error', expect.error, textsOf(reply.body?.['errors'])),
     ...checkText('warning', expect.warning, textsOf(reply.body?.['warnings'])),
-    ...expect.body.flatMap((item) => checkBody(item, reply.body)),
+    ...expect.body.flatMap((item) => checkBody(item, reply.body, source)),
     ...checkServed(expect, served),
     ...checkDuration(expect, end),
   ]
@@ -62,10 +82,15 @@ export function rejectionReason(reply: VaultReply, { unsupported, required, appl
 /** Names what requests need and only a real Vault has: `not simulated: pki, auth/ldap`. */
 export const notSimulated = (unsupported: readonly string[]): string => `not simulated: ${unsupported.join(', ')}`
 
-function checkStatus({ status }: ReplyExpectation, reply: VaultReply, served: ServeInfo): readonly string[] {
-  if (status.length === 0 || status.includes(reply.status)) return []
+function checkStatus(expect: ReplyExpectation, reply: VaultReply, served: ServeInfo): readonly string[] {
+  const { status, body } = expect
+  const isExpected =
+    status.length > 0
+      ? status.includes(reply.status)
+      : isSuccessStatus(reply.status) || body.length === 0 || acceptsErrors(expect)
+  if (isExpected) return []
   const reason = rejectionReason(reply, served)
-  return [`expected status ${status.join(' or ')}, got ${reply.status}${reason === '' ? '' : ` (${reason})`}`]
+  return [`expected status ${status.join(' or ') || '2xx'}, got ${reply.status}${reason === '' ? '' : ` (${reason})`}`]
 }
 
 function checkText(kind: string, expected: string | null, texts: readonly string[]): readonly string[] {
@@ -73,7 +98,7 @@ function checkText(kind: string, expected: string | null, texts: readonly string
   return [`expected ${kind} "${expected}", got ${texts.length === 0 ? 'none' : `"${joinErrors(texts)}"`}`]
 }
 
-function checkBody(item: BodyExpectation, body: JsonValue): readonly string[] {
+function checkBody(item: BodyExpectation, body: VaultReply['body'], source: Source): readonly string[] {
   const value = valueAt(body, item.path) ?? null
   const where = item.path.join('.')
   const got = JSON.stringify(value)
@@ -82,16 +107,23 @@ function checkBody(item: BodyExpectation, body: JsonValue): readonly string[] {
       return value === null ? [`expected ${where} in the body, got none`] : []
     case 'absent':
       return value === null ? [] : [`expected no ${where} in the body, got ${got}`]
-    case 'matching':
-      return value !== null && new RegExp(item.pattern).test(typeof value === 'string' ? value : got)
-        ? []
-        : [`expected ${where} to match ${item.pattern}, got ${value === null ? 'none' : got}`]
+    case 'matching': {
+      const expected = `expected ${where} to match ${item.pattern}`
+      if (body === null || value === null) return [`${expected}, got none`]
+      const real = textOf(valueAt(source.revealCredentials?.(body) ?? body, item.path) ?? null)
+      const isMatch = testPattern(item.pattern, real)
+      if (isMatch === null)
+        return [`${expected}, but that pattern takes too long: avoid nested repetition, as in (a+)+`]
+      return isMatch ? [] : [`${expected}, got ${real === textOf(value) ? '' : 'a credential that is shown as '}${got}`]
+    }
     case 'equal': {
       const expected = JSON.stringify(item.to)
       return expected === got ? [] : [`expected ${where} to be ${expected}, got ${got}`]
     }
   }
 }
+
+const textOf = (value: JsonValue): string => (typeof value === 'string' ? value : JSON.stringify(value))
 
 function checkServed({ servedBy, forwarded }: ReplyExpectation, served: ServeInfo): readonly string[] {
   const isForwarded = served.forwarded !== null

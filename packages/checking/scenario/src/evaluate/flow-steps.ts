@@ -1,6 +1,7 @@
 /** Records what each request of a flow did in a run, so that nobody has to guess it from the request's path. */
 
 import { clusterOf, isBehind, type ClusterName, type NodeId } from '@fourtwelve/protocol'
+import type { MissedLimit } from './check-reply.ts'
 import type { Exchange } from './judge-read.ts'
 
 /** Counts the attempts for which one node did each kind of work. */
@@ -39,6 +40,8 @@ export interface FlowStep {
   missed: number
   /** The number of responses with each status, without the refusals of a node that is behind. */
   readonly statuses: Map<number, number>
+  /** The slowest live operation that missed its `within`, with the number of such operations, or null if none did. */
+  missedLimit: (MissedLimit & { readonly times: number }) | null
 }
 
 function findWork<Key>(works: Map<Key, NodeWork>, key: Key): NodeWork {
@@ -79,6 +82,12 @@ export class FlowSteps {
     if (isMissed) step.missed += 1
   }
 
+  recordMissedLimit(client: string, position: number, missed: MissedLimit): void {
+    const step = this.find(client, position)
+    const known = step.missedLimit ?? { ...missed, times: 0 }
+    step.missedLimit = { ...(missed.took > known.took ? missed : known), times: known.times + 1 }
+  }
+
   find(client: string, position: number): FlowStep {
     const steps = this.#steps.get(client) ?? []
     this.#steps.set(client, steps)
@@ -90,6 +99,7 @@ export class FlowSteps {
       stale: 0,
       missed: 0,
       statuses: new Map(),
+      missedLimit: null,
     })
   }
 }

@@ -81,9 +81,20 @@ export function limitsShare(threshold: Threshold): boolean {
   return !isAlwaysMet && !isAbsolute(threshold)
 }
 
-/** Returns whether a threshold only sets a maximum, as `count<5` and `count==0` do. */
-export const isUpperLimit = ({ comparator, limit }: Threshold): boolean =>
-  comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0)
+/** Returns whether a threshold's limit is no possible rate, and every rate meets it, as with `rate<5`. */
+export const checksNothing = (threshold: Pick<Threshold, 'aggregate' | 'comparator' | 'limit'>): boolean =>
+  hasImpossibleRate(threshold) && isWithinLimit(0, threshold.comparator, threshold.limit)
+
+export const hasImpossibleRate = ({ aggregate, limit }: Pick<Threshold, 'aggregate' | 'limit'>): boolean =>
+  aggregate.kind === 'rate' && (limit < 0 || limit > 1)
+
+/** Returns whether a threshold only sets a maximum, as `count<5` and `count==0` do, but not `rate<5`. */
+export function isUpperLimit(threshold: Threshold): boolean {
+  const { comparator, limit } = threshold
+  return (
+    !checksNothing(threshold) && (comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0))
+  )
+}
 
 /** Formats a measured time. The time of failed jobs is infinite. */
 export const formatMeasuredTime = (time: number): string =>
@@ -109,7 +120,8 @@ export function parseMetricReference(text: string): MetricReference | Expression
   return { name, client }
 }
 
-const THRESHOLD = /^\s*(?:([a-z]+)|p\(\s*(\d{1,3}(?:\.\d{1,6})?)\s*\))\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*$/
+const THRESHOLD = /^\s*(?:([a-z]+)|p\(\s*(\d{1,3}(?:\.\d{1,6})?)\s*\))\s*(<=|>=|==|!=|<|>)\s*(\S+(?: %)?)\s*$/
+const PERCENTAGE = /^(\d*\.?\d+) ?%$/
 
 /** Parses a threshold from a `reference` such as `http_412{client:ci}` and a `condition` such as `rate<0.05`. */
 export function parseThreshold(reference: string, condition: string): Threshold | ExpressionError {
@@ -126,7 +138,11 @@ export function parseThreshold(reference: string, condition: string): Threshold 
     const given = parts[1] ?? `p(${parts[2]})`
     return fail(`${metric.name} has no ${given}: use ${known.join(', ')}`, closestMatch(given, known))
   }
-  const limit = limitOf(kind, parts[4] ?? '')
+  const written = parts[4] ?? ''
+  if (aggregate.kind === 'count' && kind === 'rate' && PERCENTAGE.test(written))
+    return fail(`a count is no percentage: write rate${comparator}${written}`)
+  // The exponent gives the same number as the decimal spelling, whereas a division by 100 can round differently.
+  const limit = limitOf(kind, aggregate.kind === 'rate' ? written.replace(PERCENTAGE, '$1e-2') : written)
   if (typeof limit !== 'number') return limit
   return { text: `${reference.trim()} ${condition.trim()}`, reference, metric, aggregate, comparator, limit }
 }
@@ -146,7 +162,7 @@ export function parseCountCondition(text: string): CountCondition | ExpressionEr
   return { text: text.trim(), metric, comparator, limit }
 }
 
-const AGGREGATES: Readonly<Record<MetricKind, readonly Aggregate['kind'][]>> = {
+export const AGGREGATES: Readonly<Record<MetricKind, readonly Aggregate['kind'][]>> = {
   counter: ['count'],
   rate: ['count', 'rate'],
   latency: ['avg', 'min', 'med', 'max', 'percentile'],
@@ -155,7 +171,7 @@ const AGGREGATES: Readonly<Record<MetricKind, readonly Aggregate['kind'][]>> = {
 
 const EXAMPLES: Readonly<Record<MetricKind, string>> = {
   counter: '"count>=1"',
-  rate: '"rate<0.05" or "count>=1"',
+  rate: '"rate<5%" or "count>=1"',
   latency: '"p(99)<2500ms" or "max<3s"',
   outage: '"max<3s"',
 }

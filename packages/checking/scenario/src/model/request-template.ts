@@ -86,9 +86,17 @@ export type BodyExpectation =
   | { readonly path: BodyPath; readonly is: 'matching'; readonly pattern: string }
   | { readonly path: BodyPath; readonly is: 'present' | 'absent' }
 
-/**
- * Returns whether `expect` checks the status, the body, an error or a warning. An expectation that names only a node or
- * a duration does not make an error acceptable.
- */
+/** Returns whether `expect` checks the status, the body, an error or a warning, and not only a node or a duration. */
 export const checksContent = (expect: ReplyExpectation | null): boolean =>
   expect !== null && (expect.status.length + expect.body.length > 0 || expect.error !== null || expect.warning !== null)
+
+/**
+ * Returns whether `expect` names a status, or requires something that a response must contain. A field that must be
+ * absent or null does not make an error acceptable, because an error's body lacks nearly every field.
+ */
+export const acceptsErrors = (expect: ReplyExpectation | null): boolean =>
+  expect !== null &&
+  checksContent({
+    ...expect,
+    body: expect.body.filter((item) => (item.is === 'equal' ? item.to !== null : item.is !== 'absent')),
+  })

@@ -15,6 +15,7 @@ import { readYaml } from './yaml-source.ts'
 import { applySettings, SCENARIO_SHORT_NAMES, type Setting } from './set-value.ts'
 import { LEGACY_SCENARIO } from './legacy-keys.ts'
 import { findSavedHeaders } from './saved-headers.ts'
+import { findThresholdWarnings } from './threshold-warnings.ts'
 
 export interface ParseOptions {
   /** The file's name, which error messages show and which gives the scenario its default name. */
@@ -51,7 +52,9 @@ export function parseScenario(
     check: checkReferences,
     adjust: options.hasLagFlag === true ? extendDefaultLag : undefined,
     findWarnings: (scenario, written) =>
-      [findUnusedTokens, findSavedHeaders, ...(options.findWarnings ?? [])].flatMap((find) => find(scenario, written)),
+      [findUnusedTokens, findSavedHeaders, findThresholdWarnings, ...(options.findWarnings ?? [])].flatMap((find) =>
+        find(scenario, written),
+      ),
   })
   if ('problems' in read) return read
   // A lag from the command line does not come from the probe whose samples the file counts.

@@ -2,12 +2,12 @@
 
 import type { Cluster } from '@fourtwelve/runtime-contract'
 import { isSuccessStatus, micros, type Micros } from '@fourtwelve/protocol'
-import { checkReply, expectationFor } from '../evaluate/check-reply.ts'
+import { checkReply, findMissedLimit } from '../evaluate/check-reply.ts'
 import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
-import { checksContent, type FlowRequest, type ReplyExpectation } from '../model/request-template.ts'
+import { acceptsErrors, type FlowRequest } from '../model/request-template.ts'
 import type { ClientLoad } from '../model/scenario.ts'
-import { runOperation, type OperationEnd, type RunCounters } from '../requests/operation.ts'
+import { runOperation, type RunCounters } from '../requests/operation.ts'
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { placeholdersIn, unsavedNames } from '../schema/placeholders.ts'
 import type { Handed, HandOver } from './hand-overs.ts'
@@ -99,12 +99,15 @@ export function runJob(
       (attempt) => measurements.attempt(load.name, attempt, { position: at, request, job }),
       (result) => {
         const missing = result.last?.kind === 'reply' ? saveFrom(template, result.last.value.reply, saved) : []
-        const expected = expect === null ? null : expectationFor(cluster.runtime, expect)
-        const isAsExpected = isExpected(expected, result)
+        const failures = expect === null ? [] : checkReply(expect, result, cluster)
+        const status = result.last?.kind === 'reply' ? result.last.value.reply.status : 0
+        const isAsExpected = failures.length === 0 && (isSuccessStatus(status) || acceptsErrors(expect))
         const isSuccess = isAsExpected && missing.length === 0
-        if (!isAsExpected && expected !== null) job.explainFailure(checkReply(expected, result).join('; '))
+        if (!isAsExpected && expect !== null) job.explainFailure(failures.join('; '))
         if (isAsExpected && !isSuccess) job.explainFailure(`the response has no ${missing.join(', ')} to save`)
         measurements.operation(load.name, result, isSuccess)
+        const missed = findMissedLimit(expect, result, cluster)
+        if (missed !== null) measurements.flowSteps.recordMissedLimit(load.name, at, missed)
         job.operation(request, result, isSuccess, submitsHanded(template))
         handOver(template, isSuccess)
         if (template.interruption === 'write' && isSuccess) interruption.settle(NOTHING)
@@ -113,14 +116,4 @@ export function runJob(
     )
   }
   next(0)
-}
-
-/**
- * Returns whether an operation's final response matches `expect`. The status must also be 2xx, unless `expect` checks
- * the content of the response.
- */
-function isExpected(expect: ReplyExpectation | null, end: OperationEnd): boolean {
-  if (expect !== null && checkReply(expect, end).length > 0) return false
-  const status = end.last?.kind === 'reply' ? end.last.value.reply.status : 0
-  return isSuccessStatus(status) || checksContent(expect)
 }

@@ -18,7 +18,7 @@ import {
   type NodeId,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { checkReply, expectationFor, rejectionReason } from '../evaluate/check-reply.ts'
+import { checkReply, findMissedLimit, rejectionReason, type MissedLimit } from '../evaluate/check-reply.ts'
 import { describeFault } from './describe-fault.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { nodeOfRole } from './resolve-target.ts'
@@ -37,7 +37,7 @@ import { hasApplied, pollUntil } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
 import { withRetry } from './sessions.ts'
-import { checksContent } from '../model/request-template.ts'
+import { acceptsErrors } from '../model/request-template.ts'
 
 export interface StepResult {
   /** Steps count from 1. */
@@ -55,6 +55,8 @@ export interface StepResult {
   readonly failures: readonly string[]
   /** `cause` says why the step got an error that it did not expect, if that is known. */
   readonly cause?: string | null
+  /** `missedLimit` is set if a live step took longer than its `within`, which does not change its verdict. */
+  readonly missedLimit?: MissedLimit | null
 }
 
 /** Returns whether a step got an error or no response, and the file does not check its result. */
@@ -213,7 +215,7 @@ export function runSteps(
       (ended) => {
         const missing = ended.last?.kind === 'reply' ? saveFrom(template, ended.last.value.reply, saved) : []
         const failures = [
-          ...(expect === null ? [] : checkReply(expectationFor(cluster.runtime, expect), ended)),
+          ...(expect === null ? [] : checkReply(expect, ended, cluster)),
           ...missing.map((path) => `cannot save ${path}: not in the response`),
         ]
         measurements.operation(client, ended, failures.length === 0)
@@ -223,11 +225,12 @@ export function runSteps(
         if (reply.unsupported !== null) return end(action, { reply, verdict: 'inconclusive' })
         const exchange = ended.last?.kind === 'reply' ? { request, ...ended.last.value } : null
         if (exchange !== null && exchange.served.lastWritten > 0) writes.push(exchange)
-        const isChecked = isSuccessStatus(reply.status) ? expect !== null : checksContent(expect)
-        if (isChecked && failures.length === 0) return end(action, { reply, verdict: 'pass' })
+        const isChecked = isSuccessStatus(reply.status) ? expect !== null : acceptsErrors(expect)
+        const missedLimit = findMissedLimit(expect, ended, cluster)
+        if (isChecked && failures.length === 0) return end(action, { reply, missedLimit, verdict: 'pass' })
         const isOutage = exchange === null || reply.status >= 500
         const cause = isOutage ? explainOutage(node) : explainNewToken(exchange, writes)
-        end(action, { reply, failures, cause, verdict: failures.length > 0 ? 'fail' : 'done' })
+        end(action, { reply, failures, cause, missedLimit, verdict: failures.length > 0 ? 'fail' : 'done' })
       },
     )
   }

@@ -5,7 +5,9 @@
  */
 
 import type { InvariantResult } from '@fourtwelve/checker'
-import { isWithinLimit, type Threshold, type CountCondition } from '../model/metric-expression.ts'
+import { checksNothing, isWithinLimit, type MetricReference, type Threshold } from '../model/metric-expression.ts'
+import { METRICS } from '../model/metrics.ts'
+import { getWrittenName } from '../model/situation.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import type { ScenarioRun } from './scenario.ts'
 import type { Scenario } from '../model/scenario.ts'
@@ -18,6 +20,11 @@ export interface ConditionResult {
   /** The measured value, which is a count, a rate from 0 to 1, or a time in microseconds. */
   readonly value: number
   readonly holds: boolean
+  /**
+   * `unchecked` says why the condition holds without having checked anything, and is absent otherwise. Its limit is
+   * no possible rate, or the run has none of the jobs or requests that it is about.
+   */
+  readonly unchecked?: 'impossible-rate' | 'no-jobs' | 'no-requests'
 }
 
 export interface RunEvaluation {
@@ -35,10 +42,9 @@ export function evaluateRun(
 ): RunEvaluation {
   const { expect } = scenario
   const checked = invariants.filter(({ name }) => !expect.ignoredInvariants.includes(name))
-  const thresholds = ((isLive ? expect.liveThresholds : null) ?? expect.thresholds).map((item) =>
-    checkThreshold(item, run.measurements),
-  )
-  const mustHappen = expect.mustHappen.map((item) => checkCount(item, run.measurements))
+  const check = (condition: Condition): ConditionResult => checkCondition(condition, scenario, run.measurements)
+  const thresholds = ((isLive ? expect.liveThresholds : null) ?? expect.thresholds).map(check)
+  const mustHappen = expect.mustHappen.map((item) => check({ ...item, aggregate: { kind: 'count' } }))
   const evaluation = { invariants: checked, thresholds, mustHappen }
   return { ...evaluation, verdict: verdictOf(scenario, run, evaluation) }
 }
@@ -59,15 +65,27 @@ function verdictOf(
   return thresholds.every(({ holds }) => holds) ? 'pass' : 'threshold-missed'
 }
 
-function checkThreshold(
-  { text, metric, aggregate, comparator, limit }: Threshold,
-  measurements: Measurements,
-): ConditionResult {
+type Condition = Omit<Threshold, 'reference'>
+
+function checkCondition(condition: Condition, scenario: Scenario, measurements: Measurements): ConditionResult {
+  const { text, metric, aggregate, comparator, limit } = condition
   const value = measurements.valueOfWhole(metric, aggregate)
-  return { text, value, holds: isWithinLimit(value, comparator, limit) }
+  if (!isWithinLimit(value, comparator, limit)) return { text, value, holds: false }
+  const unchecked = checksNothing(condition) ? 'impossible-rate' : findEmptySample(metric, scenario, measurements)
+  return { text, value, holds: true, ...(unchecked === null ? {} : { unchecked }) }
 }
 
-function checkCount({ text, metric, comparator, limit }: CountCondition, measurements: Measurements): ConditionResult {
-  const value = measurements.valueOfWhole(metric, { kind: 'count' })
-  return { text, value, holds: isWithinLimit(value, comparator, limit) }
+function findEmptySample(
+  { name, client }: MetricReference,
+  { clients }: Scenario,
+  measurements: Measurements,
+): 'no-jobs' | 'no-requests' | null {
+  // A condition on the number of jobs does check a run without jobs.
+  if (name === 'jobs' || !METRICS[name].perClient) return null
+  const hasNo = (sample: 'jobs' | 'requests'): boolean =>
+    measurements.valueOfWhole({ name: sample, client }, { kind: 'count' }) === 0
+  const isOfJobs =
+    name === 'job_time' || METRICS[name].shareOf === 'jobs' || clients.some((one) => getWrittenName(one) === client)
+  if (isOfJobs) return hasNo('jobs') ? 'no-jobs' : null
+  return hasNo('requests') ? 'no-requests' : null
 }

@@ -49,7 +49,11 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
         'Whether a standby must have forwarded the request: true, false, or the cause of the forwarding, such as `write`.',
       ),
     after: duration.optional().describe('The response must take at least this long.'),
-    within: duration.optional().describe('The response must take at most this long.'),
+    within: duration
+      .optional()
+      .describe(
+        'The response must take at most this long. In a live run, a slower response is unchecked, and does not fail.',
+      ),
   }).transform((raw, zod): ReplyExpectation => {
     if (Object.keys(raw).length === 0 && zod.issues.length === 0)
       return addIssue(zod, raw, 'must not be empty: add a status, for example')

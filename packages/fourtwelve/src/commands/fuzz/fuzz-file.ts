@@ -3,8 +3,9 @@
 import { strandsClients } from '@fourtwelve/comparison'
 import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
-import type { Shard } from '@fourtwelve/report'
+import { describeSkippedChecks, type Shard } from '@fourtwelve/report'
 import {
+  checksNothing,
   describeFault,
   findJobRate,
   interpretScenario,
@@ -72,7 +73,7 @@ const QUICK_JOBS_MAX = 20_000
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
   const { bounds, mutant, mitigation, seeds, shard } = options
   const mitigate = await loadMitigation(mitigation)
-  const { name, file, ownLag } = loadFile(path, options.set, io)
+  const { name, file, ownLag, stated } = loadFile(path, options.set, io)
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
   const mitigated = mitigate(interpretScenario(scenario), createFileWarner(path, io))
@@ -80,7 +81,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     kind: 'fuzz-file',
     version: FILE_RESULT_VERSION,
     command: writeCommand(path, options),
-    digest: digestScenario(file, scenario, SEEDS_SINCE),
+    digest: digestScenario(stated.file, scenario, SEEDS_SINCE),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
     earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SEEDS_SINCE)),
   } as const
@@ -102,10 +103,15 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     finding: null,
   }
   const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
-  let result = resume(saved.earlier, start, scenario, (warning) =>
+  let result = resume(saved.earlier, start, stated.scenario, (warning) =>
     say(io.stderr, `warning: ${options.save} ${warning}`),
   )
-  const warnings = [...listLagWarnings(scenario), ...listRootWarnings(scenario), ...listPlatformWarnings(mitigated)]
+  const warnings = [
+    ...describeSkippedChecks(scenario, false),
+    ...listLagWarnings(scenario),
+    ...listRootWarnings(scenario),
+    ...listPlatformWarnings(mitigated),
+  ]
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
   const task = { file, ownLag, bounds, mutant, mitigation }
@@ -210,7 +216,7 @@ const listPlatformWarnings = (scenario: Scenario): readonly string[] =>
 const formatRange = ({ min, max }: TimeRange): string => `${formatDuration(min)}..${formatDuration(max)}`
 
 const listExpectations = ({ expect, steps }: Scenario): readonly string[] => [
-  ...expect.thresholds.map(({ text }) => text),
+  ...expect.thresholds.flatMap((threshold) => (checksNothing(threshold) ? [] : threshold.text)),
   ...(steps.some((step) => step.kind === 'request' && step.request.expect !== null) ? ['the steps'] : []),
 ]
 

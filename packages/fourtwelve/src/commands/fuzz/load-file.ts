@@ -7,6 +7,7 @@ import {
   findProgramWarnings,
   readScenarioValue,
   type ReadText,
+  type Scenario,
   type Setting,
 } from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
@@ -16,15 +17,18 @@ import { loadScenario } from '../../inputs/load-scenario.ts'
 import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import type { Io } from '../../terminal/io.ts'
 
-/**
- * Returns the scenario's content, its `lag` apart from that because the fuzzer chooses other lags, and its name in a
- * form that is safe in a file name. Throws UserError if the file cannot be read or is invalid.
- */
-export function loadFile(
-  path: string,
-  set: readonly Setting[],
-  io: Io,
-): { readonly name: string; readonly file: JsonObject; readonly ownLag: JsonValue | undefined } {
+interface LoadedFile {
+  /** The scenario's name is in a form that is safe in a file name. */
+  readonly name: string
+  readonly file: JsonObject
+  /** The file's `lag` is kept apart from `file`, because the fuzzer chooses other lags. */
+  readonly ownLag: JsonValue | undefined
+  /** `stated` keeps the user's thresholds even if they check nothing, so that their saved parts keep their digest. */
+  readonly stated: { readonly file: JsonObject; readonly scenario: Scenario }
+}
+
+/** Throws UserError if the file cannot be read or is invalid. */
+export function loadFile(path: string, set: readonly Setting[], io: Io): LoadedFile {
   // Read the file once and reuse its text, because the path may be a pipe.
   const read = readScenario(path, io.readText)
   const readText: ReadText = (other, limit) => (other === path ? read : io.readText(other, limit))
@@ -47,7 +51,8 @@ export function loadFile(
   }
   const value = readScenarioValue('text' in read ? read.text : '', set)
   const { lag: ownLag, ...file } = resolveTraces(prepareFile(value, scenario), dirname(path))
-  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag }
+  const stated = scenario.expect.thresholds.length === 0 ? file : { ...file, expect: value['expect'] ?? null }
+  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag, stated: { file: stated, scenario } }
 }
 
 /**

@@ -44,7 +44,7 @@ ${Object.entries(CURRENT_PRESETS)
   .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
   .join('\n')}
 
-Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also unchecked jobs or steps), 4 invalid input, \
+Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also UNCHECKED), 4 invalid input, \
 5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.
 `
 
@@ -60,7 +60,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       '--mitigation <name>',
       'apply a mitigation of compare, or its setting: batch+go, allow_forwarding_via_token',
     )
-    .option('--strict', 'exit with 3 for unchecked failed steps, and failed or stale jobs')
+    .option('--strict', 'exit with 3 if a run is UNCHECKED, as when jobs fail and no threshold counts them')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)

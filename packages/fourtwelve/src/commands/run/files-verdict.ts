@@ -5,10 +5,7 @@ import { EXIT, summarize, worstExitCode, type ExitCode } from '../../terminal/ex
 
 export interface FileEnding {
   readonly code: ExitCode
-  /**
-   * `isUnchecked` is true if the file passed although a job or a step failed or read a stale value, because nothing
-   * checks for that. With `--strict`, such a file fails.
-   */
+  /** `isUnchecked` is true if the file passed only because something was not checked. With `--strict`, it fails. */
   readonly isUnchecked?: boolean
 }
 
@@ -19,7 +16,7 @@ export function formatFilesVerdict(endings: readonly FileEnding[], time: string,
   const worst = worstExitCode(endings.map(({ code }) => code))
   const passed: Status = unchecked > 0 ? 'unchecked' : 'pass'
   const status = worst === EXIT.pass ? passed : worst === EXIT.inconclusive ? 'unknown' : 'fail'
-  const parts = [summarize(codes), unchecked === 0 ? '' : `${unchecked} with unchecked jobs or steps`]
+  const parts = [summarize(codes), unchecked === 0 ? '' : `${unchecked} unchecked`]
   const text = `${count(endings.length, 'file')}${time}: ${parts.filter((part) => part !== '').join(', ')}`
   return `${formatVerdict(status, text, style).join('\n')}\n`
 }

@@ -17,9 +17,7 @@ export const listMissedThresholds = ({ thresholds }: ComparedMitigation): readon
 const describeMisses = ({ thresholds }: ComparedMitigation, workload: Workload): string =>
   joinWords(
     (thresholds?.missed ?? []).map(({ text, value }) =>
-      value === null
-        ? `${text} (at some of the lags)`
-        : `${text} (got ${formatCondition(workload, { text, value, holds: false })})`,
+      value === null ? `${text} (at some of the lags)` : `${text} (got ${formatCondition(workload, { text, value })})`,
     ),
   )
 

@@ -4,9 +4,10 @@
  */
 
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
+import type { ConditionResult } from '@fourtwelve/scenario'
 import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
-import { listUnchecked, type Unchecked } from './unchecked.ts'
+import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
 import type { RunReport } from './run-report.ts'
 
 export type JunitSuite =
@@ -72,7 +73,7 @@ function suiteOf(suite: JunitSuite): Suite {
   }
 }
 
-/** Unchecked jobs or steps are a skipped case, or a failed one in a strict run, so that CI matches the exit code. */
+/** Whatever is unchecked is a skipped case, or a failed one in a strict run, so that CI matches the exit code. */
 export const createUncheckedCase = ({ kind, text }: Unchecked, isStrict: boolean): Case => ({
   name: `unchecked ${kind}`,
   outcome: isStrict ? 'failed' : 'skipped',
@@ -83,11 +84,14 @@ export const createUncheckedCase = ({ kind, text }: Unchecked, isStrict: boolean
 function stepCases({ run, runtime }: RunReport): Case[] {
   return run.steps
     .filter(({ verdict }) => verdict !== 'done')
-    .map(({ step, action, reply, verdict, failures, cause }) => ({
+    .map(({ step, action, reply, verdict, failures, cause, missedLimit }) => ({
       name: `step ${step}: ${action}${reply === null ? '' : ` on ${reply.node}`}`,
-      outcome: STEP_OUTCOMES[verdict],
+      outcome: verdict === 'pass' && missedLimit != null ? 'skipped' : STEP_OUTCOMES[verdict],
       seconds: runtime === 'live' ? (reply?.took ?? 0) / MICROS_PER_SECOND : 0,
-      message: verdict === 'inconclusive' ? (reply?.reason ?? '') : failures.concat(cause ?? []).join('\n'),
+      message:
+        verdict === 'inconclusive'
+          ? (reply?.reason ?? '')
+          : failures.concat(cause ?? [], missedLimit == null ? [] : describeMissedLimit(missedLimit)).join('\n'),
     }))
 }
 
@@ -105,15 +109,21 @@ function invariantCases({ evaluation }: RunReport): Case[] {
 }
 
 function conditionCases({ scenario, evaluation }: RunReport): Case[] {
-  const cases = (kind: string, items: RunReport['evaluation']['thresholds']): Case[] =>
-    items.map((item) => ({
-      name: `${kind} ${item.text}`,
-      outcome: item.holds ? 'passed' : 'failed',
-      seconds: 0,
-      message: `measured ${formatCondition(scenario, item)}`,
-    }))
+  const cases = (kind: string, items: readonly ConditionResult[]): Case[] =>
+    items.map((item) => createConditionCase(kind, item, formatCondition(scenario, item)))
   return [...cases('threshold', evaluation.thresholds), ...cases('must happen', evaluation.mustHappen)]
 }
+
+export const createConditionCase = (
+  kind: string,
+  { text, holds, unchecked }: ConditionResult,
+  value: string,
+): Case => ({
+  name: `${kind} ${text}`,
+  outcome: unchecked !== undefined ? 'skipped' : holds ? 'passed' : 'failed',
+  seconds: 0,
+  message: unchecked === undefined ? `measured ${value}` : `not checked, because ${UNCHECKED_REASONS[unchecked]}`,
+})
 
 function rangeCases(report: RunReport): Case[] {
   const { range } = report

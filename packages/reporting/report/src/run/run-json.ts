@@ -32,7 +32,7 @@ export interface RunJson {
   /** The digest of all events, or null in a live run. */
   readonly fingerprint: string | null
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed'
-  /** `unchecked` is true if the verdict is `pass` only because the file does not check a failed job or step. */
+  /** `unchecked` is true if the verdict is `pass` only because something was not checked. */
   readonly unchecked: boolean
   /** The features that requests needed, but that are not simulated. A run with any of them cannot pass. */
   readonly unsupported: readonly string[]
@@ -86,6 +86,8 @@ interface StepJson {
   /** `done` means that the step expects nothing, and `inconclusive` that it needs a feature that is not simulated. */
   readonly verdict: 'pass' | 'fail' | 'done' | 'inconclusive'
   readonly failures: readonly string[]
+  /** `unchecked` lists `within` if a live step took longer than that, and is absent otherwise. */
+  readonly unchecked?: readonly string[]
 }
 
 export interface InvariantJson {
@@ -105,6 +107,8 @@ interface ConditionJson {
   readonly text: string
   readonly value: number
   readonly holds: boolean
+  /** `unchecked` says why a condition holds without having checked anything, and is absent otherwise. */
+  readonly unchecked?: NonNullable<ConditionResult['unchecked']>
 }
 
 export function runJson(report: RunReport, repro: string): RunJson {
@@ -113,6 +117,7 @@ export function runJson(report: RunReport, repro: string): RunJson {
     text: item.text,
     value: conditionValue(scenario, item),
     holds: item.holds,
+    ...(item.unchecked === undefined ? {} : { unchecked: item.unchecked }),
   })
   return {
     scenario: scenario.name,
@@ -145,7 +150,7 @@ export const runJsonLine = (report: RunReport, repro: string): string =>
 
 const inMs = (time: Micros | number): number => time / MICROS_PER_MS
 
-function stepJson({ step, at, action, note, reply, verdict, failures }: StepResult): StepJson {
+function stepJson({ step, at, action, note, reply, verdict, failures, missedLimit }: StepResult): StepJson {
   return {
     step,
     at_ms: inMs(at),
@@ -163,6 +168,7 @@ function stepJson({ step, at, action, note, reply, verdict, failures }: StepResu
     note,
     verdict,
     failures,
+    ...(missedLimit == null ? {} : { unchecked: ['within'] }),
   }
 }
 

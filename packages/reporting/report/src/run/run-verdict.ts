@@ -16,6 +16,7 @@ import {
   type JobGroup,
 } from './unchecked-jobs.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
+import { describeSkippedChecks } from './skipped-checks.ts'
 import { joinUnchecked, listUnchecked } from './unchecked.ts'
 
 export interface RunVerdict {
@@ -79,10 +80,11 @@ const describeMissed = ({ scenario }: RunReport, missed: readonly ConditionResul
  * Returns the number of expectations that a passing run has met: its steps with an `expect`, its thresholds and its
  * must-happen conditions.
  */
-export const countExpectations = ({ run, evaluation }: RunReport): number =>
-  run.steps.filter(({ verdict }) => verdict === 'pass').length +
-  evaluation.thresholds.length +
-  evaluation.mustHappen.length
+export const countExpectations = (report: RunReport): number =>
+  report.run.steps.filter(({ verdict }) => verdict === 'pass').length + listCheckedConditions(report).length
+
+const listCheckedConditions = ({ evaluation }: RunReport): readonly ConditionResult[] =>
+  [...evaluation.thresholds, ...evaluation.mustHappen].filter(({ unchecked }) => unchecked === undefined)
 
 function describePass(report: RunReport, wrong: readonly JobGroup[]): string {
   const expectations = countExpectations(report)
@@ -108,7 +110,7 @@ export function describeChecks(report: RunReport): string {
   const invariants = evaluation.invariants.filter(({ verdict }) => verdict === 'held').length
   const checks = [
     ...(responses === 0 ? [] : [count(responses, 'response')]),
-    ...[...evaluation.thresholds, ...evaluation.mustHappen].map(({ text }) => text),
+    ...listCheckedConditions(report).map(({ text }) => text),
     count(invariants, 'invariant'),
   ]
   const jobs = describePassingJobs(report, listWrongJobs(scenario, createCountReader(report)))
@@ -127,6 +129,7 @@ export function listRunWarnings(report: RunReport): readonly string[] {
   const rangeWarning = findRangeWarning(report)
   return [
     ...notes,
+    ...describeSkippedChecks(scenario, report.runtime === 'live'),
     ...(rangeWarning === null ? [] : [rangeWarning]),
     ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
       ? [`All simulated jobs succeeded, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]

@@ -5,6 +5,7 @@ import { isUncheckedStep, type StepResult } from '@fourtwelve/scenario'
 import { truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
 import { fitItems } from './fit-screen.ts'
+import { describeMissedLimit } from './unchecked.ts'
 
 /** A response is cut to this many characters. */
 const RESPONSE_MAX = 60
@@ -23,8 +24,10 @@ const COLUMNS: readonly Column[] = [
 ]
 const REQUEST_COLUMN = 4
 
+const isInDoubt = (step: StepResult): boolean => isUncheckedStep(step) || step.missedLimit != null
+
 export const needsAttention = (step: StepResult): boolean =>
-  step.verdict === 'fail' || step.verdict === 'inconclusive' || isUncheckedStep(step)
+  step.verdict === 'fail' || step.verdict === 'inconclusive' || isInDoubt(step)
 
 /** Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. */
 export function stepsTable(steps: readonly StepResult[], style: TextStyle): string[] {
@@ -48,7 +51,7 @@ export function fitSteps(steps: readonly StepResult[], room: number, style: Text
   if (whole.length <= room) return whole
   const focus = [
     steps.findIndex(({ verdict }) => verdict === 'fail' || verdict === 'inconclusive'),
-    steps.findIndex(isUncheckedStep),
+    steps.findIndex(isInDoubt),
     steps.findIndex(({ reply }) => reply !== null && reply.warnings.length > 0),
     steps.findIndex(({ reply }) => reply !== null && reply.reason !== ''),
   ].find((at) => at >= 0)
@@ -99,7 +102,7 @@ interface RowOptions {
 }
 
 function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: TextStyle): Row {
-  const { at, action, note, reply, failures, cause = null } = step
+  const { at, action, note, reply, failures, cause = null, missedLimit = null } = step
   const error = reply?.reason ?? ''
   const took: Micros | null = reply?.took ?? null
   const cells: readonly Cell[] = [
@@ -120,6 +123,7 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
       ...(note === null ? [] : [{ text: note, paint: style.dim }]),
       ...(reply?.warnings ?? []).map((warning) => ({ text: `warning: ${warning}`, paint: style.yellow })),
       ...failures.map((failure) => ({ text: `✗ ${failure}`, paint: style.red })),
+      ...(missedLimit === null ? [] : [{ text: describeMissedLimit(missedLimit), paint: style.yellow }]),
       ...(cause === null ? [] : [{ text: cause }]),
     ],
   }
@@ -127,14 +131,14 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
 
 function markOf(step: StepResult, { green, red, yellow }: TextStyle): Cell {
   switch (step.verdict) {
-    case 'pass':
-      return { text: '✓', paint: green }
     case 'fail':
       return { text: '✗', paint: red }
     case 'inconclusive':
       return { text: '?', paint: yellow }
+    case 'pass':
     case 'done':
-      return isUncheckedStep(step) ? { text: '!', paint: yellow } : { text: '' }
+      if (isInDoubt(step)) return { text: '!', paint: yellow }
+      return step.verdict === 'pass' ? { text: '✓', paint: green } : { text: '' }
   }
 }
 

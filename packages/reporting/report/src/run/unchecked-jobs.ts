@@ -4,7 +4,14 @@
  */
 
 import { sumBy } from '@fourtwelve/protocol'
-import { getWrittenName, type CountName, type JobOutcome, type MetricName, type Scenario } from '@fourtwelve/scenario'
+import {
+  getWrittenName,
+  type ConditionResult,
+  type CountName,
+  type JobOutcome,
+  type MetricName,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { countOutOf, joinWords } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 
@@ -58,7 +65,7 @@ export const listWrongJobs = ({ clients }: Scenario, read: ReadCount): readonly 
  * the group. The conditions are identified by their text.
  */
 export function isCountedBy(
-  conditions: readonly { readonly text: string }[],
+  conditions: readonly ConditionResult[],
   { client, outcome, jobs }: JobGroup,
   { expect, clients }: Scenario,
   read: ReadCount,
@@ -69,7 +76,7 @@ export function isCountedBy(
     .filter((name) => read(name, client) >= jobs)
   return [...expect.thresholds, ...(expect.liveThresholds ?? []), ...expect.mustHappen].some(
     ({ text, metric }) =>
-      conditions.some((condition) => condition.text === text) &&
+      conditions.some((condition) => condition.text === text && condition.unchecked === undefined) &&
       (metric.client ?? written) === written &&
       counting.includes(metric.name),
   )

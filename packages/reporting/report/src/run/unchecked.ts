@@ -1,6 +1,7 @@
-/** Describes the failed jobs and steps that a scenario does not check, and that therefore leave its pass in doubt. */
+/** Describes what leaves a pass in doubt: failures that the scenario does not check, and checks that were not made. */
 
-import { isUncheckedStep, type Scenario } from '@fourtwelve/scenario'
+import { formatDuration, sumBy } from '@fourtwelve/protocol'
+import { isUncheckedStep, type ConditionResult, type MissedLimit, type Scenario } from '@fourtwelve/scenario'
 import { count } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 import {
@@ -12,40 +13,94 @@ import {
 } from './unchecked-jobs.ts'
 
 export interface Unchecked {
-  readonly kind: 'steps' | 'jobs'
+  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations'
   readonly text: string
 }
 
 type RanStep = Parameters<typeof isUncheckedStep>[0] & { readonly step: number }
 
-/** Describes the unchecked failures of a run, given all its `steps` and only its unchecked `jobs`. */
+interface Results {
+  readonly steps: readonly RanStep[]
+  /** `jobs` has only the jobs that no condition counts. */
+  readonly jobs: readonly JobGroup[]
+  readonly conditions: readonly ConditionResult[]
+}
+
 export function describeUnchecked(
-  steps: readonly RanStep[],
-  jobs: readonly JobGroup[],
+  { steps, jobs, conditions }: Results,
   scenario: Scenario,
   read: ReadCount,
 ): readonly Unchecked[] {
-  const unchecked: Unchecked[] = []
-  const [first, ...others] = steps.filter(isUncheckedStep)
-  if (first !== undefined) {
-    const more = others.length === 0 ? '' : ` ${count(others.length, 'more step')} failed unchecked, too.`
-    const text = `Step ${first.step} got ${first.reply?.status || 'no response'}, and the file does not check that.${more}`
-    unchecked.push({ kind: 'steps', text })
-  }
-  if (jobs.length > 0)
-    unchecked.push({
-      kind: 'jobs',
-      text: `${describeJobGroups(jobs, scenario, read)}, and the file does not check that.`,
-    })
-  return unchecked
+  const ofJobs =
+    jobs.length === 0 ? null : `${describeJobGroups(jobs, scenario, read)}, and the file does not check that.`
+  return [
+    ...listAs('steps', describeSteps(steps)),
+    ...listAs('jobs', ofJobs),
+    ...listAs('conditions', describeEmptyConditions(conditions)),
+  ]
 }
 
-export const listUnchecked = (report: RunReport): readonly Unchecked[] =>
-  describeUnchecked(report.run.steps, listUncheckedJobs(report), report.scenario, createCountReader(report))
+const listAs = (kind: Unchecked['kind'], text: string | null): readonly Unchecked[] =>
+  text === null ? [] : [{ kind, text }]
+
+function describeSteps(steps: readonly RanStep[]): string | null {
+  const [first, ...others] = steps.filter(isUncheckedStep)
+  if (first === undefined) return null
+  const more = others.length === 0 ? '' : ` ${count(others.length, 'more step')} failed unchecked, too.`
+  return `Step ${first.step} got ${first.reply?.status || 'no response'}, and the file does not check that.${more}`
+}
+
+/** Each reason completes a sentence such as "The condition was not checked, because …". */
+export const UNCHECKED_REASONS: Readonly<Record<NonNullable<ConditionResult['unchecked']>, string>> = {
+  'impossible-rate': 'every rate meets it',
+  'no-jobs': 'no such job ran',
+  'no-requests': 'no such request was sent',
+}
+
+/** An impossible rate is left out, because it puts a pass in doubt only if jobs have failed. */
+function describeEmptyConditions(conditions: readonly ConditionResult[]): string | null {
+  const [first, ...others] = conditions.filter(
+    ({ unchecked }) => unchecked === 'no-jobs' || unchecked === 'no-requests',
+  )
+  if (first?.unchecked === undefined) return null
+  const more = others.length === 0 ? '' : ` ${count(others.length, 'more condition')} had nothing to check, too.`
+  return `${first.text} was not checked, because ${UNCHECKED_REASONS[first.unchecked]}.${more}`
+}
+
+export const describeMissedLimit = ({ took, within }: MissedLimit): string =>
+  `took ${formatDuration(took)}, but \`within\` is ${formatDuration(within)}`
+
+function describeMissedLimits({ scenario, run }: RunReport): string | null {
+  const ofSteps = run.steps.flatMap(({ step, missedLimit }) =>
+    missedLimit == null ? [] : [{ ...missedLimit, times: 1, subject: `Step ${step}` }],
+  )
+  const ofJobs = scenario.clients.flatMap(({ name, flow }) =>
+    flow.flatMap(({ method, path }, at) => {
+      const { missedLimit } = run.measurements.flowSteps.find(name, at)
+      return missedLimit === null ? [] : [{ ...missedLimit, subject: `In a job of ${name}, ${method} ${path}` }]
+    }),
+  )
+  const all = [...ofSteps, ...ofJobs]
+  const [first] = all
+  if (first === undefined) return null
+  const others = sumBy(all, ({ times }) => times) - 1
+  const more = others === 0 ? '' : ` ${count(others, 'more request')} took too long.`
+  return `${first.subject} ${describeMissedLimit(first)}.${more} The cause may be a slow machine.`
+}
+
+export function listUnchecked(report: RunReport): readonly Unchecked[] {
+  const { scenario, run, evaluation } = report
+  const conditions = [...evaluation.thresholds, ...evaluation.mustHappen]
+  const results = { steps: run.steps, jobs: listUncheckedJobs(report), conditions }
+  return [
+    ...describeUnchecked(results, scenario, createCountReader(report)),
+    ...listAs('durations', describeMissedLimits(report)),
+  ]
+}
 
 export const joinUnchecked = (unchecked: readonly Unchecked[]): string => unchecked.map(({ text }) => text).join(' ')
 
-/** Returns whether the run passed only because the file does not check a job or a step. */
+/** Returns whether the run passed only because something was not checked. */
 export const isUnchecked = (report: RunReport): boolean =>
   report.evaluation.verdict === 'pass' && listUnchecked(report).length > 0
 
@@ -54,6 +109,16 @@ export const CHECK_ALL_JOBS = 'expect: {thresholds: {wrong_jobs: [count==0]}}'
 
 /** Returns the hint on how to add the missing check. It suggests `--strict` only if that flag is not already set. */
 export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
-  if (kind === 'steps') return 'correct the step, or put its status into `expect` (0 for no response)'
-  return isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict, or ${CHECK_ALL_JOBS}`
+  switch (kind) {
+    case 'steps':
+      return 'correct the step, or put its status into `expect` (0 for no response)'
+    case 'jobs':
+      return isStrict
+        ? `to check them in the file: ${CHECK_ALL_JOBS}`
+        : `check them with --strict, or ${CHECK_ALL_JOBS}`
+    case 'conditions':
+      return 'let a client run jobs within `duration`, or remove the condition'
+    case 'durations':
+      return 'to check `within` with exact times, run it without --live'
+  }
 }

@@ -63,7 +63,9 @@ export function conditionLines(
 ): string[] {
   const width = Math.max(0, ...[...thresholds, ...mustHappen].map(({ text }) => text.length))
   const line = (label: string, condition: ConditionResult, paintMissed: Paint): string => {
-    const { text, holds } = condition
+    const { text, holds, unchecked } = condition
+    if (unchecked !== undefined)
+      return labelled(label, `${style.yellow('!')} ${text.padEnd(width)}  not checked`, style)
     const value = formatCondition(scenario, condition)
     const [mark, paintedValue] = holds ? [style.green('✓'), style.dim(value)] : [paintMissed('✗'), paintMissed(value)]
     return labelled(label, `${mark} ${text.padEnd(width)}  ${paintedValue}`, style)
@@ -118,7 +120,7 @@ export function runSummary({ seed, runtime, fingerprint, events, run }: RunRepor
 type Unit = 'duration' | 'share' | 'count'
 
 /** The unit of the threshold with this text. A must-happen condition is always a count. */
-function unitOf(scenario: Scenario, { text }: ConditionResult): Unit {
+function unitOf(scenario: Scenario, { text }: Pick<ConditionResult, 'text'>): Unit {
   const { thresholds, liveThresholds } = scenario.expect
   const threshold = [...thresholds, ...(liveThresholds ?? [])].find((known) => known.text === text)
   if (threshold !== undefined && !isCountName(threshold.metric.name)) return 'duration'
@@ -126,7 +128,7 @@ function unitOf(scenario: Scenario, { text }: ConditionResult): Unit {
 }
 
 /** Formats a condition's measured value in its unit, such as `412.5ms`, `0.0312` or `17`. */
-export function formatCondition(scenario: Scenario, condition: ConditionResult): string {
+export function formatCondition(scenario: Scenario, condition: Pick<ConditionResult, 'text' | 'value'>): string {
   switch (unitOf(scenario, condition)) {
     case 'duration':
       return formatMeasuredTime(condition.value)

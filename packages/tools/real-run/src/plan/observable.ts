@@ -3,12 +3,14 @@
 import { micros } from '@fourtwelve/protocol'
 import {
   checksContent,
+  getWrittenName,
   type MetricName,
   type ReplyExpectation,
   type RequestTemplate,
   type Scenario,
   type Step,
 } from '@fourtwelve/scenario'
+import { joinWords } from '@fourtwelve/text'
 
 /** The metrics that a real run lacks, because a real server reports neither which node answered nor what it stored. */
 const UNSEEN_METRICS: ReadonlySet<MetricName> = new Set([
@@ -37,6 +39,26 @@ export const listUnchecked = (expect: ReplyExpectation | null): readonly string[
     after: expect?.after,
     within: expect?.within,
   }).flatMap(([key, value]) => (value === null || value === undefined ? [] : key))
+
+/** Names each expectation that a real run cannot check, such as `within (steps 2 and 4)` or `forwarded count==0`. */
+export function nameUnseen({ steps, clients, expect }: Scenario): readonly string[] {
+  const stepKeys = steps.map((step) => (step.kind === 'request' ? listUnchecked(step.request.expect) : []))
+  const clientKeys = clients.map(({ flow }) => flow.flatMap((request) => listUnchecked(request.expect)))
+  const ofRequests = [...new Set([...stepKeys, ...clientKeys].flat())].map((key) => {
+    const numbers = stepKeys.flatMap((keys, at) => (keys.includes(key) ? `${at + 1}` : []))
+    const names = new Set(clients.filter((_, at) => clientKeys[at]?.includes(key)).map(getWrittenName))
+    return `${key} (${[...nameAll('step', numbers), ...nameAll('client', [...names])].join('; ')})`
+  })
+  return [...ofRequests, ...listUnseenConditions(expect)]
+}
+
+const nameAll = (noun: string, names: readonly string[]): readonly string[] =>
+  names.length === 0 ? [] : [`${noun}${names.length === 1 ? '' : 's'} ${joinWords(names)}`]
+
+export const listUnseenConditions = (expect: Scenario['expect']): readonly string[] =>
+  [...(expect.liveThresholds ?? expect.thresholds), ...expect.mustHappen].flatMap(({ metric, text }) =>
+    isSeen(metric.name) ? [] : text,
+  )
 
 function keepSeen<Template extends RequestTemplate>(request: Template): Template {
   const { expect } = request

@@ -8,12 +8,13 @@ import {
   isReadMethod,
   NO_INDEX,
   walIndex,
+  type JsonObject,
   type ServeInfo,
   type VaultReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { encodePath, type Request } from '@fourtwelve/real-cluster'
-import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
+import { moveRequest, restoreBody, revealBody } from '../sandbox/sandbox.ts'
 import { ROOT, type SandboxedRequest } from '../sandbox/state.ts'
 import { STATUS_PATH } from '../sandbox/system-requests.ts'
 import type { RemoteNode } from './connect.ts'
@@ -27,6 +28,8 @@ const SCENARIO_RESPONSE_MS_MAX = 15_000
 export interface ExchangeContext extends RunContext {
   readonly senders: Senders
   readonly order: WriteOrder
+  /** `revealers` maps the body of each response to a function that returns it with its real credentials. */
+  readonly revealers: WeakMap<JsonObject, () => JsonObject>
   readonly now: () => number
   readonly isOver: () => boolean
   readonly onForeignRedirect: () => void
@@ -75,6 +78,7 @@ async function send(
     ...(retryAfter === null ? {} : { headers: { 'Retry-After': retryAfter } }),
     ...(next === undefined || status !== 307 ? {} : { redirectTo: next.node }),
   }
+  if (reply.body !== null) exchangeContext.revealers.set(reply.body, () => revealBody(moved, bodyOf(answer), state))
   // The runner requires these fields, and a server sends none of them. Only `applied`, `lastWritten` and `keys` count
   // for a result: they are the times of WriteOrder, and the path. `keepObservable` drops every check of the others.
   const served: ServeInfo = {

@@ -66,6 +66,7 @@ export async function runRemotely(
     ...context,
     senders,
     order: new WriteOrder(),
+    revealers: new WeakMap(),
     now,
     isOver,
     onForeignRedirect,
@@ -127,6 +128,7 @@ export async function runRemotely(
     awaitApplied(node, done) {
       track(awaitNodes(context, [findNode(node)], senders.root, ending.signal), done)
     },
+    revealCredentials: (body) => exchangeContext.revealers.get(body)?.() ?? body,
     inject() {
       throw new Error('a real cluster takes no fault')
     },

@@ -7,6 +7,7 @@ import {
   lagErrorsJson,
   type LagErrorJson,
   conditionValue,
+  describeSkippedChecks,
   formatCondition,
   runJson,
   verdictReason,
@@ -27,7 +28,7 @@ import {
   type UnsimulatedRead,
 } from '@fourtwelve/scenario'
 import type { Plan } from '../plan/check-scenario.ts'
-import { isSeen, listUnchecked } from '../plan/observable.ts'
+import { isSeen, listUnchecked, listUnseenConditions, nameUnseen } from '../plan/observable.ts'
 import type { Connection } from '../remote/connect.ts'
 import type { RemoteRun } from '../remote/run-remotely.ts'
 import type { Remains } from '../remote/inventory.ts'
@@ -72,6 +73,8 @@ export interface RealRun {
 
 interface RealClient {
   readonly name: string
+  /** The keys of `expect` in the client's flow that only the simulation checks. */
+  readonly unchecked: readonly string[]
   readonly jobs: number
   readonly failed_jobs: number
   readonly old_value_jobs: number
@@ -160,14 +163,13 @@ function describeRun({ simulated, observable, plan }: Outcome, remoteRun: Remote
     value: conditionValue(observable, item),
     shown: formatCondition(observable, item),
   })
-  const unchecked = [...(expect.liveThresholds ?? expect.thresholds), ...expect.mustHappen]
-    .filter(({ metric }) => !isSeen(metric.name))
-    .map(({ text }) => text)
+  const unchecked = listUnseenConditions(expect)
+  const skipsChecks = describeMissingChecks(simulated.scenario).length > 0
   const report = { ...simulated, scenario: observable, run, evaluation }
   const doubt = findDoubt(report, remoteRun, unchecked.length > 0) ?? findEmptyPass(report, plan)
   return {
     verdict: doubt === null ? evaluation.verdict : 'inconclusive',
-    reason: doubt ?? explainVerdict(report),
+    reason: doubt ?? explainVerdict(report, skipsChecks),
     steps: run.steps.map(({ step, action, reply, verdict, failures }, at) => {
       const written = steps[at]
       return {
@@ -189,7 +191,7 @@ function describeRun({ simulated, observable, plan }: Outcome, remoteRun: Remote
     unchecked,
     behind: remoteRun.behind,
     counters: Object.fromEntries(Object.entries(measurements.counts()).filter(([name]) => isSeen(name as CountName))),
-    clients: observable.clients.map(({ name: client }) => {
+    clients: simulated.scenario.clients.map(({ name: client, flow }) => {
       const read = (name: CountName): number => measurements.value({ name, client }, { kind: 'count' })
       const jobs = { jobs: read('jobs'), failed_jobs: read('failed_jobs'), old_value_jobs: read('old_value_jobs') }
       const unjudged = Object.entries(plan.unjudgedReads.get(client) ?? {}).flatMap(([metric, paths]) =>
@@ -197,6 +199,7 @@ function describeRun({ simulated, observable, plan }: Outcome, remoteRun: Remote
       )
       return {
         name: client,
+        unchecked: [...new Set(flow.flatMap((request) => listUnchecked(request.expect)))],
         ...jobs,
         missed_hand_over_jobs: read('missed_hand_over_jobs'),
         unjudged,
@@ -243,7 +246,16 @@ function findEmptyPass({ scenario, run, evaluation }: RunReport, { unjudgedReads
   return null
 }
 
-export function explainVerdict(report: RunReport): string {
+/** Returns sentences that name each expectation of the file that the real run has not checked. */
+function describeMissingChecks(scenario: Scenario): readonly string[] {
+  const unseen = nameUnseen(scenario)
+  return [
+    ...(unseen.length === 0 ? [] : [`Not checked on the real cluster: ${unseen.join(', ')}.`]),
+    ...describeSkippedChecks(scenario, true),
+  ]
+}
+
+export function explainVerdict(report: RunReport, skipsChecks: boolean): string {
   const { verdict } = report.evaluation
   const counts = report.run.measurements.counts()
   const { jobs } = counts
@@ -253,7 +265,8 @@ export function explainVerdict(report: RunReport): string {
     ...(hasHandOver(report.scenario.clients) ? [`${counts.missed_hand_over_jobs || 'none'} missed a hand-over`] : []),
   ]
   const ofJobs = `of ${count(jobs, 'job')}, ${joinWords(outcomes)}`
-  if (verdict === 'pass') return jobs === 0 ? 'all expectations were met' : `all expectations were met; ${ofJobs}`
+  const met = skipsChecks ? 'some expectations were not checked, and the others were met' : 'all expectations were met'
+  if (verdict === 'pass') return jobs === 0 ? met : `${met}; ${ofJobs}`
   return verdict === 'threshold-missed' && jobs > 0 ? ofJobs : verdictReason(report)
 }
 
@@ -263,10 +276,6 @@ function listNotes(outcome: Outcome, remoteRun: RemoteRun, real: RealRun): reado
   const { scenario, evaluation } = simulated
   const standbys = connection.nodes.length - 1
   const { wrong_jobs: wrong = 0, jobs = 0 } = real.counters
-  const keys = new Set([
-    ...real.steps.flatMap(({ unchecked }) => unchecked),
-    ...scenario.clients.flatMap(({ flow }) => flow.flatMap(({ expect }) => listUnchecked(expect))),
-  ])
   const notes: readonly (readonly [boolean, string])[] = [
     [
       jobs > 0 && remoteRun.behind + wrong + unjudged.size === 0 && findCaveat(outcome, real) === null,
@@ -283,7 +292,7 @@ function listNotes(outcome: Outcome, remoteRun: RemoteRun, real: RealRun): reado
         : `The simulation has ${count(scenario.topology[0].standbys, 'standby')}, and the real run has ${standbys}: --set topology.standbys=${standbys} makes them equal.`,
     ],
     [unjudged.size > 0, `Only the simulation counts old values of ${[...unjudged].join(', ')}.`],
-    [keys.size + real.unchecked.length > 0, `Only the simulation checks ${[...keys, ...real.unchecked].join(', ')}.`],
+    ...describeMissingChecks(scenario).map((text) => [true, text] as const),
     [
       remoteRun.behind > 0,
       `${count(remoteRun.behind, 'response')} said that the real node was behind (status ${DIALECTS[connection.server.product].behind.status}).`,

@@ -2,7 +2,9 @@
 
 import {
   applyCurrentWording,
+  createConditionCase,
   cutLines,
+  describeSkippedChecks,
   describeUnchecked,
   fitItems,
   fitScreen,
@@ -82,7 +84,7 @@ export function writeResultText(
     hints: unchecked.map((one) => suggestCheck(one, isStrict)),
     verdict: [
       ...wrap(
-        `In the simulation: ${predicted.status === 'unchecked' ? predicted.text : applyCurrentWording(explainVerdict(simulated))}`,
+        `In the simulation: ${predicted.status === 'unchecked' ? predicted.text : applyCurrentWording(explainVerdict(simulated, describeSkippedChecks(simulated.scenario, false).length > 0))}`,
       ),
       ...formatVerdict(
         unchecked.length === 0 ? STATUSES[result.verdict] : 'unchecked',
@@ -122,11 +124,19 @@ const addReply = (step: RealStep): RealStep & { readonly reply: { readonly statu
   reply: step.status === null ? null : { status: step.status },
 })
 
-/** Describes the steps and jobs that failed on the real cluster, but that no expectation of the scenario checks. */
+/** Describes the failures on the real cluster that the scenario does not check, and the conditions without a sample. */
 export const findUnchecked = ({ real }: AgainstResult, scenario: Scenario): readonly Unchecked[] =>
   real === null
     ? []
-    : describeUnchecked(real.steps.map(addReply), listUncheckedJobs(real, scenario), scenario, createCountReader(real))
+    : describeUnchecked(
+        {
+          steps: real.steps.map(addReply),
+          jobs: listUncheckedJobs(real, scenario),
+          conditions: [...real.thresholds, ...real.must_happen],
+        },
+        scenario,
+        createCountReader(real),
+      )
 
 function createCountReader(real: RealRun): ReadCount {
   return (name, client) => {
@@ -186,6 +196,9 @@ function writeSteps(steps: readonly RealStep[], { run }: RunReport, style: TextS
       below: [
         ...errors.map((text) => ({ text: `real: ${text}`, paint: style.dim })),
         ...step.failures.map((text) => ({ text: `real: ${text}`, paint: style.red })),
+        ...(step.unchecked.length === 0
+          ? []
+          : [{ text: `real: not checked: ${step.unchecked.join(', ')}`, paint: style.dim }]),
         ...failures.map((text) => ({ text: `simulated: ${text}`, paint: style.red })),
       ],
     }
@@ -234,10 +247,12 @@ function writeConditions(real: RealRun, { scenario, evaluation }: RunReport, sty
     return {
       cells: [
         { text },
-        one === undefined || (one.holds && isUnknown(text))
-          ? mark(one === undefined ? 'not checked' : 'unknown', null, style)
-          : mark(one.shown, one.holds, style),
-        other === undefined
+        one === undefined || one.unchecked !== undefined
+          ? mark('not checked', null, style)
+          : one.holds && isUnknown(text)
+            ? mark('unknown', null, style)
+            : mark(one.shown, one.holds, style),
+        other === undefined || other.unchecked !== undefined
           ? mark('not checked', null, style)
           : mark(formatCondition(scenario, other), other.holds, style),
       ],
@@ -245,6 +260,13 @@ function writeConditions(real: RealRun, { scenario, evaluation }: RunReport, sty
   })
   return rows.length === 0 ? [] : textTable([left('expected'), ...BESIDE], rows, { style })
 }
+
+const listUnseenCases = ({ steps, clients, unchecked }: RealRun): readonly Case[] =>
+  [
+    ...steps.flatMap((step) => step.unchecked.map((key) => `step ${step.step}: ${key}`)),
+    ...clients.flatMap((client) => client.unchecked.map((key) => `client ${client.name}: ${key}`)),
+    ...unchecked,
+  ].map((name) => ({ name, outcome: 'skipped', seconds: 0, message: 'only the simulation checks this' }))
 
 /**
  * Returns a JUnit test suite with the results on the real cluster, followed by the cases in `more`. The simulation's
@@ -268,10 +290,9 @@ export function createSuite(
           step.took_ms ?? 0,
         ),
       ),
-    ...(real?.thresholds ?? []).map(({ text, holds, shown }) => check(`threshold ${text}`, holds, `measured ${shown}`)),
-    ...(real?.must_happen ?? []).map(({ text, holds, shown }) =>
-      check(`must happen ${text}`, holds, `measured ${shown}`),
-    ),
+    ...(real?.thresholds ?? []).map((one) => createConditionCase('threshold', one, one.shown)),
+    ...(real?.must_happen ?? []).map((one) => createConditionCase('must happen', one, one.shown)),
+    ...(real === null ? [] : listUnseenCases(real)),
     ...more,
     check('the run is conclusive', verdict !== 'inconclusive', reason),
     check('all that it created is removed', remains.length === 0, remains.map(({ what }) => what).join('\n')),

@@ -1,6 +1,6 @@
 /**
  * The credentials of a run. A scenario knows them by aliases, such as `token-3` or its own `hunter2`.
- * Invariant: no real one reaches the scenario, so none can reach a result.
+ * Invariant: a real one reaches only the patterns of `matches`, so none can reach a result.
  */
 
 import { parseToken, isSignedBy, type PublicKey } from '@fourtwelve/vault-sdk/formats'
@@ -18,13 +18,17 @@ export class Credentials {
   readonly #key = randomBytes(32)
   readonly #issued = new Map<string, { readonly kind: IssuedKind; readonly real: string }>()
   readonly #aliases = new Map<string, string>()
+  /** These real values stand in for values that the scenario has chosen itself, such as its passwords. */
+  readonly #standIns = new Set<string>()
   readonly #keyPair = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   readonly publicKey: string = this.#keyPair.publicKey.export({ type: 'spki', format: 'pem' }).toString()
 
-  /** Registers a value that the server has issued, and returns its alias. */
-  add(kind: IssuedKind, real: string, alias: string = `${kind}-${this.#issued.size + 1}`): string {
+  /** Registers a value that the server has issued, and returns its alias, which the scenario may have `chosen`. */
+  add(kind: IssuedKind, real: string, chosen?: string): string {
     const known = this.#aliases.get(real)
     if (known !== undefined) return known
+    if (chosen !== undefined) this.#standIns.add(real)
+    const alias = chosen ?? `${kind}-${this.#issued.size + 1}`
     this.#issued.set(alias, { kind, real })
     this.#aliases.set(real, alias)
     return alias
@@ -52,6 +56,7 @@ export class Credentials {
     if (text === '') return text
     const real = start + createHmac('sha256', this.#key).update(text).digest('hex').slice(0, SCRAMBLED_LENGTH)
     this.#aliases.set(real, text)
+    this.#standIns.add(real)
     return real
   }
 
@@ -71,6 +76,11 @@ export class Credentials {
       .join('.')
     const signature = sign('sha256', Buffer.from(signed), { key: this.#keyPair.privateKey, dsaEncoding: 'ieee-p1363' })
     return `${signed}.${signature.toString('base64url')}`
+  }
+
+  /** Replaces only what stands in for a value of the scenario, and keeps the credentials that the server has issued. */
+  reveal(text: string): string {
+    return this.#standIns.has(text) ? this.hide(text) : text
   }
 
   /** Replaces the credentials in a text of the server, also within an error. */

@@ -72,7 +72,7 @@ export function listIssued({ path, mount, wrapTtl, unwraps }: SandboxedRequest):
 }
 
 export function restoreBody(moved: SandboxedRequest, body: JsonObject, state: SandboxState): JsonObject {
-  const { credentials, layout, policyTexts } = state
+  const { credentials, layout } = state
   for (const [place, kind] of Object.entries(listIssued(moved))) {
     const real = valueAt(body, place.split('.'))
     if (typeof real !== 'string' || real === '') continue
@@ -82,10 +82,23 @@ export function restoreBody(moved: SandboxedRequest, body: JsonObject, state: Sa
     if (isNewToken && !(Array.isArray(policies) && policies.includes(layout.defaultPolicy)))
       state.withoutDefault.add(alias)
   }
+  return restoreNames(moved, body, state, (text) => credentials.hide(text))
+}
+
+/** Returns what `restoreBody` returns, but with the credentials that the server has issued. Never print the result. */
+export const revealBody = (moved: SandboxedRequest, body: JsonObject, state: SandboxState): JsonObject =>
+  restoreNames(moved, body, state, (text) => state.credentials.reveal(text))
+
+function restoreNames(
+  moved: SandboxedRequest,
+  body: JsonObject,
+  { layout, policyTexts }: SandboxState,
+  replaceCredentials: (text: string) => string,
+): JsonObject {
   // Vault lists the default policy in a token, but not in a role.
   const isRole = moved.path.startsWith(`auth/${layout.prefix}/`) && moved.login === undefined
   const restore = (value: JsonValue): JsonValue => {
-    if (typeof value === 'string') return policyTexts.get(value) ?? layout.restore(credentials.hide(value))
+    if (typeof value === 'string') return policyTexts.get(value) ?? layout.restore(replaceCredentials(value))
     if (isJsonObject(value)) return restoreObject(value)
     if (!Array.isArray(value)) return value
     return (value as readonly JsonValue[]).filter((item) => !isRole || item !== layout.defaultPolicy).map(restore)

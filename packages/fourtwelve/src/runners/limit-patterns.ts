@@ -1,0 +1,34 @@
+/** Keeps a pattern of `matches` that backtracks from hanging a run. */
+
+import { setPatternTest } from '@fourtwelve/scenario'
+import { createContext, Script, type Context } from 'node:vm'
+
+const ATTEMPT_MS_MAX = 200
+/** A stall of the machine can make one attempt time out, but only a slow pattern makes them all time out. */
+const ATTEMPTS_MAX = 5
+/** A timeout costs a thread for each test. A short text needs none, if the pattern has no group and few quantifiers. */
+const SHORT_TEXT_MAX = 300
+const MAY_BACKTRACK = /\(|(?:[*+?{][^*+?{]*){3}/
+
+/** These patterns are not tried again, so that a run with many jobs waits for each pattern only once. */
+const slowPatterns = new Set<string>()
+let sandbox: { readonly script: Script; readonly context: Context } | undefined
+
+/** Limits the time of every pattern that a scenario applies in this thread. */
+export const limitPatterns = (): void => setPatternTest(testInTime)
+
+function testInTime(pattern: string, text: string): boolean | null {
+  if (text.length <= SHORT_TEXT_MAX && !MAY_BACKTRACK.test(pattern)) return new RegExp(pattern).test(text)
+  if (slowPatterns.has(pattern)) return null
+  sandbox ??= { script: new Script('new RegExp(pattern).test(text)'), context: createContext() }
+  const { script, context } = sandbox
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    try {
+      return script.runInContext(Object.assign(context, { pattern, text }), { timeout: ATTEMPT_MS_MAX }) === true
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+    }
+  }
+  slowPatterns.add(pattern)
+  return null
+}

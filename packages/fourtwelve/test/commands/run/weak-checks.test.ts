@@ -1,0 +1,79 @@
+/** `run` makes a check, or says that it has not. */
+
+import { expect, test } from 'vitest'
+import { runJson, runOn, writeLogins } from './files.ts'
+
+const flatten = (text: string) => text.replaceAll(/\s+/g, ' ')
+
+test.each([
+  ['{ body: { data.data.a: { exists: false } } }', 'fail'],
+  ['{ body: { data: null } }', 'fail'],
+  ['{ status: 404, body: { data: null } }', 'pass'],
+  ['{ body: { errors: [], data: null } }', 'pass'],
+  ['{ body: { errors: { exists: true } } }', 'pass'],
+])('for a 404, %s is a %s in a step and in a job', async (expected, verdict) => {
+  const request = `{ node: n0, get: secret/data/a, expect: ${expected} }`
+  const text = `duration: 1s\nsteps: [${request}]\nclients: [{ name: a, arrival: once, flow: [${request}] }]`
+  const { steps, counters } = await runJson(text)
+  expect([steps[0].verdict, counters.failed_jobs]).toEqual([verdict, verdict === 'fail' ? 1 : 0])
+  expect(steps[0].failures).toEqual(verdict === 'fail' ? ['expected status 2xx, got 404'] : [])
+})
+
+const limitJobs = (thresholds: string, keys = '') =>
+  writeLogins(`lag: 5s\nduration: 2s\nexpect: { thresholds: { ${thresholds} } }\n${keys}`)
+
+test.each([
+  ['failed_jobs: [rate<5%]', 3, /^$/, /FAIL/],
+  ['failed_jobs: [rate<=100%]', 0, /^$/, /PASS .* which the file allows/],
+  ['failed_jobs: [rate<=1]', 0, /^$/, /PASS .* which the file allows/],
+  ['failed_jobs: [rate<5]', 0, /^a\.yaml:4:.*write rate<5%/, /Not checked: failed_jobs rate<5 .*UNCHECKED/],
+  ['failed_jobs: [rate>5]', 3, /write rate>5%/, /FAIL/],
+  ['failed_jobs: [count<5%]', 4, /write rate<5%/, /^$/],
+  ["failed_jobs: [rate<=1], latency: ['p(0.95)<1h']", 0, /write p\(95\)/, /PASS/],
+])('with failed jobs, %s exits with %i', async (thresholds, code, err, out) => {
+  const ended = await runOn(limitJobs(thresholds), 'run')
+  expect([ended.code, ended.err, flatten(ended.out)]).toEqual([
+    code,
+    expect.stringMatching(err),
+    expect.stringMatching(out),
+  ])
+})
+
+test('a rate above 1 is not counted as passed', async () => {
+  const { out } = await runOn(
+    limitJobs('failed_jobs: [rate<5], jobs: [count>0]', 'server: { disable_performance_standby: true }'),
+    'run',
+    '--strict',
+  )
+  expect(flatten(out)).toMatch(/PASS .* 1 of 1 expectation passed/)
+})
+
+/** The write fails, so no job of `idle` runs. */
+const IDLE = `
+duration: 1s
+clients:
+  - { name: busy, arrival: once, flow: [{ put: secret/data/a, body: { color: red }, hand_over: a }] }
+  - { name: idle, arrival: { per_hand_over: 1 }, flow: [{ get: secret/data/a, after: a }] }
+`
+
+test.each([
+  ["thresholds: { 'failed_jobs{client:idle}': [count==0] }", 'no-jobs'],
+  ["thresholds: { 'latency{client:idle}': [max<1s] }", 'no-jobs'],
+  ["must_happen: ['http_412{client:idle} == 0']", 'no-jobs'],
+  ["thresholds: { 'jobs{client:idle}': [count==0] }", null],
+  ["thresholds: { 'http_412{client:busy}': [count==0] }", null],
+])('beside a client without jobs, %s is unchecked for the reason %s', async (condition, reason) => {
+  const json = await runJson(`${IDLE}expect: { ${condition} }`)
+  const [{ holds, unchecked = null }] = [...json.thresholds, ...json.must_happen]
+  expect([holds, unchecked]).toEqual([true, reason])
+})
+
+test('a threshold of a client without jobs is named, and is a skipped test case', async () => {
+  const text = `${IDLE}expect: { thresholds: { 'failed_jobs{client:idle}': [count==0], failed_jobs: [rate<=1] } }`
+  const { code, out, files } = await runOn(text, 'run', '--junit', 'r.xml')
+  expect([code, flatten(out)]).toEqual([
+    0,
+    expect.stringContaining('UNCHECKED failed_jobs{client:idle} count==0 was not'),
+  ])
+  expect(files.get('r.xml')).toMatch(/name="threshold failed_jobs.*\n.*<skipped/)
+})
