@@ -33,14 +33,24 @@ const TOOLS = ['build/dist/main.js', 'build/dist/bundle.js', 'build/dist/license
 const ASCII = Array.from({ length: 95 }, (_, at) => String.fromCodePoint(32 + at)).join('')
 const SIGNS = '·×–—‘’“”…←→−≤≥‹›'
 
-type Weights = number | { readonly min: number; readonly max: number }
+/**
+ * The OpenType features that browsers apply by default, and those that the style sheets switch on. Any other feature
+ * would only add glyphs that no page shows.
+ */
+const TEXT_FEATURES = ['calt', 'ccmp', 'clig', 'kern', 'liga', 'locl', 'mark', 'mkmk', 'rlig', 'rvrn', 'cv11', 'tnum']
+/** The style sheet switches off the ligatures of code, which make up half of that font. */
+const CODE_FEATURES = TEXT_FEATURES.filter((feature) => !['calt', 'clig', 'liga'].includes(feature))
 
-async function font(family: string, file: string, text: string, weights: Weights): Promise<string> {
+interface Subset {
+  readonly text: string
+  readonly weights: number | { readonly min: number; readonly max: number }
+  readonly features: readonly string[]
+}
+
+async function font(family: string, file: string, { text, weights, features }: Subset): Promise<string> {
   const { default: subset } = await import('subset-font')
-  const bytes = await subset(readFileSync(file), text, {
-    targetFormat: 'woff2',
-    variationAxes: { wght: weights },
-  })
+  const options = { targetFormat: 'woff2', variationAxes: { wght: weights }, keepFeatures: features } as const
+  const bytes = await subset(readFileSync(file), text, options)
   const url = `data:font/woff2;base64,${bytes.toString('base64')}`
   return `@font-face{font-family:'${family}';font-weight:100 900;src:url(${url}) format('woff2')}`
 }
@@ -48,8 +58,12 @@ async function font(family: string, file: string, text: string, weights: Weights
 const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 
 async function makeFonts(): Promise<BuildStep<string>> {
-  const inter = await font('Inter', INTER, ASCII + SIGNS, { min: 400, max: 650 })
-  const mono = await font('JetBrains Mono', MONO, ASCII, 400)
+  const inter = await font('Inter', INTER, {
+    text: ASCII + SIGNS,
+    weights: { min: 400, max: 650 },
+    features: TEXT_FEATURES,
+  })
+  const mono = await font('JetBrains Mono', MONO, { text: ASCII, weights: 400, features: CODE_FEATURES })
   return { result: inter + mono, inputs: FONT_FILES }
 }
 
