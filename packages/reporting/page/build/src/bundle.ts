@@ -36,6 +36,15 @@ const withoutHelp: Plugin = {
   },
 }
 
+/** This Vite plugin removes the writer of the library `yaml`, because the pages only read YAML. */
+const withoutYamlWriter: Plugin = {
+  name: 'without-yaml-writer',
+  transform: {
+    filter: { id: /yaml.browser.dist.stringify./ },
+    handler: (code) => `export let ${/^export \{(.*)\}/m.exec(code)?.[1]}`,
+  },
+}
+
 const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
@@ -55,7 +64,7 @@ export async function bundle(entry: string): Promise<BuildStep<Bundle>> {
     configFile: false,
     logLevel: 'error',
     root: dirname(entry),
-    plugins: [withoutJsonSchema, withoutHelp, listInputs],
+    plugins: [withoutJsonSchema, withoutHelp, withoutYamlWriter, listInputs],
     build: { write: false, target: 'es2022', lib: { entry, formats: ['iife'], name: 'fourtwelve' } },
   })
   const [result] = [built].flat()
