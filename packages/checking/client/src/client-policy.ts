@@ -50,6 +50,8 @@ export type RetryPolicy =
       readonly minWait: Micros
       /** If `maxWait` is below `minWait`, every wait is a multiple of `minWait`, as in go-retryablehttp. */
       readonly maxWait: Micros
+      /** A longer wait is shortened to this time. go-retryablehttp's LinearJitterBackoff has no such limit. */
+      readonly waitLimit?: Micros
     })
   /** The client retries at most once for each item in `waits`, after that wait. */
   | (RetriedErrors & { readonly kind: 'listed'; readonly waits: readonly Wait[] })

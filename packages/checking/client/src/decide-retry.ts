@@ -88,7 +88,7 @@ function ownWait(retry: Exclude<RetryPolicy, { kind: 'none' }>, number: number, 
     case 'linear-jitter': {
       if (number > retry.max) return null
       const spread = Math.max(0, retry.maxWait - retry.minWait)
-      return micros(number * (retry.minWait + unit * spread))
+      return micros(Math.min(number * (retry.minWait + unit * spread), retry.waitLimit ?? Infinity))
     }
     case 'listed': {
       const wait = retry.waits[number - 1]

@@ -218,6 +218,7 @@ describe('`retry` in a file', () => {
       max: 3,
       minWait: seconds(5),
       maxWait: seconds(6),
+      waitLimit: seconds(6),
     })
   })
 

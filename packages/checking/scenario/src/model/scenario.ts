@@ -281,6 +281,8 @@ export interface RetryOverride {
   /** The shortest wait before a retry. */
   readonly min: Micros | null
   readonly maxWait: Micros | null
+  /** If set, a client with Go's backoff always takes its shortest wait. A file cannot set this field. */
+  readonly skipsJitter?: true
 }
 
 /** The roles that a step can name instead of a node. `standby` is the first running node that is not active. */

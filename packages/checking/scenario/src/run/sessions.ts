@@ -63,18 +63,21 @@ export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dial
   }
 }
 
-/** Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. */
+/**
+ * Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. No wait
+ * exceeds `maxWait`, even if `min` does.
+ */
 export function withRetry(
   policy: ClientPolicy,
-  { max, min, maxWait }: RetryOverride,
+  { max, min, maxWait, skipsJitter }: RetryOverride,
   dialect: Dialect = DIALECTS.vault,
 ): ClientPolicy {
-  if (max === null && min === null && maxWait === null) return policy
+  if (max === null && min === null && maxWait === null && skipsJitter !== true) return policy
   const base = policy.retry.kind === 'none' ? (max === null ? null : retryWhenBehind(dialect)) : policy.retry
   if (base === null) return policy
   if (base.kind === 'listed') {
     const { waits } = base
-    const limited = (time: Micros): Micros => micros(Math.max(min ?? 0, Math.min(maxWait ?? time, time)))
+    const limited = (time: Micros): Micros => micros(Math.min(maxWait ?? Infinity, Math.max(min ?? 0, time)))
     const retries = Array.from({ length: max ?? waits.length }, (_, at) => waits[at] ?? waits.at(-1))
     return {
       ...policy,
@@ -91,7 +94,8 @@ export function withRetry(
     ...base,
     max: max ?? base.max,
     minWait,
-    maxWait: maxWait ?? (base.maxWait < minWait ? minWait : base.maxWait),
+    maxWait: skipsJitter === true ? minWait : (maxWait ?? micros(Math.max(minWait, base.maxWait))),
+    ...(maxWait === null ? {} : { waitLimit: maxWait }),
   }
   return { ...policy, retry }
 }

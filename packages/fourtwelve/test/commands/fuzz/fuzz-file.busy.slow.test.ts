@@ -66,10 +66,10 @@ describe('a finding', () => {
   it('has the lag that the quickest job and its retries outlast, and one job', async () => {
     const text = writeJobs('retry: { max: 2, min: 300ms, max_wait: 300ms }')
     const finding = search(text)
-    // The pause, waits of 300ms and 600ms, and one millisecond more.
-    expect(finding).toMatchObject({ lag_ms: 941, faults: [] })
+    // The pause, two waits of 300ms, and one millisecond more.
+    expect(finding).toMatchObject({ lag_ms: 641, faults: [] })
     expect(finding.sentence).toBe(
-      'A lag of 941ms is enough to make a job of ci fail: GET secret/data/app gets 412 (required index state not ' +
+      'A lag of 641ms is enough to make a job of ci fail: GET secret/data/app gets 412 (required index state not ' +
         'present) from n1 in the last of 3 attempts.',
     )
     const { clients, topology, given } = parse(finding.scenario)
@@ -78,7 +78,7 @@ describe('a finding', () => {
       topology: { standbys: 1 },
     })
     expect(JSON.stringify(given)).not.toContain('unused')
-    expect([await run(finding.scenario), await run(finding.scenario, '--set', 'lag=940ms')]).toEqual([3, 0])
+    expect([await run(finding.scenario), await run(finding.scenario, '--set', 'lag=640ms')]).toEqual([3, 0])
   })
 
   it('is found in a file of `import`, and is written', async () => {

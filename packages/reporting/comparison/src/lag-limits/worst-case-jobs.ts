@@ -252,12 +252,12 @@ export function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: numb
     const node = (isFirstJob ? null : named) ?? nodeId(at < movesAt ? 0 : standby, cluster)
     return { ...request, node, longerPauses: undefined }
   }
+  return { ...limitToOneJob(client), retry: shortenWaits(client), flow: client.flow.map(pin) }
+}
+
+function shortenWaits(client: ClientLoad): ClientLoad['retry'] {
   const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
-  const waits =
-    retry.kind === 'none' ? [] : retry.kind === 'listed' ? retry.waits.map(({ min }) => min) : [retry.minWait]
-  return {
-    ...limitToOneJob(client),
-    retry: waits.length === 0 ? client.retry : { ...client.retry, maxWait: micros(Math.max(...waits)) },
-    flow: client.flow.map(pin),
-  }
+  if (retry.kind === 'linear-jitter') return { ...client.retry, skipsJitter: true }
+  const waits = retry.kind === 'none' ? [] : retry.waits.map(({ min }) => min)
+  return waits.length === 0 ? client.retry : { ...client.retry, maxWait: micros(Math.max(...waits)) }
 }

@@ -281,7 +281,7 @@ describe('added waits', () => {
 
   it('try both the shortest and the longest wait before a retry', () => {
     const tests = forFirst(listAddedWaits, ofJob(FLOW, { mitigation: 'go' }))
-    expect(tests.map(({ plan }) => plan(S).clients[0].retry)).toMatchObject([{ maxWait: S }, { min: 1500 * MS }])
+    expect(tests.map(({ plan }) => plan(S).clients[0].retry)).toMatchObject([{ skipsJitter: true }, { min: 1500 * MS }])
   })
 
   it("put another job's write 5 ms before each later request, if jobs can overlap", () => {

@@ -1,5 +1,7 @@
 /** Tests the routes and the timing of the jobs from which "safe up to" is computed. */
 
+import { CLIENT_PRESETS, decide } from '@fourtwelve/client'
+import { withRetry } from '@fourtwelve/scenario'
 import { sum } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { keepsIndex } from '../../dist/lag-limits/jobs-together.js'
@@ -60,11 +62,20 @@ describe('a pinned job', () => {
 
   it.each([
     ['none', null],
-    ['go', S],
     ['hvac-retry', 400 * MS],
     ['vault-ruby-retry', 50 * MS],
   ])('waits no longer between retries than %s must', (mitigation, maxWait) => {
     expect(pinJob(workload(), client([READ], { mitigation }), 0).retry.maxWait).toBe(maxWait)
+  })
+
+  it.each([
+    [null, [S, 2 * S]],
+    [1200 * MS, [S, 1200 * MS]],
+    [100 * MS, [100 * MS, 100 * MS]],
+  ])('takes the shortest waits of the Go client with a `max_wait` of %s', (maxWait, waits) => {
+    const job = client([READ], { mitigation: 'go', retry: { max: null, min: null, maxWait } })
+    const policy = withRetry(CLIENT_PRESETS.go, pinJob(workload(), job, 0).retry)
+    expect([1, 2].map((number) => decide(policy, { number, elapsed: 0, status: 412 }, 0.9).after)).toEqual(waits)
   })
 })
 

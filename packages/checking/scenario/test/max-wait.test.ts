@@ -1,0 +1,49 @@
+import { CLIENT_PRESETS, decide, type ClientPolicy } from '@fourtwelve/client'
+import { micros, milliseconds, seconds } from '@fourtwelve/protocol'
+import { withRetry } from '@fourtwelve/scenario'
+import * as fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { goodScenario } from './read-valid-file.ts'
+
+/** Returns the waits of a client that gets only 412s. `unit` is the random number of each wait. */
+function listWaits(policy: ClientPolicy, unit: number): number[] {
+  const waits: number[] = []
+  for (let number = 1; ; number += 1) {
+    const decision = decide(policy, { number, elapsed: micros(0), status: 412 }, unit)
+    if (decision.kind !== 'retry') return waits
+    waits.push(decision.after)
+  }
+}
+
+function readPolicy(keys: string): ClientPolicy {
+  const [client] = goodScenario(`duration: 1s\nclients: [{ name: c, arrival: once, flow: [get: a], ${keys} }]`).clients
+  return withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
+}
+
+test('no preset waits longer than `max_wait`, whatever `max` and `min` say', () => {
+  const time = fc.integer({ min: 0, max: 5000 }).map(milliseconds)
+  const retry = fc.record({ max: fc.option(fc.nat(12)), min: fc.option(time), maxWait: time })
+  fc.assert(
+    fc.property(retry, fc.constantFrom(0, 0.5, 0.999), (override, unit) => {
+      const waits = Object.values(CLIENT_PRESETS).flatMap((preset) => listWaits(withRetry(preset, override), unit))
+      expect(Math.max(...waits)).toBeLessThanOrEqual(override.maxWait)
+    }),
+  )
+})
+
+test.each([
+  ['retry: { max: 3, min: 100ms, max_wait: 100ms }', [100, 100, 100]],
+  ['retry: { max: 4, min: 100ms, max_wait: 250ms }', [100, 200, 250, 250]],
+  ['mitigation: go, retry: { max_wait: 300ms }', [300, 300]],
+  ['mitigation: java-retry, retry: { max: 2, min: 2s, max_wait: 300ms }', [300, 300]],
+  ['mitigation: go, retry: { max: 3 }', [1000, 2000, 3000]],
+  ['mitigation: go, retry: { min: 2s }', [2000, 4000]],
+])('the shortest waits with %s are %j ms', (keys, waits) => {
+  expect(listWaits(readPolicy(keys), 0)).toEqual(waits.map(milliseconds))
+})
+
+test('`max_wait` does not shorten a wait that the server asks for', () => {
+  const attempt = { number: 1, elapsed: micros(0), status: 429, retryAfter: '2' }
+  const policy = readPolicy('mitigation: go, retry: { max_wait: 100ms }')
+  expect(decide(policy, attempt, 0)).toEqual({ kind: 'retry', after: seconds(2) })
+})
