@@ -97,7 +97,8 @@ const SHORT: ReadonlySet<string> = new Set([
  * `#`.
  */
 export function writeScenarioFile(file: ScenarioFile | JsonObject, comments: readonly string[] = []): string {
-  const document = new Document(file, { aliasDuplicateObjects: false })
+  // `compat` puts quotes around a field that is named `<<`, which would otherwise be read as a merge key.
+  const document = new Document(file, { aliasDuplicateObjects: false, compat: ['merge'] })
   document.commentBefore = comments.map((line) => ` ${line}`).join('\n')
   visit(document, {
     Pair(_, { key, value }) {

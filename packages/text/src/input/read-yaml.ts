@@ -24,6 +24,8 @@ import {
   YAML_VALUES_MAX,
 } from './limits.ts'
 
+export { applyMerges, isMergeKey } from './merge-keys.ts'
+
 export interface YamlDocument {
   readonly document: Document.Parsed
   /**
@@ -66,7 +68,7 @@ class ExcessError extends Error {
 
 /**
  * Yields the YAML documents in the text one by one. If a limit is exceeded, it yields a `YamlExcess` and stops. The
- * caller must check for duplicate keys.
+ * caller must check for duplicate keys, and read each mapping through `applyMerges`.
  */
 export function* readYamlDocuments(
   text: string,

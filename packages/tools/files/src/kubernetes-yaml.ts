@@ -1,8 +1,8 @@
 /** Parses Helm values and manifests as Helm does: merge keys are supported, and the last of two duplicate keys wins. */
 
-import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import type { JsonValue } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
-import { readYamlDocuments, type YamlDocument, type YamlUsage } from '@fourtwelve/text/yaml'
+import { applyMerges, isMergeKey, readYamlDocuments, type YamlDocument, type YamlUsage } from '@fourtwelve/text/yaml'
 import { isAlias, isMap, isPair, isScalar, isSeq, type Pair } from 'yaml'
 
 /**
@@ -43,7 +43,7 @@ export function createFileParser(): ParseDocuments {
     const refuse = (offset: number, problem: string): never => {
       throw new UserError(`${path}:${text.slice(0, offset).split('\n').length}: ${problem}`)
     }
-    return Array.from(readYamlDocuments(text, { merge: true }, usage), (read) => {
+    return Array.from(readYamlDocuments(text, {}, usage), (read) => {
       if ('excess' in read) return refuse(read.offset, `${read.excess}: ${SIZE_HINT}`)
       // The parser's own message is not shown, because it quotes the text, which may contain a credential.
       const [error] = read.document.errors
@@ -77,19 +77,13 @@ function convertDocument(
 
   function convertPairs(pairs: readonly Pair[]): JsonValue {
     const entries = new Map<string, JsonValue>()
-    for (const { key, value } of pairs) {
-      // The parser turns the merge key `<<` into a symbol.
-      if (!isScalar(key) || typeof key.value !== 'symbol') {
-        const name = convert(key) ?? ''
-        // An unquoted template such as `{{ .Release.Name }}` parses as a mapping whose key is a mapping. Such a key
-        // becomes the empty string.
-        entries.set(typeof name === 'object' ? '' : String(name), convert(value))
-        continue
-      }
-      for (const merged of [convert(value)].flat()) {
-        if (!isJsonObject(merged)) return refuse(key.range?.[0] ?? 0, 'invalid YAML: `<<` must be followed by mappings')
-        for (const [name, inner] of Object.entries(merged)) if (!entries.has(name)) entries.set(name, inner)
-      }
+    for (const { key, value } of applyMerges(pairs, targets)) {
+      const name = convert(key) ?? ''
+      // An unquoted template such as `{{ .Release.Name }}` parses as a mapping whose key is a mapping. Such a key
+      // becomes the empty string.
+      entries.set(typeof name === 'object' ? '' : String(name), convert(value))
+      if (isScalar(key) && isMergeKey(key))
+        return refuse(key.range?.[0] ?? 0, 'invalid YAML: `<<` must be followed by mappings')
     }
     return Object.fromEntries(entries)
   }

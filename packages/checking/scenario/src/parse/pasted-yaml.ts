@@ -3,7 +3,7 @@
 export const NO_BREAK_SPACE: RegExp = /[\u00A0\u2007\u202F]/
 
 /** Only the indentation, the dashes of a list and the space after a key are repaired, so values stay as they are. */
-const LINE_START = /^(?:\p{Zs}|-(?=\p{Zs}))*(?:[\w./>"'-]+:\p{Zs}+)?/gmu
+const LINE_START = /^(?:\p{Zs}|-(?=\p{Zs}))*(?:[\w./<>"'-]+:\p{Zs}+)?/gmu
 const FENCE = /^(?:`{3,}|~{3,})(?:ya?ml|json)?\s*$/i
 
 export function repairPastedYaml(text: string): string {

@@ -38,6 +38,7 @@ export function validateText<T>(
 ): { readonly value: T } | { readonly problems: readonly Problem[] } {
   const source = readYaml(text)
   if ('problems' in source) return { problems: source.problems.map((problem) => ({ file, path: '', ...problem })) }
+  for (const { message, ...at } of source.warnings) warn?.(`${formatPlace({ file, ...at })}: warning: ${message}`)
   const settings = applySettings(source.value, set, shortNames, legacy)
   if (settings.problems.length > 0) {
     return {
@@ -53,7 +54,7 @@ export function validateText<T>(
   const value = upgradeValue(settings.value, legacy, (warning) => warnings.add(warning))
   for (const warning of warnings) warn?.(`${file}: warning: ${warning}`)
   const asWritten = (path: Path): Path => findWrittenPath(source.value, path, legacy)
-  const upgraded: Source = { value, locate: (path, at) => source.locate(asWritten(path), at) }
+  const upgraded: Source = { ...source, value, locate: (path, at) => source.locate(asWritten(path), at) }
   const place = (path: Path, at: Finding['at']): Place => placeIn(upgraded, settings.applied, file, path, at)
   const parsed = schema(value, (path) => formatPlace(place(path, 'value'))).safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)

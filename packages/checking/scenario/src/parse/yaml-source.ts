@@ -1,10 +1,10 @@
 /**
- * Parses YAML 1.2 (or JSON) into plain data, and finds the line and column of each value. Duplicate keys and values
- * that JSON cannot represent are errors. The limits that fourtwelve has for all YAML input apply.
+ * Parses YAML 1.2 with merge keys (or JSON) into plain data, and finds the line and column of each value. Duplicate keys
+ * and values that JSON cannot represent are errors. The limits that fourtwelve has for all YAML input apply.
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'
-import { readYamlDocuments, type YamlDocument } from '@fourtwelve/text/yaml'
+import { applyMerges, isMergeKey, readYamlDocuments, type YamlDocument } from '@fourtwelve/text/yaml'
 import { isAlias, isMap, isPair, isScalar, isSeq, type Alias, type Document, type YAMLMap } from 'yaml'
 import { explainPastedLine, NO_BREAK_SPACE, repairPastedYaml } from './pasted-yaml.ts'
 import type { Finding, Path } from '../problems/problem.ts'
@@ -27,6 +27,7 @@ interface Place {
 
 export interface Source {
   readonly value: JsonValue
+  readonly warnings: readonly SyntaxProblem[]
   /** The start of the value at a path, or of its key. */
   locate(path: Path, at: 'key' | 'value'): Place
 }
@@ -76,7 +77,8 @@ function readExactly(text: string): ReadYaml {
       problems: plain.errors.slice(0, SYNTAX_ERRORS_MAX).map((error) => problemAt(error.offset, error.message)),
     }
   }
-  return { value, locate: (path, at) => locate(lines, document, plain, path, at) }
+  const warnings = [...plain.idleMerges].slice(0, SYNTAX_ERRORS_MAX).map((offset) => problemAt(offset, IDLE_MERGE))
+  return { value, warnings, locate: (path, at) => locate(lines, document, plain, path, at) }
 }
 
 function listSyntaxProblems(text: string, lines: readonly number[], document: Document): readonly SyntaxProblem[] {
@@ -130,9 +132,13 @@ function firstPerLine(problems: readonly SyntaxProblem[]): readonly SyntaxProble
   return problems.filter(({ line }) => lines.size !== lines.add(line).size)
 }
 
+const IDLE_MERGE = '`<<` merges only mappings, so it is an ordinary key here: write `<<: *name`, or quote it'
+
 /** Converts YAML nodes to JSON. */
 class PlainReader {
   readonly errors: Mistake[] = []
+  /** The offsets of the merge keys that merge nothing. They are no errors, because a body may have such a field. */
+  readonly idleMerges: Set<number> = new Set()
   /** The node that each alias refers to. */
   readonly targets: YamlDocument['targets']
   /** The pairs of each mapping by key, so that locating a value takes no search. */
@@ -159,8 +165,12 @@ class PlainReader {
     const rows = new Map<string, JsonValue>()
     const pairs = new Map<string, { readonly key: unknown; readonly value: unknown }>()
     this.rows.set(map, pairs)
-    for (const pair of map.items) {
+    const [, second] = map.items.filter(({ key }) => isMergeKey(key))
+    if (second !== undefined)
+      return this.fail(second, 'duplicate key "<<": merge a list, as in `<<: [*first, *second]`')
+    for (const pair of applyMerges(map.items, this.targets)) {
       const { key, value } = pair
+      if (isMergeKey(key)) this.idleMerges.add(offsetOf(key) ?? 0)
       const text = keyText(key)
       if (text !== null) pairs.set(text, pair)
       if (text === null) this.fail(key, 'a key must be text')
