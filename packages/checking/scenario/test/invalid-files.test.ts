@@ -9,7 +9,7 @@ const DISTRIBUTION_NAMES = Object.keys(DISTRIBUTIONS).join(', ')
 const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   [
     'nodez: 1',
-    'f.yaml:6:1: unknown key "nodez": use version, name, question, answer, dialect, seed, duration, cooldown, topology, lag, network, disk, server, runtime, crypto, skip_idle_time, given, values, steps, clients, faults, expect, client, can_change, balancing, active_busy, cores, platform, active_address, guessed, observed, lag_errors, unsimulated_reads, lag_samples',
+    'f.yaml:6:1: unknown key "nodez": use version, name, question, answer, dialect, seed, duration, cooldown, topology, lag, network, disk, server, runtime, crypto, skip_idle_time, given, values, steps, clients, faults, expect, client, can_change, balancing, active_busy, cores, platform',
   ],
   ['sede: 1', 'f.yaml:6:1: unknown key "sede" (did you mean "seed"?)'],
   ['seed: 1.5', 'f.yaml:6:7: seed: must be an integer, not 1.5'],

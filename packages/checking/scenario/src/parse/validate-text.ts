@@ -3,6 +3,8 @@
 import { upgradeValue, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from '../schema/explain-issues.ts'
+import { listKeyPlaces } from '../schema/key-places.ts'
+import { explainMisplacedKey } from './misplaced-keys.ts'
 import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from '../problems/problem.ts'
 import { PARSE_OPTIONS } from '../schema/strict-object.ts'
 import { applySettings, type AppliedSetting, type Setting, type ShortNames } from './set-value.ts'
@@ -56,7 +58,8 @@ export function validateText<T>(
   const asWritten = (path: Path): Path => findWrittenPath(source.value, path, legacy)
   const upgraded: Source = { ...source, value, locate: (path, at) => source.locate(asWritten(path), at) }
   const place = (path: Path, at: Finding['at']): Place => placeIn(upgraded, settings.applied, file, path, at)
-  const parsed = schema(value, (path) => formatPlace(place(path, 'value'))).safeParse(value, PARSE_OPTIONS)
+  const fileSchema = schema(value, (path) => formatPlace(place(path, 'value')))
+  const parsed = fileSchema.safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)
   if (parsed.success && findings.length === 0) {
     const valid = adjust?.(parsed.data, value) ?? parsed.data
@@ -64,14 +67,23 @@ export function validateText<T>(
       warn?.(`${formatPlace(place(path, at))}: warning: ${message}`)
     return { value: valid }
   }
-  const problems = findings.map(({ path, at, message, suggestion }): Problem => ({
-    ...place(path, at),
-    // Omit an invalid key from the path, because the message already names it.
-    path: asWritten(at === 'key' ? path.slice(0, -1) : path).join('.'),
-    message,
-    ...(suggestion === null ? {} : { suggestion }),
-  }))
-  return { problems: problems.toSorted(byPlace).slice(0, PROBLEMS_MAX) }
+  const keyPlaces = listKeyPlaces(fileSchema)
+  const problems = findings
+    .map((finding) => ({ finding, ...place(finding.path, finding.at) }))
+    .toSorted(byPlace)
+    .slice(0, PROBLEMS_MAX)
+    .map(({ finding, ...where }): Problem => {
+      const { path, at, suggestion } = finding
+      const setting = settings.applied.findLast((applied) => startsWith(applied.path, path))
+      return {
+        ...where,
+        // Omit an invalid key from the path, because the message already names it.
+        path: asWritten(at === 'key' ? path.slice(0, -1) : path).join('.'),
+        message: explainMisplacedKey(finding, value, keyPlaces, where.line === 0 ? setting : undefined),
+        ...(suggestion === null ? {} : { suggestion }),
+      }
+    })
+  return { problems }
 }
 
 type Place = Pick<Problem, 'file' | 'line' | 'column'>
@@ -100,4 +112,4 @@ const settingPlace = ([path, value]: Setting): Place => ({
 
 const startsWith = (path: Path, start: Path): boolean => start.every((part, at) => String(path[at]) === String(part))
 
-const byPlace = (a: Problem, b: Problem): number => a.line - b.line || a.column - b.column
+const byPlace = (a: Place, b: Place): number => a.line - b.line || a.column - b.column

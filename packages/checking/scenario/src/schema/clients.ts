@@ -11,7 +11,7 @@ import type { FlowRequest } from '../model/request-template.ts'
 import { ONE_VERB, requestShape, requestTemplate, VERBS } from './request.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { union, unionByKey } from './union.ts'
-import { addIssue, isMapping, strictObject } from './strict-object.ts'
+import { addIssue, isMapping, markImported, strictObject } from './strict-object.ts'
 
 export const MITIGATIONS = Object.keys(CURRENT_PRESETS) as readonly ClientPreset[]
 const ACCEPTED_MITIGATIONS = Object.keys(CLIENT_PRESETS) as readonly ClientPreset[]
@@ -94,7 +94,7 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
     retry: strictObject({
       max: z.int().min(0).max(RETRIES_MAX).optional().describe('Number of retries.'),
       min: duration.optional().describe('Shortest wait before a retry.'),
-      max_wait: duration.optional().describe('Longest wait before a retry.'),
+      max_wait: duration.optional().describe('Longest wait before any retry, unless the client obeys a Retry-After.'),
     })
       .optional()
       .describe(
@@ -105,11 +105,13 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       .min(1)
       .max(FLOW_REQUESTS_MAX)
       .describe('The requests that each job sends, one after the other.'),
-    observed: observed
-      .optional()
-      .describe(
-        'For compare: how many jobs of this client your audit log has, and how many stale reads of KV version 2.',
-      ),
+    observed: markImported(
+      observed
+        .optional()
+        .describe(
+          'For compare: how many jobs of this client your audit log has, and how many stale reads of KV version 2.',
+        ),
+    ),
   }).transform((raw, zod): ClientLoad => {
     const { routing: route = { kind: 'round-robin' } } = raw
     const ofNode = route.kind === 'node' ? clusterOf(route.node) : null

@@ -27,9 +27,9 @@ function explainProgram(program: ProgramName, path: Path): string {
 }
 
 function unknownKey(path: Path, key: string, message: string): Finding {
-  const known = knownKeys(message)
+  const [known = [], offered = []] = knownKeys(message)
   const suggestion = closestMatch(key, known)
-  const list = suggestion === null && known.length > 0 ? `: use ${known.join(', ')}` : ''
+  const list = suggestion === null && offered.length > 0 ? `: use ${offered.join(', ')}` : ''
   return { path: [...path, key], at: 'key', message: `unknown key "${key}"${list}`, suggestion }
 }
 

@@ -20,7 +20,7 @@ import { lagErrors, unsimulatedReads } from './lag-errors.ts'
 import { DEFAULT_SERVER_SETTINGS, dialectKey, serverConfig, serverSettings } from './server.ts'
 import { readSituation, refusePlatform, situationShape } from './situation.ts'
 import { step } from './steps.ts'
-import { strictObject } from './strict-object.ts'
+import { markImported, strictObject } from './strict-object.ts'
 import { DEFAULT_TOPOLOGY, topology } from './topology.ts'
 
 const SCENARIO_VERSION = 1
@@ -111,22 +111,30 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       .optional()
       .describe('Conditions that the run as a whole must meet, such as thresholds for its metrics.'),
     ...situationShape,
-    observed: strictObject({
-      requests: z.int().min(1).describe('The number of requests in the access log.'),
-      http_412: z.int().min(0).describe('How many of the requests in the log got a 412.'),
-    })
-      .refine(({ requests, http_412 }) => http_412 <= requests, 'http_412 must not exceed requests')
-      .optional()
-      .describe("For compare: how many requests your load balancer's access log has, and how many of them got a 412."),
-    lag_errors: lagErrors.optional().describe('For compare: the errors in your audit logs that were caused by lag.'),
-    unsimulated_reads: unsimulatedReads
-      .optional()
-      .describe('For compare: the reads in your audit logs that followed a related change.'),
-    lag_samples: z
-      .int()
-      .min(0)
-      .optional()
-      .describe('For compare: how many samples the probe took, if they were too few. The advice mentions this.'),
+    observed: markImported(
+      strictObject({
+        requests: z.int().min(1).describe('The number of requests in the access log.'),
+        http_412: z.int().min(0).describe('How many of the requests in the log got a 412.'),
+      })
+        .refine(({ requests, http_412 }) => http_412 <= requests, 'http_412 must not exceed requests')
+        .optional()
+        .describe(
+          "For compare: how many requests your load balancer's access log has, and how many of them got a 412.",
+        ),
+    ),
+    lag_errors: markImported(
+      lagErrors.optional().describe('For compare: the errors in your audit logs that were caused by lag.'),
+    ),
+    unsimulated_reads: markImported(
+      unsimulatedReads.optional().describe('For compare: the reads in your audit logs that followed a related change.'),
+    ),
+    lag_samples: markImported(
+      z
+        .int()
+        .min(0)
+        .optional()
+        .describe('For compare: how many samples the probe took, if they were too few. The advice mentions this.'),
+    ),
   })
   return written.transform((raw, zod): Scenario => {
     const settings = raw.server ?? DEFAULT_SERVER_SETTINGS

@@ -13,7 +13,7 @@ import {
   type Platform,
   type Situation,
 } from '../model/scenario.ts'
-import { addIssue } from './strict-object.ts'
+import { addIssue, markImported } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 
 /**
@@ -82,18 +82,25 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     .describe(
       "For compare and sweep: where Vault runs, such as `kubernetes`. The advice then fits that platform's load balancer.",
     ),
-  active_address: z
-    .string()
-    .regex(/^https?:\/\/[\w.-]{1,253}(?::\d{1,5})?$/, 'must be an address such as https://vault-active.vault.svc:8200')
-    .optional()
-    .describe(
-      "For compare: the address of the active node's Kubernetes Service, which appears in the recommended configuration.",
-    ),
-  guessed: listNames(GUESSES, 0)
-    .optional()
-    .describe(
-      'For compare: the facts that `import` had to guess, such as `edition`. The advice mentions these guesses.',
-    ),
+  active_address: markImported(
+    z
+      .string()
+      .regex(
+        /^https?:\/\/[\w.-]{1,253}(?::\d{1,5})?$/,
+        'must be an address such as https://vault-active.vault.svc:8200',
+      )
+      .optional()
+      .describe(
+        "For compare: the address of the active node's Kubernetes Service, which appears in the recommended configuration.",
+      ),
+  ),
+  guessed: markImported(
+    listNames(GUESSES, 0)
+      .optional()
+      .describe(
+        'For compare: the facts that `import` had to guess, such as `edition`. The advice mentions these guesses.',
+      ),
+  ),
 }
 
 const RUN_BY_HCP: readonly Part[] = ['servers', 'balancer']

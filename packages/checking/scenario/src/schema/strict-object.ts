@@ -3,15 +3,29 @@
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { z } from 'zod'
 
+const importedKeys = new WeakSet<z.core.$ZodType>()
+
+/** Marks the schema of a key that only `import` writes, so that errors do not offer the key. Call it after `describe`. */
+export function markImported<T extends z.ZodType>(schema: T): T {
+  importedKeys.add(schema)
+  return schema
+}
+
+export const isImported = (schema: z.core.$ZodType): boolean => importedKeys.has(schema)
+
 /** A mapping in which unknown keys are errors. */
 export function strictObject<S extends z.ZodRawShape>(shape: S): z.ZodObject<S, z.core.$strict> {
-  const known = JSON.stringify(Object.keys(shape))
+  const offered = Object.entries(shape).flatMap(([key, schema]) => (isImported(schema) ? [] : [key]))
+  const known = JSON.stringify([Object.keys(shape), offered])
   return z.strictObject(shape, { error: (issue) => (issue.code === 'unrecognized_keys' ? known : undefined) })
 }
 
-/** The known keys, from the message of an issue of `strictObject`. A zod issue has no other field for them. */
-export function knownKeys(message: string): readonly string[] {
-  return z.array(z.string()).parse(JSON.parse(message))
+/**
+ * Returns all keys of a mapping, and the keys to offer in an error. They come from the message of an issue of
+ * `strictObject`, because a zod issue has no other field for them.
+ */
+export function knownKeys(message: string): readonly (readonly string[])[] {
+  return z.array(z.array(z.string())).parse(JSON.parse(message))
 }
 
 /**

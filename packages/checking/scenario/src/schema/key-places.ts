@@ -1,0 +1,65 @@
+/** Searches a schema for the places where a key belongs. */
+
+import type { JsonValue } from '@fourtwelve/protocol'
+import { z } from 'zod'
+import type { Path } from '../problems/problem.ts'
+import { isImported, PARSE_OPTIONS } from './strict-object.ts'
+import { unionMembers } from './union.ts'
+
+/** In a place, this word stands for any position in a list. */
+const ANY_ITEM = 'N'
+/** In a place, this word stands for a key that the user chooses. */
+const ANY_NAME = 'NAME'
+
+export interface KeyPlace {
+  readonly path: Path
+  readonly schema: z.core.$ZodType
+}
+
+/** Lists every key that a schema has at any depth, except for those inside the keys that only `import` writes. */
+export function listKeyPlaces(schema: z.core.$ZodType, path: Path = []): readonly KeyPlace[] {
+  const members = unionMembers(schema)
+  if (members !== null) return members.flatMap((member) => listKeyPlaces(member, path))
+  const { def } = (schema as z.core.$ZodTypes)._zod
+  if ('innerType' in def) return listKeyPlaces(def.innerType, path)
+  if (def.type === 'pipe') return listKeyPlaces(def.in, path)
+  if (def.type === 'array') return listKeyPlaces(def.element, [...path, ANY_ITEM])
+  if (def.type === 'record') return listKeyPlaces(def.valueType, [...path, ANY_NAME])
+  return Object.entries(def.type === 'object' ? def.shape : {}).flatMap(([key, inner]) => [
+    { path: [...path, key], schema: inner },
+    ...(isImported(inner) ? [] : listKeyPlaces(inner, [...path, key])),
+  ])
+}
+
+interface Candidate {
+  readonly path: Path
+  /** How many parts the place shares with the path of the unknown key, or -1 if it is that path. */
+  readonly shared: number
+  readonly acceptsValue: boolean
+}
+
+const compareCandidates = (a: Candidate, b: Candidate): number =>
+  Number(b.acceptsValue) - Number(a.acceptsValue) || b.shared - a.shared || a.path.length - b.path.length
+
+/**
+ * Returns the best places for the unknown key at the end of `path`. Places that accept its value come first, then those
+ * nearest to `path`, and then the shallowest.
+ */
+export function findKeyPlaces(places: readonly KeyPlace[], path: Path, value: JsonValue | undefined): readonly Path[] {
+  const isShared = (part: Path[number], at: number): boolean =>
+    part === path[at] || part === ANY_NAME || (part === ANY_ITEM && typeof path[at] === 'number')
+  const candidates = places
+    .filter((place) => place.path.at(-1) === path.at(-1))
+    .map((place): Candidate => {
+      const shared = place.path.findIndex((part, at) => !isShared(part, at))
+      const accepts = (input: unknown): boolean => z.safeParse(place.schema, input, PARSE_OPTIONS).success
+      // A schema that accepts even NaN leaves its check to a later step, so it says nothing about the value.
+      const acceptsValue = accepts(value) && !accepts(NaN)
+      return { path: [...path.slice(0, shared), ...place.path.slice(shared)], shared, acceptsValue }
+    })
+  // The key is not misplaced if another kind of the same mapping has it, such as another fault.
+  if (candidates.some(({ shared }) => shared < 0)) return []
+  return candidates
+    .filter((candidate) => candidates.every((other) => compareCandidates(candidate, other) <= 0))
+    .map((candidate) => candidate.path)
+}
