@@ -1,6 +1,6 @@
 /**
- * Applies YAML's merge keys, such as `<<: *defaults` (https://yaml.org/type/merge.html). The library applies them only in
- * `toJS`, which loses the position of each value.
+ * Applies YAML's merge keys, such as `<<: *defaults` (https://yaml.org/type/merge.html). The library applies them only
+ * in `toJS`, which loses the position of each value.
  */
 
 import { isAlias, isMap, isScalar, isSeq, type Alias, type Pair, type YAMLMap } from 'yaml'

@@ -1,6 +1,6 @@
 /**
- * Parses YAML 1.2 with merge keys (or JSON) into plain data, and finds the line and column of each value. Duplicate keys
- * and values that JSON cannot represent are errors. The limits that fourtwelve has for all YAML input apply.
+ * Parses YAML 1.2 with merge keys (or JSON) into plain data, and finds the line and column of each value. Duplicate
+ * keys and values that JSON cannot represent are errors. The limits that fourtwelve has for all YAML input apply.
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'

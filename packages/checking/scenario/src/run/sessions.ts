@@ -64,8 +64,8 @@ export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dial
 }
 
 /**
- * Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. No wait
- * exceeds `maxWait`, even if `min` does.
+ * Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. No
+ * wait exceeds `maxWait`, even if `min` does.
  */
 export function withRetry(
   policy: ClientPolicy,

@@ -5,7 +5,7 @@ import { z } from 'zod'
 
 const importedKeys = new WeakSet<z.core.$ZodType>()
 
-/** Marks the schema of a key that only `import` writes, so that errors do not offer the key. Call it after `describe`. */
+/** Marks the schema of a key that only `import` writes, so that no error offers the key. Call it after `describe`. */
 export function markImported<T extends z.ZodType>(schema: T): T {
   importedKeys.add(schema)
   return schema
