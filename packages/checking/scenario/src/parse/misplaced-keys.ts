@@ -1,8 +1,9 @@
 /** Rewrites the error for an unknown key that belongs elsewhere in the file, so that it names the right place. */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import type { z } from 'zod'
 import type { Finding, Path } from '../problems/problem.ts'
-import { findKeyPlaces, type KeyPlace } from '../schema/key-places.ts'
+import { findKeyPlaces } from '../schema/key-places.ts'
 import { VERBS } from '../schema/request.ts'
 import type { AppliedSetting } from './set-value.ts'
 
@@ -13,7 +14,7 @@ const ANCHOR_HOLDER = /^(?:x-|\.)/
 export function explainMisplacedKey(
   { path, at, message, suggestion }: Finding,
   file: JsonValue,
-  places: readonly KeyPlace[],
+  schema: z.ZodType,
   setting: AppliedSetting | undefined,
 ): string {
   const key = String(path.at(-1))
@@ -23,7 +24,7 @@ export function explainMisplacedKey(
   if (isAtTop && ANCHOR_HOLDER.test(key)) return `${unknown}: put each anchor (&name) where its value is first used`
 
   function advise(from: Path, subject: string): string | null {
-    const found = findKeyPlaces(places, from, findValue(file, from))
+    const found = findKeyPlaces(schema, from, findValue(file, from))
     // A typo of a key in this mapping is more likely than a key from a distant part of the file.
     const isDistant = found[0]?.[0] !== path[0] && !isAtTop
     if (found.length === 0 || (isDistant && suggestion !== null)) return null

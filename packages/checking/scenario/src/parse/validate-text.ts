@@ -3,7 +3,6 @@
 import { upgradeValue, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from '../schema/explain-issues.ts'
-import { listKeyPlaces } from '../schema/key-places.ts'
 import { explainMisplacedKey } from './misplaced-keys.ts'
 import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from '../problems/problem.ts'
 import { PARSE_OPTIONS } from '../schema/strict-object.ts'
@@ -67,7 +66,6 @@ export function validateText<T>(
       warn?.(`${formatPlace(place(path, at))}: warning: ${message}`)
     return { value: valid }
   }
-  const keyPlaces = listKeyPlaces(fileSchema)
   const problems = findings
     .map((finding) => ({ finding, ...place(finding.path, finding.at) }))
     .toSorted(byPlace)
@@ -79,7 +77,7 @@ export function validateText<T>(
         ...where,
         // Omit an invalid key from the path, because the message already names it.
         path: asWritten(at === 'key' ? path.slice(0, -1) : path).join('.'),
-        message: explainMisplacedKey(finding, value, keyPlaces, where.line === 0 ? setting : undefined),
+        message: explainMisplacedKey(finding, value, fileSchema, where.line === 0 ? setting : undefined),
         ...(suggestion === null ? {} : { suggestion }),
       }
     })

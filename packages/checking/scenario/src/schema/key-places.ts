@@ -11,13 +11,13 @@ const ANY_ITEM = 'N'
 /** In a place, this word stands for a key that the user chooses. */
 const ANY_NAME = 'NAME'
 
-export interface KeyPlace {
+interface KeyPlace {
   readonly path: Path
   readonly schema: z.core.$ZodType
 }
 
 /** Lists every key that a schema has at any depth, except for those inside the keys that only `import` writes. */
-export function listKeyPlaces(schema: z.core.$ZodType, path: Path = []): readonly KeyPlace[] {
+function listKeyPlaces(schema: z.core.$ZodType, path: Path = []): readonly KeyPlace[] {
   const members = unionMembers(schema)
   if (members !== null) return members.flatMap((member) => listKeyPlaces(member, path))
   const { def } = (schema as z.core.$ZodTypes)._zod
@@ -30,6 +30,9 @@ export function listKeyPlaces(schema: z.core.$ZodType, path: Path = []): readonl
     ...(isImported(inner) ? [] : listKeyPlaces(inner, [...path, key])),
   ])
 }
+
+/** Caches the places of each schema, because listing them takes longer than validating a file. */
+const placesOf = new WeakMap<z.ZodType, readonly KeyPlace[]>()
 
 interface Candidate {
   readonly path: Path
@@ -45,7 +48,9 @@ const compareCandidates = (a: Candidate, b: Candidate): number =>
  * Returns the best places for the unknown key at the end of `path`. Places that accept its value come first, then those
  * nearest to `path`, and then the shallowest.
  */
-export function findKeyPlaces(places: readonly KeyPlace[], path: Path, value: JsonValue | undefined): readonly Path[] {
+export function findKeyPlaces(schema: z.ZodType, path: Path, value: JsonValue | undefined): readonly Path[] {
+  const places = placesOf.get(schema) ?? listKeyPlaces(schema)
+  placesOf.set(schema, places)
   const isShared = (part: Path[number], at: number): boolean =>
     part === path[at] || part === ANY_NAME || (part === ANY_ITEM && typeof path[at] === 'number')
   const candidates = places
