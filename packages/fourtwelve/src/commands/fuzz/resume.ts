@@ -1,10 +1,13 @@
 /** Decides whether `fuzz FILE --save` keeps the seeds that an earlier release has run. */
 
 import {
+  acceptsErrors,
   applyStatedSituation,
   checksContent,
+  checksNothing,
   interpretScenario,
   statesClients,
+  type RequestTemplate,
   type Scenario,
 } from '@fourtwelve/scenario'
 import { isDeepStrictEqual } from 'node:util'
@@ -37,15 +40,55 @@ export function resume(
   return { ...earlier, version, digest, earlier_digests }
 }
 
-/** Names the part of the scenario that the runs of an older format ignored, or returns null if there is none. */
-function findIgnored({ version }: FileResult, scenario: Scenario): string | null {
-  if (version < FORMAT_WITH_CLIENTS && statesClients(scenario)) return '`client` and `balancing`'
-  const { steps, clients } = scenario
-  const hasUncheckedErrors =
-    steps.some((step) => step.kind === 'request' && !checksContent(step.request.expect)) ||
-    clients.some(({ flow }) => flow.some(({ expect }) => expect !== null && !checksContent(expect)))
-  if (hasUncheckedErrors) return 'errors in requests that expect no status'
-  return isDeepStrictEqual(interpretScenario(scenario), applyStatedSituation(scenario))
-    ? null
-    : '`server.version`, `cores` or JWT claims that differ for each job'
+interface Correction {
+  /** `since` is the first format whose runs have the correction. */
+  readonly since: number
+  readonly ignored: string
+  readonly concerns: (scenario: Scenario) => boolean
 }
+
+const listRequests = ({ steps, clients }: Scenario): readonly RequestTemplate[] => [
+  ...steps.flatMap((step) => (step.kind === 'request' ? [step.request] : [])),
+  ...clients.flatMap(({ flow }) => flow),
+]
+
+const CORRECTIONS: readonly Correction[] = [
+  { since: FORMAT_WITH_CLIENTS, ignored: '`client` and `balancing`', concerns: statesClients },
+  {
+    since: 5,
+    ignored: 'errors in requests that expect no status',
+    concerns: ({ steps, clients }) =>
+      steps.some((step) => step.kind === 'request' && !checksContent(step.request.expect)) ||
+      clients.some(({ flow }) => flow.some(({ expect }) => expect !== null && !checksContent(expect))),
+  },
+  {
+    since: 5,
+    ignored: '`server.version`, `cores` or JWT claims that differ for each job',
+    concerns: (scenario) => !isDeepStrictEqual(interpretScenario(scenario), applyStatedSituation(scenario)),
+  },
+  {
+    since: 6,
+    ignored: 'errors in requests that expect only absent fields',
+    concerns: (scenario) =>
+      listRequests(scenario).some(({ expect }) => checksContent(expect) && !acceptsErrors(expect)),
+  },
+  {
+    since: 6,
+    ignored: '`max_wait` for later retries',
+    concerns: ({ clients }) => clients.some(({ retry }) => retry.maxWait !== null),
+  },
+  {
+    since: 6,
+    ignored: '`storage: consul` for new writes',
+    concerns: ({ server }) => server.switches.storage === 'consul',
+  },
+  {
+    since: 6,
+    ignored: 'failed jobs, because of a rate above 1',
+    concerns: ({ expect }) => expect.thresholds.some(checksNothing),
+  },
+]
+
+/** Names the part of the scenario that the runs of an older format ignored, or returns null if there is none. */
+const findIgnored = ({ version }: FileResult, scenario: Scenario): string | null =>
+  CORRECTIONS.find(({ since, concerns }) => version < since && concerns(scenario))?.ignored ?? null

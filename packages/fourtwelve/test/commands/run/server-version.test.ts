@@ -63,12 +63,15 @@ test.each([
   ['server: { version: 1.9.4+ent }', 5, false, 9, /^$/],
   ['server: { version: 1.15.0+ent }', 4, false, 9, /^$/],
   ['steps: [{ node: n0, get: sys/auth }]', 4, false, 0, /expect no status/],
+  ['steps: [{ node: n0, get: sys/auth, expect: { body: { a: null } } }]', 5, false, 0, /absent fields/],
+  ['server: { switches: { storage: consul } }', 5, false, 0, /consul/],
+  ['server: { switches: { storage: consul } }', 6, false, 9, /^$/],
   ['client: go', 4, false, 9, /^$/],
   ['client: go', 3, false, 0, /`client`/],
 ])('with %j, a part of fuzz in format %i (finished: %s) keeps %i seeds', (keys, version, finished, seeds, warning) => {
   const warnings = []
   const earlier = { version, finished, seeds_run: 9, finding: null }
-  const resumed = resume(earlier, { version: 5, seeds_run: 0 }, parse(writeJobs(keys)), (text) => warnings.push(text))
+  const resumed = resume(earlier, { version: 6, seeds_run: 0 }, parse(writeJobs(keys)), (text) => warnings.push(text))
   expect([resumed.seeds_run, warnings.join()]).toEqual([seeds, expect.stringMatching(warning)])
 })
 
