@@ -27,11 +27,16 @@ const withoutJsonSchema: Plugin = {
   },
 }
 
-/** This Vite plugin empties the descriptions of switches and metrics, which only the manual and the schema show. */
+/**
+ * This Vite plugin empties the descriptions of switches, metrics, client presets and distributions, which only the
+ * manual and the schema show.
+ */
 const withoutHelp: Plugin = {
   name: 'without-help',
   transform: {
-    filter: { id: /protocol.dist.switches\.js|scenario.dist.model.metrics\.js/ },
+    filter: {
+      id: /(?:protocol.dist.switches|scenario.dist.model.metrics|client.dist.client-presets|lag.distributions)\.js/,
+    },
     handler: (code) => code.replaceAll(/(?<=help: |(?:Rate|Count)\()(?:'[^'\\\n]*'|"[^"\\\n]*")/g, "''"),
   },
 }
