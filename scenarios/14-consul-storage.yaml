@@ -13,7 +13,6 @@ steps:
     body: { policies: [default] }
     save: { tok: auth.client_token, made: index }
     expect: 200
-  - { wait: 20ms, note: until n1 learns of the commit }
   - { node: n1, get: auth/token/lookup-self, token: tok, expect: { status: 200, served_by: n1 } }
   - { node: n1, get: auth/token/lookup-self, token: tok, index: made, expect: 412 }
   - { wait: 500ms }

@@ -21,12 +21,16 @@ interface Started {
 }
 
 async function start({ name, spec }: ConformanceCase): Promise<Started> {
-  const { standbys, lag, replication, given } = spec
+  const { standbys, lag, replication, switches, given } = spec
   const records: HistoryRecord[] = []
   const serving = await startScenarioCluster(
     {
       topology: oneCluster(standbys),
-      config: { ...DEFAULT_SERVER_CONFIG, replication: { ...DEFAULT_SERVER_CONFIG.replication, ...replication } },
+      config: {
+        ...DEFAULT_SERVER_CONFIG,
+        replication: { ...DEFAULT_SERVER_CONFIG.replication, ...replication },
+        switches: { ...DEFAULT_SERVER_CONFIG.switches, ...switches },
+      },
       lag: {
         default: constantLag(micros(lag)),
         links: [],

@@ -17,6 +17,7 @@ import {
   type NodeId,
   type ReplicationStanza,
   type ServedReply,
+  type Switches,
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { expect } from 'vitest'
@@ -33,6 +34,7 @@ interface ClusterSpec {
   /** The same constant lag on every link. */
   readonly lag: Micros
   readonly replication: Partial<ReplicationStanza>
+  readonly switches?: Partial<Switches>
   readonly given: readonly VaultRequest[]
 }
 
@@ -162,6 +164,36 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
     expect(bodyValue(yield* send(N1, 'GET', 'secret/data/a', { token, index }), 'data', 'data', 'v')).toBe(1)
   }),
 
+  caseOf(
+    'on Consul, a standby sees each acknowledged write at once, although its disk is slow and its index is held',
+    { standbys: 2, switches: { storage: 'consul' } },
+    function* (cluster) {
+      const { rootToken: token } = cluster
+      yield* inject({ kind: 'hold', link: linkId(N0, N1), after: null, rejections: null })
+      yield* inject({ kind: 'slow-disk', node: N1, by: milliseconds(20) })
+      for (let v = 1; v <= 5; v++) {
+        const lookup = yield* send(N1, 'GET', 'auth/token/lookup-self', { token: yield* createToken(cluster) })
+        expect([lookup.reply.status, lookup.served.servedBy]).toEqual([200, N1])
+        const write = yield* send(N0, 'PUT', 'secret/data/a', { token, body: body({ data: { v } }) })
+        expect(bodyValue(yield* send(N1, 'GET', 'secret/data/a', { token }), 'data', 'data', 'v')).toBe(v)
+        const index = [write.reply.index ?? 'none']
+        expect((yield* send(N1, 'GET', 'secret/data/a', { token, index })).reply.status).toBe(412)
+      }
+    },
+  ),
+
+  caseOf(
+    'on Consul, a standby that is cut off delays no write, and redirects instead of missing it',
+    { standbys: 2, switches: { storage: 'consul' } },
+    function* (cluster) {
+      yield* inject({ kind: 'cut', link: linkId(N0, N1), one_way: false })
+      const token = yield* createToken(cluster)
+      const { reply } = yield* send(N1, 'GET', 'auth/token/lookup-self', { token })
+      expect([reply.status, reply.redirectTo]).toEqual([307, N0])
+      expect(yield* lookupStatus(N2, token)).toBe(200)
+    },
+  ),
+
   caseOf('every value of X-Vault-Index must be applied', {}, function* ({ rootToken: token }) {
     const first = yield* send(N0, 'PUT', 'secret/data/a', { token, body: body({ data: { v: 1 } }) })
     yield* wait(LAG_AND_MARGIN)
@@ -260,7 +292,7 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
       expect((yield* send(N1, 'GET', 'secret/data/a', { token })).reply.status).toBe(404)
       const write = yield* send(N1, 'PUT', 'secret/data/b', { token, body: body({ data: { v: 1 } }) })
       expect(write.reply.status).toBeGreaterThanOrEqual(300)
-      yield* inject({ kind: 'heal', link: linkId(N0, N1) })
+      yield* inject({ kind: 'heal', link: linkId(N0, N1), after: null, rejections: null })
       yield* wait(milliseconds(500))
       expect((yield* send(N1, 'GET', 'secret/data/a', { token })).reply.status).toBe(200)
     },

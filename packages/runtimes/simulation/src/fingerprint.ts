@@ -35,6 +35,7 @@ export function messageDetail(message: PeerMessage): number {
       return 0
     case 'reply':
     case 'decline':
+    case 'read-index':
       return message.call
     case 'echo':
     case 'echo-reply':

@@ -17,12 +17,16 @@ const constant = (value: number): { readonly dist: 'constant'; readonly value: R
 
 /** Throws if the case fails. The runtime ignores the fault `dropped`, as if its handler did nothing. */
 function simulateCase(row: ConformanceCase, dropped?: FaultName): void {
-  const { standbys, lag, replication, given } = row.spec
+  const { standbys, lag, replication, switches, given } = row.spec
   const simulation = createSimulation({
     scenario: row.name,
     seed: 1,
     topology: oneCluster(standbys),
-    config: { ...DEFAULT_SERVER_CONFIG, replication: { ...DEFAULT_SERVER_CONFIG.replication, ...replication } },
+    config: {
+      ...DEFAULT_SERVER_CONFIG,
+      replication: { ...DEFAULT_SERVER_CONFIG.replication, ...replication },
+      switches: { ...DEFAULT_SERVER_CONFIG.switches, ...switches },
+    },
     lag: { default: constantLag(lag), links: [] },
     network: { client: constant(0), replication: constant(200), forwarding: constant(500) },
     flush: constant(100),

@@ -77,6 +77,21 @@ describe.concurrent('keys at a URL', () => {
     expect(await cluster.logIn(second.jwt, 'n1')).toBe('ok')
   })
 
+  test('serve a login on a Consul standby that has not yet applied their URL', async () => {
+    const { jwk, jwt } = createSigner('a')
+    const { url, documents } = await startKeyServer()
+    documents.set('/keys', { keys: [jwk] })
+    await using cluster = await start({ standbys: 2, switches: { storage: 'consul' } })
+    await cluster.slowDisk('n1', '500ms')
+    const body = { jwks_url: `${url}/keys` }
+    const configured = await send(cluster.address('n0'), 'auth/jwt/config', {
+      method: 'PUT',
+      token: cluster.token,
+      body,
+    })
+    expect([configured.ok, await cluster.logIn(jwt, 'n1')]).toEqual([true, 'ok'])
+  })
+
   test('are fetched by a standby for an inline login', async () => {
     const { jwk, jwt } = createSigner('a')
     const { url, documents } = await startKeyServer()

@@ -11,6 +11,7 @@ import { receiveEcho, receiveEchoReply } from './peers/echo.ts'
 import { backOff, refusesCall } from './peers/failover.ts'
 import { confirmHaConnection } from './peers/ha-connection.ts'
 import { performCall } from './peers/perform-call.ts'
+import { receiveReadIndex } from './peers/read-index.ts'
 import { epochOf } from './records/consistent-token.ts'
 import { isSecondary } from './records/replication-role.ts'
 import { failPrimaryCall, receiveFromPrimary } from './replication/after-primary.ts'
@@ -38,6 +39,8 @@ export function receiveMessage(turn: Turn, from: NodeId, message: PeerMessage): 
     case 'wal':
     case 'wal-snapshot':
       return receiveWal(turn, from, message)
+    case 'read-index':
+      return receiveReadIndex(turn, from, message)
     case 'echo':
       return receiveEcho(turn, from, message)
     case 'echo-reply':

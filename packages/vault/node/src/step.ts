@@ -22,6 +22,7 @@ import { checkSubscriptionsIfDue, repeatWantEvents } from './events/subscription
 import { timeOutCalls } from './peers/calls.ts'
 import { echoIfDue } from './peers/echo.ts'
 import { endTransitionIfDue, stepDown } from './peers/failover.ts'
+import { endReadWaits } from './peers/read-index.ts'
 import { loseCall, receiveMessage } from './receive-message.ts'
 import { timeOutPrimaryCalls } from './replication/after-primary.ts'
 import {
@@ -61,6 +62,7 @@ export function step(
     stepDown(turn)
   }
   if (node.waiting.states.length > 0) endWaits(turn)
+  if (node.waiting.reads.size > 0) endReadWaits(turn)
   return endTurn(turn)
 }
 

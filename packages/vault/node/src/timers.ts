@@ -9,6 +9,7 @@ import { nextTick } from '@fourtwelve/raft'
 import { nextSubscriptionCheck } from './events/subscriptions.ts'
 import { nextEcho } from './peers/echo.ts'
 import { nextFailoverStep } from './peers/failover.ts'
+import { nextReadDeadline } from './peers/read-index.ts'
 import { nextRequestToPrimary } from './replication/follow-primary.ts'
 import type { NodeState } from './state/node-state.ts'
 import { nextDeadline } from './state/pending.ts'
@@ -25,7 +26,10 @@ export const nextRoutine = (node: NodeState): Micros | null =>
 /** Returns the time on the node's clock at which an expiry, a timeout or any other work is due. */
 export function nextWork(node: NodeState): Micros | null {
   const { waiting, expiries } = node
-  const monotonic = earlier(waiting.states.nextDeadline(), earlier(nextFailoverStep(node), nextSubscriptionCheck(node)))
+  const monotonic = earlier(
+    earlier(waiting.states.nextDeadline(), nextReadDeadline(node)),
+    earlier(nextFailoverStep(node), nextSubscriptionCheck(node)),
+  )
   return earlier(
     earlier(nextDeadline(waiting), canRevokeExpired(node) ? expiries.next() : null),
     onClock(node, monotonic),

@@ -14,7 +14,7 @@ export const SWITCHES = {
   // With Consul, standbys read shared storage.
   storage: {
     values: ['raft', 'consul'],
-    help: 'The storage backend. With `consul`, standbys see a write as soon as it is committed, and new tokens get no 412.',
+    help: 'The storage backend. With `consul`, standbys see every acknowledged write, and new tokens get no 412.',
   },
   // See Vault's GH-15879.
   consul_index_check: {

@@ -39,7 +39,7 @@ export const FORWARD_CAUSES = [
   'unknown-token', // OpenBao: the token is not known here
   'missing-header', // OpenBao: consistency_missing_header_forward, and the request has neither header
   'always', // only the active node handles this path, or OpenBao's response wrapping
-  'plain-standby', // the node is not a performance standby
+  'plain-standby', // the node is not a performance standby, or cannot catch up on Consul storage
   'write', // only the active node writes
   'rpc', // the active node was asked for only a part of the request, such as storing a new token
   'primary', // a performance secondary sent a write of replicated data to the primary cluster

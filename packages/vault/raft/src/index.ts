@@ -3,7 +3,7 @@
 export { release } from './apply.ts'
 export { campaignAtOnce } from './election.ts'
 export { nextTick, postponeTimeouts } from './election-timer.ts'
-export { checkQuorum, heartbeatInterval, transferLeadership } from './leader.ts'
+export { checkQuorum, heartbeatInterval, leaseDuration, transferLeadership } from './leader.ts'
 export {
   appliedPosition,
   entriesBetween,
@@ -19,7 +19,7 @@ export { Queue } from './queue.ts'
 export { bootstrap, restart, startTimeouts, type PersistedLog, type PersistedState } from './restart.ts'
 export { committedState, persistedState } from './snapshot.ts'
 export type { KeyChange, StateMachine } from './state-machine.ts'
-export { createRaft, electsQuickly, type HardState, type RaftState } from './state.ts'
+export { createRaft, electsQuickly, nthHighest, type HardState, type RaftState } from './state.ts'
 export { isSteady, skipHeartbeats } from './steady.ts'
 export { connected, disconnected, persisted, receive, tick } from './step.ts'
 export { emitAppend, type RaftEffect, type RaftTurn } from './turn.ts'

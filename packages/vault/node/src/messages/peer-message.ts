@@ -24,7 +24,15 @@ import type { Gauges } from './gauges.ts'
 import type { Outcome } from './outcome.ts'
 import type { RequestId } from './resolved-request.ts'
 
-export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage | EventMessage
+export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage | EventMessage | ReadIndexMessage
+
+/** A standby on Consul storage asks a peer where its log ends. See `peers/read-index.ts`. */
+export interface ReadIndexMessage {
+  readonly kind: 'read-index'
+  readonly call: number
+  /** Only the answer has this field. It lists the peer's last index once for each node for which the peer answers. */
+  readonly lastIndexes?: readonly WalIndex[]
+}
 
 export type CallMessage =
   /** A standby forwards a client's request. */
@@ -102,6 +110,7 @@ export function laneOf(message: PeerMessage): 'log' | 'calls' | 'leadership' {
       return 'calls'
     case 'wal':
     case 'wal-snapshot':
+    case 'read-index':
       return 'log'
     default:
       return raftLaneOf(message)

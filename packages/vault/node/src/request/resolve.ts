@@ -23,6 +23,8 @@ import type { Turn } from '../state/turn.ts'
 /** A resolved request whose route includes the handlers of its path. */
 export interface RoutedRequest extends ResolvedRequest {
   readonly route: Route | null
+  /** A standby on Consul storage could not make sure that it has every acknowledged write. */
+  readonly mayLackWrites?: boolean
 }
 
 export const FROM_CLIENT: RequestOrigin = { kind: 'client' }

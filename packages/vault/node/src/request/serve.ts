@@ -61,8 +61,9 @@ import { validateStruct } from './struct-fields.ts'
 import { unlessReadOnly, unlessWriting } from './try-handler.ts'
 
 /** Handles a request that a client sent directly to this node. Vault checks the rate limit before anything else. */
-export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest): void {
-  const request = resolveRequest(turn, id, http, FROM_CLIENT)
+export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest, mayLackWrites = false): void {
+  const resolved = resolveRequest(turn, id, http, FROM_CLIENT)
+  const request = mayLackWrites ? { ...resolved, mayLackWrites } : resolved
   const limit = checkRateLimit(turn, http)
   if (limit === null) return admit(turn, request, true)
   const limited = limit.headers === null ? request : { ...request, headers: limit.headers }
@@ -201,10 +202,13 @@ function checkCondition(node: NodeState, { route }: ResolvedRequest): Decision |
   return error === null ? null : reject(error.status, error.error)
 }
 
-/** Forwards a request if its headers ask for that, or if this node is a plain standby, which serves no reads. */
+/**
+ * Forwards a request if its headers ask for that, or if this node is a plain standby, which serves no reads. A standby
+ * on Consul storage acts as a plain one if it may lack an acknowledged write.
+ */
 function forwardFromStandby(
   node: NodeState,
-  { http, route, isStateMissing }: ResolvedRequest,
+  { http, route, isStateMissing, mayLackWrites }: RoutedRequest,
   readsHeaders: boolean,
 ): Decision | null {
   const role = effectiveRole(node)
@@ -214,7 +218,7 @@ function forwardFromStandby(
     if (http.forward === '' && http.inconsistent === FORWARD_IF_BEHIND && isStateMissing)
       return { kind: 'forward', cause: 'inconsistent-header' }
   }
-  return role === 'standby' ? { kind: 'forward', cause: 'plain-standby' } : null
+  return role === 'standby' || mayLackWrites === true ? { kind: 'forward', cause: 'plain-standby' } : null
 }
 
 function checkSyntax({ operation, http }: ResolvedRequest): Decision | null {

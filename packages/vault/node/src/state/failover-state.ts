@@ -39,6 +39,8 @@ interface HeldRequest {
    * Set if the request has already waited for an index. `headers` come from the rate limit check, which it has passed.
    */
   readonly resumed?: { readonly headers: ResolvedRequest['headers'] }
+  /** Set if the request has already waited on Consul storage. It is true if the node could not catch up. */
+  readonly mayLackWrites?: boolean
 }
 
 /** The node is about to hand over its leadership. */

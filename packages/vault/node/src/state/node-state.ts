@@ -131,7 +131,7 @@ export class NodeState {
       config: {
         electionTimeout: config.election_timeout,
         electsQuickly: config.switches.failover === 'quick',
-        // Over Consul all nodes read the same storage: they see a write at once, and only their index lags.
+        // On Consul, all nodes read the same storage, so the lag delays only their index (`peers/read-index.ts`).
         appliesOnCommit: config.switches.storage === 'consul',
       },
       trailingLogs: config.replication.logshipper_buffer_length,

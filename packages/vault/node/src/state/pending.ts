@@ -1,6 +1,6 @@
 /** Responses that wait, and calls to the active node that have no reply yet. */
 
-import type { ForwardCause, Micros, NodeId, ServeInfo, VaultReply, WalIndex } from '@fourtwelve/protocol'
+import type { ForwardCause, Micros, NodeId, ServeInfo, VaultReply, VaultRequest, WalIndex } from '@fourtwelve/protocol'
 import { Queue } from '@fourtwelve/raft'
 import type { Content } from '@fourtwelve/vault-sdk'
 import type { ActiveCall, LoginDraft } from '../messages/active-call.ts'
@@ -27,6 +27,17 @@ export interface ApplyWait {
   ended: boolean
 }
 
+export interface ReadWait {
+  readonly id: RequestId
+  readonly request: VaultRequest
+  /** The deadline is in running time, which leaves out the stalls of the machine. */
+  readonly deadline: number
+  /** The peers that were asked and have not answered yet. */
+  asked: readonly NodeId[]
+  /** The last index of this node's log when the request arrived, and those in the answers of its peers. */
+  readonly lastIndexes: WalIndex[]
+}
+
 export interface Waiting {
   readonly commits: Queue<CommitWait>
   /** The responses that wait for this standby to apply an index, sorted by that index. */
@@ -44,6 +55,8 @@ export interface Waiting {
   readonly copies: Queue<CopyWait>
   /** The requests that wait for an index, which only OpenBao allows. */
   readonly states: Awaiting
+  /** The requests that wait until a standby on Consul storage has every acknowledged write, oldest first. */
+  readonly reads: Map<number, ReadWait>
   nextCall: number
 }
 
@@ -55,10 +68,11 @@ export const createWaiting = (): Waiting => ({
   primaryCalls: new Map(),
   copies: new Queue(),
   states: new Awaiting(),
+  reads: new Map(),
   nextCall: 1,
 })
 
-/** Ignores `waiting.states`, whose deadlines are in monotonic time. */
+/** Ignores `waiting.states` and `waiting.reads`, whose deadlines are not on the node's clock. */
 export function nextDeadline(waiting: Waiting): Micros | null {
   let next: Micros | null = waiting.commits.peek()?.deadline ?? null
   const state = waiting.deadlines.peek()

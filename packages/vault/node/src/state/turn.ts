@@ -14,8 +14,8 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { propose, type KeyChange, type RaftEffect, type RaftTurn } from '@fourtwelve/raft'
-import type { EventMessage, SubscriberNotice } from '../messages/event-notification.ts'
-import type { CallMessage, ReplicationMessage } from '../messages/peer-message.ts'
+import type { SubscriberNotice } from '../messages/event-notification.ts'
+import type { PeerMessage } from '../messages/peer-message.ts'
 import { NO_REQUEST, type RequestId } from '../messages/resolved-request.ts'
 import type { ForeignCluster } from '../records/cluster-keys.ts'
 import { isSecondary, scopeOfChange } from '../records/replication-role.ts'
@@ -27,7 +27,7 @@ import type { NodeState } from './node-state.ts'
 export type Effect =
   | RaftEffect
   | { readonly kind: 'reply'; readonly id: RequestId; readonly response: ServedReply }
-  | { readonly kind: 'send'; readonly to: NodeId; readonly message: CallMessage | ReplicationMessage | EventMessage }
+  | { readonly kind: 'send'; readonly to: NodeId; readonly message: PeerMessage }
   /** Pass a notice on to the subscribers whose requests had these ids. It may come before the reply to a request. */
   | { readonly kind: 'notify'; readonly to: readonly RequestId[]; readonly notice: SubscriberNotice }
   /**
