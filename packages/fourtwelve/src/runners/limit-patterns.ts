@@ -5,12 +5,13 @@ import { createContext, Script, type Context } from 'node:vm'
 
 const ATTEMPT_MS_MAX = 200
 /** A stall of the machine can make one attempt time out, but only a slow pattern makes them all time out. */
-const ATTEMPTS_MAX = 5
+const USUAL_LIMITS = { attempts: 5, timeout: ATTEMPT_MS_MAX }
+/** A pattern that has been too slow gets less time for later texts, so that a run with many jobs still ends soon. */
+const LIMITS_WHEN_SLOW = { attempts: 2, timeout: 5 }
 /** A timeout costs a thread for each test. A short text needs none, if the pattern has no group and few quantifiers. */
 const SHORT_TEXT_MAX = 300
 const MAY_BACKTRACK = /\(|(?:[*+?{][^*+?{]*){3}/
 
-/** These patterns are not tried again, so that a run with many jobs waits for each pattern only once. */
 const slowPatterns = new Set<string>()
 let sandbox: { readonly script: Script; readonly context: Context } | undefined
 
@@ -19,12 +20,12 @@ export const limitPatterns = (): void => setPatternTest(testInTime)
 
 function testInTime(pattern: string, text: string): boolean | null {
   if (text.length <= SHORT_TEXT_MAX && !MAY_BACKTRACK.test(pattern)) return new RegExp(pattern).test(text)
-  if (slowPatterns.has(pattern)) return null
+  const { attempts, timeout } = slowPatterns.has(pattern) ? LIMITS_WHEN_SLOW : USUAL_LIMITS
   sandbox ??= { script: new Script('new RegExp(pattern).test(text)'), context: createContext() }
   const { script, context } = sandbox
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+  for (let attempt = 0; attempt < attempts; attempt++) {
     try {
-      return script.runInContext(Object.assign(context, { pattern, text }), { timeout: ATTEMPT_MS_MAX }) === true
+      return script.runInContext(Object.assign(context, { pattern, text }), { timeout }) === true
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
     }

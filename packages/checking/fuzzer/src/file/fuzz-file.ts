@@ -8,6 +8,7 @@ import {
   interpretScenario,
   isAbsolute,
   isUncheckedStep,
+  METRICS,
   type Scenario,
 } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
@@ -59,14 +60,16 @@ export interface FileSeed {
 
 /**
  * Returns the scenario file in the form in which it is fuzzed. The `crypto` key is removed, so that runs use fake
- * cryptography. If the file has clients but no threshold that checks anything, it gets the threshold that no job may
- * fail or read a stale value.
+ * cryptography. A file with clients gets the threshold that no job may fail or read a stale value, if it has no
+ * thresholds, or if those on the outcomes of jobs all check nothing.
  */
 export function prepareFile(value: JsonObject, { clients, expect }: Scenario): JsonObject {
   const file = without(value, 'crypto')
-  if (clients.length === 0 || !expect.thresholds.every(checksNothing)) return file
+  const ofJobs = expect.thresholds.filter(({ metric }) => METRICS[metric.name].shareOf === 'jobs')
+  if (clients.length === 0 || !(ofJobs.length > 0 ? ofJobs : expect.thresholds).every(checksNothing)) return file
   const written = isJsonObject(file['expect']) ? file['expect'] : {}
-  return { ...file, expect: { ...written, thresholds: { wrong_jobs: ['count==0'] } } }
+  const thresholds = isJsonObject(written['thresholds']) ? written['thresholds'] : {}
+  return { ...file, expect: { ...written, thresholds: { ...thresholds, wrong_jobs: ['count==0'] } } }
 }
 
 /**

@@ -211,6 +211,10 @@ export class Measurements {
     return this.#outages.longest()
   }
 
+  hasWrites(): boolean {
+    return this.#outages.hasWrites
+  }
+
   counts(): Readonly<Counts> {
     return this.#all.counts
   }

@@ -30,6 +30,8 @@ interface OpenWrite {
 }
 
 export class WriteOutages {
+  /** `hasWrites` is false until a client has tried to write. Without a write, no outage can show. */
+  hasWrites = false
   #active: NodeId | null
   /** The writes in flight that indicate an outage until one succeeds, by attempt id, earliest first. */
   readonly #blocked = new Map<number, OpenWrite>()
@@ -90,6 +92,7 @@ export class WriteOutages {
 
   #call({ id, t, node, method }: CallRecord): void {
     if (isReadMethod(method)) return
+    this.hasWrites = true
     this.#last = t
     if (this.#active === null || this.#active === node) this.#blocked.set(id, { node, since: t })
     else this.#onStandby.set(id, node)

@@ -5,7 +5,7 @@
  */
 
 import type { InvariantResult } from '@fourtwelve/checker'
-import { checksNothing, isWithinLimit, type MetricReference, type Threshold } from '../model/metric-expression.ts'
+import { checksNothing, isWithinLimit, type Threshold } from '../model/metric-expression.ts'
 import { METRICS } from '../model/metrics.ts'
 import { getWrittenName } from '../model/situation.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
@@ -71,17 +71,19 @@ function checkCondition(condition: Condition, scenario: Scenario, measurements: 
   const { text, metric, aggregate, comparator, limit } = condition
   const value = measurements.valueOfWhole(metric, aggregate)
   if (!isWithinLimit(value, comparator, limit)) return { text, value, holds: false }
-  const unchecked = checksNothing(condition) ? 'impossible-rate' : findEmptySample(metric, scenario, measurements)
+  const unchecked = checksNothing(condition) ? 'impossible-rate' : findEmptySample(condition, scenario, measurements)
   return { text, value, holds: true, ...(unchecked === null ? {} : { unchecked }) }
 }
 
 function findEmptySample(
-  { name, client }: MetricReference,
+  { metric: { name, client }, comparator }: Condition,
   { clients }: Scenario,
   measurements: Measurements,
 ): 'no-jobs' | 'no-requests' | null {
-  // A condition on the number of jobs does check a run without jobs.
-  if (name === 'jobs' || !METRICS[name].perClient) return null
+  if (name === 'write_outage') return measurements.hasWrites() ? null : 'no-requests'
+  // A condition such as `jobs == 0` or `requests == 0` is meant for an empty sample.
+  const countsSample = name === 'jobs' || (METRICS[name].kind === 'counter' && comparator === '==')
+  if (countsSample || !METRICS[name].perClient) return null
   const hasNo = (sample: 'jobs' | 'requests'): boolean =>
     measurements.valueOfWhole({ name: sample, client }, { kind: 'count' }) === 0
   const isOfJobs =

@@ -1,7 +1,7 @@
 /** Checks that take real time: `within` on a live cluster, and patterns that backtrack. */
 
 import { expect, test } from 'vitest'
-import { runJson, runOn } from './files.ts'
+import { runJson, runOn, writeLogins } from './files.ts'
 
 const WRITE = (within: string) => `{ node: n0, put: secret/data/a, body: { data: {} }, expect: { within: ${within} } }`
 const writeJobs = (request: string) =>
@@ -42,4 +42,10 @@ test.for([
 ] as const)('a pattern that backtracks does not hang %j', async ([[command, ...flags], verdict]) => {
   const { out } = await runOn(writeJobs(BACKTRACKING), command, ...flags)
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(verdict)
+})
+
+test('beside another threshold, fuzz still fails for jobs that only a rate above 1 limits', async () => {
+  const text = writeLogins("duration: 2s\nexpect: { thresholds: { failed_jobs: [rate<5], latency: ['max<1h'] } }")
+  const { code, out } = await runOn(text, 'fuzz', '--seeds', '1..1', '--jobs', '1', '--lag', '1s..1s')
+  expect([code, out.replaceAll(/\s+/g, ' ')]).toEqual([1, expect.stringContaining('breaks wrong_jobs count==0')])
 })

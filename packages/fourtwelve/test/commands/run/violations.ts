@@ -114,6 +114,13 @@ export const OF_RUNS: readonly Violation[] = [
     expect: { thresholds: { 'wrong_jobs{client:reader}': ['count==0'], 'failed_jobs{client:writer}': ['rate<=1'] } },
   },
   {
+    title: 'a limit on outages without a write',
+    kind: 'thresholds',
+    name: 'write_outage max<1s',
+    step: SUCCEEDING,
+    expect: { thresholds: { write_outage: ['max<1s'] } },
+  },
+  {
     title: 'a live threshold',
     kind: 'live',
     name: 'ok count==0',

@@ -60,7 +60,10 @@ test.each([
   ["thresholds: { 'failed_jobs{client:idle}': [count==0] }", 'no-jobs'],
   ["thresholds: { 'latency{client:idle}': [max<1s] }", 'no-jobs'],
   ["must_happen: ['http_412{client:idle} == 0']", 'no-jobs'],
+  ["thresholds: { 'requests{client:idle}': [count<9] }", 'no-jobs'],
   ["thresholds: { 'jobs{client:idle}': [count==0] }", null],
+  ["must_happen: ['requests{client:idle} == 0']", null],
+  ['thresholds: { write_outage: [max<1s] }', null],
   ["thresholds: { 'http_412{client:busy}': [count==0] }", null],
 ])('beside a client without jobs, %s is unchecked for the reason %s', async (condition, reason) => {
   const json = await runJson(`${IDLE}expect: { ${condition} }`)
