@@ -96,71 +96,119 @@ export const isDoubtful = (attempt: Call, twin: Call): boolean =>
   twin.outcome === OUTCOME.succeeded &&
   twin.began - attempt.ended > PROMPT_TIME_MAX
 
-/**
- * Finds the forwarded requests that were logged twice, and returns a map from the standby's row to the active node's
- * row for the same request. `rows` must be sorted by their `call` hash, and then by time.
- */
-export function findAttempts(rows: Uint32Array, read: (row: number) => Call): ReadonlyMap<number, number> {
-  const twins = new Map<number, number>()
-  const joined = new Uint8Array(rows.length)
-  let twinsInOneFile = 0
-  const findTwin = (
+/** Matches records pass by pass. A record that one pass has matched is not available to a later pass. */
+class Matcher {
+  /** Maps the standby's row to the active node's row for the same request. */
+  readonly twins = new Map<number, number>()
+  readonly #rows: Uint32Array
+  readonly #read: (row: number) => Call
+  readonly #isMatched: Uint8Array
+  #twinsInOneFile = 0
+
+  constructor(rows: Uint32Array, read: (row: number) => Call) {
+    this.#rows = rows
+    this.#read = read
+    this.#isMatched = new Uint8Array(rows.length)
+  }
+
+  /** Whether most matches so far lie within one file, which then has the records of several nodes. */
+  get isMixed(): boolean {
+    return this.#twinsInOneFile > this.twins.size / 2
+  }
+
+  /** Looks for the twin of each unmatched record at these positions of `rows`, up to `limit` milliseconds later. */
+  match(positions: readonly number[], limit: number, matches: TwinTest): void {
+    for (const at of positions) {
+      const own = this.#read(this.#rows[at] ?? 0)
+      if (this.#isMatched[own.row] === 1) continue
+      const before = this.#findTwin(at, own, -1, FORWARDING_TIME.usual, matches)
+      const after = this.#findTwin(at, own, 1, limit, matches)
+      const twin = before !== null && (after === null || SKEW_WEIGHT * before.time < after.time) ? before : after
+      if (twin === null) continue
+      this.twins.set(own.row, twin.row)
+      this.#isMatched[own.row] = this.#isMatched[twin.row] = 1
+      if (this.#read(twin.row).node === own.node) this.#twinsInOneFile += 1
+    }
+  }
+
+  #findTwin(
     at: number,
     attempt: Call,
     step: number,
     limit: number,
     matches: TwinTest,
-  ): { row: number; time: number } | null => {
+  ): { row: number; time: number } | null {
     for (let nth = 1; nth <= TWINS_MAX; nth += 1) {
-      const row = rows[at + step * nth]
+      const row = this.#rows[at + step * nth]
       if (row === undefined) break
-      const other = read(row)
+      const other = this.#read(row)
       const time = Math.abs(other.began - attempt.ended)
       if (other.call !== attempt.call || time >= limit) break
-      if (joined[row] === 0 && matches(attempt, other, step > 0)) return { row, time }
+      if (this.#isMatched[row] === 0 && matches(attempt, other, step > 0)) return { row, time }
     }
     return null
   }
-  /** Matches the standbys' records at these positions of `rows`, and returns the positions that have no match. */
-  const join = (positions: readonly number[], limit: number, matches: TwinTest): readonly number[] =>
-    positions.filter((at) => {
-      const own = read(rows[at] ?? 0)
-      if (joined[own.row] === 1) return false
-      const before = findTwin(at, own, -1, FORWARDING_TIME.usual, matches)
-      const after = findTwin(at, own, 1, limit, matches)
-      const twin = before !== null && (after === null || SKEW_WEIGHT * before.time < after.time) ? before : after
-      if (twin === null) return true
-      twins.set(own.row, twin.row)
-      joined[own.row] = joined[twin.row] = 1
-      if (read(twin.row).node === own.node) twinsInOneFile += 1
-      return false
-    })
+}
 
+/**
+ * Finds the forwarded requests that were logged twice, and returns a map from the standby's row to the active node's
+ * row for the same request. `rows` must be sorted by their `call` hash, and then by time.
+ */
+export function findAttempts(rows: Uint32Array, read: (row: number) => Call): ReadonlyMap<number, number> {
+  const matcher = new Matcher(rows, read)
+  const { forwarded, unanswered, failed } = listPossibleAttempts(rows, read)
+  matchSameTokens(rows, read, matcher.twins)
+  // The surest matches come first. Otherwise, an error that reached the client could be matched with the active node's
+  // record of the retry, or of the next job.
+  matchExactFirst(matcher, forwarded, FORWARDING_TIME.max)
+  matchExactFirst(matcher, unanswered, FORWARDING_TIME.usual)
+  matcher.match(failed, FORWARDING_TIME.usual, isTwin)
+  matchSlowTwins(matcher, [...unanswered, ...failed])
+  dropChanceMatches(matcher.twins, read)
+  return matcher.twins
+}
+
+/** Returns the positions in `rows` of the records that may be attempts, by how they ended. */
+function listPossibleAttempts(
+  rows: Uint32Array,
+  read: (row: number) => Call,
+): Readonly<Record<'forwarded' | 'unanswered' | 'failed', readonly number[]>> {
   const [forwarded, unanswered, failed]: [number[], number[], number[]] = [[], [], []]
-  const issuers = new Map<number, number>()
   for (const [at, row] of rows.entries()) {
     const own = read(row)
-    // Two overlapping records that issue the same token are one request. In logs written by fourtwelve 1.1, a standby
-    // also logs the response that it passes on.
-    const first = issuers.get(own.issued)
-    if (first !== undefined && own.began <= read(first).ended) twins.set(row, first)
-    else if (own.issued !== 0) issuers.set(own.issued, row)
     if (own.outcome === OUTCOME.forwarded) forwarded.push(at)
     else if (own.outcome === OUTCOME.unanswered && !own.isMarked) unanswered.push(at)
     else if (mayBeAttempt(own) || mayHideForwarding(own)) failed.push(at)
   }
-  // The surest matches come first. Otherwise, an error that reached the client could be matched with the active node's
-  // record of the retry, or of the next job.
-  const { usual, max } = FORWARDING_TIME
-  join(join(forwarded, max, isExactTwin), max, isTwin)
-  const slow = [...join(join(unanswered, usual, isExactTwin), usual, isTwin), ...join(failed, usual, isTwin)]
+  return { forwarded, unanswered, failed }
+}
+
+/**
+ * Two overlapping records that issue the same token are one request. In logs written by fourtwelve 1.1, a standby also
+ * logs the response that it passes on.
+ */
+function matchSameTokens(rows: Uint32Array, read: (row: number) => Call, twins: Map<number, number>): void {
+  const issuers = new Map<number, number>()
+  for (const row of rows) {
+    const { issued, began } = read(row)
+    const first = issuers.get(issued)
+    if (first !== undefined && began <= read(first).ended) twins.set(row, first)
+    else if (issued !== 0) issuers.set(issued, row)
+  }
+}
+
+function matchExactFirst(matcher: Matcher, positions: readonly number[], limit: number): void {
+  matcher.match(positions, limit, isExactTwin)
+  matcher.match(positions, limit, isTwin)
+}
+
+/** Matches the requests that an active node logged late, because it stalled. */
+function matchSlowTwins(matcher: Matcher, positions: readonly number[]): void {
+  const { isMixed } = matcher
   // A later record of the same node is a retry on the same connection, unless the file mixes several nodes.
-  const isMixed = twinsInOneFile > twins.size / 2
   const isSlowTwin: TwinTest = (own, other, isLater) =>
     isLater && own.port !== 0 && (isMixed || other.node !== own.node) && isExactTwin(own, other, isLater)
-  join(slow, max, isSlowTwin)
-  dropChanceMatches(twins, read)
-  return twins
+  matcher.match(positions, FORWARDING_TIME.max, isSlowTwin)
 }
 
 /**
