@@ -3,6 +3,7 @@
  * are guesses.
  */
 
+import type { VaultConfig } from '@fourtwelve/files/vault-config'
 import { listCutOff, type SavedProbe } from '@fourtwelve/probe'
 import { predates, type Guess } from '@fourtwelve/scenario'
 import { DIALECTS, asObject, type JsonObject } from '@fourtwelve/protocol'
@@ -98,48 +99,81 @@ const describeRefuted = (setting: string, { probe }: Sources): string =>
     : `The configuration has ${setting}, but the log shows that standbys have answered from an old state, so the ` +
       'scenario leaves that setting out. Check that each node was restarted with it, and import a newer log.'
 
+/** Holds what the probe, or else the image in a file, says about the servers. */
+interface Claim {
+  readonly version: string | null
+  readonly isCommunity: boolean
+  /** `probed` if a probe made the claim, and otherwise how certain the image is. */
+  readonly source: 'probed' | NonNullable<VaultConfig['image']>['certainty']
+}
+
+function readClaim({ dialect, config, ...sources }: Sources): Claim {
+  const probe = sources.probe?.product === dialect ? sources.probe : null
+  const image = config?.image != null && (config.image.dialect ?? dialect) === dialect ? config.image : null
+  const stated = probe?.version ?? image?.version ?? ''
+  const isCommunity = probe?.enterprise === undefined ? image?.edition === 'community' : !probe.enterprise
+  return {
+    version: VERSION.test(stated) ? stated : null,
+    isCommunity: dialect === 'vault' && isCommunity,
+    source: probe === null ? (image?.certainty ?? 'stated') : 'probed',
+  }
+}
+
+const claimsForwarding = ({ version, isCommunity }: Claim, { dialect }: Sources): boolean =>
+  isCommunity || (version !== null && predates(dialect, version, 'standby-reads'))
+
+function describeClaim({ version, isCommunity, source }: Claim, { dialect }: Sources): string {
+  const ofImage = source === 'default' ? "The chart's default image is" : 'The image is'
+  const name = isCommunity ? 'Vault Community' : `${DIALECTS[dialect].product} ${version}`
+  return `${source === 'probed' ? 'The probe found' : ofImage} ${name}, whose standbys forward every request.`
+}
+
 /**
  * Determines the version and the edition. A probe overrides the image in a file, and evidence that standbys have served
  * reads overrides both.
  */
 function identifyProduct(sources: Sources): Servers {
-  const { dialect, config } = sources
-  const probe = sources.probe?.product === dialect ? sources.probe : null
-  const image = config?.image != null && (config.image.dialect ?? dialect) === dialect ? config.image : null
-  const stated = probe?.version ?? image?.version ?? ''
-  const version = VERSION.test(stated) ? stated : null
-  const edition = probe?.enterprise === undefined ? image?.edition : probe.enterprise ? 'enterprise' : 'community'
-  const isCommunity = dialect === 'vault' && edition === 'community'
-  const guessed: readonly Guess[] = config?.isStorageGuessed === true ? ['storage'] : []
-  const known = { settings: version === null ? {} : { version }, guessed, warnings: [] }
-  if (!isCommunity && !(version !== null && predates(dialect, version, 'standby-reads'))) return known
+  const claim = readClaim(sources)
+  if (!claimsForwarding(claim, sources)) return keepVersion(claim, sources)
+  if (showsStandbyReads(sources)) return rejectClaim(claim, sources)
+  const isSettled = claim.source === 'probed' || claim.source === 'stated'
+  return isSettled ? acceptForwarding(claim, sources) : distrustImage(claim, sources)
+}
 
-  const name = isCommunity ? 'Vault Community' : `${DIALECTS[dialect].product} ${version}`
-  const ofImage = image?.certainty === 'default' ? "The chart's default image is" : 'The image is'
-  const claim = `${probe === null ? ofImage : 'The probe found'} ${name}, whose standbys forward every request.`
-  if (showsStandbyReads(sources)) {
-    const newer = isCommunity ? 'Vault Enterprise' : 'a newer version'
-    return { settings: {}, guessed, warnings: [`${claim} The other inputs contradict that, so ${newer} is simulated.`] }
+const keepVersion = ({ version }: Claim, { config }: Sources): Servers => ({
+  settings: version === null ? {} : { version },
+  guessed: config?.isStorageGuessed === true ? ['storage'] : [],
+  warnings: [],
+})
+
+function rejectClaim(claim: Claim, sources: Sources): Servers {
+  const newer = claim.isCommunity ? 'Vault Enterprise' : 'a newer version'
+  const warning = `${describeClaim(claim, sources)} The other inputs contradict that, so ${newer} is simulated.`
+  return { ...keepVersion(claim, sources), settings: {}, warnings: [warning] }
+}
+
+/** Simulates standbys that serve reads, because a file that was not passed may replace the image. */
+function distrustImage(claim: Claim, sources: Sources): Servers {
+  const { settings, guessed } = keepVersion(claim, sources)
+  if (claim.isCommunity) {
+    const warning = claim.source === 'default' ? DEFAULT_IMAGE : UNCERTAIN_IMAGE
+    return { settings, guessed: ['edition', ...guessed], warnings: [warning] }
   }
-  if (probe === null && image !== null && image.certainty !== 'stated') {
-    if (!isCommunity)
-      return {
-        settings: {},
-        guessed,
-        warnings: [`${claim} Missing values may replace it, so a newer one is simulated.`],
-      }
-    const warning = image.certainty === 'default' ? DEFAULT_IMAGE : UNCERTAIN_IMAGE
-    return { ...known, guessed: ['edition', ...guessed], warnings: [warning] }
-  }
-  // If the probe found standbys that forward all reads, another warning already reports that.
-  const isReported = findsForwarding(probe)
-  const forwarding = isCommunity
-    ? { disable_performance_standby: true, switches: { ...asObject(config?.server['switches']), edition: 'community' } }
+  const warning = `${describeClaim(claim, sources)} Missing values may replace it, so a newer one is simulated.`
+  return { settings: {}, guessed, warnings: [warning] }
+}
+
+function acceptForwarding(claim: Claim, sources: Sources): Servers {
+  const switches = { ...asObject(sources.config?.server['switches']), edition: 'community' }
+  const forwarding = claim.isCommunity
+    ? { disable_performance_standby: true, switches }
     : { disable_standby_reads: true }
+  const warning = `${describeClaim(claim, sources)} Lag then causes no error and no stale read.`
   return {
-    settings: { ...known.settings, ...forwarding },
+    settings: { ...keepVersion(claim, sources).settings, ...forwarding },
     guessed: [],
-    warnings: isReported ? [] : [`${claim} Lag then causes no error and no stale read.`],
+    // If the probe found standbys that forward all reads, another warning already reports that.
+    warnings: claim.source === 'probed' && findsForwarding(sources.probe) ? [] : [warning],
   }
 }
 
