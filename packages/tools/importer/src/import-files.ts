@@ -67,9 +67,11 @@ export async function importFiles(
   )
   // An empty file is taken to be the log of a standby that got no requests.
   if (log !== null) log.hasIdleStandbys = findsForwarding(probe) || files.some(({ kind }) => kind === 'empty')
-  const worstLag = { measured: findLongestLag(probe), guessed: GUESSED_WORST_LAGS[dialect] }
+  const lagSources = { measured: findLongestLag(probe), guessed: GUESSED_WORST_LAGS[dialect] }
   const workload =
-    log === null ? createExampleWorkload(dialect) : findWorkload(log, clientsMax, findHolding(dialect, probe), worstLag)
+    log === null
+      ? createExampleWorkload(dialect)
+      : findWorkload(log, clientsMax, findHolding(dialect, probe), lagSources)
   if (workload.clients.length === 0)
     throw new UserError('the audit log has no login, and no successful request with a token: take a longer one')
   const lagCount = workload.log === null ? null : countLagErrors(workload.log, files)

@@ -77,7 +77,7 @@ describe('lag is to blame', () => {
       ...writeKey(at, node, name),
       [node, readCode(at + 50, name, node === 2 || at % 10_000 === 0 ? INVALID : FOUND)],
     ])
-    expect(await countErrors(logged)).toMatchObject({ certain: 90 })
+    expect(await countErrors(logged)).toMatchObject({ certain: 90, kinds: [{ rules: ['surplus-after-write'] }] })
   })
 
   test('for the errors of whichever node is a standby at that time', async () => {
@@ -94,7 +94,10 @@ describe('lag is to blame', () => {
       [0, writeSecret(writer, at, name, 1)],
       [1, readSecret(reader, at + 20, name, node === 0 ? undefined : 1)],
     ])
-    expect(await countErrors(logged)).toMatchObject({ certain: 3, kinds: [{ request: 'GET secret/data/*' }] })
+    expect(await countErrors(logged)).toMatchObject({
+      certain: 3,
+      kinds: [{ request: 'GET secret/data/*', rules: ['proven-lack'] }],
+    })
   })
 
   test('for the first write to a new mount, whose engine the standby does not know', async () => {
@@ -176,7 +179,33 @@ describe('lag is likely to blame', () => {
     const logged = forJobs(30, (at, node, name) => [
       [node, send(reader, { at, path: `ldap creds/${name}`, engine: 'ldap', ...(node === 0 ? FOUND : INVALID) })],
     ])
-    expect(await countErrors([...BACKGROUND, ...logged])).toMatchObject({ certain: 0, likely: 20 })
+    expect(await countErrors([...BACKGROUND, ...logged])).toMatchObject({
+      certain: 0,
+      likely: 20,
+      kinds: [{ rules: ['surplus'] }],
+    })
+  })
+})
+
+describe('a single refusal names the rule that blames it on lag', () => {
+  const key = [[0, writeSecret(writer, 0, 'db', 1)], ...writeKey(10, 1, 'a')] as const
+  const token = makeToken('ci', { at: 0 })
+  const unknown = { client_token: token.auth['client_token'] }
+  const withUnknownToken = send(token, { at: 50, path: 'secret data/db', ...DENIED }, unknown)
+  const accepted = (node: number, name: string): Logged => [node, readCode(9_000, name, FOUND)]
+  const refused = (node: number, name: string, at = 50): Logged => [node, readCode(at, name, INVALID)]
+  const files: Record<string, readonly string[]> = {
+    'unproven-lack': toFiles([...key, [0, logIn(token, 20)], [1, withUnknownToken]]),
+    'no-control': toFiles([...key, refused(1, 'b')]),
+    'close-to-write': toFiles([...key, refused(1, 'a', 900), accepted(0, 'a')]),
+    'unknown-node': [toFiles([...key, refused(1, 'a'), refused(1, 'b', 8_000)]).join('\n')],
+    'deciding-write': toFiles([...key, refused(1, 'a'), refused(0, 'b', 8_000)]),
+  }
+
+  test.each(Object.keys(files))('%s', async (rule) => {
+    const { certain, kinds } = await countIn(files[rule])
+    expect(certain ?? 0).toBe(0)
+    expect(kinds).toMatchObject([{ errors: 1, rules: [rule] }])
   })
 })
 
@@ -219,7 +248,11 @@ test('a standby that logs an error and then forwards has refused nothing, unless
     ])
   // A slow match is doubtful, which matters only if the lag reaches from the write to the error.
   expect(await countIn(toFiles(write(1002, 1_600)), 20)).toMatchObject({ certain: 0, likely: 0 })
-  expect(await countErrors(write(1002, 1_600))).toMatchObject({ certain: 0, likely: 10 })
+  expect(await countErrors(write(1002, 1_600))).toMatchObject({
+    certain: 0,
+    likely: 10,
+    kinds: [{ rules: ['possible-retry'] }],
+  })
   expect(await countErrors(write(1000, 1_600))).toMatchObject({ certain: 10 })
   expect(await countErrors(write(1002, 10_100))).toMatchObject({ certain: 10 })
   expect(await countErrors(write(1002))).toMatchObject({ certain: 0, likely: 0 })

@@ -70,7 +70,7 @@ export function findJobs(
   log: RequestLog,
   rows: Uint32Array,
   failedRows: Uint32Array,
-  worstLag: number,
+  measuredLag: number,
   onJob: (job: Job) => void,
 ): Findings {
   // Requests that a quota refused are left out, because a scenario has no quotas.
@@ -102,7 +102,7 @@ export function findJobs(
   const placedEarly = new Set<number>()
   const writes = new WriteIndex(log, rows)
   const links = new Links(log, all, writes)
-  const deps = { log, writes, links, worstLag }
+  const deps = { log, writes, links, measuredLag }
   /** Maps the row of each request that other requests depend on to the job that sent it. */
   const jobOfWrite = new Map<number, OpenJob>()
   /** Maps the `path` of each refused login to its job. For AppRole, that `path` is the digest of the secret ID. */

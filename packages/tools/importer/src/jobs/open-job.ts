@@ -33,8 +33,8 @@ interface JobDeps {
   readonly log: RequestLog
   readonly writes: WriteIndex
   readonly links: Links
-  /** `worstLag` is the longest measured lag of a standby, in milliseconds. */
-  readonly worstLag: number
+  /** The longest measured lag of a standby, in milliseconds, or 0 without a probe. */
+  readonly measuredLag: number
 }
 
 interface Waiting extends Dependency {
@@ -121,7 +121,9 @@ export class OpenJob {
     // A refused request that depends on a write is never an expected error, because a short log may be unable to prove
     // that lag caused the refusal.
     const isExpected =
-      request.blame === 'other' && need === null && countStale(observeRead(request, writes, this.#deps.worstLag)) === 0
+      request.blame === 'other' &&
+      need === null &&
+      countStale(observeRead(request, writes, this.#deps.measuredLag)) === 0
     return {
       operation,
       need,
@@ -152,7 +154,7 @@ export class OpenJob {
    */
   add(request: LoggedRequest): void {
     const { operation, began, ended, path, folders, caller, isForwarded, row, refusal } = request
-    const observed = observeRead(request, this.#deps.writes, this.#deps.worstLag)
+    const observed = observeRead(request, this.#deps.writes, this.#deps.measuredLag)
     this.#observed = addObserved(this.#observed, observed)
     this.#endsStale = countStale(observed) > 0
     const step = this.describe(request)

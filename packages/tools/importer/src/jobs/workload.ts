@@ -2,7 +2,7 @@
 
 import { MICROS_PER_SECOND, sum, sumBy, type DialectName } from '@fourtwelve/protocol'
 import { scaleServiceTimes } from '@fourtwelve/scenario'
-import { findLagErrors, type LagErrors, type WorstLag } from '../lag/lag-errors.ts'
+import { findLagErrors, type LagErrors, type LagSources } from '../lag/lag-errors.ts'
 import { isRead, type Action, type Operation } from '../log/operation.ts'
 import type { RequestLog, Settled } from '../log/request-log.ts'
 import { addObserved, countStale, NOT_OBSERVED, type Observed } from '../reads/observed.ts'
@@ -53,9 +53,9 @@ export function findWorkload(
   log: RequestLog,
   clientsMax: number,
   holding: Holding,
-  worstLag: WorstLag,
+  lagSources: LagSources,
 ): LoggedWorkload {
-  const { rows, failedRows, ...settled } = settleAndBlame(log, worstLag)
+  const { rows, failedRows, ...settled } = settleAndBlame(log, lagSources)
   if (rows.length === 0) return { clients: [], addedWriters: [], log: null }
   const times = new Float64Array(rows.length)
   let work = 0
@@ -67,7 +67,7 @@ export function findWorkload(
   const kinds = new Kinds()
   let observed = NOT_OBSERVED
   const starts: number[] = []
-  const findings = findJobs(log, rows, failedRows, worstLag.measured, (job) => {
+  const findings = findJobs(log, rows, failedRows, lagSources.measured, (job) => {
     starts.push(job.began)
     kinds.add(job)
     observed = addObserved(observed, job.observed)
@@ -96,9 +96,12 @@ export function findWorkload(
   }
 }
 
-function settleAndBlame(log: RequestLog, worstLag: WorstLag): Omit<Settled, 'history'> & Pick<LogSummary, 'lagErrors'> {
+function settleAndBlame(
+  log: RequestLog,
+  lagSources: LagSources,
+): Omit<Settled, 'history'> & Pick<LogSummary, 'lagErrors'> {
   const { history, ...settled } = log.settle()
-  return { ...settled, lagErrors: findLagErrors(log, history, worstLag) }
+  return { ...settled, lagErrors: findLagErrors(log, history, lagSources) }
 }
 
 const SERVICE_TIMES = scaleServiceTimes('approle')

@@ -86,8 +86,8 @@ interface Sources {
   readonly roleOf: (request: LoggedRequest) => NodeRole
   readonly writes: RelatedWrites
   readonly senders: Senders
-  /** The longest lag of a standby, in milliseconds. */
-  readonly worstLag: number
+  /** The longest measured lag of a standby, in milliseconds, or 0 without a probe. */
+  readonly measuredLag: number
 }
 
 const changesData = ({ operation: { action } }: LoggedRequest): boolean => isWrite(action) || action === 'delete'
@@ -99,8 +99,12 @@ function mayBeOnStandby(request: LoggedRequest, role: NodeRole, { twins }: Histo
 }
 
 /** Pairs each request that a standby may have answered or refused from its own state with the changes before it. */
-export function pairWithChanges(log: RequestLog, history: History, { roleOf, writes, worstLag }: Sources): ChangeRows {
-  const recent = new RecentChanges(log, history.answered, Math.max(WINDOW_MIN, worstLag))
+export function pairWithChanges(
+  log: RequestLog,
+  history: History,
+  { roleOf, writes, measuredLag }: Sources,
+): ChangeRows {
+  const recent = new RecentChanges(log, history.answered, Math.max(WINDOW_MIN, measuredLag))
   const changeRows = new Map<number, Lacked>()
   const pair = ({ row }: LoggedRequest, changes: readonly LoggedRequest[], isLost: boolean = false): void => {
     if (changes.length > 0) changeRows.set(row, { changes: changes.map((change) => change.row), isLost })
@@ -171,7 +175,7 @@ export function findSilentRequests(
   sources: Sources,
 ): readonly SilentKind[] {
   if (changeRows.size === 0) return []
-  const { roleOf, senders, worstLag } = sources
+  const { roleOf, senders, measuredLag } = sources
   const listPairs = (request: LoggedRequest): readonly Pair[] => {
     const { changes = [], isLost = false } = changeRows.get(request.row) ?? {}
     return changes.map((changeRow) => {
@@ -180,12 +184,13 @@ export function findSilentRequests(
       return { request, change, writer: identifyWriter(change, request), pause, isLost }
     })
   }
-  const isSoon = ({ pause, isLost }: Pair): boolean => pause <= Math.max(worstLag, AGE_MAX[isLost ? 'change' : 'read'])
+  const isSoon = ({ pause, isLost }: Pair): boolean =>
+    pause <= Math.max(measuredLag, AGE_MAX[isLost ? 'change' : 'read'])
   const isSilent = (pair: Pair): boolean =>
     pair.request.refusal === null && !showsResult(pair) && mayBeOnStandby(pair.request, roleOf(pair.request), history)
   // If the lag was measured, a read of KV version 2 counts as following a change only within that lag.
   const isFollowing = (pair: Pair): boolean =>
-    worstLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= worstLag : isSoon(pair)
+    measuredLag > 0 && !Number.isNaN(pair.request.version) ? pair.pause <= measuredLag : isSoon(pair)
 
   const timeRead = (row: number): ReadAfterChange => {
     const request = log.at(row)

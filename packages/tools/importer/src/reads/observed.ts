@@ -51,12 +51,12 @@ export const addObserved = (a: Observed, b: Observed): Observed =>
 
 export const countStale = ({ oldReads, missingReads }: Observed): number => oldReads + missingReads
 
-export function observeRead(read: LoggedRequest, writes: WriteIndex, worstLag: number): Observed {
-  const observed = judgeRead(read, writes, worstLag)
+export function observeRead(read: LoggedRequest, writes: WriteIndex, measuredLag: number): Observed {
+  const observed = judgeRead(read, writes, measuredLag)
   return read.followsOwnWrite ? { ...observed, afterOwnWrite: countStale(observed) } : observed
 }
 
-function judgeRead(read: LoggedRequest, writes: WriteIndex, worstLag: number): Observed {
+function judgeRead(read: LoggedRequest, writes: WriteIndex, measuredLag: number): Observed {
   if (read.operation.action !== 'read' || !isVersionedData(read.operation)) return NOT_OBSERVED
   const [change] = writes.listBefore(read)
   // A 404 is checked first, because the 404 for a deleted version has no version number.
@@ -68,7 +68,7 @@ function judgeRead(read: LoggedRequest, writes: WriteIndex, worstLag: number): O
   const isUnproven =
     change !== undefined &&
     !showsInVersion(change) &&
-    read.began - change.ended <= Math.max(UNPROVEN_TIME_MIN, worstLag)
+    read.began - change.ended <= Math.max(UNPROVEN_TIME_MIN, measuredLag)
   return observed === FRESH && isUnproven ? NOT_OBSERVED : observed
 }
 
