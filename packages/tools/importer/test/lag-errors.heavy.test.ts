@@ -246,7 +246,8 @@ test('a standby that logs an error and then forwards has refused nothing, unless
       ...(node === 2 ? [[2, via(1002, readCode(at + 50, name, INVALID))] as const] : []),
       [node % 2, via(secondPort, readCode(at + 50 + delay, name, FOUND))],
     ])
-  // A slow match is doubtful, which matters only if the lag reaches from the write to the error.
+  // No prompt match shows that standbys forward after this error, so a slow match is doubtful. That matters only if the
+  // lag reaches from the write to the error.
   expect(await countIn(toFiles(write(1002, 1_600)), 20)).toMatchObject({ certain: 0, likely: 0 })
   expect(await countErrors(write(1002, 1_600))).toMatchObject({
     certain: 0,

@@ -45,11 +45,6 @@ const SKEW_WEIGHT = 4
  * how many equal requests can be in flight at once and still be matched.
  */
 const TWINS_MAX = 256
-/**
- * A standby forwards a request at once. If a success follows its error by more than this many milliseconds, then either
- * a node has stalled, or the client has got the error and retried.
- */
-const PROMPT_TIME_MAX = 50
 
 const mayBeAttempt = ({ outcome, isMarked }: Call): boolean =>
   outcome === OUTCOME.forwarded ||
@@ -90,11 +85,12 @@ const isExactTwin: TwinTest = (attempt, other, isLater) =>
   isTwin(attempt, other, isLater) &&
   (isLater || other.node !== attempt.node || other.outcome === OUTCOME.succeeded)
 
-/** Returns whether the client may have received the standby's error, so that the matched success is really a retry. */
-export const isDoubtful = (attempt: Call, twin: Call): boolean =>
-  attempt.outcome >= OUTCOME.failedOrForwarded &&
-  twin.outcome === OUTCOME.succeeded &&
-  twin.began - attempt.ended > PROMPT_TIME_MAX
+/**
+ * Whether a standby logged another error for an equal request on the same connection. The next twin then belongs to
+ * that later record, because a client sends its retry or its next job only after it has got a response.
+ */
+const isRepeatedError = (attempt: Call, later: Call): boolean =>
+  mayHideForwarding(attempt) && mayHideForwarding(later) && later.node === attempt.node && isSameRequest(attempt, later)
 
 /** Matches records pass by pass. A record that one pass has matched is not available to a later pass. */
 class Matcher {
@@ -138,13 +134,18 @@ class Matcher {
     limit: number,
     matches: TwinTest,
   ): { row: number; time: number } | null {
+    let repeatsWithoutTwin = 0
     for (let nth = 1; nth <= TWINS_MAX; nth += 1) {
       const row = this.#rows[at + step * nth]
       if (row === undefined) break
       const other = this.#read(row)
       const time = Math.abs(other.began - attempt.ended)
       if (other.call !== attempt.call || time >= limit) break
-      if (this.#isMatched[row] === 0 && matches(attempt, other, step > 0)) return { row, time }
+      if (this.#isMatched[row] === 1) continue
+      if (matches(attempt, other, step > 0)) {
+        if (repeatsWithoutTwin === 0) return { row, time }
+        repeatsWithoutTwin -= 1
+      } else if (step > 0 && isRepeatedError(attempt, other)) repeatsWithoutTwin += 1
     }
     return null
   }

@@ -4,8 +4,9 @@
  */
 
 import { asObject, asText, type JsonObject } from '@fourtwelve/protocol'
-import { findAttempts, isDoubtful, type Call } from './attempts.ts'
+import { findAttempts, type Call } from './attempts.ts'
 import { digest } from './digest.ts'
+import { findDoubtful } from './doubtful-matches.ts'
 import { LogSources } from './log-sources.ts'
 import type { LagBlame, LoggedRequest, RequestDetails } from './logged-request.ts'
 import { FAILURES, OUTCOME, type Failure } from './outcome.ts'
@@ -29,8 +30,8 @@ export interface History {
   /** Maps the row that a standby logged for a forwarded request to the active node's row for the same request. */
   readonly twins: ReadonlyMap<number, number>
   /**
-   * Lists the rows in which a standby logged an error, and the active node later logged a success. Either the standby
-   * forwarded the request, or the client got the error and retried.
+   * Lists the rows in which a standby logged an error, and for which the log cannot show whether the standby forwarded
+   * the request, or the client got the error and retried.
    */
   readonly doubtful: ReadonlySet<number>
 }
@@ -135,12 +136,9 @@ export class RequestLog {
     const attempts = new Uint8Array(all.length)
     const byCall = all.toSorted((a, b) => this.#cell(a, COLUMN.call) - this.#cell(b, COLUMN.call) || byTime(a, b))
     const twins = findAttempts(byCall, (row) => this.#readCall(row))
-    const doubtful = new Set<number>()
+    const doubtful = findDoubtful(this, twins, all)
     for (const [attempt, twin] of twins) {
-      if (isDoubtful(this.#readCall(attempt), this.#readCall(twin))) {
-        doubtful.add(attempt)
-        this.#codec.copyCaller(twin, attempt)
-      }
+      if (doubtful.has(attempt)) this.#codec.copyCaller(twin, attempt)
       attempts[attempt] = 1
       const began = Math.min(this.#cell(attempt, COLUMN.began), this.#cell(twin, COLUMN.began))
       this.#cells[twin * WIDTH + COLUMN.began] = began
