@@ -13,6 +13,8 @@ const PRINTED: Record<string, RegExp> = {
   labels: /^(?!.*(?:disagrees|routing: active-only)).*stale reads unknown.* 15 requests may have failed silently/,
   erase: /^(?!.*lag of your cluster was higher).*stale reads 17 of 20.*this pair is not simulated/,
   'grant-then-list-alone': /^(?!.*(?:another job's write|read nothing that)).*likely caused 8 errors/,
+  'child-tokens-with-pauses': /The logs show no harm from lag/,
+  'token-role-retried-with-pauses': /likely caused 16 errors/,
   'metadata-then-404-alone': /8 requests may have failed silently/,
 }
 const others = readdirSync(FOLDER).filter((name) => !(name in PRINTED))

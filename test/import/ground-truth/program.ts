@@ -51,7 +51,8 @@ export class Program {
     const post = (path: string, body?: object) => ask(this.#cluster.active, 'POST', path, body)
     const workers = countTo(workload.workers)
     await post(`sys/auth/${name}`, { type: 'approle' })
-    await post(`sys/policies/acl/${name}`, allow(changesPolicy(workload) ? `sys/policies/acl/${name}-*` : `${name}/*`))
+    const changed = changesPolicy(workload) ? `sys/policies/acl/${name}-*` : `${name}/*`
+    await post(`sys/policies/acl/${name}`, allow(changed, 'auth/token/create*', `auth/token/roles/${name}-*`))
     for (const role of ROLES) {
       const token_policies = [name, ...workers.map((worker) => `${name}-${worker}`)]
       await post(`auth/${name}/role/${role}`, { token_policies, token_ttl: '1h' })
@@ -88,7 +89,7 @@ export class Program {
   }
 
   async #runWorker(worker: number, outlastLag: () => Promise<void>): Promise<void> {
-    const { change, next, client, token, connection, pause, rest, seed } = this.workload
+    const { client, token, connection, pause, rest, seed } = this.workload
     const random = makeRandom(seed + (worker + 1) / 10)
     const nodes = this.#cluster.nodes.length
     const connect = (role: string, node: number): Client => ({
@@ -105,14 +106,11 @@ export class Program {
     }
     for (const job of this.#jobs) {
       const folder = this.#nameFolder(worker, job)
-      if (token === 'new') for (const one of new Set([changer, follower])) await this.#logIn(one)
+      if (token !== 'old') for (const one of new Set([changer, follower])) await this.#replaceToken(one, worker)
       await wait(rest * (0.5 + random()))
-      const isPolicy = change === 'grant' || change === 'revoke'
-      await this.#perform(changer, folder, isPolicy ? this.#planPolicy(worker, job) : this.#plan(change, folder, job))
+      await this.#perform(changer, folder, this.#planChange(worker, job))
       await wait(SHORT_PAUSE_MS_MAX * random())
-      const plan = this.#plan(next, folder, job)
-      const denied = { ...plan, status: 403, after: this.#find(folder) }
-      await this.#perform(follower, folder, change === 'revoke' ? denied : plan)
+      await this.#perform(follower, folder, this.#planNext(worker, job))
     }
     for (const { agent } of [changer, follower]) agent.destroy()
   }
@@ -129,6 +127,27 @@ export class Program {
     return planStep(step, this.#find(folder), { mount: this.name, folder, value: `job ${job}` })
   }
 
+  #planChange(worker: number, job: number): Plan {
+    const { change } = this.workload
+    if (change === 'grant' || change === 'revoke') return this.#planPolicy(worker, job)
+    if (change === 'token-role') return this.#planTokenRole('roles', 204, worker, job)
+    return this.#plan(change, this.#nameFolder(worker, job), job)
+  }
+
+  #planNext(worker: number, job: number): Plan {
+    const { change, next } = this.workload
+    if (change === 'token-role') return this.#planTokenRole('create', 200, worker, job)
+    const folder = this.#nameFolder(worker, job)
+    const plan = this.#plan(next, folder, job)
+    return change === 'revoke' ? { ...plan, status: 403, after: this.#find(folder) } : plan
+  }
+
+  /** Plans the creation of a job's token role, or of a token with that role. */
+  #planTokenRole(endpoint: 'roles' | 'create', status: number, worker: number, job: number): Plan {
+    const path = `auth/token/${endpoint}/${this.name}-${worker}-${job}`
+    return { method: 'POST', path, body: {}, status, after: this.#find(this.#nameFolder(worker, job)) }
+  }
+
   /** Plans the write of a worker's policy that grants or revokes the access to the secrets of its jobs up to `job`. */
   #planPolicy(worker: number, job: number): Plan {
     const allowed = this.#jobs.filter((one) => (this.workload.change === 'grant' ? one <= job : one > job))
@@ -137,10 +156,15 @@ export class Program {
     return { method: 'POST', path: `sys/policies/acl/${this.name}-${worker}`, body, status: 204, after }
   }
 
-  async #logIn(client: Client): Promise<void> {
-    const body = { role_id: client.role, secret_id: client.role }
-    const reply = await this.#send({ ...client, token: '' }, { method: 'POST', path: `auth/${this.name}/login`, body })
-    if (reply.status !== 200) throw new Error(`a login of ${this.name} failed: ${JSON.stringify(reply)}`)
+  /** Gives the client a new token, by a login or as a child of its old token. */
+  async #replaceToken(client: Client, worker: number): Promise<void> {
+    const { role } = client
+    const { token, ...sent } =
+      this.workload.token === 'child'
+        ? { token: this.#oldTokens.get(`${role} ${worker}`) ?? '', path: 'auth/token/create', body: { ttl: '20m' } }
+        : { token: '', path: `auth/${this.name}/login`, body: { role_id: role, secret_id: role } }
+    const reply = await this.#send({ ...client, token }, { method: 'POST', ...sent })
+    if (reply.status !== 200) throw new Error(`${sent.path} failed for ${this.name}: ${JSON.stringify(reply)}`)
     client.token = reply.auth.client_token
   }
 

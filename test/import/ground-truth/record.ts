@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { ask, BAO, startRealCluster, type RealCluster } from '../../kit/real-servers.ts'
 import { eventually, until } from '../../kit/waiting.ts'
+import { pauseDuring } from './pauses.ts'
 import { DELAYED_NODE, Program } from './program.ts'
 import type { Workload } from './workloads.ts'
 
@@ -65,11 +66,15 @@ export async function recordWorkloads(workloads: ReadonlyMap<string, Workload>):
   const outlastLag = () => waitForStandbys(cluster).then(() => sleep(LONG_PAUSE_FACTOR * worstLag))
 
   const starts = logs.map((log) => statSync(log).size)
-  const queue = programs.values()
-  const runQueued = async () => {
-    for (const program of queue) await program.run(outlastLag)
+  const runWith = async (active: Workload['active']) => {
+    const queue = programs.filter(({ workload }) => workload.active === active).values()
+    const runQueued = async () => {
+      for (const program of queue) await program.run(outlastLag)
+    }
+    await Promise.all(Array.from({ length: PROGRAMS_AT_ONCE_MAX }, runQueued))
   }
-  await Promise.all(Array.from({ length: PROGRAMS_AT_ONCE_MAX }, runQueued))
+  await runWith('steady')
+  await pauseDuring(cluster.active.pid, () => runWith('pausing'))
   const entries = logs.map((log, node) => readFileSync(log).subarray(starts[node]).toString().split(/^/m))
 
   for (const [at, folder] of [...workloads.keys()].entries()) {

@@ -28,7 +28,9 @@ const FIXED: readonly Workload[] = [
   { change: 'grant', next: 'read', pause: 'short', client: 'other', secret: 'existing', retries: 2 },
   { change: 'cas', next: 'patch', pause: 'long', token: 'new', connection: 'new', secret: 'new' },
   { change: 'delete', next: 'read', pause: 'long', secret: 'existing' },
-].map((choices, at) => ({ ...USUAL, ...choices, seed: at + 1 }))
+  { change: 'write', next: 'read', pause: 'long', token: 'child', client: 'other', active: 'pausing' },
+  { change: 'token-role', next: 'read', pause: 'short', retries: 2, active: 'pausing' },
+].map((choices, at) => ({ ...USUAL, active: 'steady', ...choices, seed: at + 1 }))
 
 const WORKLOADS = IS_LONG ? Array.from({ length: runs(60) }, (_, at) => generateWorkload(FIRST_SEED + at)) : FIXED
 

@@ -2,7 +2,7 @@
 
 import type { Workload } from './workloads.ts'
 
-export type Step = Exclude<Workload['change'] | Workload['next'], 'grant' | 'revoke'>
+export type Step = Exclude<Workload['change'] | Workload['next'], 'grant' | 'revoke' | 'token-role'>
 
 export interface Secret {
   /** The version is 0 if the secret has no data, and null if it has no metadata either. */

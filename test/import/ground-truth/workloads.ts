@@ -3,12 +3,16 @@
 import { makeRandom } from '../../../packages/tools/importer/test/made-up-log.ts'
 
 const CHOICES = {
-  /** `erase` deletes a secret with all its versions. `grant` and `revoke` rewrite a policy. */
-  change: ['write', 'cas', 'patch', 'metadata', 'delete', 'erase', 'grant', 'revoke'],
+  /**
+   * `erase` deletes a secret with all its versions. `grant` and `revoke` rewrite a policy. `token-role` creates a token
+   * role, and its next request always creates a token with that role.
+   */
+  change: ['write', 'cas', 'patch', 'metadata', 'delete', 'erase', 'grant', 'revoke', 'token-role'],
   next: ['read', 'read-metadata', 'list', 'write', 'cas', 'patch', 'delete'],
   /** Another client has its own role, token and connections. */
   client: ['same', 'other'],
-  token: ['old', 'new'],
+  /** Each job uses an old token, logs in for a new one, or creates a child of the old one. */
+  token: ['old', 'new', 'child'],
   /** A kept connection stays on one node. Each new connection goes to a random node. */
   connection: ['kept', 'new'],
   retries: [0, 2],
@@ -19,6 +23,8 @@ const CHOICES = {
   workers: [1, 3],
   /** A worker with short pauses waits about this many milliseconds before each job. */
   rest: [100, 900],
+  /** An active node that pauses logs a forwarded request long after the standby did. */
+  active: ['steady', 'pausing'],
 } as const
 
 export type Workload = { readonly [Key in keyof typeof CHOICES]: (typeof CHOICES)[Key][number] } & {
