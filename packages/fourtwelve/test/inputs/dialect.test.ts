@@ -125,6 +125,16 @@ test.each([{}, { dialect: 'openbao' }])("serve reads OpenBao's configuration fil
   expect(warnings.includes('so the dialect is openbao')).toBe(!('dialect' in flags))
 })
 
+test('serve takes the weakest options of listeners that differ, and warns', () => {
+  const { config, warnings } = readConfig(`listener "tcp" { address = ":8210" }${BAO_HCL}`)
+  expect(config.listener).toEqual({
+    consistency_max_index_wait: 25_000,
+    consistency_fallback_behavior: 'fail',
+    consistency_missing_header_forward: false,
+  })
+  expect(warnings.match(/^bao.hcl: The listeners differ in/gm)).toHaveLength(3)
+})
+
 test('serve says what is wrong with such a file, or with its flags', () => {
   expect(readConfig(BAO_HCL, { dialect: 'vault' }).warnings).toContain('no effect without --dialect openbao')
   expect(() => readConfig(BAO_HCL.replace('"forward-active-node"', '"retry"'))).toThrow(

@@ -13,6 +13,11 @@ export interface Setting {
   readonly value: JsonValue
   /** The line number of the setting in an HCL file, or 0 in a JSON file. */
   readonly line: number
+  /**
+   * Identifies the blocks that the first two names of `path` stand for. Repeated blocks, such as two of
+   * `listener "tcp"`, have the same path but other identities.
+   */
+  readonly blocks: readonly symbol[]
 }
 
 /**
@@ -26,6 +31,7 @@ const CONFIG_LENGTH_MAX = 1_048_576
  */
 const NAME_LENGTH_MAX = 500
 const ERROR_LENGTH_MAX = 200
+const BLOCK_DEPTH_MAX = 2
 
 export function listSettings(file: string, text: string): readonly Setting[] {
   if (text.length > CONFIG_LENGTH_MAX)
@@ -34,12 +40,12 @@ export function listSettings(file: string, text: string): readonly Setting[] {
     )
   if (text.trimStart().startsWith('{')) {
     const read = readJson(text)
-    if ('value' in read) return flattenJson(file, [], read.value)
+    if ('value' in read) return flattenJson(file, [], [], read.value)
     throw new UserError(`${file}${read.line === null ? '' : `:${read.line}`}: ${read.error}`)
   }
   // Web pages and chat programs replace spaces with no-break spaces, so those are changed back.
   const document = parseHcl(text.replaceAll('\u00A0', ' ').replaceAll(/\r\n?/g, '\n'))
-  if (document.kind === 'items') return document.items.flatMap((item) => flattenHcl(file, [], item))
+  if (document.kind === 'items') return document.items.flatMap((item) => flattenHcl(file, [], [], item))
   const hint = /^[ \t]*[\w-]+: *[|>]/m.test(text) ? '. If this is YAML with the HCL inside, save the HCL alone' : ''
   throw new UserError(`${file}: invalid HCL: ${shortenError(document.error)}${hint}`)
 }
@@ -62,20 +68,48 @@ function extendPath(place: string, outer: readonly string[], names: readonly str
   )
 }
 
-function flattenJson(file: string, path: readonly string[], value: JsonValue): readonly Setting[] {
-  if (Array.isArray(value) && value.some(isJsonObject)) return value.flatMap((item) => flattenJson(file, path, item))
-  const entries = isJsonObject(value) ? Object.entries(value) : []
-  if (entries.length === 0) return path.length === 0 ? [] : [{ path: path.join('.'), value, line: 0 }]
-  return entries.flatMap(([key, inner]) => flattenJson(file, extendPath(file, path, [key]), inner))
+/** Adds one new identity for the names of `path` that the enclosing blocks do not cover. */
+function enterBlock(enclosing: Setting['blocks'], path: readonly string[]): Setting['blocks'] {
+  const block = Symbol('block')
+  return path.slice(0, BLOCK_DEPTH_MAX).map((_, depth) => enclosing[depth] ?? block)
 }
 
-function flattenHcl(file: string, outer: readonly string[], { keys, value }: HclItem): readonly Setting[] {
+function flattenJson(
+  file: string,
+  path: readonly string[],
+  enclosing: Setting['blocks'],
+  value: JsonValue,
+): readonly Setting[] {
+  if (Array.isArray(value) && value.some(isJsonObject))
+    return value.flatMap((item) => flattenJson(file, path, enclosing, item))
+  const blocks = enterBlock(enclosing, path)
+  const entries = isJsonObject(value) ? Object.entries(value) : []
+  if (entries.length === 0) return path.length === 0 ? [] : [{ path: path.join('.'), value, line: 0, blocks }]
+  return entries.flatMap(([key, inner]) => flattenJson(file, extendPath(file, path, [key]), blocks, inner))
+}
+
+function flattenHcl(
+  file: string,
+  outer: readonly string[],
+  enclosing: Setting['blocks'],
+  { keys, value }: HclItem,
+): readonly Setting[] {
   const line = keys[0]?.position.line ?? 0
   const names = keys.map(({ name }) => name)
   const path = extendPath(`${file}:${line}`, outer, names)
   const nodes = value.kind === 'list' ? value.elements : [value]
-  const items = nodes.flatMap((node) => (node.kind === 'object' ? node.items : []))
-  if (items.length > 0) return items.flatMap((item) => flattenHcl(file, path, item))
+  const inner = nodes.flatMap((node) => {
+    const blocks = enterBlock(enclosing, path)
+    return node.kind === 'object' ? node.items.flatMap((item) => flattenHcl(file, path, blocks, item)) : []
+  })
+  if (inner.length > 0) return inner
   const texts = nodes.map((node) => (node.kind === 'literal' ? node.value : {}))
-  return [{ path: path.join('.'), value: value.kind === 'list' ? texts : (texts[0] ?? null), line }]
+  return [
+    {
+      path: path.join('.'),
+      value: value.kind === 'list' ? texts : (texts[0] ?? null),
+      line,
+      blocks: enterBlock(enclosing, path),
+    },
+  ]
 }

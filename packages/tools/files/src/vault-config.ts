@@ -5,6 +5,7 @@
  */
 
 import {
+  asObject,
   DIALECTS,
   formatDuration,
   isJsonObject,
@@ -18,6 +19,7 @@ import { UserError } from '@fourtwelve/text'
 import { parseMicros, weakBool, weakInt } from '@fourtwelve/vault-sdk/formats'
 import { listSettings, type Setting } from './config-settings.ts'
 import { unpackKubernetesFiles, type ConfigFile } from './kubernetes-files.ts'
+import { combineListeners, findListener } from './listeners.ts'
 import { hasOpenBaoTag, type ServerImage } from './server-image.ts'
 
 export interface VaultConfig {
@@ -108,10 +110,7 @@ const SETTINGS: Readonly<Record<DialectName, Settings>> = {
   openbao: { ...OF_BOTH, ...OF_OPENBAO },
 }
 
-/**
- * Returns the normalized name of a setting. Consistency options lose their listener's type, because all simulated
- * listeners share their options, and the last value wins.
- */
+/** Returns the normalized name of a setting. A consistency option loses the type of its listener. */
 const nameOf = ({ path }: Setting): string =>
   path.replace(/^backend\./, 'storage.').replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
 
@@ -123,8 +122,8 @@ const NOT_SIMULATED = /(?:^|\.)(disable_clustering|apply_delay)$/
 const WITHOUT_STANDBYS = ['file', 'inmem']
 
 /**
- * Later files override earlier ones, as with several `-config` flags. `detect` chooses OpenBao if a setting, a name or
- * an image tag points to it. Throws UserError.
+ * Later files override the settings of earlier ones and add to their listeners, as with several `-config` flags.
+ * `detect` chooses OpenBao if a setting, a name or an image tag points to it. Throws UserError.
  */
 export function readVaultConfig(
   files: readonly ConfigFile[],
@@ -146,6 +145,7 @@ export function readVaultConfig(
   const dialect = wanted === 'detect' ? detected : wanted
   const other = DIALECTS[dialect === 'vault' ? 'openbao' : 'vault']
   let server: JsonObject = {}
+  const byListener = new Map<symbol, JsonObject>()
   let storage: string | null = null
   let isStorageGuessed = read.some(({ isGuess }) => isGuess)
   const joins: { readonly file: string; readonly address: JsonValue }[] = []
@@ -164,9 +164,14 @@ export function readVaultConfig(
       if (block === 'storage' && type !== '') [storage, isStorageGuessed] = [type, isGuess]
       const known = Object.hasOwn(SETTINGS[dialect], name) ? SETTINGS[dialect][name] : undefined
       const unsimulated = NOT_SIMULATED.exec(name)?.[1]
+      const listener = isDefault ? undefined : findListener(setting)
+      if (listener !== undefined && !byListener.has(listener)) byListener.set(listener, {})
       if (known !== undefined) {
         const place = `${file}${line === 0 ? '' : `:${line}`}: ${name}`
-        server = applySetting(server, known[1] ?? name, known[0](value), place, dialect)
+        const apply = (to: JsonObject): JsonObject =>
+          applySetting(to, known[1] ?? name, known[0](value), place, dialect)
+        if (listener === undefined) server = apply(server)
+        else byListener.set(listener, apply(byListener.get(listener) ?? {}))
       } else if (Object.hasOwn(SETTINGS[other.name], name))
         warnings.add(`Only ${other.product} has ${name}. It has no effect without --dialect ${other.name}.`)
       else if (name === 'storage.raft.retry_join.leader_api_addr') joins.push({ file, address: value })
@@ -188,7 +193,12 @@ export function readVaultConfig(
     server = setValue(server, ['switches', 'storage'], 'consul')
     if (storage !== 'consul') warnings.add(`The storage ${storage} is simulated as Consul, which all nodes share, too.`)
   }
-  if (server['listener'] !== undefined) ignored.delete('listener')
+  const listeners = combineListeners(Array.from(byListener.values(), (own) => asObject(own['listener'])))
+  for (const warning of listeners.warnings) warnings.add(warning)
+  if (Object.keys(listeners.options).length > 0) {
+    server = { listener: listeners.options, ...server }
+    ignored.delete('listener')
+  }
   // The file of each node lists the same cluster, but the files of one node may each list a part of it.
   const longest = Math.max(0, ...read.map(({ file }) => joins.filter((join) => join.file === file).length))
   const nodes = longest > 1 ? longest : new Set(joins.map(({ address }) => address)).size

@@ -21,6 +21,12 @@ test("OpenBao's configuration gives its dialect, its options, and the lag of a h
   expect(warnings).not.toMatch(/Edit the scenario|not simulated/)
 })
 
+test('an option of only one listener is not simulated, and causes a warning', async () => {
+  const { server, warnings } = await read([`listener "tcp" { address = ":8200" }\n${CONFIG}`])
+  expect(server.listener.consistency_max_index_wait).toBe(25_000)
+  expect(warnings).toContain('The listeners differ in consistency_max_index_wait')
+})
+
 test('a rough probe of a healthy OpenBao gives the model of raft, and any other its whole range', async () => {
   const probe = (product: string, p50: number) => {
     const standbys = [{ address: 'a', samples: 99, margin_ms: 85, lag_ms: { p50, p90: 120, p99: 200, max: 210 } }]
