@@ -16,9 +16,9 @@ const findIn = (thresholds: readonly Threshold[], path: Path): readonly Finding[
   })
 
 function explainMistake(threshold: Threshold): string | null {
-  const { aggregate, comparator, limit } = threshold
+  const { text, aggregate, comparator, limit } = threshold
   if (hasImpossibleRate(threshold))
-    return `a rate is from 0 to 1, not ${limit}: write rate${comparator}${limit > 1 && limit <= 100 ? limit : 5}%`
+    return `"${text}" is outside the range of a rate, 0 to 1 or 100%: write rate${comparator}${limit > 1 && limit <= 100 ? limit : 5}%`
   if (aggregate.kind !== 'percentile' || aggregate.percent >= 1) return null
   const { percent } = aggregate
   return `p(${percent}) covers only the fastest ${percent}%: write ${percent === 0 ? 'min' : `p(${Number(`${percent}e2`)})`}`

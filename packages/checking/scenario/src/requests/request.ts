@@ -69,12 +69,22 @@ export function saveFrom(template: RequestTemplate, reply: VaultReply, saved: Sa
   return missing
 }
 
-export function valueAt(body: JsonValue, path: BodyPath): JsonValue | undefined {
-  let value: JsonValue | undefined = body
-  for (const key of path) {
-    if (Array.isArray(value)) value = (value as readonly JsonValue[])[Number(key)]
-    else if (isJsonObject(value)) value = value[key]
-    else return undefined
+/** Returns the value at a path. A key may contain dots, as in `tls.crt`, and `keys[0]` means `keys.0`. */
+export function valueAt(body: JsonValue, path: BodyPath, from: number = 0): JsonValue | undefined {
+  if (from === path.length) return body
+  let key = ''
+  for (let at = from; at < path.length; at++) {
+    key += `${at === from ? '' : '.'}${path[at]}`
+    const child = findChild(body, key)
+    const value = child === undefined ? undefined : valueAt(child, path, at + 1)
+    if (value !== undefined) return value
   }
-  return value
+  return undefined
+}
+
+function findChild(value: JsonValue | undefined, key: string): JsonValue | undefined {
+  if (isJsonObject(value) && Object.hasOwn(value, key)) return value[key]
+  const [, list, position = ''] = /^(.+)\[(\d+)\]$/.exec(key) ?? []
+  if (list !== undefined) return findChild(findChild(value, list), position)
+  return Array.isArray(value) ? (value as readonly JsonValue[])[Number(key)] : undefined
 }

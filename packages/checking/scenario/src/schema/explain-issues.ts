@@ -2,6 +2,7 @@
 
 import { PROGRAM_NAMES, PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import type { z } from 'zod'
+import { isMetricName } from '../model/metrics.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import { knownKeys } from './strict-object.ts'
@@ -28,9 +29,21 @@ function explainProgram(program: ProgramName, path: Path): string {
 
 function unknownKey(path: Path, key: string, message: string): Finding {
   const [known = [], offered = []] = knownKeys(message)
-  const suggestion = closestMatch(key, known)
-  const list = suggestion === null && offered.length > 0 ? `: use ${offered.join(', ')}` : ''
-  return { path: [...path, key], at: 'key', message: `unknown key "${key}"${list}`, suggestion }
+  const suggestion = suggestKey(key, known)
+  const fix =
+    known.includes('thresholds') && isMetricName(key)
+      ? `: move it to \`${[...path, 'thresholds', key].join('.')}\``
+      : suggestion === null && offered.length > 0
+        ? `: use ${offered.join(', ')}`
+        : ''
+  return { path: [...path, key], at: 'key', message: `unknown key "${key}"${fix}`, suggestion }
+}
+
+/** A key that is the first word, as `min` is of `min_wait`, wins over a similar key with another first word. */
+function suggestKey(key: string, known: readonly string[]): string | null {
+  const [word = ''] = key.split('_')
+  const similar = closestMatch(key, known)
+  return similar !== null && !similar.startsWith(word) && known.includes(word) ? word : similar
 }
 
 /** Explains an invalid key of a mapping, such as a link between nodes that do not exist. */

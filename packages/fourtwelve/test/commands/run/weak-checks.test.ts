@@ -19,11 +19,32 @@ test.each([
   expect(steps[0].failures).toEqual(verdict === 'fail' ? ['expected status 2xx, got 404'] : [])
 })
 
+test.each([
+  ['data.data.list[0]', true],
+  ['data.data.list.0', true],
+  ['data.data.list[1]', false],
+  ['data.data.tls.crt', true],
+  ['data.data.constructor', false],
+])('the field %s exists: %s', async (field, exists) => {
+  const step = (wanted: boolean) =>
+    `{ node: n0, get: secret/data/a, expect: { body: { '${field}': { exists: ${wanted} } } } }`
+  const given = 'given: { secrets: { secret/data/a: { list: [x], tls: {}, tls.crt: y } } }'
+  const { steps } = await runJson(`${given}\nsteps: [${step(exists)}, ${step(!exists)}]`)
+  expect(steps.map(({ verdict }) => verdict)).toEqual(['pass', 'fail'])
+})
+
+test.each([
+  ['expect: { failed_jobs: [count==0] }', 'arrival: once', 'move it to `expect.thresholds.failed_jobs`'],
+  ['', 'arrival: once, retry: { min_wait: 1s }', 'did you mean "min"'],
+])('with %j and %j, the error says: %s', async (keys, client, fix) => {
+  expect((await runOn(writeLogins(`duration: 1s\n${keys}`, client), 'run')).err).toContain(fix)
+})
+
 const limitJobs = (thresholds: string, keys = '') =>
   writeLogins(`lag: 5s\nduration: 2s\nexpect: { thresholds: { ${thresholds} } }\n${keys}`)
 
 test.each([
-  ['failed_jobs: [rate<5%]', 3, /^$/, /FAIL/],
+  ['failed_jobs: [rate<5%]', 3, /^$/, /FAIL .*rate<5% \(got [\d.]+%\)/],
   ['failed_jobs: [rate<=100%]', 0, /^$/, /PASS .* which the file allows/],
   ['failed_jobs: [rate<=1]', 0, /^$/, /PASS .* which the file allows/],
   ['failed_jobs: [rate<5]', 0, /^a\.yaml:4:.*write rate<5%/, /Not checked: failed_jobs rate<5 .*UNCHECKED/],

@@ -133,7 +133,9 @@ export function formatCondition(scenario: Scenario, condition: Pick<ConditionRes
     case 'duration':
       return formatMeasuredTime(condition.value)
     case 'share':
-      return String(Number(condition.value.toFixed(SHARE_DIGITS)))
+      return condition.text.endsWith('%')
+        ? `${Number((100 * condition.value).toFixed(SHARE_DIGITS - 2))}%`
+        : String(Number(condition.value.toFixed(SHARE_DIGITS)))
     case 'count':
       return String(condition.value)
   }
