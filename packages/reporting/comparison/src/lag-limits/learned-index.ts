@@ -29,44 +29,79 @@ interface OtherWriter {
 export function listLearnedIndexes(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
   const isOnActive = reader.flow.every((request) => findPlace(reader, request) === 'active-only')
   if (CLIENT_PRESETS[reader.mitigation].index.kind !== 'remember' || isOnActive) return []
-  const createTest = (writers: readonly OtherWriter[], insert: (job: ClientLoad) => FlowRequest[]): LimitTest[] => {
-    const onlyAbove = Math.min(...writers.map((writer) => writer.onlyAbove))
-    if (onlyAbove === Infinity) return []
-    const plan = (route: Route, lag: Micros): Scenario => {
-      const clients = listLinkedClients(scenario, [reader]).map((one) => {
-        const job = followRoute(scenario, one, one === reader ? route : ON_ACTIVE)
-        return one === reader ? { ...job, flow: insert(job) } : job
-      })
-      return withConstantLag({ ...removeFaults(scenario), clients, duration: APART }, lag)
-    }
-    return [
-      {
-        weakness: 'shared-data',
-        plan: (lag) => plan(preferStandby(reader), lag),
-        control: () => plan(ON_ACTIVE, micros(0)),
-        countsOnlyFailures: true,
-        isHypothetical: !writers.some(({ isRandom }) => isRandom),
-        onlyAbove,
-      },
-    ]
+  return [...listIndexesFromSharers(scenario, reader), ...listIndexesFromReads(scenario, reader)]
+}
+
+/** Tests a job that gets an index from another job of its session or its Proxy, just before each request. */
+function listIndexesFromSharers(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
+  const sharers = listSharers(scenario, reader)
+  const isOneNode = sharesOneNode(reader, sharers)
+  // A sharer that reads on the reader's own node learns no index that this node lacks.
+  const writers =
+    readsBringIndex(scenario) && !isOneNode
+      ? listWritersSeenBy(scenario, reader, sharers)
+      : listOtherWriters(scenario, reader, countIndexes(reader)).filter(({ client }) => sharers.includes(client))
+  return createTests(scenario, reader, writers, (job) => writeBeforeRequests(job, isOneNode))
+}
+
+/** Tests a job that gets an index from its own read on one node, and then sends a request to another node. */
+function listIndexesFromReads(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
+  if (!readsBringIndex(scenario) || findCommonPlace([reader]) !== null) return []
+  const writers = listAllWriters(scenario, reader)
+  return createTests(scenario, reader, writers, (job) => writeAfterResponses(scenario, reader, job))
+}
+
+/** `insertWrites` adds the writes of other jobs to the reader's flow. There is no test if none of them can overlap. */
+function createTests(
+  scenario: Scenario,
+  reader: ClientLoad,
+  writers: readonly OtherWriter[],
+  insertWrites: (job: ClientLoad) => FlowRequest[],
+): readonly LimitTest[] {
+  const onlyAbove = Math.min(...writers.map((writer) => writer.onlyAbove))
+  if (onlyAbove === Infinity) return []
+  const plan = (route: Route, lag: Micros): Scenario => {
+    const clients = listLinkedClients(scenario, [reader]).map((one) => {
+      const job = followRoute(scenario, one, one === reader ? route : ON_ACTIVE)
+      return one === reader ? { ...job, flow: insertWrites(job) } : job
+    })
+    return withConstantLag({ ...removeFaults(scenario), clients, duration: APART }, lag)
   }
-  const readsBringIndex = dialectOf(scenario.server).indexOn === 'successes'
-  const sharers = listLinkedClients(scenario, [reader]).filter((one) =>
+  return [
+    {
+      weakness: 'shared-data',
+      plan: (lag) => plan(preferStandby(reader), lag),
+      control: () => plan(ON_ACTIVE, micros(0)),
+      countsOnlyFailures: true,
+      isHypothetical: !writers.some(({ isRandom }) => isRandom),
+      onlyAbove,
+    },
+  ]
+}
+
+const readsBringIndex = ({ server }: Scenario): boolean => dialectOf(server).indexOn === 'successes'
+
+/** Lists the clients whose jobs can leave an index for a job of `reader`, which may be one of them. */
+const listSharers = (scenario: Scenario, reader: ClientLoad): readonly ClientLoad[] =>
+  listLinkedClients(scenario, [reader]).filter((one) =>
     one === reader ? keepsIndex(reader) : sharesIndex(reader) && sharesIndex(one),
   )
-  const isOneNode = usesOneNode(sharers, countIndexes(reader) === 1 && (reader.sessions ?? Infinity) > 1)
-  const writers = readsBringIndex ? listOtherWriters(turnStepsIntoClient(scenario), reader, 1) : []
-  const sharing =
-    readsBringIndex && !isOneNode
-      ? sharers.flatMap((sharer) => {
-          const shared = findSharedLag(scenario, reader, sharer, countIndexes(reader))
-          return writers.map((writer) => ({ ...writer, onlyAbove: Math.max(writer.onlyAbove, shared) }))
-        })
-      : listOtherWriters(scenario, reader, countIndexes(reader)).filter(({ client }) => sharers.includes(client))
-  return [
-    ...createTest(sharing, (job) => writeBeforeRequests(job, isOneNode)),
-    ...createTest(usesOneNode([reader], false) ? [] : writers, (job) => writeAfterResponses(scenario, reader, job)),
-  ]
+
+/** Lists the writers of the whole scenario, including its steps. */
+const listAllWriters = (scenario: Scenario, reader: ClientLoad): readonly OtherWriter[] =>
+  listOtherWriters(turnStepsIntoClient(scenario), reader, 1)
+
+/** Lists the writers whose index a sharer can read, and pass on while a job of `reader` runs. */
+function listWritersSeenBy(
+  scenario: Scenario,
+  reader: ClientLoad,
+  sharers: readonly ClientLoad[],
+): readonly OtherWriter[] {
+  const writers = listAllWriters(scenario, reader)
+  return sharers.flatMap((sharer) => {
+    const shared = findSharedLag(scenario, reader, sharer, countIndexes(reader))
+    return writers.map((writer) => ({ ...writer, onlyAbove: Math.max(writer.onlyAbove, shared) }))
+  })
 }
 
 /** Returns how many separate X-Vault-Index values a client remembers: one behind a Proxy, or one for each session. */
@@ -110,13 +145,17 @@ function findPlace({ routing }: ClientLoad, { node }: FlowRequest): string | nul
   return routing.kind === 'sticky' || routing.kind === 'active-only' ? routing.kind : null
 }
 
-/**
- * Returns whether all requests of these clients go to one node. `joinsSessions` says that several sessions share an
- * index, so that sticky routing still spreads them over several nodes.
- */
-function usesOneNode(clients: readonly ClientLoad[], joinsSessions: boolean): boolean {
-  const places = new Set(clients.flatMap((client) => client.flow.map((request) => findPlace(client, request))))
-  return places.size === 1 && !places.has(null) && !(places.has('sticky') && (joinsSessions || clients.length > 1))
+/** Returns the result of `findPlace` if it is the same for all requests of these clients, and otherwise null. */
+function findCommonPlace(clients: readonly ClientLoad[]): string | null {
+  const [place = null, ...others] = clients.flatMap((client) => client.flow.map((one) => findPlace(client, one)))
+  return others.every((other) => other === place) ? place : null
+}
+
+/** Returns whether all jobs that share the reader's index use one node. Sticky routing picks a node per session. */
+function sharesOneNode(reader: ClientLoad, sharers: readonly ClientLoad[]): boolean {
+  const place = findCommonPlace(sharers)
+  const joinsSessions = sharers.length > 1 || (countIndexes(reader) === 1 && (reader.sessions ?? Infinity) > 1)
+  return place === 'sticky' ? !joinsSessions : place !== null
 }
 
 /**

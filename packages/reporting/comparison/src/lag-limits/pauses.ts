@@ -7,12 +7,19 @@
 import { micros, sumBy } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
+import { applyStepDown } from '../workloads/kept-connections.ts'
 import { APART } from './worst-case-jobs.ts'
 
 /** A scenario, and those of its clients that need to be tested. */
 export interface Variant {
   readonly scenario: Scenario
   readonly clients: readonly ClientLoad[]
+}
+
+/** The jobs must also work after a step-down, which can leave clients connected to a standby. */
+export function planQuickest(scenario: Scenario): Variant {
+  const afterStepDown = applyStepDown(scenario)
+  return { scenario: afterStepDown, clients: afterStepDown.clients }
 }
 
 /** Returns a variant for each choice of pauses, apart from the shortest pauses, which `pinJob` takes anyway. */

@@ -5,7 +5,7 @@
  */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
-import type { IsEnough, LagLimit } from '../lag-limits/lag-limit.ts'
+import type { IsEnough, LagLimit } from '../lag-limits/search-lags.ts'
 import { findObstacle, isAlwaysShown, isBaseline, type Mitigation } from '../mitigations/mitigation.ts'
 import { rank } from './rank.ts'
 import { isSafeWithoutDrawback, judge, recommend, type ComparedMitigation, type RecommendOptions } from './recommend.ts'

@@ -2,7 +2,8 @@
 
 import type { Candidate } from './choose-candidates.ts'
 import { applyGaps, type Evidence } from '../evidence/gaps.ts'
-import { findLagLimit, findLimitOfOneJob, type LagLimit } from '../lag-limits/lag-limit.ts'
+import { findLagLimit, findLimitOfOneJob } from '../lag-limits/lag-limit.ts'
+import type { LagLimit } from '../lag-limits/search-lags.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { countOutdated } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'

@@ -1,0 +1,67 @@
+/** Searches a fixed series of lags for the highest one at which jobs work. */
+
+import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
+import { countHarmedJobs, type LimitSearch, type LimitTest } from './limit-test.ts'
+
+/** The highest lag at which all jobs work. `any` means that they work even if a standby stops applying writes. */
+export type LagLimit = Micros | 'any'
+
+/**
+ * The lags that the search tries. The reported limit is the highest of these at which all jobs work. The list ends at
+ * 45 s, because a client that waits longer can run into its timeout.
+ */
+const STEPS: readonly Micros[] = [
+  1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 500, 600, 1000, 1500, 2000, 3000, 4000, 5000, 7000, 10_000, 15_000, 20_000,
+  25_000, 30_000, 35_000, 40_000, 45_000,
+].map(milliseconds)
+/** The highest lag that the search tries. Jobs that work at this lag may also work at a higher one. */
+export const SEARCHED_LAG_MAX: Micros = micros(Math.max(...STEPS))
+const STUCK: Micros = seconds(30 * 86_400)
+/**
+ * Each lag is simulated at this fraction of its value. If a client waited exactly as long as the lag, tiny differences
+ * in timing would decide whether its job works.
+ */
+const JUST_BELOW = 0.995
+
+export type IsEnough = (limit: LagLimit) => boolean
+
+/** Returns `limit` or a lower one at which the test fails, or null if it passes. */
+export async function findRefuted(
+  { hiddenAbove }: LimitTest,
+  limit: LagLimit,
+  holdsAt: (lag: Micros) => Promise<boolean>,
+): Promise<LagLimit | null> {
+  const lower = STEPS.findLast((step) => step <= (hiddenAbove ?? 0))
+  const limits = lower !== undefined && (limit === 'any' || lower < limit) ? [lower, limit] : [limit]
+  for (const tried of limits) if (!(await holdsAt(chooseLag(tried)))) return tried
+  return null
+}
+
+export async function passesTest(test: LimitTest, lag: Micros, { run, allowsStale }: LimitSearch): Promise<boolean> {
+  if (lag <= (test.onlyAbove ?? 0)) return true
+  const ignoresStale = allowsStale === true || test.countsOnlyFailures === true
+  const harm = countHarmedJobs(await run(test.plan(lag)), ignoresStale)
+  return harm === 0 || harm <= countHarmedJobs(await run(test.control(lag)), ignoresStale)
+}
+
+export const chooseLag = (limit: LagLimit): Micros => (limit === 'any' ? STUCK : micros(limit * JUST_BELOW))
+
+/**
+ * Returns the highest of the `STEPS` below `refuted` at which the jobs work, or 0, using a binary search. The search
+ * returns the upper end of the remaining range as soon as `isEnough` gives the same answer for both ends.
+ */
+export async function searchBelow(
+  refuted: LagLimit,
+  holdsAt: (lag: Micros) => Promise<boolean>,
+  isEnough?: IsEnough,
+): Promise<Micros> {
+  const getStep = (at: number): Micros => STEPS[at] ?? micros(0)
+  let [good, bad] = [-1, refuted === 'any' ? STEPS.length : STEPS.indexOf(refuted)]
+  while (bad - good > 1) {
+    if (isEnough !== undefined && isEnough(getStep(bad - 1)) === isEnough(getStep(good))) return getStep(bad - 1)
+    const middle = Math.floor((good + bad) / 2)
+    if (await holdsAt(chooseLag(getStep(middle)))) good = middle
+    else bad = middle
+  }
+  return getStep(good)
+}
