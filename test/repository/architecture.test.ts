@@ -13,8 +13,8 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   text: [],
   vault: ['protocol', 'raft', 'sdk', 'plugins', 'node'],
   runtimes: ['contract', 'simulation', 'live', 'http'],
-  checking: ['client', 'checker', 'scenario', 'fuzzer', 'mutants'],
-  reporting: ['comparison', 'report', 'page'],
+  checking: ['client', 'checker', 'scenario', 'fuzzer', 'mutants', 'comparison'],
+  reporting: ['report', 'page'],
   tools: [
     'benchmark',
     'files',
@@ -39,9 +39,9 @@ const ONLY_IMPORTS: Readonly<Record<string, RegExp>> = {
   'runtimes/http': /^(text|vault\/protocol|runtimes\/contract)$/,
   'checking/client': /^(text|vault\/protocol)$/,
   'checking/checker': /^vault\/protocol$/,
-  'tools/files': /^(?!reporting)/,
-  'tools/real-cluster': /^(?!reporting)/,
-  'tools/probe': /^(?!reporting)/,
+  'tools/files': /^(?!reporting|checking\/comparison)/,
+  'tools/real-cluster': /^(?!reporting|checking\/comparison)/,
+  'tools/probe': /^(?!reporting|checking\/comparison)/,
 }
 const IMPURE = /^(runtimes\/(live|http)|checking\/mutants|reporting\/page|tools\/(?!explain).*|fourtwelve)$/
 const FILE_LINES_MAX = 300
@@ -162,7 +162,7 @@ describe.each(names)('package %s', (name) => {
         const found = [
           /'node:/,
           // A comparison waits for the runs that its caller performs, in threads or in a browser.
-          ...(name === 'reporting/comparison' ? [] : [/\basync\b/, /(?<!-)\bawait\b(?!-state)/, /\bPromise\b/]),
+          ...(name === 'checking/comparison' ? [] : [/\basync\b/, /(?<!-)\bawait\b(?!-state)/, /\bPromise\b/]),
           /\bMath\.random\b/,
           // Engines differ in their last bits: packages/runtimes/contract/src/math/exact-math.ts has what is needed.
           /\bMath\.(a?(cos|sin|tan)h?|atan2|cbrt|exp|expm1|hypot|log|log10|log1p|log2|pow)\b/,

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import * as source from '../../packages/reporting/comparison/dist/snippets/index.js'
+import * as source from '../../packages/checking/comparison/dist/snippets/index.js'
 import * as graded from '../../packages/tools/grader/dist/snippets.js'
 
 const { SNIPPETS, ...writers } = source

@@ -7,7 +7,7 @@ import { createRandomStreams } from '@fourtwelve/simulation'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createSimulator, parsePrepared } from '../../packages/fourtwelve/dist/fuzzing/file-thread.js'
-import { load, LOGIN, run } from '../../packages/reporting/comparison/test/run-comparison.ts'
+import { load, LOGIN, run } from '../../packages/checking/comparison/test/run-comparison.ts'
 import { runs } from '../kit/random-runs.ts'
 import { runJson, runOn } from '../../packages/fourtwelve/test/commands/run/files.ts'
 

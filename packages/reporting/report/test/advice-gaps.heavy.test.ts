@@ -2,7 +2,7 @@
 
 import { comparisonJson, writeAdvice } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
-import { compare, jobs } from '../../comparison/test/run-comparison.ts'
+import { compare, jobs } from '../../../checking/comparison/test/run-comparison.ts'
 
 const READ = { client: 'app', request: 'GET pki/cert/ca', after: 'POST pki/issue/web', pause: '20ms' }
 const ERRORS = { client: 'app', request: 'GET totp/code/*', errors: 25, requests: 47 }

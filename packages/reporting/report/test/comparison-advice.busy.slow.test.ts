@@ -3,7 +3,7 @@
 import { comparisonJson, comparisonMarkdown, comparisonText, writeAdvice } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { describe, expect, test } from 'vitest'
-import { compare, jobs, LOGIN, READ, WRITE } from '../../comparison/test/run-comparison.ts'
+import { compare, jobs, LOGIN, READ, WRITE } from '../../../checking/comparison/test/run-comparison.ts'
 
 async function advise(source, flags) {
   const { workload, ...comparison } = await compare(source, flags)

@@ -3,9 +3,9 @@ import { comparisonText, isTableFull } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { draftRecommendation } from '../../comparison/dist/steps/draft-recommendation.js'
-import { chooseCandidates } from '../../comparison/dist/steps/choose-candidates.js'
-import { load } from '../../comparison/test/run-comparison.ts'
+import { draftRecommendation } from '../../../checking/comparison/dist/steps/draft-recommendation.js'
+import { chooseCandidates } from '../../../checking/comparison/dist/steps/choose-candidates.js'
+import { load } from '../../../checking/comparison/test/run-comparison.ts'
 
 const SITUATIONS = [
   {},

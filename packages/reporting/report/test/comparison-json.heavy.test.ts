@@ -1,6 +1,6 @@
 import { comparisonCsv, comparisonJson } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
-import { compare, jobs } from '../../comparison/test/run-comparison.ts'
+import { compare, jobs } from '../../../checking/comparison/test/run-comparison.ts'
 
 async function readAcrossClusters(link: string, pause: string) {
   const flow = [

@@ -3,7 +3,7 @@
 import { comparisonJson, comparisonText } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { expect, test } from 'vitest'
-import { compare, jobs, LOGIN, WRITE } from '../../comparison/test/run-comparison.ts'
+import { compare, jobs, LOGIN, WRITE } from '../../../checking/comparison/test/run-comparison.ts'
 
 const PATH = 'secret/data/${session}'
 const READ_BACK = [{ post: PATH, body: { data: { a: 1 } }, node: 'n0' }, { get: PATH }]

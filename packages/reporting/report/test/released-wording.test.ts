@@ -2,7 +2,7 @@
 
 import { comparisonJson } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
-import { compare } from '../../comparison/test/run-comparison.ts'
+import { compare } from '../../../checking/comparison/test/run-comparison.ts'
 import { RELEASED_WORDING } from '../src/released-wording.ts'
 
 test('the recommendation keeps its released sentences', async () => {

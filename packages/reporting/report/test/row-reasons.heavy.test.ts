@@ -1,7 +1,7 @@
 import { comparisonJson, comparisonMarkdown, comparisonText } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { expect, test } from 'vitest'
-import { compare, jobs, READ } from '../../comparison/test/run-comparison.ts'
+import { compare, jobs, READ } from '../../../checking/comparison/test/run-comparison.ts'
 
 async function createReport(source, flags) {
   const { workload: scenario, ...comparison } = await compare(source, { only: 'none', duration: '2s', ...flags })

@@ -1,7 +1,7 @@
 /** The advice repeats what `import` has guessed, and says why standbys that forward need no change. */
 
 import { expect, test } from 'vitest'
-import { load } from '../../comparison/test/run-comparison.ts'
+import { load } from '../../../checking/comparison/test/run-comparison.ts'
 import { listServerWarnings } from '../dist/compare/server-warnings.js'
 
 test.each([
