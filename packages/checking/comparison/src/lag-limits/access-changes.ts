@@ -8,24 +8,44 @@ import type { ClientLoad, FlowRequest, Scenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { planDryRun } from '../measuring/dry-run.ts'
 
-const changesAccess = ({ method, path, save }: FlowRequest): boolean =>
-  !isReadMethod(method) && save.length === 0 && /(?:^|\/)(?:sys|identity)\//.test(path)
+/** Returns the names of the namespaces that any request of the scenario creates. */
+function listNamespaces({ given, steps, clients }: Scenario): readonly string[] {
+  const requests = [
+    ...given.requests,
+    ...steps.flatMap((step) => (step.kind === 'request' ? step.request : [])),
+    ...clients.flatMap(({ flow }) => flow),
+  ]
+  return requests.flatMap(({ path }) => /(?:^|\/)sys\/namespaces\/([^/]+)\/?$/.exec(path)?.[1] ?? [])
+}
 
-/** Replaces a change to access with a read that has no effect. The request keeps its hand-over to other jobs. */
-const leaveOut = (request: FlowRequest): FlowRequest =>
-  changesAccess(request)
-    ? { ...request, method: 'GET', path: 'auth/token/lookup-self', token: { kind: 'root' }, expect: null }
-    : request
+/** Only namespaces can come before the mounts `sys` and `identity`. A placeholder may stand for a namespace. */
+function changesAccess({ method, path, save }: FlowRequest, namespaces: readonly string[]): boolean {
+  const mount = path.split('/').find((segment) => !namespaces.includes(segment) && !segment.includes('${'))
+  return !isReadMethod(method) && save.length === 0 && (mount === 'sys' || mount === 'identity')
+}
+
+/** Replaces a request with a read that has no effect. The request keeps its hand-over to other jobs. */
+export const leaveOut = (request: FlowRequest): FlowRequest => ({
+  ...request,
+  method: 'GET',
+  path: 'auth/token/lookup-self',
+  token: { kind: 'root' },
+  expect: null,
+})
 
 /** Returns whether the requests of `reader` are refused differently if `writers` leave out their changes to access. */
 export function needsAccessChange(scenario: Scenario, reader: ClientLoad, writers: readonly ClientLoad[]): boolean {
-  if (!writers.some(({ flow }) => flow.some(changesAccess))) return false
+  const namespaces = listNamespaces(scenario)
+  const isChange = (request: FlowRequest): boolean => changesAccess(request, namespaces)
+  if (!writers.some(({ flow }) => flow.some(isChange))) return false
   const listRefusals = (clients: readonly ClientLoad[]): string => {
     const { flowSteps } = runWorkload(planDryRun({ ...scenario, clients })).measurements
     return reader.flow.map((_, at) => flowSteps.find(reader.name, at).rejection?.reply.status).join()
   }
   const without = scenario.clients.map((one) =>
-    writers.includes(one) ? { ...one, flow: one.flow.map(leaveOut) } : one,
+    writers.includes(one)
+      ? { ...one, flow: one.flow.map((request) => (isChange(request) ? leaveOut(request) : request)) }
+      : one,
   )
   return listRefusals(without) !== listRefusals(scenario.clients)
 }

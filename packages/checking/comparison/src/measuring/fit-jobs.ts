@@ -174,8 +174,9 @@ function fitClient(client: ClientLoad, stretch: number, totalJobs: number, total
 }
 
 /**
- * The top of a lag's distribution, and how many such parts one lag value (a slice) has. A lag falls by at most a second
- * per second, so changing it too quickly would cut off this tail.
+ * A lag falls by at most a second per second, so a lag that changes too often cannot reach its highest values and come
+ * back in time. `fitRound` therefore measures how much the lag grows between the quantiles `from` and `to`. One value
+ * of a random lag spans `partsOfSlice` such intervals, so it must last that many times as long as this growth.
  */
 const TAIL = { from: 0.99, to: 0.995, partsOfSlice: 5 }
 

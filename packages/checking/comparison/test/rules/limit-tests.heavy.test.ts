@@ -117,6 +117,17 @@ describe('dependencies', () => {
     }
     expect([DELETE, READ].map(needsGrant)).toEqual([true, false])
   })
+
+  it('take a write below sys/ in a namespace for a change of access, but no secret with such a name', () => {
+    const { given } = workload()
+    const requests = [{ path: 'sys/namespaces/team', body: {} }]
+    const needsWrite = (write, request) => {
+      const clients = [reader([{ ...WRITE, ...request, after: 'done' }]), writer([{ ...HANDING_WRITE, ...write }])]
+      return needsAccessChange(workload({ clients, given: { ...given, requests } }), clients[0], [clients[1]])
+    }
+    expect(needsWrite({ path: 'team/sys/mounts/kv', body: { type: 'kv' } }, { path: 'team/kv/app' })).toBe(true)
+    expect(needsWrite({ path: 'secret/data/identity/db' }, { ...READ, path: 'secret/data/identity/db' })).toBe(false)
+  })
 })
 
 describe('a shared read', () => {
