@@ -79,3 +79,14 @@ test('the cost says which node crashes', async () => {
   const [text] = await print('write-and-read', { only: 'active-only' })
   expect(text).toContain('If the active node crashes, reads stop')
 })
+
+test.each(['400ms', '3s'])("the advice names a user's first login in a secondary that lags by %s", async (lag) => {
+  const file = jobs([READ], {
+    topology: { clusters: { east: { standbys: 1 }, west: { standbys: 1 } } },
+    lag: { default: '10ms', links: { 'east->west': lag } },
+    client: { cluster: 'west', arrival: { rate: '2/s' }, routing: 'active-only' },
+  })
+  const cause = "After a user's first login in a secondary, jobs can get a 403"
+  for (const text of await print({ ...file, given: { ...file.given, requests: [] } })) expect(text).toContain(cause)
+  for (const text of await print(file)) expect(text).not.toContain(cause)
+})

@@ -119,13 +119,17 @@ export function mayOutliveToken(scenario: Scenario, client: ClientLoad): boolean
 
 /** Checks for a token that can expire while its job waits, and for a user that has not logged in during `given`. */
 function findLoginWeakness(scenario: Scenario, client: ClientLoad): Weakness | null {
-  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
   if (mayOutliveToken(scenario, client)) return 'timing'
+  return listFirstLogins(scenario, client).length > 0 ? 'first-login' : null
+}
+
+/** Lists the logins of a job that `given` has not sent before. */
+export function listFirstLogins(scenario: Scenario, client: ClientLoad): readonly FlowRequest[] {
+  const steps = dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
   const given = new Set(scenario.given.requests.map(({ path, body }) => JSON.stringify([path, body])))
-  const isFirst = client.flow.some(
+  return client.flow.filter(
     ({ path, body }, at) => steps[at]?.kind === 'login' && !given.has(JSON.stringify([path, body])),
   )
-  return isFirst ? 'first-login' : null
 }
 
 export function planJobs(

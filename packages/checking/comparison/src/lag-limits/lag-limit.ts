@@ -8,8 +8,10 @@ import type { Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { listAddedWaits, listLongWaits } from './added-waits.ts'
 import { findDoubt, type Doubt } from './doubts.ts'
+import { listFirstWrites } from './first-writes.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
 import { listTestsTogether } from './jobs-together.ts'
+import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
 import { strandsClients } from '../workloads/kept-connections.ts'
 import type { Workload } from '../workloads/workload.ts'
 import type { LimitSearch, LimitTest, Weakness } from './limit-test.ts'
@@ -19,6 +21,7 @@ import { listNeededWrites } from './needed-writes.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { listSlowerVariants, planQuickest, type Variant } from './pauses.ts'
 import { chooseLag, findRefuted, passesTest, searchBelow, type IsEnough, type LagLimit } from './search-lags.ts'
+import { listSecondaryLogins } from './secondary-logins.ts'
 import { listUndoneWrites } from './undone-writes.ts'
 
 export interface FoundLimit {
@@ -32,7 +35,8 @@ export interface FoundLimit {
 }
 
 /** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
-export async function findLagLimit(scenario: Workload, search: LimitSearch): Promise<FoundLimit> {
+export async function findLagLimit(workload: Workload, search: LimitSearch): Promise<FoundLimit> {
+  const scenario = turnRequestsIntoFaults(workload)
   const quickest = planQuickest(scenario)
   const variants = [quickest, ...listSlowerVariants(quickest.scenario)]
   const { limit, isHidden } = await searchVariants(variants, search)
@@ -42,13 +46,16 @@ export async function findLagLimit(scenario: Workload, search: LimitSearch): Pro
   const findings = { workload: scenario, variants, search, limit: found.limit, isHidden, failsHypothetically }
   const doubt = await findDoubt(findings)
   const isStranded =
-    found.limit !== 'any' && found.weakness !== 'outage' && !failsHypothetically && strandsClients(scenario)
+    found.limit !== 'any' && !harmsActiveNode(found) && !failsHypothetically && strandsClients(scenario)
   return {
     ...found,
     ...(doubt !== null && { isLimitUnknown: true, doubt }),
     ...(isStranded && { weakness: 'step-down' }),
   }
 }
+
+/** Returns whether the jobs would fail above the limit even if no connection stayed on a former active node. */
+const harmsActiveNode = ({ weakness }: FoundLimit): boolean => weakness === 'outage' || weakness === 'secondary-login'
 
 /** Lowers the limit for each test that refutes it. A hypothetical test that fails ends the search instead. */
 async function applyLimitTests(
@@ -78,7 +85,7 @@ export async function findLimitOfOneJob(
   search: LimitSearch,
   isEnough?: IsEnough,
 ): Promise<LagLimit> {
-  return (await searchVariants([planQuickest(scenario)], search, isEnough)).limit
+  return (await searchVariants([planQuickest(turnRequestsIntoFaults(scenario))], search, isEnough)).limit
 }
 
 /** Returns the lowest limit of the variants' worst-case jobs, and whether other failures may hide a lower one. */
@@ -104,11 +111,13 @@ async function searchVariants(
 /** The hypothetical tests come last, so that they test the final limit. */
 function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonly Variant[]): readonly LimitTest[] {
   return [
+    ...listSecondaryLogins(quickest.scenario),
     ...quickest.clients.flatMap((client) => listInterruptions(quickest.scenario, client)),
     ...quickest.clients.flatMap((client) => listLearnedIndexes(quickest.scenario, client)),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
     ...quickest.clients.flatMap((client) => listNeededWrites(quickest.scenario, client)),
+    ...quickest.clients.flatMap((client) => listFirstWrites(quickest.scenario, client)),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listAddedWaits(one.scenario, client))),
     ...variants.flatMap((one) => one.clients.flatMap((client) => listLongWaits(one.scenario, client))),
     ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),

@@ -11,10 +11,19 @@ import type { RunWorkload } from '../measuring/sample.ts'
  * - `timing`: the job reaches a lagging standby at the worst moment.
  * - `step-down`: its connection stays on a former active node.
  * - `first-login`: a user's first login stores an entity, even with batch tokens.
+ * - `secondary-login`: a secondary cluster lacks that entity, which the primary stores.
  * - `shared-data`: the standby lacks what another job has written.
  * - `outage`: a fault of the file disturbs the node that the job uses.
+ * - `own-jobs`: the file's jobs fail when they run together, at their own rates.
  */
-export type Weakness = 'timing' | 'step-down' | 'first-login' | 'shared-data' | 'outage'
+export type Weakness =
+  | 'timing'
+  | 'step-down'
+  | 'first-login'
+  | 'secondary-login'
+  | 'shared-data'
+  | 'outage'
+  | 'own-jobs'
 
 /** A test refutes a lag if more jobs are harmed in its `plan` than in its `control`. */
 export interface LimitTest {

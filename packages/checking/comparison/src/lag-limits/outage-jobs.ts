@@ -71,10 +71,15 @@ function findEnd({ duration }: Scenario, faults: readonly TimedFault[]): Micros 
   return micros(Math.max(last, Math.min(end, duration ?? 0)))
 }
 
-/** Returns one job that uses whichever node is active, except where its route sends it to `node`. */
+/** Adds the next job at a constant rate, which can overlap with a job that the outage delays, and conflict with it. */
+const planNextJob = ({ arrival, flowsMax }: ClientLoad): Partial<ClientLoad> =>
+  arrival.kind === 'constant-rate' && flowsMax !== 1 ? { arrival, flowsMax: 2 } : {}
+
+/** Returns a client whose jobs use whichever node is active, except where their route sends them to `node`. */
 function sendTo(scenario: Scenario, client: ClientLoad, { from }: Route, node: NodeId | null): ClientLoad {
   return {
     ...followRoute(scenario, client, ON_ACTIVE),
+    ...planNextJob(client),
     routing: { kind: 'active-only' },
     flow: client.flow.map((request, at) => {
       const isMoved = node !== null && at >= from && clusterOf(node) === (request.cluster ?? client.cluster)

@@ -9,6 +9,7 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import { clusterOf, micros, milliseconds, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
+  findAwaited,
   findFirstWriter,
   listChain,
   namesUsedBy,
@@ -64,7 +65,7 @@ export function planWorstCaseJobs(
         client,
         jobs[at] ?? [],
         dependencies[at] ?? { own: [], handed: [] },
-        listChain(client, scenario.clients).length,
+        listWriterSteps(scenario, client),
       ).map((worstCase) => ({ client, worstCase })),
     )
     .filter(({ client }) => clients.includes(client))
@@ -81,6 +82,15 @@ export function planWorstCaseJobs(
     planCases(scenario, together, jobTime, lag),
     ...alone.map((one) => planCases(scenario, [one], micros(2 * jobTime + APART), lag)),
   ]
+}
+
+/** Returns the steps of each writer that a client waits for, up to the request that hands its write over. */
+function listWriterSteps(scenario: Scenario, client: ClientLoad): readonly (readonly JobStep[])[] {
+  const chain = listChain(client, scenario.clients)
+  return chain.map((writer, nth) => {
+    const handsAt = writer.flow.findIndex(({ handOver }) => handOver === findAwaited(chain[nth - 1] ?? client))
+    return dryRun(scenario).jobs[scenario.clients.indexOf(writer)]?.slice(0, handsAt + 1) ?? []
+  })
 }
 
 /** `lead` is the time for the ordinary jobs, and for the requests of each case that come before the lag. */
@@ -217,29 +227,42 @@ function listWorstCases(
   { routing, flow }: ClientLoad,
   steps: readonly JobStep[],
   { own, handed }: Dependencies,
-  writers: number,
+  writers: readonly (readonly JobStep[])[],
 ): readonly WorstCase[] {
   const listMoves = (wanted: readonly number[]): readonly number[] => {
     if (routing.kind === 'active-only') return [flow.length]
     if (routing.kind === 'sticky' || routing.kind === 'node') return [0]
     return [...new Set(wanted)].filter((at) => at < flow.length)
   }
+  const listFrom = (first: number): readonly number[] => [...flow.keys()].slice(first)
   const ofOwn = flow.flatMap((_, lagsFrom) => {
     if (lagsFrom > 0 && steps[lagsFrom]?.kind === 'read') return []
     const reads = own.flatMap(({ write, read }) => (write === lagsFrom ? [read] : []))
-    return listMoves(lagsFrom === 0 ? [...flow.keys()] : [lagsFrom + 1, ...reads]).map((movesAt) => ({
-      lagsFrom,
-      movesAt,
-    }))
+    const later = listEarliestWrites(steps).includes(lagsFrom) ? listFrom(lagsFrom + 1) : []
+    const moves = lagsFrom === 0 ? listFrom(0) : [lagsFrom + 1, ...reads, ...later]
+    return listMoves(moves).map((movesAt) => ({ lagsFrom, movesAt }))
   })
-  // Also let the lag start at each writer's first request, because a write can affect the reader without sharing a
+  // Also let the lag start at each writer's earliest writes, because a write can affect the reader without sharing a
   // storage key with its reads. A policy is an example.
   const waitsAt = flow.findIndex(({ after }) => after !== undefined)
-  const firstWrites = Array.from({ length: writers }, (_, writer) => ({ writer, write: 0, read: waitsAt }))
+  const firstWrites = writers.flatMap((ofWriter, writer) =>
+    listEarliestWrites(ofWriter).flatMap((write) => listFrom(waitsAt).map((read) => ({ writer, write, read }))),
+  )
   const ofWriter = [...firstWrites, ...handed].flatMap(({ writer, write, read }) =>
     listMoves([read]).map((movesAt): WorstCase => ({ lagsFrom: write, writer, movesAt })),
   )
   return [...ofOwn, ...ofWriter]
+}
+
+/**
+ * Lists a job's first request, and the first write after each new token. A standby that lags from there on lacks as
+ * many writes as it can without lacking the token. Any later request may need one of them, even a write or a login, so
+ * the search tries every switch to that standby.
+ */
+export function listEarliestWrites(steps: readonly JobStep[]): readonly number[] {
+  const writes = [...steps.keys()].filter((at) => steps[at]?.kind !== 'read')
+  const createsToken = (at: number = -1): boolean => steps[at]?.kind === 'login' || steps[at]?.kind === 'child'
+  return [0, ...writes.filter((_, nth) => createsToken(writes[nth - 1]))]
 }
 
 export function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: number): ClientLoad {

@@ -6,6 +6,7 @@ import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { hasHandOver, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { classifyStep, type JobStep } from './job-steps.ts'
 import { findMainError, totalsOf } from './results.ts'
+import { listStepsWithFaults } from '../workloads/fault-requests.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 
 interface DryRun {
@@ -21,9 +22,9 @@ const INSTANT = { dist: 'constant', value: micros(0) } as const
 /** Each request waits this long, because even without lag, an entry needs a moment to reach a standby. */
 const SETTLING_TIME: Micros = milliseconds(1)
 
-/** Removes the faults. Requests and waits stay, because the steps may write what the jobs need. */
+/** Removes the faults. Waits and ordinary requests stay, because the steps may write what the jobs need. */
 export function removeFaults(scenario: Scenario): Scenario {
-  const steps = scenario.steps.filter(({ kind }) => kind === 'request' || kind === 'wait')
+  const steps = listStepsWithFaults(scenario).filter(({ kind }) => kind === 'request' || kind === 'wait')
   return { ...scenario, faults: [], steps, cooldown: micros(0) }
 }
 

@@ -5,6 +5,7 @@ import type { MitigationResult } from '../recommending/rank.ts'
 import { removeLag } from '../measuring/dry-run.ts'
 import { NO_JOBS, type JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
+import { hasFaults } from '../workloads/fault-requests.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 export interface OtherCauses {
@@ -20,16 +21,16 @@ export async function findOtherCauses(
   simulate: RunWorkload,
 ): Promise<OtherCauses> {
   const { faults, steps } = workload
-  const hasFaults = faults.length > 0 || steps.some(({ kind }) => kind === 'fault')
+  const isDisturbed = hasFaults(workload)
   // The active node never lags, so the sample of `active-only` is already a run without lag.
   const worksWithoutLag = results.some(
     ({ mitigation, totals }) =>
-      totals.failed === 0 && (isBaseline(mitigation) || (mitigation.name === 'active-only' && !hasFaults)),
+      totals.failed === 0 && (isBaseline(mitigation) || (mitigation.name === 'active-only' && !isDisturbed)),
   )
   if (worksWithoutLag) return { failsWithoutLag: null }
   const [withoutLag, withFaults] = await Promise.all([
     simulate(removeLag(workload)),
-    hasFaults ? simulate({ ...removeLag(workload), faults, steps }) : NO_JOBS,
+    isDisturbed ? simulate({ ...removeLag(workload), faults, steps }) : NO_JOBS,
   ])
   return {
     failsWithoutLag: withoutLag.failed > 0 ? withoutLag : null,

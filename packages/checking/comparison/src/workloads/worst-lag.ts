@@ -3,6 +3,7 @@
 import { findHighLag, isDelay, TAIL_END } from '@fourtwelve/runtime-contract'
 import { micros, nodeId, type Micros } from '@fourtwelve/protocol'
 import type { TimedFault } from '@fourtwelve/scenario'
+import { listStepsWithFaults } from './fault-requests.ts'
 import { findHeldTimes } from './held-times.ts'
 import { getStatedLag, listLags, type Workload } from './workload.ts'
 
@@ -20,9 +21,9 @@ interface FaultPeriod {
 const findDiskDelay = (fault: FaultPeriod['fault']): number => (fault.kind === 'slow-disk' ? 2 * fault.by : 0)
 
 /** Lists the faults of a scenario. The exact times of steps and repeated faults are unknown, so they span the run. */
-function listFaultPeriods({ faults, steps }: Workload): readonly FaultPeriod[] {
+function listFaultPeriods(workload: Workload): readonly FaultPeriod[] {
   const wholeRun = { from: 0, until: Infinity }
-  return [...faults, ...steps].flatMap((row): readonly FaultPeriod[] => {
+  return [...workload.faults, ...listStepsWithFaults(workload)].flatMap((row): readonly FaultPeriod[] => {
     if (row.kind === 'repeated') return row.faults.map((fault) => ({ fault, ...wholeRun }))
     if (!('fault' in row)) return []
     if (row.kind !== 'once') return [{ fault: row.fault, ...wholeRun }]

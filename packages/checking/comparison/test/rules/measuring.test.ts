@@ -44,6 +44,7 @@ import {
   READ_OTHER,
   reader,
   repeated,
+  requestStep,
   S,
   timed,
   totals,
@@ -215,7 +216,7 @@ describe('a dry run', () => {
   })
 
   it('keeps the steps that send or wait, but no fault', () => {
-    const steps = [{ kind: 'request' }, waitStep(S)]
+    const steps = [requestStep(READ), waitStep(S)]
     expect(planDryRun(workload({ steps: [faultStep(CUT), ...steps], faults: [timed(CUT)] }))).toMatchObject({
       steps,
       faults: [],

@@ -7,6 +7,7 @@ import {
   findLagLimit,
   findObstacle,
   findReadOnlyFix,
+  hasFaults,
   listDefaultMitigations,
   parseMitigation,
   dryRun,
@@ -116,8 +117,7 @@ export async function findAdvice(
 export async function findFacts(workload: Workload): Promise<Facts> {
   const { time, error } = dryRun(workload)
   // Faults can add to the lag on the page's axis, so a limit on that axis would promise too much.
-  const hasLimits =
-    error === null && workload.faults.length === 0 && workload.steps.every(({ kind }) => kind !== 'fault')
+  const hasLimits = error === null && !hasFaults(workload)
   const evidence = await checkEvidence(workload, { getUnmitigated: () => simulateRun(workload, 0, simulateWorkload) })
   const facts: Partial<Record<AnswerKey, AnswerFacts>> = {}
   for (const { key, mitigation: name } of listAnswers(workload.server.dialect)) {

@@ -7,9 +7,12 @@ import {
   findObstacle,
   isBaseline,
   isOverloaded,
+  listNewInSecondary,
   listParts,
+  type ComparedMitigation,
   type JobTotals,
   type Recommendation,
+  type Workload,
 } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
@@ -21,6 +24,16 @@ import { needsRepair } from './unhealthy-lag.ts'
 /** This remark does not limit the verdict, so a terminal shows it only with `--verbose`. */
 export const STALLS_REMARK =
   'If your jobs do fail now and then, your standbys stall: describe that with --stalls 5s/1h.'
+
+const ENTITY_WARNING =
+  "After a user's first login in a secondary, jobs can get a 403 until the primary has replicated the user's entity. Log in once before the jobs start, and add that login to given.requests."
+
+/** A row whose sample has failed jobs has no limit and no weakness, so its errors decide. */
+const mayLackEntity = ({ weakness, limit, totals }: ComparedMitigation, workload: Workload): boolean =>
+  weakness === 'secondary-login' ||
+  (limit === null &&
+    Object.keys(totals.rejections).some((error) => error.startsWith('403')) &&
+    listNewInSecondary(workload).length > 0)
 
 export const warnOfUncheckedStep = ({ uncheckedStep }: JobTotals): readonly string[] =>
   uncheckedStep === undefined
@@ -45,6 +58,7 @@ export function listWarnings(
     failsFromFaults === undefined || best.totals.failed === 0
       ? ''
       : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
+    mayLackEntity(best, scenario) ? ENTITY_WARNING : '',
     isFragile ? STALLS_REMARK : '',
     losesSecretIds
       ? 'Do not retry the 400 for a new secret ID: five failures lock the role. Send its X-Vault-Index instead.'

@@ -20,8 +20,16 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
     reason: "a standby can lack what a user's first login stores",
     condition: "after a user's first login",
   },
+  'secondary-login': {
+    reason: "a secondary can lack the entity that a user's first login stores in the primary",
+    condition: "after a user's first login in a secondary",
+  },
   'shared-data': { reason: "a standby can lack another job's write", condition: "after another job's write" },
   outage: { reason: 'an outage in the file can fail a job', condition: 'during an outage in the file' },
+  'own-jobs': {
+    reason: "the file's jobs can fail or read a stale value when they run together",
+    condition: "among the file's other jobs",
+  },
 }
 
 const DOUBTS = {

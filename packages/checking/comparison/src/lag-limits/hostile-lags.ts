@@ -1,0 +1,44 @@
+/** Builds lags that reach a given value, but never exceed it, in the ways that can harm jobs most. */
+
+import { clusterLink, linkId, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
+import type { Scenario } from '@fourtwelve/scenario'
+import { SEARCHED_LAG_MAX } from './search-lags.ts'
+
+const NO_LAG = constantLag(micros(0))
+/** A rising lag takes this many values, each of which is about 1.4 times as high as the one before. */
+const RISES = 20
+const RISE_FACTOR = Math.SQRT2
+const RISE_TIME_MIN: Micros = milliseconds(250)
+
+export const lagEverywhere = (lag: Micros): LagPlan => ({ default: constantLag(lag), links: [] })
+
+/** Only one standby of each cluster lags, so a job can learn on another standby what this one lacks. */
+export const lagOnOneStandby = ({ topology }: Scenario, lag: Micros): LagPlan => ({
+  default: NO_LAG,
+  links: topology
+    .filter(({ standbys }) => standbys > 0)
+    .map(({ name }) => ({ link: linkId(nodeId(0, name), nodeId(1, name)), lag: constantLag(lag) })),
+})
+
+/** Only the secondaries lag behind the primary, so no wait for a standby gives them time to catch up. */
+export const lagBetweenClusters = ({ topology: [primary, ...secondaries] }: Scenario, lag: Micros): LagPlan => ({
+  default: NO_LAG,
+  links: secondaries.map(({ name }) => ({ link: clusterLink(primary.name, name), lag: constantLag(lag) })),
+})
+
+/**
+ * The lag rises to `lag` within `time`, and then falls. Jobs can fail at a low lag but work at a high one, because a
+ * standby that lacks their token may forward their requests.
+ */
+export function raiseLag(lag: Micros, time: number): LagPlan {
+  const top = micros(Math.min(lag, SEARCHED_LAG_MAX))
+  const changesEvery = micros(Math.max(RISE_TIME_MIN, Math.floor(time / RISES)))
+  const values = [top]
+  for (let value = top / RISE_FACTOR; values.length < RISES; value /= RISE_FACTOR)
+    values.unshift(micros(Math.floor(value)))
+  // A trace repeats, and a lag falls by at most a second per second. These values let it begin at its lowest one.
+  const fall = Array.from({ length: Math.ceil(top / changesEvery) }, () => micros(0))
+  const distribution = { dist: 'trace', values: [...values, ...fall] } as const
+  return { default: { kind: 'sampled', distribution, changesEvery, spikes: null }, links: [] }
+}
