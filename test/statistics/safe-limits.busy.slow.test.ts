@@ -8,7 +8,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createSimulator, parsePrepared } from '../../packages/fourtwelve/dist/fuzzing/file-thread.js'
 import { load, LOGIN, run } from '../../packages/checking/comparison/test/run-comparison.ts'
-import { runs } from '../kit/random-runs.ts'
+import { FIRST_SEED, runs } from '../kit/random-runs.ts'
 import { runJson, runOn } from '../../packages/fourtwelve/test/commands/run/files.ts'
 
 const DB = 'secret/data/db'
@@ -21,11 +21,18 @@ const IS_FREE = { get: 'secret/data/lock', expect: 404 }
 const TAKE = { post: 'secret/data/lock', body: { options: { cas: 0 }, data: { by: 'job' } } }
 const RELEASE = { delete: 'secret/metadata/lock' }
 const RENEW = { post: 'auth/token/renew-self', pause: '54s' }
+const OWN_WRITE = { ...WRITE, put: 'secret/data/${session}' }
+const CREATE_ROLE = { post: 'database/roles/${session}', body: { db_name: 'pg', creation_statements: 'CREATE ROLE' } }
+const CREATE_SECRET_ID = { post: 'auth/approle/role/app/secret-id', save: { id: 'data.secret_id' } }
+const USE_SECRET_ID = { post: 'auth/approle/login', token: 'none', body: { role_id: 'app', secret_id: '${id}' } }
+const CREATE_USER = { post: 'auth/userpass/users/${session}', body: { password: 'pw' } }
+const USE_PASSWORD = { post: 'auth/userpass/login/${session}', token: 'none', body: { password: 'pw' } }
+const MOUNT = { post: 'sys/mounts/${session}', body: { type: 'kv' } }
 
 /** Each kind has the flow of the job, and perhaps the requests of an unrelated writer and of a hand-over's reader. */
 const KINDS = {
   read: [[{ get: DB }], WRITE],
-  'own secret': [[{ ...WRITE, put: 'secret/data/${session}' }, { get: 'secret/data/${session}' }]],
+  'own secret': [[OWN_WRITE, { get: 'secret/data/${session}' }]],
   'shared secret': [[WRITE, { get: DB }]],
   'read, then write': [[{ get: DB }, WRITE]],
   'check-and-set': [[READ_VERSION, { put: DB, body: { options: { cas: '${v}' }, data: { a: 'b' } } }]],
@@ -36,6 +43,23 @@ const KINDS = {
   lock: [[TAKE, WRITE, RELEASE]],
   'checked lock': [[IS_FREE, TAKE, RELEASE]],
   'delete and restore': [[{ get: DB }, { delete: DB }, WRITE]],
+  'read a published version': [
+    [{ ...WRITE, save: { v: 'data.version' }, hand_over: 'version' }],
+    undefined,
+    { get: DB, query: { version: '${v}' }, after: 'version', pause: '500ms' },
+  ],
+  'new role, then credentials': [[CREATE_ROLE, OWN_WRITE, OWN_WRITE, { get: 'database/creds/${session}' }]],
+  'same role, then credentials': [
+    [{ ...CREATE_ROLE, post: 'database/roles/app' }, OWN_WRITE, { get: 'database/creds/app' }],
+  ],
+  'new secret ID, then login': [[CREATE_SECRET_ID, OWN_WRITE, USE_SECRET_ID]],
+  'new secret ID for a reader': [
+    [{ ...CREATE_SECRET_ID, hand_over: 'id' }],
+    undefined,
+    { ...USE_SECRET_ID, after: 'id' },
+  ],
+  'new user, then login': [[CREATE_USER, OWN_WRITE, USE_PASSWORD]],
+  'new mount, then write': [[MOUNT, OWN_WRITE, { put: '${session}/app', body: { a: 'b' } }]],
   renewal: [[RENEW, { get: DB, pause: ['1s', '15s', '7s'] }]],
 }
 /** These jobs conflict even without lag if they arrive at random. */
@@ -111,7 +135,7 @@ function writeFile({
 }) {
   const [requests, other, handed] = KINDS[kind]
   const paused = requests.map((request, at) => (at === pauseAt ? { pause, ...request } : request))
-  const flow = token === 'root' ? paused : [LOGIN, ...paused.map((request) => ({ ...request, token: 'tok' }))]
+  const flow = token === 'root' ? paused : [LOGIN, ...paused.map((request) => ({ token: 'tok', ...request }))]
   const replication = {
     allow_forwarding_via_header: true,
     ...(forwardsTokens && { allow_forwarding_via_token: 'new_token' }),
@@ -137,8 +161,17 @@ function writeFile({
       requests: [
         { put: 'sys/mounts/transit', body: { type: 'transit' } },
         { put: 'transit/keys/k' },
-        // A limit does not cover a version that ten writes remove during a long pause, which can happen without lag.
-        { put: 'secret/config', body: { max_versions: 100 } },
+        { put: 'sys/auth/approle', body: { type: 'approle' } },
+        { put: 'auth/approle/role/app', body: { role_id: 'app' } },
+        { put: 'sys/mounts/database', body: { type: 'database' } },
+        {
+          put: 'database/config/pg',
+          body: {
+            plugin_name: 'postgresql-database-plugin',
+            connection_url: 'postgresql://db/app',
+            allowed_roles: '*',
+          },
+        },
       ],
     },
     clients: [
@@ -182,7 +215,7 @@ it('finds no failed or stale job below a limit that is called safe', async () =>
     for (const lag of limit === 'any' ? [milliseconds(1200), seconds(4), seconds(50)] : [Math.floor(0.97 * limit)])
       expect(await refute(file, lag)).toBeNull()
   })
-  await fc.assert(property, { seed: 1, numRuns, examples: EXAMPLES })
+  await fc.assert(property, { seed: FIRST_SEED, numRuns, examples: EXAMPLES })
   expect(safe).toBeGreaterThan(numRuns / 3)
 })
 

@@ -6,8 +6,9 @@
 import { interpretScenario, type Scenario } from '@fourtwelve/scenario'
 import { chooseCandidates, type Candidate, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
 import type { Evidence } from './evidence/gaps.ts'
+import { checkAdvice, type AdviceChecks } from './steps/check-advice.ts'
 import { checkEvidence } from './steps/check-evidence.ts'
-import { findLimits } from './steps/find-limits.ts'
+import { findLimits, type CheckedRows } from './steps/find-limits.ts'
 import { findOtherCauses, type OtherCauses } from './steps/find-other-causes.ts'
 import { createMeasuring } from './steps/measure-candidates.ts'
 import { draftRecommendation } from './steps/draft-recommendation.ts'
@@ -38,6 +39,8 @@ export interface Comparison extends Evidence, OtherCauses {
 }
 
 interface CompareOptions extends CandidateOptions, SampleOptions, Pick<RecommendOptions, 'isBrief'> {
+  /** Tests the limits of all rows with the file's own jobs, and not only that of the recommended row. */
+  readonly testsEveryLimit?: boolean
   /** Runs a workload in simulated time, for lags that would take minutes on a live cluster. The default is `run`. */
   readonly simulate?: RunWorkload
   /** The thresholds are checked on a run of `written`, the parsed file, or on the workload if there is no file. */
@@ -71,6 +74,8 @@ export async function startComparison(workload: Workload, options: CompareOption
       if (listUpperLimits(workload).length > 0 || !hasEqualJobs(workload)) return null
       const draft = await draftRecommendation(candidates, workload, measuring)
       if (draft === null) return null
+      const { best } = draft.recommendation
+      if ((await measuring.testLimit(best)) !== best) return null
       const comparison = await conclude(draft.results, draft.recommendation)
       return comparison.failsWithoutLag === null ? comparison : null
     },
@@ -79,14 +84,14 @@ export async function startComparison(workload: Workload, options: CompareOption
 
 interface PreparedComparison {
   readonly candidates: readonly Candidate[]
-  readonly measuring: Measuring<Candidate>
+  readonly measuring: Measuring<Candidate> & Pick<AdviceChecks, 'testLimit'>
   readonly conclude: (results: Comparison['results'], chosen: Recommendation | null) => Promise<Comparison>
   readonly complete: () => Promise<Comparison>
 }
 
 /** This function does not refer to drafts, so that the playground's bundle leaves out their code. */
 async function prepareComparison(workload: Workload, options: CompareOptions): Promise<PreparedComparison> {
-  const { simulate = options.run, onlyMain = false, isBrief = false, written = null } = options
+  const { simulate = options.run, onlyMain = false, isBrief = false, testsEveryLimit = false, written = null } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)
   const samples = await simulateCandidates(candidates, workload, options)
   const evidence = await checkEvidence(workload, samples)
@@ -94,8 +99,9 @@ async function prepareComparison(workload: Workload, options: CompareOptions): P
     await options.beforeCheck?.(mitigation)
     return checkThresholds(mitigation, written === null ? workload : interpretScenario(written))
   }
-  const check = listUpperLimits(workload).length === 0 ? null : checkFile
   const measuring = createMeasuring(workload, { samples, evidence, simulate })
+  const findRows = (checked: CheckedRows): Promise<Comparison['results']> =>
+    findLimits(candidates, workload, { measuring, onlyMain, isBrief }, checked)
   const conclude: PreparedComparison['conclude'] = async (results, chosen) => {
     const otherCauses = await findOtherCauses(results, workload, simulate)
     const recommendation = otherCauses.failsWithoutLag === null ? chosen : null
@@ -107,7 +113,12 @@ async function prepareComparison(workload: Workload, options: CompareOptions): P
     measuring,
     conclude,
     async complete() {
-      const results = await findLimits(candidates, workload, { measuring, onlyMain, isBrief, check })
+      const results = await checkAdvice(findRows, candidates.length, workload, {
+        testLimit: measuring.testLimit,
+        checkThresholds: listUpperLimits(workload).length === 0 ? null : checkFile,
+        testsEveryLimit,
+        isBrief,
+      })
       return conclude(results, recommend(results, workload, { isBrief }))
     },
   }

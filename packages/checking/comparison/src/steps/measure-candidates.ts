@@ -1,12 +1,16 @@
-/** Turns a candidate into a row with its sample and its lag limit. Each candidate is measured at most once. */
+/** Turns a candidate into a row with its sample and its lag limit. Each candidate is measured and tested once. */
 
+import type { AdviceChecks } from './check-advice.ts'
 import type { Candidate } from './choose-candidates.ts'
 import { applyGaps, type Evidence } from '../evidence/gaps.ts'
-import { findLagLimit, findLimitOfOneJob } from '../lag-limits/lag-limit.ts'
+import { findLagLimit, findLimitOfOneJob, type FoundLimit } from '../lag-limits/lag-limit.ts'
+import type { LimitSearch } from '../lag-limits/limit-test.ts'
+import { testOwnJobs } from '../lag-limits/own-jobs.ts'
 import type { LagLimit } from '../lag-limits/search-lags.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { countOutdated } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
+import type { Mitigation } from '../mitigations/mitigation.ts'
 import type { ComparedMitigation } from '../recommending/recommend.ts'
 import type { Measuring } from '../recommending/shortlist.ts'
 import type { Samples } from './simulate-candidates.ts'
@@ -19,18 +23,30 @@ interface MeasuringInputs {
   readonly simulate: RunWorkload
 }
 
+/** The result of a search for a limit, before the gaps of an audit log are applied to it. */
+interface SearchedLimit {
+  readonly changed: Workload
+  readonly found: FoundLimit
+  readonly search: LimitSearch
+  /** The limit after the test with the file's own jobs, once that test has begun. */
+  tested?: Promise<FoundLimit>
+}
+
 export function createMeasuring(
   workload: Workload,
   { samples, evidence, simulate }: MeasuringInputs,
-): Measuring<Candidate> {
+): Measuring<Candidate> & Pick<AdviceChecks, 'testLimit'> {
   const search = { jobTime: dryRun(workload).time, run: simulate }
+  const searches = new Map<Mitigation, SearchedLimit>()
   const measureOnce = async (candidate: Candidate): Promise<ComparedMitigation> => {
     const { mitigation, changed } = candidate
     const totals = await samples.getTotals(candidate)
-    const allowsStale = countOutdated(totals) > 0
-    const found = totals.failed > 0 ? { limit: null } : await findLagLimit(changed, { ...search, allowsStale })
-    const row = { mitigation, totals, ...found }
-    return applyGaps(row, workload, evidence)
+    if (totals.failed > 0) return applyGaps({ mitigation, totals, limit: null }, workload, evidence)
+    const ofRow = { ...search, allowsStale: countOutdated(totals) > 0 }
+    const found = await findLagLimit(changed, ofRow)
+    // A test of this package confirms the limits of the built-in jobs, so that `compare` need not.
+    if (workload.isBuiltIn !== true) searches.set(mitigation, { changed, found, search: ofRow })
+    return applyGaps({ mitigation, totals, ...found }, workload, evidence)
   }
   const rows = new Map<Candidate, ComparedMitigation>()
   const bounds = new Map<Candidate, LagLimit>()
@@ -41,6 +57,14 @@ export function createMeasuring(
       const row = rows.get(candidate) ?? (await measureOnce(candidate))
       rows.set(candidate, row)
       return row
+    },
+    async testLimit(row) {
+      const { mitigation, totals, thresholds, weakness } = row
+      const searched = searches.get(mitigation)
+      if (searched === undefined || weakness === 'own-jobs') return row
+      const found = await (searched.tested ??= testOwnJobs(searched.changed, searched.found, searched.search))
+      if (found === searched.found) return row
+      return applyGaps({ mitigation, totals, ...found, ...(thresholds && { thresholds }) }, workload, evidence)
     },
     async screen(candidate, isEnough) {
       const bound = bounds.get(candidate) ?? (await findLimitOfOneJob(candidate.changed, search, isEnough))

@@ -7,6 +7,7 @@ import { parseMitigation } from '../../dist/mitigations/all-mitigations.js'
 import { compareAcrossClusters } from '../../dist/recommending/across-clusters.js'
 import { checkThresholds } from '../../dist/recommending/check-thresholds.js'
 import { findReadOnlyFix } from '../../dist/recommending/read-only-fix.js'
+import { checkAdvice } from '../../dist/steps/check-advice.js'
 import { chooseCandidates } from '../../dist/steps/choose-candidates.js'
 import { findLimits } from '../../dist/steps/find-limits.js'
 import { findOtherCauses } from '../../dist/steps/find-other-causes.js'
@@ -167,13 +168,16 @@ describe('thresholds', () => {
 
   it('are checked for one recommendation after the other, until one meets them', async () => {
     const scenario = ofJob([READ], GO)
-    const rows = await findLimits(listCandidates(scenario, 'sticky', 'go', 'agent-retry'), scenario, {
-      measuring: createMeasuring(scenario, {
-        samples: { getTotals: () => totals() },
-        evidence: { logChecks: [], lagErrorChecks: [] },
-        simulate: run,
-      }),
-      check: ({ name }) => ({ missed: name === 'sticky' ? [{}] : [] }),
+    const candidates = listCandidates(scenario, 'sticky', 'go', 'agent-retry')
+    const measuring = createMeasuring(scenario, {
+      samples: { getTotals: () => totals() },
+      evidence: { logChecks: [], lagErrorChecks: [] },
+      simulate: run,
+    })
+    const findRows = (checked) => findLimits(candidates, scenario, { measuring }, checked)
+    const rows = await checkAdvice(findRows, candidates.length, scenario, {
+      testLimit: measuring.testLimit,
+      checkThresholds: ({ name }) => ({ missed: name === 'sticky' ? [{}] : [] }),
     })
     expect(rows.map(({ thresholds }) => thresholds?.missed.length)).toEqual([1, 0, undefined])
   })
@@ -194,8 +198,7 @@ it.each([
     evidence: { logChecks: [], lagErrorChecks: [] },
     simulate: run,
   })
-  const inputs = { measuring, check: null }
-  expect(await findLimits(listCandidates(scenario, 'none'), scenario, inputs)).toMatchObject([{ limit }])
+  expect(await findLimits(listCandidates(scenario, 'none'), scenario, { measuring })).toMatchObject([{ limit }])
 })
 
 describe('a crash of the active node', () => {

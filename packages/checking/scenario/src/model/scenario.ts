@@ -221,6 +221,8 @@ export interface ClientLoad {
   readonly retry: RetryOverride
   /** Sets the option of the same name in the client's policy. Only a mitigation sets it, and no key of a file. */
   readonly sendsHigherIndex?: true
+  /** Keeps the retries of a request on the node of its first attempt. Only `compare` sets it, to test a lag limit. */
+  readonly retriesOnSameNode?: true
   /** The requests that each job sends. There is at least one. */
   readonly flow: readonly FlowRequest[]
   readonly observed?: Observed | undefined

@@ -89,12 +89,13 @@ export function runJob(
   const send = (at: number, template: FlowRequest): void => {
     const request = requestOf(template, saved, cluster.rootToken)
     const expect = expectationOf(template, saved)
-    const { node, cluster: name } = template
+    const name = template.cluster ?? load.cluster
+    const node = template.node ?? (load.retriesOnSameNode === true ? route(name) : null)
     runOperation(
       cluster,
       counters,
       session,
-      () => node ?? route(name ?? load.cluster),
+      () => node ?? route(name),
       request,
       (attempt) => measurements.attempt(load.name, attempt, { position: at, request, job }),
       (result) => {

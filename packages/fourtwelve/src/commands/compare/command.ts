@@ -142,6 +142,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       },
       onlyEligible: isShort,
       onlyMain: isShort,
+      testsEveryLimit: only !== undefined,
       isBrief,
       onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
     })

@@ -1,0 +1,123 @@
+/**
+ * Tries to refute a lag limit with the file's own clients and steps, at their own rates. The other limit tests run at
+ * most three jobs of a client, so they miss a failure that takes many, such as an exceeded quota.
+ */
+
+import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
+import type { LagPlan } from '@fourtwelve/runtime-contract'
+import type { ClientLoad, Scenario, Step } from '@fourtwelve/scenario'
+import { lagBetweenClusters, lagEverywhere, lagOnOneStandby, raiseLag } from './hostile-lags.ts'
+import type { FoundLimit } from './lag-limit.ts'
+import type { LimitSearch } from './limit-test.ts'
+import { removeFaults } from '../measuring/dry-run.ts'
+import { countOutdated, selectClients, type JobTotals } from '../measuring/results.ts'
+import { chooseLag, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './search-lags.ts'
+import { applyStepDown } from '../workloads/kept-connections.ts'
+import { rateOf, type Workload } from '../workloads/workload.ts'
+
+/** A run is cut short after about this many jobs. */
+const OWN_JOBS_MAX = 2_000
+
+/** One way to run the file's jobs at a lag. */
+interface Trial {
+  readonly jobs: Scenario
+  readonly planLag: (lag: Micros) => LagPlan
+}
+
+type Check = (lag: Micros) => Promise<boolean>
+
+/** Returns `found` itself if the jobs work at its limit, and otherwise the lower limit at which they work. */
+export async function testOwnJobs(workload: Workload, found: FoundLimit, search: LimitSearch): Promise<FoundLimit> {
+  const checks = listTrials(workload).map((trial) => createCheck(trial, search))
+  const limit = await lowerUntilAllHold(found.limit, checks)
+  return limit === found.limit ? found : { ...found, limit, weakness: 'own-jobs' }
+}
+
+/**
+ * A lowered limit must pass all checks again, because jobs can fail at a low lag and work at a higher one. Each call
+ * has a lower limit than the one before, so there is at most one call for each lag that the search tries.
+ */
+async function lowerUntilAllHold(limit: LagLimit, checks: readonly Check[]): Promise<LagLimit> {
+  for (const holdsAt of limit === 0 ? [] : checks)
+    if (!(await holdsAt(chooseLag(limit)))) return lowerUntilAllHold(await searchBelow(limit, holdsAt), checks)
+  return limit
+}
+
+function listTrials(workload: Workload): readonly Trial[] {
+  const jobs = limitJobs(restoreRates(applyStepDown(workload)))
+  const unlucky = { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }
+  const trials: readonly Trial[] = [
+    { jobs, planLag: lagEverywhere },
+    { jobs: unlucky, planLag: lagEverywhere },
+    { jobs: unlucky, planLag: (lag) => lagOnOneStandby(jobs, lag) },
+    { jobs: unlucky, planLag: (lag) => raiseLag(lag, measureArrivals(jobs)) },
+    ...(jobs.topology.length > 1 ? [{ jobs: unlucky, planLag: (lag: Micros) => lagBetweenClusters(jobs, lag) }] : []),
+  ]
+  return trials.map((trial, nth) => ({ ...trial, jobs: { ...trial.jobs, seed: jobs.seed + nth } }))
+}
+
+/** A lag is refuted if it harms more jobs of some client than the same run without lag does. */
+function createCheck({ jobs, planLag }: Trial, { run, allowsStale }: LimitSearch): Check {
+  const runAt = (lag: Micros): Promise<JobTotals> =>
+    run({ ...removeFaults({ ...jobs, steps: jobs.steps.map((step) => waitOutLag(step, lag)) }), lag: planLag(lag) })
+  const countHarmed = (totals: JobTotals, { name }: ClientLoad): number => {
+    const ofClient = selectClients(totals, [name])
+    return ofClient.failed + (allowsStale === true ? 0 : countOutdated(ofClient))
+  }
+  let withoutLag: Promise<JobTotals> | undefined
+  return async (lag) => {
+    const totals = await runAt(lag)
+    if (jobs.clients.every((client) => countHarmed(totals, client) === 0)) return true
+    const control = await (withoutLag ??= runAt(micros(0)))
+    return jobs.clients.every((client) => countHarmed(totals, client) <= countHarmed(control, client))
+  }
+}
+
+/** Replaces a step that waits for a standby with a wait that ends even if the standby never catches up. */
+const waitOutLag = (step: Step, lag: Micros): Step =>
+  step.kind === 'wait-until-applied' ? { kind: 'wait', for: micros(Math.min(lag, SEARCHED_LAG_MAX)), note: null } : step
+
+/**
+ * Sends each request to a random node, and all its retries to the same one. The nodes then share the requests as they
+ * do in the file. With one route for all jobs, a single node could exceed a quota that no real node reaches.
+ */
+function chooseUnluckyRoutes(client: ClientLoad): ClientLoad {
+  const choosesNodes = client.routing.kind === 'random' || client.routing.kind === 'round-robin'
+  return choosesNodes ? { ...client, routing: { kind: 'random' }, retriesOnSameNode: true } : client
+}
+
+/** Undoes the change of rate with which `fitJobs` or `thinJobs` has sized the sample. */
+function restoreRates({ stated, ...scenario }: Workload): Scenario {
+  const sampled = rateOf(scenario)
+  if (stated === undefined || sampled === null) return scenario
+  const restore = (client: ClientLoad): ClientLoad => {
+    const { arrival } = client
+    if (!('per' in arrival)) return client
+    return { ...client, arrival: { ...arrival, per: micros(Math.round((arrival.per * sampled) / stated.rate)) } }
+  }
+  return { ...scenario, clients: scenario.clients.map(restore) }
+}
+
+/** Ends the arrivals of all clients at the same time. A closed loop has no rate, so its jobs are counted instead. */
+function limitJobs(scenario: Scenario): Scenario {
+  const { clients, duration } = scenario
+  const timeMax = Math.ceil((OWN_JOBS_MAX / (rateOf(scenario) ?? 0)) * MICROS_PER_SECOND)
+  const limitLoop = (client: ClientLoad): ClientLoad =>
+    client.arrival.kind === 'closed'
+      ? { ...client, flowsMax: Math.min(client.flowsMax ?? Infinity, OWN_JOBS_MAX) }
+      : client
+  return {
+    ...scenario,
+    clients: clients.map(limitLoop),
+    duration: duration === null ? null : micros(Math.min(duration, timeMax)),
+  }
+}
+
+/** Returns for how long new jobs start, which can be shorter than the duration. */
+function measureArrivals({ clients, duration }: Scenario): number {
+  const times = clients.map(({ arrival, flowsMax }) => {
+    if ('per' in arrival) return ((flowsMax ?? Infinity) * arrival.per) / arrival.count
+    return arrival.kind === 'closed' ? Infinity : 0
+  })
+  return Math.min(duration ?? 0, Math.max(...times))
+}

@@ -1,0 +1,151 @@
+/** The file's own jobs lower a limit that they refute, and leave every other limit as it is. */
+
+import {
+  applyMitigation,
+  compareMitigations,
+  countOutdated,
+  dryRun,
+  findLagLimit,
+  listDefaultMitigations,
+  parseMitigation,
+  shareRuns,
+  startComparison,
+  thinSample,
+  WORKLOADS,
+} from '@fourtwelve/comparison'
+import { seconds } from '@fourtwelve/protocol'
+import { constantLag } from '@fourtwelve/runtime-contract'
+import { expect, it } from 'vitest'
+import { sampleRows } from '../../../../test/kit/long-tests.ts'
+import { testOwnJobs } from '../dist/lag-limits/own-jobs.js'
+import { jobs, load, READ, run } from './run-comparison.ts'
+
+const GO = { client: 'go', routing: 'random' }
+/** Vault keeps ten versions, so the rollout fails if it waits for a standby while ten more are published. */
+const ROLLOUT = jobs([], {
+  lag: '300ms',
+  duration: '20s',
+  clients: [
+    {
+      ...GO,
+      name: 'publisher',
+      arrival: { rate: '2/s' },
+      flow: [{ put: READ.get, body: { data: { by: '${session}' } }, save: { v: 'data.version' }, hand_over: 'config' }],
+    },
+    {
+      ...GO,
+      name: 'rollout',
+      arrival: { per_hand_over: 1 },
+      flow: [{ get: READ.get, query: { version: '${v}' }, after: 'config', pause: '500ms' }],
+    },
+  ],
+})
+
+const createOptions = (names, rest) => ({
+  mitigations: names.map(parseMitigation),
+  runs: 1,
+  run: shareRuns(run),
+  ...rest,
+})
+const findRow = ({ results }, name) => results.find(({ mitigation }) => mitigation.name === name)
+const runAt = (workload, lag) => run({ ...workload, lag: { default: constantLag(lag), links: [] } })
+
+async function findBothLimits(workload) {
+  const search = { jobTime: dryRun(workload).time, run: shareRuns(run) }
+  const found = await findLagLimit(workload, search)
+  return [found, await testOwnJobs(workload, found, search)]
+}
+
+it('lowers the limit of the recommended row, and then recommends another row', async () => {
+  const workload = load(ROLLOUT)
+  const comparison = await compareMitigations(
+    workload,
+    createOptions(['writers-index', 'read-your-writes-retry-5+writers-index']),
+  )
+  const { limit, weakness, mitigation } = findRow(comparison, 'writers-index')
+  expect([limit < seconds(12), weakness]).toEqual([true, 'own-jobs'])
+  const changed = applyMitigation(mitigation, workload)
+  expect((await runAt(changed, 0.99 * limit)).failed).toBe(0)
+  expect((await runAt(changed, seconds(12))).failed).toBeGreaterThan(0)
+  expect(comparison.results.map((row) => row.weakness)).toEqual(['own-jobs', 'own-jobs'])
+})
+
+it('tests a row that is not recommended only on request', async () => {
+  const shared = shareRuns(run)
+  const compare = (testsEveryLimit) =>
+    compareMitigations(load(ROLLOUT), createOptions(['active-only', 'writers-index'], { run: shared, testsEveryLimit }))
+  const [usual, named] = [await compare(false), await compare(true)]
+  expect(findRow(usual, 'writers-index').limit).toBeGreaterThan(findRow(named, 'writers-index').limit)
+  for (const { recommendation } of [usual, named])
+    expect(recommendation.best).toMatchObject({ mitigation: { name: 'active-only' }, limit: 'any' })
+})
+
+it('gives no draft whose recommendation the jobs refute', async () => {
+  const file = withQuota(12, { lag: '1ms', network: { client: '50ms' } })
+  const names = ['none', 'new-token-forwarding']
+  const draft = async (source) => (await startComparison(load(source), createOptions(names, { isBrief: true }))).draft()
+  expect(await draft(withQuota(1000, { lag: '1ms', network: { client: '50ms' } }))).not.toBeNull()
+  const started = await startComparison(load(file), createOptions(names, { isBrief: true }))
+  expect(await started.draft()).toBeNull()
+  expect(findRow(await started.complete(), 'none').weakness).toBe('own-jobs')
+})
+
+/** Each node allows `rate` requests a second. The jobs send 12 a second to three nodes, and more if they retry. */
+function withQuota(rate, rest = {}) {
+  const file = jobs([READ], { client: { arrival: { rate: '6/s' }, mitigation: 'fast-retry' }, ...rest })
+  const quota = { put: 'sys/quotas/rate-limit/all', body: { rate } }
+  return { ...file, given: { ...file.given, requests: [...file.given.requests, quota] } }
+}
+
+it('finds that retries exceed a quota, but not if the quota has room for them', async () => {
+  const [found, tested] = await findBothLimits(load(withQuota(12)))
+  expect(tested.limit).toBeLessThan(found.limit)
+  const [unchanged, confirmed] = await findBothLimits(load(withQuota(100)))
+  expect(confirmed).toBe(unchanged)
+})
+
+it('ignores jobs that also fail without lag', async () => {
+  const file = jobs([READ], { client: { mitigation: 'go' } })
+  const broken = { name: 'broken', arrival: { rate: '2/s' }, flow: [{ get: 'secret/data/missing' }] }
+  const workload = load({ ...file, clients: [...file.clients, broken] })
+  const search = { jobTime: dryRun(workload).time, run: shareRuns(run) }
+  const found = { limit: seconds(2), weakness: 'timing' }
+  expect(await testOwnJobs(workload, found, search)).toBe(found)
+  expect((await testOwnJobs(workload, { limit: 'any' }, search)).limit).toBe(seconds(3))
+})
+
+it('uses the rate of the file, even if the sample has another', async () => {
+  const workload = load(jobs([READ], { lag: '10ms..10s', client: { routing: 'active-only' } }))
+  const listRates = ({ clients }) =>
+    clients.map(({ arrival }) => Math.round((seconds(1) * arrival.count) / arrival.per))
+  const rates = new Set()
+  const record = (planned) => {
+    rates.add(...listRates(planned))
+    return run(planned)
+  }
+  await testOwnJobs({ ...workload, duration: seconds(2) }, { limit: 'any' }, { jobTime: 0, run: record })
+  expect(listRates(workload)).not.toEqual([8])
+  expect(rates).toEqual(new Set([8]))
+})
+
+const BUILT_IN = Object.keys(WORKLOADS).flatMap((name) =>
+  [
+    { can_change: 'servers,balancer' },
+    { can_change: 'jobs', client: 'go' },
+    { can_change: 'sidecar,role' },
+    { dialect: 'openbao', can_change: 'jobs', client: 'go' },
+  ].map((flags) => [name, flags]),
+)
+
+it.each(sampleRows(5, BUILT_IN))(
+  'confirms the recommendation for the built-in jobs %s with %j',
+  async (name, flags) => {
+    const workload = thinSample(load(name, { ...flags, lag: '300ms' }), 100)
+    const options = { mitigations: listDefaultMitigations(workload), runs: 1, run: shareRuns(run) }
+    const { best } = (await compareMitigations(workload, { ...options, onlyEligible: true, onlyMain: true }))
+      .recommendation
+    const search = { jobTime: dryRun(workload).time, run: options.run, allowsStale: countOutdated(best.totals) > 0 }
+    const found = { limit: best.limit ?? 0 }
+    expect(await testOwnJobs(applyMitigation(best.mitigation, workload), found, search)).toBe(found)
+  },
+)
