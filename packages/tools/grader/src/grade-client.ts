@@ -22,7 +22,7 @@ import { runTrial, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
 import { summarize, type Grades, type SummaryOptions } from './summarize.ts'
 import { ALL_TRIALS } from './trials/all-trials.ts'
-import type { TrialPlan, Verdict } from './trials/trial.ts'
+import type { TrialContext, TrialPlan, Verdict } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
 import { explainUnrepeatable, explainUnusableRun } from './unusable-run.ts'
 import { listWarnings } from './warnings.ts'
@@ -197,9 +197,16 @@ async function runAllTrials(
     isDaemon: options.until !== null,
     ignored: options.ignoredFields,
   })
+  const context: TrialContext = {
+    stage,
+    positions,
+    firstRun: first.ending.exchanges,
+    baselineMs: baseline.durationMs,
+    isStrict: options.isStrict,
+  }
   for (const name of names) {
     options.onTrial(name, completed.size, names.length + 1)
-    const plan = ALL_TRIALS[name]({ stage, positions, baselineMs: baseline.durationMs, isStrict: options.isStrict })
+    const plan = ALL_TRIALS[name](context)
     if (typeof plan === 'string') {
       completed.set(name, leaveUnexercised(plan, null))
       continue
@@ -225,7 +232,7 @@ async function runAllTrials(
         return hasSucceeded && plan.isHopeless !== true ? baselines.findDifferences(recording, runAgain) : []
       }
       const aim = { baseline: baseline.ending, positions, targets, compare }
-      const run = await runOnce((context) => plan.start(context), aim)
+      const run = await runOnce((each) => plan.start(each), aim)
       const problem = explainUnusableRun(run, words)
       if (problem !== null) completed.set(name, leaveUnexercised(problem, run))
       return isInterrupted || completed.has(name) ? null : run

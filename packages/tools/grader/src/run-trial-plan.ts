@@ -1,6 +1,6 @@
 /**
  * Carries out one trial with as few runs of the client as possible. The first run injects the fault into every chosen
- * request, unless the plan asks for one run per request. A client may have a single retry budget for all its work, so
+ * request, unless the plan asks for several runs. A client may have a single retry budget for all its work, so
  * if a request fails after earlier faults in the same run, it is tested again in a run without those faults.
  *
  * Invariant: a trial passes only if the fault affected at least one chosen request, and every affected request has the
@@ -53,11 +53,13 @@ export async function runTrialPlan(
 ): Promise<CompletedTrial | null> {
   const start = performance.now()
   const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
-  const ranked = [plan.preferred ?? [], plan.exposed].flatMap((each) => choosePositions(each, shares[plan.share]))
-  const chosen: readonly Position[] = [...new Set(ranked)].slice(0, shares[plan.share])
+  const unlimited = new Set(plan.unlimited)
+  const limited = plan.exposed.filter((each) => !unlimited.has(each))
+  const ranked = [plan.preferred ?? [], limited].flatMap((each) => choosePositions(each, shares[plan.share]))
+  const chosen: readonly Position[] = [...unlimited, ...[...new Set(ranked)].slice(0, shares[plan.share])]
   // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
   // own, so there are fewer than two runs per request.
-  const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [chosen]
+  const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [...(plan.divide?.(chosen) ?? [chosen])]
   const found = new Map<Position, RequestVerdict>()
   const runs = new Map<Verdict, Run>()
   let failure: Verdict | undefined

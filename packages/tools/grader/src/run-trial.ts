@@ -15,6 +15,7 @@ import { Recorder, type Recording } from './effects/recording.ts'
 import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
 import { createLocator } from './gateway/positions.ts'
 import type { Stage } from './gateway/stage.ts'
+import { removeWaitWarning } from './gateway/write-wait.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
 import { UntilWatch, type StartCheck, type UntilCompanion } from './until-command.ts'
 
@@ -68,7 +69,8 @@ const ERROR_PAGES = {
 const REQUESTS_MAX = 100_000
 /**
  * How long the gateway delays the first request to a path that the client requests several times. This lets parallel
- * requests arrive before the first one fails, so that they are not mistaken for its retries.
+ * requests arrive before the first one fails, so that they are not mistaken for its retries. The gateway also notices
+ * in that time if the client has abandoned the request.
  */
 const GATHER_MS = 250
 /** With `--strict`, how long a run without faults waits for a daemon's first renewal after `--until` has succeeded. */
@@ -111,7 +113,10 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   timers.push(timeout)
 
   const log = new ExchangeLog(stage.dialect, createLocator(positions))
-  const repeated = new Set(positions.flatMap(({ occurrence, usual }) => (occurrence > 1 ? [usual.key] : [])))
+  const repeated = new Set([
+    ...positions.flatMap(({ occurrence, usual }) => (occurrence > 1 ? [usual.key] : [])),
+    ...(setup.baseline?.exchanges ?? []).flatMap(({ isAbandoned, key }) => (isAbandoned ? [key] : [])),
+  ])
   let began = performance.now()
   const now = (): number => performance.now() - began
   let queue: Promise<unknown> = Promise.resolve()
@@ -136,14 +141,17 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (log.all.length > 0) await always?.check()
         // List the client's processes now, while the one that sent the request is sure to be running.
         const isListed = isTarget || log.all.length === 0
-        const arrival = isListed ? { ...described, processes: client?.listProcesses() ?? [] } : described
+        const listed = isListed ? { ...described, processes: client?.listProcesses() ?? [] } : described
         // Restart the timeouts at each new fault, so that the client's waits for many faults do not add up to a
         // timeout.
         if (isTarget) {
           timeout.refresh()
           until?.extend()
         }
-        if (repeated.delete(arrival.key)) await sleep(GATHER_MS)
+        if (repeated.delete(listed.key)) await sleep(GATHER_MS)
+        const isWithdrawn = peer.closedAt !== null && listed.previous === null
+        const arrival = isWithdrawn ? log.withdraw(listed) : listed
+        if (isWithdrawn && isTarget) awaited.add(described.position)
         const send: Send = async ({ node, fault, rewrite, isWrong } = {}) => {
           // During an election, keep sending to the former active node, as a load balancer does.
           if (node === undefined) active = (await stage.findActive()) ?? active
@@ -152,7 +160,9 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
               ? writeRedirect(setup.address, request, arrival.attempt)
               : fault === 'bad-gateway' || fault === 'unavailable'
                 ? ERROR_PAGES[fault]
-                : await forward(stage.backendOf(node ?? active), rewrite?.(request.body), request.target)
+                : removeWaitWarning(
+                    await forward(stage.backendOf(node ?? active), rewrite?.(request.body), request.target),
+                  )
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
           const answer = { node: node ?? active, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
           const exchange = log.add(arrival, response, { ...answer, isLost: fault === 'lose' })

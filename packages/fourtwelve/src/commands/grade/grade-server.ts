@@ -3,7 +3,7 @@
  * reaches it through a gateway, a proxy that injects the faults.
  */
 
-import { createSimulatedStage, type GradeOptions, type Stage } from '@fourtwelve/grader'
+import { createSimulatedStage, disableWriteWait, type GradeOptions, type Stage } from '@fourtwelve/grader'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { chooseTls } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
@@ -34,7 +34,8 @@ export const simulateServer =
     // The certificate is chosen here instead of by the cluster, because the gateway needs the same certificate and key
     // as the nodes.
     const tls = await chooseTls(plan.flags, host, io.readText)
-    return withCluster({ ...plan, ownTls: tls }, io, {
+    const served = { ...plan.served, config: disableWriteWait(plan.served.config) }
+    return withCluster({ ...plan, served, ownTls: tls }, io, {
       onReset: () => undefined,
       use(running, caFile) {
         const stage = createSimulatedStage(running, plan.served.config.switches.failover === 'real')

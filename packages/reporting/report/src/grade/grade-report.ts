@@ -12,7 +12,7 @@ export const TRIALS = {
   baseline: 'works without faults',
   'new-token': 'survives 412s for its new token',
   'long-lag': 'survives a standby that stays behind for 2.5 s after its first 412',
-  'own-write': 'does not end with an older value than it wrote',
+  'own-write': 'survives a standby that lacks its earlier writes',
   'step-down': 'survives a step-down of the active node',
   crash: 'survives a crash of the active node',
   'rate-limit': 'waits after a 429, and then succeeds',

@@ -3,9 +3,10 @@
  * program did not give up on a failed request.
  */
 
-import { isJsonObject } from '@fourtwelve/protocol'
+import { isJsonObject, isSuccessStatus } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
-import { isAnswered, isFailure, isRenewal } from '../gateway/exchanges.ts'
+import { isDeepStrictEqual } from 'node:util'
+import { hasWritten, isAnswered, isFailure, isRenewal } from '../gateway/exchanges.ts'
 import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import { isExecuted, type Recording, type Transfer } from './recording.ts'
 
@@ -28,12 +29,21 @@ const listFields = ({ sent }: Transfer): readonly string[] =>
  */
 const isRotation = (transfer: Transfer): boolean => isExecuted(transfer) && transfer.path.endsWith('/rotate')
 
+/** Returns whether a standby has reported a success for a request that writes without faults, and stored nothing. */
+const isSilentlyLost = (transfer: Transfer): boolean => {
+  const usual = transfer.exchange.position?.usual
+  return isSuccessStatus(transfer.status) && !isExecuted(transfer) && usual !== undefined && hasWritten(usual)
+}
+
 /**
  * Returns the failed requests to one path that the program never made up for with a later successful request.
  *
  * Vault merges the writes to a role or a configuration, so a later write makes up for a failed one only if it sets the
  * same fields. For example, a successful write of `policies` does not make up for a failed write of `ttl`. Only
  * `constantFields`, the fields that every run without faults writes, are checked in this way.
+ *
+ * A write that was silently lost needs a later one with the same body, because the program had no reason to retry. For
+ * example, the revocation of another token does not make up for a lost revocation.
  */
 function findDropped(
   sent: readonly Transfer[],
@@ -45,9 +55,12 @@ function findDropped(
     sent.flatMap((transfer, at) => (isDone(transfer) ? listFields(transfer).map((field) => [field, at] as const) : [])),
   )
   const isLost = (field: string, at: number): boolean => constantFields.has(field) && (lastSet.get(field) ?? -1) < at
-  return sent.filter(
-    (transfer, at) => isFailed(transfer) && (at > lastDone || listFields(transfer).some((field) => isLost(field, at))),
-  )
+  return sent.filter((transfer, at) => {
+    if (!isFailed(transfer) || transfer.exchange.isWithdrawn === true) return false
+    if (isSilentlyLost(transfer))
+      return !sent.slice(at + 1).some((later) => isDone(later) && isDeepStrictEqual(later.sent, transfer.sent))
+    return at > lastDone || listFields(transfer).some((field) => isLost(field, at))
+  })
 }
 
 export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnored }: Comparison): Difference[] {

@@ -56,7 +56,9 @@ export class Recorder {
 const parseRequestBody = (body: Buffer): JsonValue =>
   parseBody(body) ?? Object.fromEntries(new URLSearchParams(body.toString()))
 
-export const isExecuted = ({ status }: Pick<Transfer, 'status'>): boolean => isSuccessStatus(status)
+/** Returns whether Vault did what a request asked for. A lagging standby can report a success and store nothing. */
+export const isExecuted = ({ status, exchange }: Transfer): boolean =>
+  isSuccessStatus(status) && (!exchange.isWrong || exchange.served.lastWritten > 0)
 
 /** Returns whether Vault executed the request and the program received a response that was not stale. */
 export const isReceived = (transfer: Transfer): boolean => isExecuted(transfer) && isAnswered(transfer.exchange)

@@ -107,7 +107,7 @@ function noteWrite(states: Map<string, PathState>, transfer: Transfer): void {
   const state = findState(states, path)
   state.hasTriedWrite ||= exchange.method !== 'DELETE'
   if (!isExecuted(transfer)) return
-  if (exchange.method === 'DELETE') return noteDelete(states, path)
+  if (exchange.method === 'DELETE') return noteDelete(states, path, exchange.served.lastWritten > 0)
   const versions = fieldOf(sent, 'versions')
   if (operation !== undefined && operation !== 'data' && Array.isArray(versions)) {
     const secret = findState(states, `${mount}/data/${name}`)
@@ -136,12 +136,12 @@ function noteWrite(states: Map<string, PathState>, transfer: Transfer): void {
   state.kind = 'stored'
 }
 
-function noteDelete(states: Map<string, PathState>, path: string): void {
+function noteDelete(states: Map<string, PathState>, path: string, hasStored: boolean): void {
   const [, kvMount, operation, name] = KV2_PATH.exec(path) ?? []
   const isWholeSecret = operation === 'metadata'
   if (isWholeSecret) findState(states, path).kind = null
   const state = findState(states, isWholeSecret ? `${kvMount}/data/${name}` : path)
-  Object.assign(state, { kind: 'deleted', bodies: [], hasChanged: true })
+  Object.assign(state, { kind: 'deleted', bodies: [], hasChanged: state.hasChanged || hasStored })
   const [, namespace, auth, mount] = MOUNT_PATH.exec(path) ?? []
   if (mount === undefined) return
   const prefix = `${namespace}${auth === undefined ? '' : 'auth/'}${mount}/`

@@ -38,6 +38,11 @@ export interface Arrival {
   readonly hasInlineLogin: boolean
   /** Whether the client has shown a TLS certificate. */
   readonly hasCertificate?: boolean
+  /**
+   * Whether the client had closed the connection before a fault could be injected into this first attempt. Such a
+   * request has no position, and needs no retry.
+   */
+  readonly isWithdrawn?: boolean
   readonly userAgent: string
   /** The command lines of the client's processes, if they were listed at the request's first attempt. */
   readonly processes: readonly (readonly string[])[]
@@ -70,6 +75,20 @@ export interface Exchange extends Arrival {
   readonly isWrong: boolean
   readonly served: ServeInfo
   readonly createsToken: boolean
+  /** The new token or lease in the response, if there is one. */
+  readonly grant: Grant | null
+  /** Whether the response has an X-Vault-Index header. */
+  readonly returnsIndex: boolean
+}
+
+interface Grant {
+  /** The new token, or null for a lease. */
+  readonly token: string | null
+  /** The ID of the token's entity, or an empty string. */
+  readonly entity: string
+  /** The fields that the role decides, other than the TTL, as JSON. */
+  readonly terms: string
+  readonly ttl: JsonValue
 }
 
 /** A request of the baseline, at which a trial can inject its fault. */
@@ -117,10 +136,40 @@ export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) 
 
 /** Matches renewals. A client sends them in the background, and may exit before it would retry one. */
 const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
-export const isRenewal = ({ path }: Exchange): boolean => RENEWAL.test(path)
+export const isRenewal = ({ path }: Arrival): boolean => RENEWAL.test(path)
 
-export const isStored = ({ served, createsToken, status }: Exchange): boolean =>
-  served.lastWritten > 0 && !createsToken && status < 300
+/** Whether a request has succeeded and has written to storage, even if only a token. */
+export const hasWritten = ({ served, status }: Exchange): boolean => served.lastWritten > 0 && status < 300
+
+export const isStored = (exchange: Exchange): boolean => hasWritten(exchange) && !exchange.createsToken
+
+export const hasBatchToken = ({ token }: Arrival): boolean => /^(?:hv)?b\./.test(token ?? '')
+
+/** Whether a login was refused because of the data in Vault, and not because of a fault. */
+const isRefusedLogin = ({ kind, status, isWrong }: Exchange): boolean =>
+  kind === 'login' && !isWrong && [400, 403, 404].includes(status)
+
+const TERMS: readonly string[] = ['token_policies', 'token_type', 'renewable', 'num_uses', 'orphan']
+
+function readGrant(body: JsonValue, token: string | null): Grant | null {
+  if (token === null && !fieldOf(body, 'lease_id')) return null
+  const fields = token === null ? body : fieldOf(body, 'auth')
+  const entity = fieldOf(fields, 'entity_id')
+  return {
+    token,
+    entity: typeof entity === 'string' ? entity : '',
+    terms: JSON.stringify(TERMS.map((name) => fieldOf(fields, name))),
+    ttl: fieldOf(fields, 'lease_duration'),
+  }
+}
+
+/** Matches the new requests of a run to the positions of the baseline. */
+export interface Locator {
+  /** Returns the next position with this method and path, or null if none is left. */
+  take(key: string): Position | null
+  /** Makes `position` the next one for this method and path again. */
+  putBack(key: string, position: Position): void
+}
 
 export class ExchangeLog {
   readonly all: Exchange[] = []
@@ -130,11 +179,11 @@ export class ExchangeLog {
   /** Whether a fault may be injected into the request that is being handled. */
   #isAtRisk = false
   readonly #dialect: Dialect
-  readonly #locate: (key: string) => Position | null
+  readonly #locator: Locator
 
-  constructor(dialect: Dialect, locate: (key: string) => Position | null) {
+  constructor(dialect: Dialect, locator: Locator) {
     this.#dialect = dialect
-    this.#locate = locate
+    this.#locator = locator
   }
 
   /** Whether a failed request was not repeated yet, or one that may fail has no response yet. */
@@ -154,7 +203,7 @@ export class ExchangeLog {
     )
     const [previous = null] = place === -1 ? [] : failed.splice(place, 1)
     const waitMs = previous === null ? 0 : Math.max(0, at - previous.answeredAt)
-    const position = previous !== null ? previous.position : STATUS_PATH.test(path) ? null : this.#locate(key)
+    const position = previous !== null ? previous.position : STATUS_PATH.test(path) ? null : this.#locator.take(key)
     this.#isAtRisk = previous !== null || position !== null
     return {
       at,
@@ -184,6 +233,12 @@ export class ExchangeLog {
     }
   }
 
+  /** Leaves the position of a first attempt that the client has abandoned to the next such request. */
+  withdraw(arrival: Arrival): Arrival {
+    if (arrival.position !== null) this.#locator.putBack(arrival.key, arrival.position)
+    return { ...arrival, position: null, isWithdrawn: true }
+  }
+
   add(arrival: Arrival, response: HttpResponse | null, { node, at, isAbandoned, isLost, isWrong }: Answer): Exchange {
     const body = parseBody(response?.body ?? null)
     const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
@@ -203,16 +258,28 @@ export class ExchangeLog {
       isBehind: response !== null && isBehind({ status: response.status, body: isJsonObject(body) ? body : null }),
       served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),
       createsToken: isCreated,
+      grant: isRenewal(arrival) ? null : readGrant(body, isCreated ? token : null),
+      returnsIndex: findHeader(response?.headers ?? [], 'x-vault-index') !== undefined,
     }
     const exchange = !seen.isBehind && isWrong?.(seen) === true ? { ...seen, isWrong: true } : seen
     this.all.push(exchange)
     this.#isAtRisk = false
-    if (isFailure(exchange) && exchange.kind !== 'status') {
+    if (isStored(exchange)) this.#forgetRefusedLogins()
+    if (isFailure(exchange) && exchange.kind !== 'status' && exchange.isWithdrawn !== true) {
       const failed = this.#unrepeated.get(exchange.key) ?? []
       failed.push(exchange)
       this.#unrepeated.set(exchange.key, failed)
     }
     return exchange
+  }
+
+  /** A client that creates its user after a refused login then sends a new request, and not a retry. */
+  #forgetRefusedLogins(): void {
+    for (const [key, failed] of this.#unrepeated) {
+      const kept = failed.filter((each) => !isRefusedLogin(each))
+      if (kept.length === 0) this.#unrepeated.delete(key)
+      else this.#unrepeated.set(key, kept)
+    }
   }
 }
 
@@ -235,7 +302,7 @@ export function findLongestRetries(all: readonly Exchange[], failures: readonly 
   return longest === undefined ? [] : listAttempts(longest)
 }
 
-function findHeader(headers: readonly string[], name: string): string | undefined {
+export function findHeader(headers: readonly string[], name: string): string | undefined {
   const at = headers.findIndex((text, place) => place % 2 === 0 && text.toLowerCase() === name)
   return at === -1 ? undefined : headers[at + 1]
 }

@@ -1,14 +1,14 @@
 /**
  * Lists the positions at which a trial can inject its fault. A position is a request that the client sent in the
- * baseline (the run without faults), other than a retry or a status check.
+ * baseline (the run without faults), other than a retry, a status check or a request that the client abandoned.
  */
 
-import { isRenewal, type Exchange, type Position } from './exchanges.ts'
+import { isRenewal, type Exchange, type Locator, type Position } from './exchanges.ts'
 
 export function listPositions(baseline: readonly Exchange[]): readonly Position[] {
   const counts = new Map<string, number>()
   return baseline
-    .filter(({ kind, previous }) => kind !== 'status' && previous === null)
+    .filter(({ kind, previous, isAbandoned }) => kind !== 'status' && previous === null && !isAbandoned)
     .map((usual, at) => {
       const occurrence = (counts.get(usual.key) ?? 0) + 1
       counts.set(usual.key, occurrence)
@@ -46,18 +46,17 @@ function groupPositions(positions: readonly Position[], name: (usual: Exchange) 
 }
 
 /**
- * Returns a function that matches each new request of a run (not a retry) to the corresponding request of the baseline,
- * or to null. The function takes the request's key, which is its method and path.
+ * Returns a locator that matches each new request of a run (not a retry) to the corresponding request of the baseline.
  *
  * A path that the baseline never used may contain a generated name. It is matched to the next unmatched baseline
  * request with the same method, first segment and number of segments.
  */
-export function createLocator(positions: readonly Position[]): (key: string) => Position | null {
+export function createLocator(positions: readonly Position[]): Locator {
   const unseen = groupPositions(positions.toReversed(), ({ key }) => key)
   const firsts = positions.filter(({ occurrence }) => occurrence === 1).toReversed()
   const byShape = groupPositions(firsts, ({ key }) => findShape(key))
   const seen = new Set<Position>()
-  return (key) => {
+  const take: Locator['take'] = (key) => {
     if (!unseen.has(key)) {
       const similar = byShape.get(findShape(key)) ?? []
       let twin = similar.pop()
@@ -68,6 +67,7 @@ export function createLocator(positions: readonly Position[]): (key: string) => 
     if (position !== null) seen.add(position)
     return position
   }
+  return { take, putBack: (key, position) => void unseen.get(key)?.push(position) }
 }
 
 /**

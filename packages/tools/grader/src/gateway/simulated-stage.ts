@@ -17,7 +17,7 @@ const CATCH_UP_MS_MAX = 30_000
 
 /**
  * Wraps a running live cluster as the server that the trials use. The cluster must be configured with a fixed root
- * token, and to increment its epoch when a backup is restored.
+ * token, with `disableWriteWait`, and to increment its epoch when a backup is restored.
  */
 export function createSimulatedStage(
   running: RunningCluster,
@@ -53,6 +53,7 @@ export function createSimulatedStage(
   return {
     dialect: running.dialect,
     isRealFailover,
+    triesWrites: true,
     rootToken: running.rootToken(),
     first,
     standbys: running.control.nodes.filter((node) => node !== first && clusterOf(node) === cluster),

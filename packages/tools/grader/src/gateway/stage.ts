@@ -9,6 +9,11 @@ import type { Dialect, NodeId } from '@fourtwelve/protocol'
 export interface Stage {
   readonly dialect: Dialect
   readonly isRealFailover: boolean
+  /**
+   * Whether a standby checks a write against its own data before it forwards the write. If not, a response that is
+   * marked as a forwarded write does not show what a standby would have done.
+   */
+  readonly triesWrites: boolean
   /** The server's root token, which stays valid after a reset. */
   readonly rootToken: string | null
   /** The node that is active after a reset. */

@@ -4,7 +4,8 @@
  */
 
 import type { ProxyOptions } from '@fourtwelve/http'
-import { isExecuted, listLeaves, RECORDED_MEGABYTES_MAX } from '../effects/recording.ts'
+import { isSuccessStatus } from '@fourtwelve/protocol'
+import { listLeaves, RECORDED_MEGABYTES_MAX } from '../effects/recording.ts'
 import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 
 export class VaultValues {
@@ -15,7 +16,7 @@ export class VaultValues {
   watch(handle: ProxyOptions['handle']): ProxyOptions['handle'] {
     return async (request, forward, peer) => {
       const response = await handle(request, forward, peer)
-      if (response === null || !isExecuted(response) || !this.isComplete()) return response
+      if (response === null || !isSuccessStatus(response.status) || !this.isComplete()) return response
       const returned = parseBody(response.body)
       // The body of a login holds the program's own credentials, which are not data in Vault.
       const sent = fieldOf(returned, 'auth') === null ? parseBody(request.body) : null

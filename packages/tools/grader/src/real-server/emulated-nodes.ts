@@ -137,7 +137,8 @@ export class EmulatedNodes {
     current: HttpResponse,
   ): Promise<HttpResponse> {
     const second = await state.findServer(path)
-    if (second === null) return this.#forwarded(current, node, 'always')
+    // An engine for an outside system gets no second server, so its reads are as untested as writes are.
+    if (second === null) return this.#forwarded(current, node, 'write')
     const [old, hasWritten] = await sendWatched(second, request)
     // The request wrote to the old copy, as `transit/encrypt` does when it creates a missing key. A standby cannot
     // write, so undo the write and respond as if the request had been forwarded.
@@ -147,7 +148,10 @@ export class EmulatedNodes {
       .map((written, at) => ({ written, index: FIRST_INDEX + at + 1 }))
       .slice(applied - FIRST_INDEX)
     const ofPath = lacked.filter(({ written }) => written === path && isReadMethod(request.method))
-    const isAffected = ofPath.length === 0 && isOutdated(old, current, await this.#servers.current.api.send(request))
+    // A failed request is not sent again, because each failed login counts toward a lockout.
+    const repeat = async (): Promise<HttpResponse> =>
+      current.status >= 400 && !isReadMethod(request.method) ? current : this.#servers.current.api.send(request)
+    const isAffected = ofPath.length === 0 && isOutdated(old, current, await repeat())
     const keys = (isAffected ? lacked : ofPath).slice(-ACCESSED_KEYS_MAX).map(({ index }) => index)
     return this.#mark(old, node, { applied: walIndex(applied), ...(keys.length === 0 ? {} : { keys }) })
   }

@@ -96,6 +96,7 @@ export async function withRealStage<Result>(
     const result = await use({
       dialect: dialectOf(config),
       isRealFailover: false,
+      triesWrites: false,
       rootToken,
       first,
       standbys,

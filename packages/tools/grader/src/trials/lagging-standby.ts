@@ -195,8 +195,7 @@ export const stuckStandby: Trial = (context) => {
         const isDue = !hasForwarded && ['read', 'write'].includes(arrival.kind) && needsLog(arrival, hasWritten)
         const exchange = await send(isDue ? { node: standby } : {})
         hasWritten ||= exchange.served.lastWritten > 0
-        // If the standby forwards the client's requests, stop using it. A held standby delays each write that it
-        // forwards, and this trial does not test that delay.
+        // If the standby forwards the client's requests, stop using it, because it rejects nothing.
         hasForwarded ||= isDue && met.length === 0 && isForwarded(exchange)
         if (!exchange.isBehind) return
         met.push(exchange)

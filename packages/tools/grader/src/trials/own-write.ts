@@ -1,89 +1,110 @@
 /**
- * In the trial `own-write`, each targeted read goes to a standby that has not applied the client's earlier writes
- * (docs/reference/glossary.md#stale-read).
+ * In the trial `own-write`, each request after a write goes to a standby that has not applied that write. The standby
+ * forwards, refuses or answers the request by its own rules.
  */
 
-import { missesWrite, type NodeId } from '@fourtwelve/protocol'
+import type { NodeId } from '@fourtwelve/protocol'
 import { nameRequest } from '@fourtwelve/report'
-import { isStored, type Exchange, type Position } from '../gateway/exchanges.ts'
-import { isForwarded, isRefusedBy } from './lagging-standby.ts'
-import { createSurvivalRun } from './survival.ts'
-import type { RunContext, Trial, TrialContext, TrialRun } from './trial.ts'
+import { hasWritten, type Exchange, type Position } from '../gateway/exchanges.ts'
+import { isForwarded } from './lagging-standby.ts'
+import { divideIntoRuns, listExposures, type Exposure } from './standby-states.ts'
+import { createSurvivalRun, type Hit } from './survival.ts'
+import type { RequestVerdict, RunContext, Trial, TrialContext, TrialRun } from './trial.ts'
 import { NO_STANDBY } from './verdicts.ts'
+import { describeWrongAnswer, isReading } from './wrong-answers.ts'
 
 /**
- * How long the retries of a stale read keep going to the lagging standby. After that, a client that reads until it sees
- * its write gets the current value.
+ * How long the retries after a wrong response keep going to the lagging standby. After that, a client that reads until
+ * it sees its write gets the current value.
  */
 const STALE_MS = 1_000
+/**
+ * The limits on the requests that are tested beyond `--positions`, and on the runs that they take. These are the
+ * requests without an up-to-date index, which cost no waits, because the standby answers or forwards them at once.
+ */
+const UNGUARDED_MAX = 1_000
+const UNGUARDED_RUNS_MAX = 4
 
-const UNMET = 'It read nothing that it had written.'
-const UNMET_AFTER_TOKEN = 'It got a new token between its write and its read.'
-
-/** Returns whether a request only reads. This includes a POST that stores nothing, such as `transit/encrypt`. */
-const isReading = ({ kind, served, status }: Exchange): boolean =>
-  served.lastWritten === 0 && (kind === 'read' || (kind === 'write' && status === 200))
+const UNMET = 'No request depended on an earlier write.'
 
 export const ownWrite: Trial = (context) => {
-  const { stage, positions } = context
+  const { stage } = context
   const [standby] = stage.standbys
   if (standby === undefined) return NO_STANDBY
-  const exposed: Position[] = []
-  const written = new Set<string>()
-  let [isLacking, whyUnmet] = [false, UNMET]
-  for (const position of positions) {
-    const { usual } = position
-    if (isReading(usual) && isLacking) exposed.push(position)
-    else if (isReading(usual) && written.has(usual.path)) whyUnmet = UNMET_AFTER_TOKEN
-    if (isStored(usual)) written.add(usual.path)
-    isLacking = !usual.createsToken && (isLacking || isStored(usual))
-  }
+  const { all, untestable } = listExposures(context)
+  const exposures = new Map(all.map((each) => [each.position, each]))
+  const select = (positions: Iterable<Position>): readonly Exposure[] =>
+    [...positions].flatMap((position) => exposures.get(position) ?? [])
+  const unguarded = all.filter(({ isGuarded }) => !isGuarded).slice(0, UNGUARDED_MAX)
   return {
-    exposed,
+    exposed: [...exposures.keys()],
+    unlimited: divideIntoRuns(unguarded).slice(0, UNGUARDED_RUNS_MAX).flat(),
     share: 'all',
-    whyUnmet,
-    start: (run) => stage.hold(standby).then(() => startRun(context, run, standby)),
+    divide: (chosen) => divideIntoRuns(select(chosen)),
+    whyUnmet: untestable ?? UNMET,
+    untestable,
+    start: (run) => stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets))),
   }
 }
 
-function startRun(context: TrialContext, run: RunContext, standby: NodeId): TrialRun {
+function startRun(context: TrialContext, run: RunContext, standby: NodeId, exposures: readonly Exposure[]): TrialRun {
+  const { stage } = context
+  const { triesWrites } = stage
+  const catchUpPoints = new Set(exposures.flatMap(({ applied }) => applied ?? []))
   /** The client's writes that the standby has not applied. */
-  let writes: Exchange[] = []
-  /** Maps the position of each stale read to the write that the read did not see. */
-  const missed = new Map<Position | null, Exchange>()
-  const isWrong = (read: Exchange): boolean => {
-    const write = writes.findLast(({ answeredAt, served }) => answeredAt <= read.at && missesWrite(read.served, served))
-    if (write !== undefined) missed.set(read.position, write)
-    return write !== undefined || isRefusedBy(standby, read)
+  let lacked: Exchange[] = []
+  /** Maps the position of each request that got a wrong response to what was wrong with it. */
+  const problems = new Map<Position | null, string>()
+  const catchUp = async (): Promise<void> => {
+    await stage.hold(standby)
+    lacked = []
   }
   return createSurvivalRun(context, run, {
-    // Send the read to the standby only if it began after a write was acknowledged. An earlier read cannot be stale.
-    inject: (send, { at }) => send(writes.some(({ answeredAt }) => answeredAt <= at) ? { node: standby, isWrong } : {}),
+    async inject(send, { at, kind, token, hasNewToken }) {
+      // The client may use a token that it does not create without faults. Other trials test new tokens.
+      if (hasNewToken && kind !== 'login' && lacked.some(({ grant }) => grant?.token === token)) await catchUp()
+      // A request cannot depend on a write that was acknowledged only after the request began.
+      const writes = lacked.filter(({ answeredAt }) => answeredAt <= at)
+      const isWrong = (exchange: Exchange): boolean => {
+        const problem = describeWrongAnswer(exchange, { standby, writes, triesWrites })
+        if (problem !== null) problems.set(exchange.position, problem)
+        return problem !== null
+      }
+      return send(writes.length === 0 ? {} : { node: standby, isWrong })
+    },
     isMet: (exchange) => exchange.isBehind || exchange.isWrong,
     isLasting: ({ at }, { attempts: [first] }) => !first.isBehind && at - first.answeredAt < STALE_MS,
     async observe(exchange) {
-      if (isStored(exchange)) writes.push(exchange)
-      if (!exchange.createsToken) return
-      // Let the standby catch up after each new token, because other trials test new tokens.
-      await context.stage.hold(standby)
-      writes = []
+      if (!hasWritten(exchange)) return
+      lacked.push(exchange)
+      if (exchange.position !== null && catchUpPoints.has(exchange.position)) await catchUp()
     },
-    amend(outcome, { position, met, attempts }) {
-      const [read] = attempts
-      if (met.length === 0 && isForwarded(read))
-        return { position, result: 'pass', reason: 'The standby forwarded its read.', met: attempts }
-      const write = missed.get(position)
-      if (write === undefined) return outcome
-      if (outcome.result === 'pass') return { ...outcome, reason: 'It read again until it saw its write.' }
-      const request = nameRequest(read.key, position.occurrence)
-      return {
-        ...outcome,
-        cause: 'no-index',
-        reason:
-          write.path === read.path
-            ? `${request} returned a stale value.`
-            : `${request} missed its write to ${write.path}.`,
-      }
+    amend(outcome, hit) {
+      const problem = problems.get(hit.position)
+      if (problem !== undefined) return judgeWrongAnswer(outcome, hit, problem)
+      return hit.met.length === 0 && isForwarded(hit.attempts[0]) ? judgeForwarded(hit, triesWrites) : outcome
     },
   })
+}
+
+function judgeForwarded({ position, attempts }: Hit, triesWrites: boolean): RequestVerdict {
+  const [first] = attempts
+  if (!triesWrites && first.served.forwarded === 'write') {
+    const reason = `--real-server cannot test ${nameRequest(first.key, position.occurrence)} on a standby.`
+    return { position, result: 'not-exercised', reason, met: [] }
+  }
+  const reason = `The standby forwarded its ${isReading(first) ? 'read' : 'request'}.`
+  return { position, result: 'pass', reason, met: attempts }
+}
+
+function judgeWrongAnswer(outcome: RequestVerdict, { position, attempts }: Hit, problem: string): RequestVerdict {
+  const [first] = attempts
+  // The comparison of effects ignores logins, so it does not notice that the client has accepted a wrong one.
+  const hasAcceptedLogin = first.kind === 'login' && attempts.every(({ isWrong }) => isWrong)
+  if (outcome.result === 'fail' || hasAcceptedLogin) {
+    const reason = `${nameRequest(first.key, position.occurrence)} ${problem}.`
+    return { ...outcome, result: 'fail', reason, cause: 'no-index' }
+  }
+  const hasReadAgain = outcome.result === 'pass' && attempts.length > 1 && isReading(position.usual)
+  return hasReadAgain ? { ...outcome, reason: 'It read again until it saw its write.' } : outcome
 }

@@ -19,6 +19,8 @@ export interface TrialContext {
   readonly stage: Stage
   /** The requests of the baseline (the run without faults) at which a fault can be injected. */
   readonly positions: readonly Position[]
+  /** The requests of the run without faults that came before the baseline. */
+  readonly firstRun: readonly Exchange[]
   readonly baselineMs: number
   readonly isStrict: boolean
 }
@@ -34,6 +36,10 @@ export interface TrialPlan {
    * only the first request.
    */
   readonly share: 'all' | 'few' | 'first'
+  /** The `exposed` requests that get the fault in addition to that share. */
+  readonly unlimited?: readonly Position[]
+  /** Divides the chosen requests into groups that each need a run of their own. By default, one run tests them all. */
+  divide?(chosen: readonly Position[]): readonly (readonly Position[])[]
   /** Whether the client must be run separately for each request that gets the fault. */
   readonly isOnePerRun?: boolean
   /**
@@ -46,7 +52,7 @@ export interface TrialPlan {
   /** The reason that the report gives if the fault affects none of the client's requests. */
   readonly whyUnmet: string
   /** A sentence about requests that the fault could affect in production, but that the trial cannot test. */
-  readonly untestable?: string
+  readonly untestable?: string | undefined
   /** Prepares one run of the client. The server has just been reset when this is called. */
   start(context: RunContext): Promise<TrialRun>
 }

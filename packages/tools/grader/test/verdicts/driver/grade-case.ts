@@ -22,6 +22,8 @@ const FLAGS = {
   positions: { ...TEXT, default: '20' },
   timeout: { ...TEXT, default: '60' },
   config: { ...TEXT, default: '{}' },
+  /** The `requests` of `given`, as JSON. */
+  requests: { ...TEXT, default: '[]' },
   until: TEXT,
   always: TEXT,
   client: TEXT,
@@ -49,12 +51,15 @@ export async function gradeCase(
   const command = positionals.length > 0 ? positionals : ['program']
   const runs: RecordedRun[] = []
   const grades = await withFakeClock(() => {
-    const stage = createSimulatedStage({
-      dialect,
-      standbys: Number(flags.standbys),
-      switches: { failover: flags.failover },
-      config: JSON.parse(flags.config),
-    })
+    const stage = createSimulatedStage(
+      {
+        dialect,
+        standbys: Number(flags.standbys),
+        switches: { failover: flags.failover },
+        config: JSON.parse(flags.config),
+      },
+      JSON.parse(flags.requests),
+    )
     const options: GradeOptions = {
       stage,
       words: command,

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { readOptions } from '../../../../test-cluster/dist/simulate/options/read-options.js'
 import { parseBody } from '../../../dist/gateway/exchanges.js'
 import { setRateLimit } from '../../../dist/gateway/rate-limit.js'
-import type { Stage } from '../../../dist/index.js'
+import { disableWriteWait, type Stage } from '../../../dist/index.js'
 
 export interface Request {
   readonly method: string
@@ -22,7 +22,7 @@ export interface SimulatedStage extends Stage {
   send(node: NodeId, request: Request): Promise<HttpResponse>
 }
 
-const GIVEN = {
+export const GIVEN = {
   policies: { app: 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }' },
   users: {
     ci: { password: 'pw', token_policies: ['app'] },
@@ -45,11 +45,12 @@ const SEEDS = 4
 const BOOTSTRAPS: BootstrapCache = new Map()
 const NO_DELAY = { dist: 'constant', value: 0 }
 
-/** `options` are those of `simulate`. */
-export function createSimulatedStage(options: object): SimulatedStage {
-  const settings = readOptions({ given: GIVEN, rootToken: 'root', lag: '0ms', ...options })
+/** `options` are those of `simulate`. `requests` are sent after the usual data has been written. */
+export function createSimulatedStage(options: object, requests: readonly object[]): SimulatedStage {
+  const settings = readOptions({ given: { ...GIVEN, requests }, rootToken: 'root', lag: '0ms', ...options })
   const common = {
     ...settings,
+    config: disableWriteWait(settings.config),
     scenario: 'verdicts',
     network: { client: NO_DELAY, replication: NO_DELAY, forwarding: NO_DELAY },
     flush: NO_DELAY,
@@ -98,6 +99,7 @@ export function createSimulatedStage(options: object): SimulatedStage {
   return {
     dialect: dialectOf(settings.config),
     isRealFailover: settings.config.switches.failover === 'real',
+    triesWrites: true,
     rootToken: 'root',
     first,
     standbys,

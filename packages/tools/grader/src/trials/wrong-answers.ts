@@ -1,0 +1,56 @@
+/** Recognizes a response that a standby has given only because it lacked one of the client's writes. */
+
+import { isSuccessStatus, missesWrite, type NodeId } from '@fourtwelve/protocol'
+import { hasBatchToken, hasWritten, isStored, type Exchange } from '../gateway/exchanges.ts'
+import { isRefusedBy } from './lagging-standby.ts'
+
+/** Returns whether a request only reads. This includes a POST that stores nothing, such as `transit/encrypt`. */
+export const isReading = ({ kind, served, status }: Exchange): boolean =>
+  served.lastWritten === 0 && (kind === 'read' || (kind === 'write' && status === 200))
+
+export interface Lack {
+  readonly standby: NodeId
+  /** The client's writes that the standby lacks, and that were acknowledged before the request began. */
+  readonly writes: readonly Exchange[]
+  /** Whether the standby has tried the request on its own data, even if the request stores something. */
+  readonly triesWrites: boolean
+}
+
+/** Returns what is wrong with a response, as the end of a sentence about its request, or null if nothing is. */
+export function describeWrongAnswer(exchange: Exchange, { standby, writes, triesWrites }: Lack): string | null {
+  const { served, status, path, position } = exchange
+  const usual = position?.usual
+  if (usual === undefined || served.servedBy !== standby) return null
+  // A login reads what an earlier login has stored, such as its entity, but leaves a missing one to the active node.
+  const missed = writes.findLast(
+    (write) => missesWrite(served, write.served) && (usual.kind !== 'login' || isStored(write)),
+  )
+  if (missed !== undefined && isReading(usual))
+    return missed.path === path ? 'returned a stale value' : `missed its write to ${missed.path}`
+  const lacked = missed === undefined ? 'its earlier writes' : `its write to ${missed.path}`
+  if (isRefusedBy(standby, exchange)) return `got a ${status} from a standby without ${lacked}`
+  if (!isSuccessStatus(status)) return null
+  if (usual.status >= 400) return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}`
+  if (triesWrites && usual.kind === 'write' && hasWritten(usual) && !hasWritten(exchange))
+    return `got a ${status} from a standby, which stored nothing`
+  const outdated =
+    missed ?? (hasOtherTerms(exchange, usual) ? writes.findLast((write) => configures(write, path)) : undefined)
+  return outdated === undefined ? null : `missed its write to ${outdated.path}`
+}
+
+/**
+ * Returns whether a new token or lease has other policies, another TTL or the like than without faults. A Vault standby
+ * takes these from its own copy of the role, and the response does not say which storage keys it has read.
+ */
+function hasOtherTerms(exchange: Exchange, { grant: usual }: Exchange): boolean {
+  const { grant } = exchange
+  if (grant === null || usual === null) return false
+  // What a batch token creates expires with that token, so the TTL depends on the time.
+  return grant.terms !== usual.terms || (grant.ttl !== usual.ttl && !hasBatchToken(exchange))
+}
+
+const findMount = (path: string): string | undefined => /^(?:sys\/(?:mounts\/)?)?((?:auth\/)?[^/]+)/.exec(path)?.[1]
+
+/** Returns whether a write has changed the mount of `path`, or something in that mount. */
+const configures = (write: Exchange, path: string): boolean =>
+  isStored(write) && write.grant === null && findMount(write.path) === findMount(path)
