@@ -135,7 +135,6 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (until?.state === 'stale') return end(null)
         const described = { ...log.describe(request, at), hasCertificate: Boolean(peer.certificate) }
         const isTarget = described.attempt === 1 && described.position !== null && targets.has(described.position)
-        if (described.position !== null) awaited.delete(described.position)
         // Check `--always` before responding: if the client blanked its secret after an error, the secret is still
         // blank now.
         if (log.all.length > 0) await always?.check()
@@ -151,7 +150,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (repeated.delete(listed.key)) await sleep(GATHER_MS)
         const isWithdrawn = peer.closedAt !== null && listed.previous === null
         const arrival = isWithdrawn ? log.withdraw(listed) : listed
-        if (isWithdrawn && isTarget) awaited.add(described.position)
+        if (arrival.position !== null) awaited.delete(arrival.position)
         const send: Send = async ({ node, fault, rewrite, isWrong } = {}) => {
           // During an election, keep sending to the former active node, as a load balancer does.
           if (node === undefined) active = (await stage.findActive()) ?? active

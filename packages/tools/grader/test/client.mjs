@@ -20,6 +20,7 @@ const {
   ignoresErrors = false,
   logsInAgain = false,
   pollsForWrite = false,
+  refusesWarnings = false,
   tokenType = 'service',
   hasRunFile,
 } = JSON.parse(process.argv[2] ?? '{}')
@@ -41,6 +42,7 @@ async function send(method, path, body) {
     })
     const text = await response.text()
     index = response.headers.get('X-Vault-Index') ?? index
+    if (refusesWarnings && text.includes('"warnings":[')) throw new Error(text)
     if (response.ok || ignoresErrors) return JSON.parse(text || '{}')
     if (attempt === retries || !retried.includes(response.status)) throw new Error(text)
     if (waitMs > 0) await sleep(waitMs * growth ** attempt)

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { Baselines } from '../dist/effects/baselines.js'
 import { Recorder } from '../dist/effects/recording.js'
 import { ExchangeLog } from '../dist/gateway/exchanges.js'
+import { createLocator } from '../dist/gateway/positions.js'
 import { findPrintedSubstitutes } from '../dist/harm/printed-substitutes.js'
 import { VaultValues } from '../dist/harm/vault-values.js'
 
@@ -26,7 +27,7 @@ async function compare(usual: string, printed: string, ignored: readonly string[
     const request = { method: 'GET', target: '/v1/kv/db', headers: [], body: Buffer.alloc(0) }
     const response = { status: data === null ? 503 : 200, headers: [], body: JSON.stringify({ data }) }
     await values.watch(async () => response)(request)
-    const [log, recorder] = [new ExchangeLog({ name: 'vault' }, () => null), new Recorder()]
+    const [log, recorder] = [new ExchangeLog({ name: 'vault' }, createLocator([])), new Recorder()]
     recorder.add(log.add(log.describe(request, 0), response, { node: 'n0', at: 1 }), request, response)
     return recorder.finish(output)
   }

@@ -196,13 +196,11 @@ describe.concurrent('a daemon', () => {
 })
 
 leaveToLong(() =>
-  test('a stale read beyond --positions is not denied', async () => {
+  test('a stale read is found beyond --positions', async () => {
     const { trials } = await grade(
       ['--only', 'own-write', '--positions', '1'],
       client({ steps: ['write', 'list', 'read'] }),
     )
-    expect(trials['own-write']?.reason).toBe(
-      'The fault hit none of the chosen requests. 1 more could be tested: raise --positions.',
-    )
+    expect(trials['own-write']?.reason).toBe('GET secret/data/app returned a stale value.')
   }),
 )

@@ -74,6 +74,18 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
       },
     )
 
+    test('a write that only a standby could refuse is reported as not tested, unless it has the index', async () => {
+      const gradeWrites = (more: object) =>
+        grade([...REAL, '--only', 'own-write'], client({ steps: ['write', 'create'], ...more }))
+      const [plain, careful] = await Promise.all([gradeWrites({}), gradeWrites({ retries: 1, sendsIndex: true })])
+      expect(plain.trials['own-write']).toMatchObject({
+        result: 'not-exercised',
+        reason: '--real-server cannot test POST secret/data/new on a standby.',
+        coverage: 'partial',
+      })
+      expect(careful.trials['own-write']).toMatchObject({ result: 'pass', coverage: 'full' })
+    })
+
     test('a server whose port is taken is started again on another', async () => {
       const holder = createServer()
       await once(holder.listen(0, '127.0.0.1'), 'listening')

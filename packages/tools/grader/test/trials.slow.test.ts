@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
-import { leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
+import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { runs } from '../../../../test/kit/random-runs.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
 import { startClient } from '../dist/client-process.js'
@@ -144,10 +144,23 @@ describe.concurrent('a client', () => {
     expect(trials['bad-login']).toMatchObject({ result: 'pass', exit_code: null })
   })
 
-  test('that logs in between its write and its read is told why it met no old value', async () => {
-    const { trials } = await grade(['--only', 'own-write'], client({ steps: ['login', 'write', 'login', 'read'] }))
-    expect(trials['own-write']?.result).toBe('not-exercised')
-    expect(trials['own-write']?.reason).toContain('a new token between its write and its read')
+  test.each(leaveRowsToLong([true, false]))(
+    'that reads with a batch token fails; its entity is new: %s',
+    async (isNew) => {
+      const post = (path: string, body: string) =>
+        `curl -fsS -H "X-Vault-Token: $VAULT_TOKEN" -d '${body}' "$VAULT_ADDR/v1/auth/userpass/${path}/ci"`
+      const setup = [post('users', '{"token_type":"batch"}'), ...(isNew ? [] : [post('login', '{"password":"pw"}')])]
+      const steps = isNew ? ['login', 'write', 'read'] : ['write', 'login', 'read']
+      const { trials } = await grade(['--only', 'own-write', '--setup', setup.join(' && ')], client({ steps }))
+      expect(trials['own-write']?.reason).toBe('GET secret/data/app returned a stale value.')
+    },
+  )
+
+  test('that sends 50 writes through the standby passes, and sees no warning about the wait', async () => {
+    const behavior = { steps: ['login', ...Array.from({ length: 50 }, () => 'write')], refusesWarnings: true }
+    const { trials } = await grade(['--only', 'own-write'], client(behavior))
+    expect(trials['own-write']).toMatchObject({ result: 'pass', coverage: 'full' })
+    expect(trials['own-write']?.requests.filter(({ node }) => node === 'n1')).toHaveLength(49)
   })
 
   test('meets no 412 if the standbys forward new tokens, and the flags of exec are accepted', async () => {

@@ -90,7 +90,7 @@ export function compareAnswers({ baselines, trial, isDaemon, generalize, isIgnor
       usual.every((transfers) => transfers.some((transfer) => listFields(transfer).includes(field))),
     )
     const dropped = findDropped(sent, isDone, new Set(constantFields))
-    const request = showName(`${sample.exchange.key.split(' ', 1)[0]} ${generalize(sample.path)}`)
+    const request = showName(`${(dropped[0] ?? sample).exchange.key.split(' ', 1)[0]} ${generalize(sample.path)}`)
     const describe = (text: string, ignore: string | null): Difference[] => {
       const unanswered = dropped.map(({ exchange }) => exchange)
       return [{ kind: 'answer', place, text, ignore, unanswered }]

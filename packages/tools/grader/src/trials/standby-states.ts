@@ -65,7 +65,7 @@ export function listExposures(context: TrialContext): Exposures {
 
 /** Returns the highest index that a request's X-Vault-Index requires, or 0 if it has none. */
 const readIndex = ({ index }: Exchange, { decodeIndex }: Dialect): number =>
-  index === '' ? 0 : Math.max(...index.split(',').map((value) => decodeIndex(value.trim())?.localIndex ?? 0))
+  index === '' ? 0 : Math.max(...index.split(',').map((value) => Number(decodeIndex(value.trim())?.localIndex ?? 0)))
 
 /**
  * Returns a function that finds the write which a standby needs before it accepts the token of a request. A login needs
