@@ -16,6 +16,7 @@ import {
   type NodeId,
   type ServeInfo,
 } from '@fourtwelve/protocol'
+import { createHash } from 'node:crypto'
 
 export interface Arrival {
   /** Milliseconds since the client started. */
@@ -79,6 +80,8 @@ export interface Exchange extends Arrival {
   readonly grant: Grant | null
   /** Whether the response has an X-Vault-Index header. */
   readonly returnsIndex: boolean
+  /** A hash of the response's body, without its request ID and its errors. */
+  readonly bodyHash: string
 }
 
 interface Grant {
@@ -162,6 +165,11 @@ function readGrant(body: JsonValue, token: string | null): Grant | null {
     ttl: fieldOf(fields, 'lease_duration'),
   }
 }
+
+const hashBody = (body: JsonValue, text: string | Buffer): string =>
+  createHash('sha256')
+    .update(isJsonObject(body) ? JSON.stringify({ ...body, request_id: undefined, errors: undefined }) : text)
+    .digest('base64')
 
 /** Matches the new requests of a run to the positions of the baseline. */
 export interface Locator {
@@ -259,6 +267,7 @@ export class ExchangeLog {
       served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),
       createsToken: isCreated,
       grant: isRenewal(arrival) ? null : readGrant(body, isCreated ? token : null),
+      bodyHash: hashBody(body, response?.body ?? ''),
       returnsIndex: findHeader(response?.headers ?? [], 'x-vault-index') !== undefined,
     }
     const exchange = !seen.isBehind && isWrong?.(seen) === true ? { ...seen, isWrong: true } : seen

@@ -21,21 +21,20 @@ export function describeWrongAnswer(exchange: Exchange, { standby, writes, tries
   const { served, status, path, position } = exchange
   const usual = position?.usual
   if (usual === undefined || served.servedBy !== standby) return null
-  // A login reads what an earlier login has stored, such as its entity, but leaves a missing one to the active node.
-  const missed = writes.findLast(
-    (write) => missesWrite(served, write.served) && (usual.kind !== 'login' || isStored(write)),
-  )
-  if (missed !== undefined && isReading(usual))
-    return missed.path === path ? 'returned a stale value' : `missed its write to ${missed.path}`
+  const missed = writes.findLast((write) => missesWrite(served, write.served))
+  if (missed !== undefined && usual.kind !== 'login' && !hasWritten(usual)) {
+    if (missed.path === path && isReading(usual)) return 'returned a stale value'
+    // A write to another path can change a storage key, such as a role, without changing what the request returns.
+    if (status !== usual.status || exchange.bodyHash !== usual.bodyHash) return `missed its write to ${missed.path}`
+  }
   const lacked = missed === undefined ? 'its earlier writes' : `its write to ${missed.path}`
   if (isRefusedBy(standby, exchange)) return `got a ${status} from a standby without ${lacked}`
   if (!isSuccessStatus(status)) return null
   if (usual.status >= 400) return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}`
   if (triesWrites && usual.kind === 'write' && hasWritten(usual) && !hasWritten(exchange))
     return `got a ${status} from a standby, which stored nothing`
-  const outdated =
-    missed ?? (hasOtherTerms(exchange, usual) ? writes.findLast((write) => configures(write, path)) : undefined)
-  return outdated === undefined ? null : `missed its write to ${outdated.path}`
+  const change = hasOtherTerms(exchange, usual) ? writes.findLast((write) => configures(write, path)) : undefined
+  return change === undefined ? null : `missed its write to ${change.path}`
 }
 
 /**
