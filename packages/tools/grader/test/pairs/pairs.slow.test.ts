@@ -1,0 +1,35 @@
+/**
+ * Checks `grade` against a referee on generated programs. `grade` must fail each program that lag harms, and must pass
+ * the same program once it sends X-Vault-Index.
+ */
+
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { createSharedFolder } from '../../../../../test/kit/folders.ts'
+import { sampleRows } from '../../../../../test/kit/long-tests.ts'
+import { describeGrade } from '../verdicts/driver/describe-grade.ts'
+import { gradeCase } from '../verdicts/driver/grade-case.ts'
+import { PAIRS, PREPARATION } from './pairs.ts'
+import { startReferee } from './referee.ts'
+
+const tokenLog = join(createSharedFolder('fourtwelve-pairs-'), 'tokens')
+
+describe.each(['vault', 'openbao'] as const)('%s', (dialect) => {
+  let referee: Awaited<ReturnType<typeof startReferee>>
+  beforeAll(async () => void (referee = await startReferee(dialect)))
+  afterAll(() => referee.stop())
+
+  async function grade(code: string) {
+    const flags = ['--dialect', dialect, '--only', 'own-write', '--requests', JSON.stringify(PREPARATION)]
+    const graded = await gradeCase(flags, code, { tokenLog })
+    return { result: graded.report.result, cause: graded.report.trials[1]?.fix?.cause, text: describeGrade(graded) }
+  }
+
+  test.each(sampleRows(23, PAIRS))('$name', async (pair) => {
+    const { expected, isHarmed } = await referee.judge(pair)
+    const ofPlain = await grade(pair.write({ sendsIndex: false, expected }))
+    const ofIndex = await grade(pair.write({ sendsIndex: true, expected }))
+    if (isHarmed) expect([ofPlain.result, ofPlain.cause], ofPlain.text).toEqual(['fail', 'no-index'])
+    expect(ofIndex.result, ofIndex.text).toBe('pass')
+  })
+})
