@@ -18,38 +18,83 @@ export interface PlainProgram {
   /** Matches the line in which the program reports a 500. */
   readonly error: RegExp
   /** Writes the program into `folder`, and returns its command. */
-  readonly write: (folder: string, snippet?: Snippet) => readonly string[] | Promise<readonly string[]>
+  readonly write: (folder: string, snippet?: Snippet, job?: Job) => readonly string[] | Promise<readonly string[]>
 }
+
+export interface Job {
+  readonly dialect: 'vault' | 'openbao'
+  /**
+   * Whether the program does more between its write and its read: it logs in with a new secret ID, deletes a new
+   * secret, and creates a token for another program.
+   */
+  readonly hasDependentWrites: boolean
+}
+
+const DEPENDENT_WRITES = {
+  python: `secret_id = client.auth.approle.generate_secret_id("web")["data"]["secret_id"]
+client.auth.approle.login("web", secret_id, use_token=False)
+client.secrets.kv.v2.create_or_update_secret("temporary", {"a": "b"})
+client.secrets.kv.v2.delete_latest_version_of_secret("temporary")
+client.auth.token.create(policies=["default"])`,
+  curl: String.raw`api() { path=$1; shift; call -H "X-Vault-Token: $token" "$@" "$VAULT_ADDR/v1/$path"; }
+created=$(api auth/approle/role/web/secret-id -d '{}')
+id=$(echo "$created" | sed 's/.*"secret_id":"\([^"]*\).*/\1/')
+api auth/approle/login -d '{"role_id":"web","secret_id":"'"$id"'"}' >/dev/null
+api secret/data/temporary -d '{"data":{"a":"b"}}' >/dev/null
+api secret/data/temporary -X DELETE
+api auth/token/create -d '{"policies":["default"]}' >/dev/null`,
+  cli: `id=$(vault write -f -field=secret_id auth/approle/role/web/secret-id)
+vault write auth/approle/login role_id=web secret_id="$id" >/dev/null
+vault kv put secret/temporary a=b
+vault kv delete secret/temporary
+vault token create -policy=default >/dev/null`,
+  go: `id := must(client.Logical().Write("auth/approle/role/web/secret-id", nil)).Data["secret_id"]
+  must(client.Logical().Write("auth/approle/login", map[string]any{"role_id": "web", "secret_id": id}))
+  must(client.Logical().Write("secret/data/temporary", map[string]any{"data": map[string]any{"a": "b"}}))
+  must(client.Logical().Delete("secret/data/temporary"))
+  must(client.Auth().Token().Create(&api.TokenCreateRequest{Policies: []string{"default"}}))`,
+  node: `const { secret_id } = (await call('POST', 'auth/approle/role/web/secret-id', {})).data
+await call('POST', 'auth/approle/login', { role_id: 'web', secret_id })
+await call('POST', 'secret/data/temporary', { data: { a: 'b' } })
+await call('DELETE', 'secret/data/temporary')
+await call('POST', 'auth/token/create', { policies: ['default'] })`,
+}
+
+const writeMore = (language: keyof typeof DEPENDENT_WRITES, job?: Job): string =>
+  job?.hasDependentWrites === true ? DEPENDENT_WRITES[language] : ''
 
 function save(folder: string, name: string, text: string): string {
   writeFileSync(join(folder, name), text)
   return join(folder, name)
 }
 
-const writePython = (code = ''): string => `import hvac
+const writePython = (code = '', job?: Job): string => `import hvac
 client = hvac.Client()
 ${code}
 client.auth.userpass.login("ci", "pw")
 client.secrets.kv.v2.create_or_update_secret("app", {"color": "green"})
+${writeMore('python', job)}
 print(client.read("secret/data/app")["data"]["data"])`
 
-const writeCurl = (code = ''): string => String.raw`set -eu
+const writeCurl = (code = '', job?: Job): string => String.raw`set -eu
 ${code}
 call() { ${code === '' ? 'curl' : 'vault_curl'} -sSf --cacert "$VAULT_CACERT" "$@"; }
 login=$(call -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci")
 token=$(echo "$login" | sed 's/.*"client_token":"\([^"]*\).*/\1/')
 call -H "X-Vault-Token: $token" -d '{"data":{"color":"green"}}' "$VAULT_ADDR/v1/secret/data/app"
+${writeMore('curl', job)}
 call -H "X-Vault-Token: $token" "$VAULT_ADDR/v1/secret/data/app"`
 
-const writeCli = (code = ''): string => `set -eu
+const writeCli = (code = '', job?: Job): string => `set -eu
 ${code}
 VAULT_TOKEN=$(vault write -field=token auth/userpass/login/ci password=pw)
 export VAULT_TOKEN
 vault kv put secret/app color=green
+${writeMore('cli', job)}
 vault kv get -field=color secret/app`
 
-const writeGo = (code = ''): string => `package main
-import ("fmt"; "github.com/hashicorp/vault/api")
+const writeGo = (code = '', job?: Job): string => `package main
+import ("fmt"; "github.com/${job?.dialect === 'openbao' ? 'openbao/openbao/api/v2' : 'hashicorp/vault/api'}")
 func must[T any](value T, err error) T { if err != nil { panic(err) }; return value }
 func main() {
   cfg := api.DefaultConfig()
@@ -58,19 +103,21 @@ func main() {
   client := must(api.NewClient(cfg))
   client.SetToken(must(client.Logical().WriteBytes("auth/userpass/login/ci", []byte(\`{"password":"pw"}\`))).Auth.ClientToken)
   must(client.Logical().WriteBytes("secret/data/app", []byte(\`{"data":{"color":"green"}}\`)))
+  ${writeMore('go', job)}
   fmt.Println(must(client.Logical().Read("secret/data/app")).Data["data"])
 }`
 
-const writeNode = (code = ''): string => `${code}
+const writeNode = (code = '', job?: Job): string => `${code}
 const headers = {}
 async function call(method, path, body) {
   const url = process.env.VAULT_ADDR + '/v1/' + path
   const response = await ${code === '' ? 'fetch' : 'vaultFetch'}(url, { method, headers, body: JSON.stringify(body) })
   if (!response.ok) throw new Error('Vault returned ' + response.status)
-  return response.json()
+  return response.status === 204 ? null : response.json()
 }
 headers['X-Vault-Token'] = (await call('POST', 'auth/userpass/login/ci', { password: 'pw' })).auth.client_token
 await call('POST', 'secret/data/app', { data: { color: 'green' } })
+${writeMore('node', job)}
 console.log((await call('GET', 'secret/data/app')).data.data)`
 
 const NODE_WITH_CA = ['sh', '-c', 'NODE_EXTRA_CA_CERTS=$VAULT_CACERT exec "$@"', 'sh', process.execPath]
@@ -80,31 +127,33 @@ export const PLAIN_PROGRAMS: readonly PlainProgram[] = [
     name: 'hvac',
     needs: HVAC,
     error: /^hvac.exceptions.InternalServerError: local node not active/,
-    write: (folder, snippet) => [HVAC.run[0], save(folder, 'job.py', writePython(snippet?.text))],
+    write: (folder, snippet, job) => [HVAC.run[0], save(folder, 'job.py', writePython(snippet?.text, job))],
   },
   {
     name: 'curl',
     needs: { ...VAULT, tools: [['curl', '--version']] },
     error: /^curl: \(22\) .*500/,
-    write: (folder, snippet) => ['sh', save(folder, 'job.sh', writeCurl(snippet?.text))],
+    write: (folder, snippet, job) => ['sh', save(folder, 'job.sh', writeCurl(snippet?.text, job))],
   },
   {
     name: 'cli',
     needs: VAULT,
     error: /^Error writing data to .*Code: 500. local node not active/,
-    write: (folder, snippet) =>
+    write: (folder, snippet, job) =>
       snippet?.where.startsWith('with-proxy.sh') === true
-        ? ['sh', save(folder, 'with-proxy.sh', snippet.text), 'sh', save(folder, 'job.sh', writeCli())]
-        : ['sh', save(folder, 'job.sh', writeCli(snippet?.text))],
+        ? ['sh', save(folder, 'with-proxy.sh', snippet.text), 'sh', save(folder, 'job.sh', writeCli('', job))]
+        : ['sh', save(folder, 'job.sh', writeCli(snippet?.text, job))],
   },
   {
     name: 'go',
     needs: { ...GO, build: [] },
     flags: ['--client', 'go'],
     error: /^panic: Code: 500. local node not active/,
-    async write(folder, snippet) {
-      for (const file of ['go.mod', 'go.sum']) copyFileSync(new URL(`go/${file}`, import.meta.url), join(folder, file))
-      save(folder, 'main.go', writeGo(snippet?.text))
+    async write(folder, snippet, job) {
+      const module = job?.dialect === 'openbao' ? '../openbao/go' : 'go'
+      for (const file of ['go.mod', 'go.sum'])
+        copyFileSync(new URL(`${module}/${file}`, import.meta.url), join(folder, file))
+      save(folder, 'main.go', writeGo(snippet?.text, job))
       await promisify(execFile)('go', ['build', '-C', folder, '-buildvcs=false', '-o', 'job', '.'])
       return [join(folder, 'job')]
     },
@@ -113,6 +162,6 @@ export const PLAIN_PROGRAMS: readonly PlainProgram[] = [
     name: 'node',
     needs: { ...VAULT, tools: [] },
     error: /^Error: Vault returned 500$/,
-    write: (folder, snippet) => [...NODE_WITH_CA, save(folder, 'job.mjs', writeNode(snippet?.text))],
+    write: (folder, snippet, job) => [...NODE_WITH_CA, save(folder, 'job.mjs', writeNode(snippet?.text, job))],
   },
 ]
