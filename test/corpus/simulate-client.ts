@@ -36,6 +36,12 @@ export const FAULTS = [
   'lost-response',
 ] as const
 
+/** OpenBao has no forwarding header, and rejects no writes under load. */
+const configure = ({ dialect }: CorpusClient): Options =>
+  dialect === undefined ? CONFIG : { given: CONFIG.given, dialect }
+const listFaults = ({ dialect }: CorpusClient) =>
+  FAULTS.filter((fault) => dialect === undefined || fault !== 'overload')
+
 function checkData({ readCommitted, listCommitted }: SimulatedCluster): void {
   const readSecret = (name: string) =>
     readCommitted(`secret/data/${name}`)?.['data'] as Record<string, unknown> | undefined
@@ -43,6 +49,7 @@ function checkData({ readCommitted, listCommitted }: SimulatedCluster): void {
   const app = readSecret('app')
   assert.deepEqual([app?.['password'], app?.['release']], [PASSWORD, 8])
   assert.equal(readCommitted('secret/data/request'), null)
+  assert.equal(readCommitted('secret/data/temporary'), null)
   const names = listCommitted('secret/metadata')
   assert.ok(!names.includes('lock'))
   if (names.includes('accounts/')) assert.equal(listCommitted('secret/metadata/accounts').length, 1)
@@ -58,18 +65,19 @@ async function runJob({ Client }: CorpusClient, url: string): Promise<readonly s
 
 /** A number of requests is raised for a program that sends more requests than faults reach by default. */
 async function findBounds(client: CorpusClient, reach: Reach): Promise<Bounds> {
-  if (reach === 'all') return { faults: FAULTS, requests: 'all' }
-  const count = await simulate({ ...CONFIG, lag: '0s', route: ['active'] }, async ({ url, requests }) => {
+  const faults = listFaults(client)
+  if (reach === 'all') return { faults, requests: 'all' }
+  const count = await simulate({ ...configure(client), lag: '0s', route: ['active'] }, async ({ url, requests }) => {
     await runJob(client, url)
     return requests().length
   })
-  return { faults: FAULTS, ...(count > DEFAULT_REQUESTS ? { requests: count } : {}) }
+  return { faults, ...(count > DEFAULT_REQUESTS ? { requests: count } : {}) }
 }
 
 /** Returns why the property fails with this seed of fast-check, or null if it holds. */
 async function findFailure(client: CorpusClient, seed: number, reach: Reach): Promise<string | null> {
   const property = fc.asyncProperty(anyConditions(await findBounds(client, reach)), (conditions) =>
-    simulate({ ...CONFIG, ...conditions }, async (cluster) => {
+    simulate({ ...configure(client), ...conditions }, async (cluster) => {
       assert.deepEqual(await runJob(client, cluster.url), [PASSWORD])
       checkData(cluster)
     }),

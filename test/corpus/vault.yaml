@@ -5,6 +5,7 @@ given:
     app: |
       path "secret/*" { capabilities = ["create", "update", "read", "delete", "list"] }
       path "auth/token/create" { capabilities = ["update"] }
+      path "auth/approle/role/web/secret-id" { capabilities = ["update"] }
   users:
     ci: { password: pw, token_policies: [app] }
     batch: { password: pw, token_policies: [app], token_type: batch }
@@ -13,3 +14,6 @@ given:
     secret/data/app: { password: old-db-password, release: 7 }
     secret/data/counter: { release: 7, job: deploy-41 }
     secret/data/request: { wanted: deploy-42 }
+  requests:
+    - { put: sys/auth/approle, body: { type: approle } }
+    - { put: auth/approle/role/web, body: { role_id: web } }

@@ -23,6 +23,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
  * @property {string} description
  * @property {typeof Client} Client
  * @property {'file' | 'daemon'} [output] Without it, the program prints the password.
+ * @property {'openbao'} [dialect] Without it, the cluster follows Vault's rules.
  * @property {string[]} [ignoredFields] The fields that its author would tell `grade` to ignore.
  */
 

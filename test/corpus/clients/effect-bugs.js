@@ -31,6 +31,13 @@ class ClientWithoutIndex extends Client {
   rememberIndex() {}
 }
 
+/** Hands on a password that it has not written, so the job itself needs no index. */
+class ClientWithoutReadBack extends ClientWithoutIndex {
+  readBack() {
+    return this.readPassword()
+  }
+}
+
 /** @type {import('./client.js').Bug[]} */
 export const EFFECT_BUGS = [
   {
@@ -191,14 +198,46 @@ export const EFFECT_BUGS = [
     name: 'stale-update',
     description: 'Sends no index, and undoes its own write when it updates a stale value.',
     changes: 'data',
-    Client: class extends ClientWithoutIndex {
+    Client: class extends ClientWithoutReadBack {
       async publish({ password, release }) {
         await this.write('app', { password })
         await this.write('app', { ...(await this.read('app')), release })
       }
-
-      readBack() {
-        return this.readPassword()
+    },
+  },
+  {
+    name: 'logs-in-with-new-secret-id',
+    description: 'Sends no index, and logs in with a secret ID that it has just created.',
+    changes: 'exit code',
+    Client: class extends ClientWithoutReadBack {
+      async work() {
+        await super.work()
+        const { secret_id } = (await this.request('POST', 'auth/approle/role/web/secret-id', {})).data
+        await this.request('POST', 'auth/approle/login', { role_id: 'web', secret_id })
+      }
+    },
+  },
+  {
+    name: 'deletes-new-secret',
+    description: 'Sends no index to OpenBao, and deletes a secret that it has just created.',
+    changes: 'data',
+    dialect: 'openbao',
+    Client: class extends ClientWithoutReadBack {
+      async work() {
+        await super.work()
+        await this.write('temporary', { key: 'short-lived' })
+        await this.request('DELETE', 'secret/data/temporary')
+      }
+    },
+  },
+  {
+    name: 'token-before-stale-read',
+    description: 'Sends no index, and creates a token for another program between its write and its read.',
+    changes: 'printed secret',
+    Client: class extends ClientWithoutIndex {
+      async readBack() {
+        await this.request('POST', 'auth/token/create', { policies: ['default'] })
+        return super.readBack()
       }
     },
   },
