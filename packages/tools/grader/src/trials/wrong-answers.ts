@@ -30,7 +30,11 @@ export function describeWrongAnswer(exchange: Exchange, { standby, writes, tries
   const lacked = missed === undefined ? 'its earlier writes' : `its write to ${missed.path}`
   if (isRefusedBy(standby, exchange)) return `got a ${status} from a standby without ${lacked}`
   if (!isSuccessStatus(status)) return null
-  if (usual.status >= 400) return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}`
+  if (usual.status >= 400) {
+    const last = writes.at(-1)
+    const note = last === undefined || last.returnsIndex ? '' : `. No index can prevent that: ${last.key} returns none`
+    return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}${note}`
+  }
   if (triesWrites && usual.kind === 'write' && hasWritten(usual) && !hasWritten(exchange))
     return `got a ${status} from a standby, which stored nothing`
   const change = hasOtherTerms(exchange, usual) ? writes.findLast((write) => configures(write, path)) : undefined

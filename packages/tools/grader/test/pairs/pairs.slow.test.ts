@@ -26,10 +26,13 @@ describe.each(['vault', 'openbao'] as const)('%s', (dialect) => {
   }
 
   test.each(sampleRows(23, PAIRS))('$name', async (pair) => {
-    const { expected, isHarmed } = await referee.judge(pair)
+    const { expected, isHarmed } = await referee.judge(pair, false)
     const ofPlain = await grade(pair.write({ sendsIndex: false, expected }))
     const ofIndex = await grade(pair.write({ sendsIndex: true, expected }))
     if (isHarmed) expect([ofPlain.result, ofPlain.cause], ofPlain.text).toEqual(['fail', 'no-index'])
-    expect(ofIndex.result, ofIndex.text).toBe('pass')
+    // Vault returns no index for a revocation, so lag can harm a program although it sends every index that it gets.
+    if (ofIndex.text.includes('No index can prevent that'))
+      expect((await referee.judge(pair, true)).isHarmed).toBe(true)
+    else expect(ofIndex.result, ofIndex.text).toBe('pass')
   })
 })

@@ -209,7 +209,7 @@ const SURROUNDINGS: Readonly<Record<string, readonly [before: string, between: s
 }
 
 /** Matches the fields whose values are random or depend on the time. */
-export const VARYING = /(?:^|_)(?:time|id|accessor|ttl)$|^(?:keys|username|password|ciphertext)$/
+export const VARYING = /(?:^|_)(?:time|renewal|id|accessor|ttl)$|^(?:keys|username|password|ciphertext)$/
 
 export interface Pair {
   readonly name: string

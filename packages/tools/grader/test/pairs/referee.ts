@@ -84,11 +84,11 @@ export async function startReferee(dialect: 'vault' | 'openbao') {
   }
 
   return {
-    /** Returns the status that the program expects, and whether lag harms the program if it sends no index. */
-    async judge(pair: Pair) {
+    /** Returns the status that the program expects, and whether lag harms the program. */
+    async judge(pair: Pair, sendsIndex: boolean) {
       const usual = await run(pair.write({ sendsIndex: false, expected: null }), pair, false)
       if (usual.result.exitCode !== 0) throw new Error(`the program fails without lag: ${usual.output}`)
-      const lagging = await run(pair.write({ sendsIndex: false, expected: usual.status }), pair, true)
+      const lagging = await run(pair.write({ sendsIndex, expected: usual.status }), pair, true)
       return { expected: usual.status, isHarmed: !isDeepStrictEqual(lagging.result, usual.result) }
     },
     stop: () => dispatcher.destroy().then(() => cluster.stop()),
