@@ -11,7 +11,7 @@ import { divideIntoRuns, listExposures, type Exposure } from './standby-states.t
 import { createSurvivalRun, type Hit } from './survival.ts'
 import type { RequestVerdict, RunContext, Trial, TrialContext, TrialRun } from './trial.ts'
 import { NO_STANDBY } from './verdicts.ts'
-import { describeWrongAnswer, isReading } from './wrong-answers.ts'
+import { describeWrongAnswer, isReading, noteMissingIndex } from './wrong-answers.ts'
 
 /**
  * How long the retries after a wrong response keep going to the lagging standby. After that, a client that reads until
@@ -67,7 +67,7 @@ function startRun(context: TrialContext, run: RunContext, standby: NodeId, expos
       const writes = lacked.filter(({ answeredAt }) => answeredAt <= at)
       const isWrong = (exchange: Exchange): boolean => {
         const problem = describeWrongAnswer(exchange, { standby, writes, triesWrites })
-        if (problem !== null) problems.set(exchange.position, problem)
+        if (problem !== null) problems.set(exchange.position, problem + noteMissingIndex(exchange, writes))
         return problem !== null
       }
       return send(writes.length === 0 ? {} : { node: standby, isWrong })

@@ -30,15 +30,18 @@ export function describeWrongAnswer(exchange: Exchange, { standby, writes, tries
   const lacked = missed === undefined ? 'its earlier writes' : `its write to ${missed.path}`
   if (isRefusedBy(standby, exchange)) return `got a ${status} from a standby without ${lacked}`
   if (!isSuccessStatus(status)) return null
-  if (usual.status >= 400) {
-    const last = writes.at(-1)
-    const note = last === undefined || last.returnsIndex ? '' : `. No index can prevent that: ${last.key} returns none`
-    return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}${note}`
-  }
+  if (usual.status >= 400) return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}`
   if (triesWrites && usual.kind === 'write' && hasWritten(usual) && !hasWritten(exchange))
     return `got a ${status} from a standby, which stored nothing`
   const change = hasOtherTerms(exchange, usual) ? writes.findLast((write) => configures(write, path)) : undefined
   return change === undefined ? null : `missed its write to ${change.path}`
+}
+
+/** Returns a note if the standby has accepted a request only because it lacks a write that has returned no index. */
+export function noteMissingIndex({ status, position }: Exchange, writes: readonly Exchange[]): string {
+  const last = writes.at(-1)
+  const isAccepted = isSuccessStatus(status) && (position?.usual.status ?? 0) >= 400
+  return isAccepted && last?.returnsIndex === false ? `. No index can prevent that: ${last.key} returns none` : ''
 }
 
 /**
