@@ -212,7 +212,7 @@ async function runAllTrials(
       continue
     }
     const limit = options.isStrict && plan.share === 'all' ? Infinity : options.positionsMax
-    const one = await runTrialPlan(plan, limit, async (targets) => {
+    const one = await runTrialPlan(plan, limit, async (targets, part) => {
       await stage.reset()
       const runAgain = async (): Promise<Recording | null> => {
         if (isInterrupted) return null
@@ -232,7 +232,7 @@ async function runAllTrials(
         return hasSucceeded && plan.isHopeless !== true ? baselines.findDifferences(recording, runAgain) : []
       }
       const aim = { baseline: baseline.ending, positions, targets, compare }
-      const run = await runOnce((each) => plan.start(each), aim)
+      const run = await runOnce((each) => part.start(each), aim)
       const problem = explainUnusableRun(run, words)
       if (problem !== null) completed.set(name, leaveUnexercised(problem, run))
       return isInterrupted || completed.has(name) ? null : run

@@ -46,11 +46,22 @@ const skip = (position: Position, reason: string): RequestVerdict => ({
  * Carries out a trial, and returns its result. `runOnce` runs the client with the fault injected into the given
  * requests. If `runOnce` returns null, grading must stop, and this function returns null too.
  */
-export async function runTrialPlan(
-  plan: TrialPlan,
-  limit: number,
-  runOnce: (targets: readonly Position[]) => Promise<Run | null>,
-): Promise<CompletedTrial | null> {
+export async function runTrialPlan(plan: TrialPlan, limit: number, runOnce: RunOnce): Promise<CompletedTrial | null> {
+  const first = await runBatches(plan, limit, runOnce)
+  if (first === null || first.verdict.result === 'fail' || plan.sequel === undefined) return first
+  const second = await runBatches(plan.sequel, limit, runOnce)
+  if (second === null) return null
+  const durationMs = first.durationMs + second.durationMs
+  if (second.verdict.result !== 'fail') return { ...first, durationMs }
+  const failed = second.outcomes.filter(({ result }) => result === 'fail')
+  const byPosition = new Map([...first.outcomes, ...failed].map((outcome) => [outcome.position, outcome]))
+  const outcomes = [...byPosition.values()].toSorted((a, b) => a.position.number - b.position.number)
+  return { ...first, verdict: second.verdict, run: second.run, outcomes, durationMs }
+}
+
+type RunOnce = (targets: readonly Position[], plan: TrialPlan) => Promise<Run | null>
+
+async function runBatches(plan: TrialPlan, limit: number, runOnce: RunOnce): Promise<CompletedTrial | null> {
   const start = performance.now()
   const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
   const unlimited = new Set(plan.unlimited)
@@ -67,7 +78,7 @@ export async function runTrialPlan(
   for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
     if (failure !== undefined) batch = batch.filter((each) => !found.has(each))
     if (batch.length === 0 || (failure !== undefined && performance.now() - start > FILLING_MS_MAX)) continue
-    const run = await runOnce(batch)
+    const run = await runOnce(batch, plan)
     if (run === null) return null
     if (run.breakdown !== null) {
       const verdict: Verdict = { result: 'not-exercised', reason: run.breakdown, met: [] }

@@ -9,7 +9,7 @@ import { hasWritten, type Exchange, type Position } from '../gateway/exchanges.t
 import { isForwarded } from './lagging-standby.ts'
 import { divideIntoRuns, listExposures, type Exposure } from './standby-states.ts'
 import { createSurvivalRun, type Hit } from './survival.ts'
-import type { RequestVerdict, RunContext, Trial, TrialContext, TrialRun } from './trial.ts'
+import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
 import { NO_STANDBY } from './verdicts.ts'
 import { describeWrongAnswer, isReading, noteMissingIndex } from './wrong-answers.ts'
 
@@ -20,7 +20,7 @@ import { describeWrongAnswer, isReading, noteMissingIndex } from './wrong-answer
 const STALE_MS = 1_000
 /**
  * The limits on the requests that are tested beyond `--positions`, and on the runs that they take. These are the
- * requests without an up-to-date index, which cost no waits, because the standby answers or forwards them at once.
+ * requests without an up-to-date index, which the standby answers or forwards at once.
  */
 const UNGUARDED_MAX = 1_000
 const UNGUARDED_RUNS_MAX = 4
@@ -28,10 +28,14 @@ const UNGUARDED_RUNS_MAX = 4
 const UNMET = 'No request depended on an earlier write.'
 
 export const ownWrite: Trial = (context) => {
-  const { stage } = context
-  const [standby] = stage.standbys
+  const [standby] = context.stage.standbys
   if (standby === undefined) return NO_STANDBY
-  const { all, untestable } = listExposures(context)
+  const { all, midway, untestable } = listExposures(context)
+  const sequel = midway.length === 0 ? undefined : createPlan(context, standby, midway)
+  return { ...createPlan(context, standby, all), whyUnmet: untestable ?? UNMET, untestable, sequel }
+}
+
+function createPlan(context: TrialContext, standby: NodeId, all: readonly Exposure[]): TrialPlan {
   const exposures = new Map(all.map((each) => [each.position, each]))
   const select = (positions: Iterable<Position>): readonly Exposure[] =>
     [...positions].flatMap((position) => exposures.get(position) ?? [])
@@ -41,9 +45,8 @@ export const ownWrite: Trial = (context) => {
     unlimited: divideIntoRuns(unguarded).slice(0, UNGUARDED_RUNS_MAX).flat(),
     share: 'all',
     divide: (chosen) => divideIntoRuns(select(chosen)),
-    whyUnmet: untestable ?? UNMET,
-    untestable,
-    start: (run) => stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets))),
+    whyUnmet: UNMET,
+    start: (run) => context.stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets))),
   }
 }
 

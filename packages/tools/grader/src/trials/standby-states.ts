@@ -4,9 +4,10 @@
  * creation of the request's service token. Other trials test the lack of those writes.
  */
 
-import type { Dialect } from '@fourtwelve/protocol'
+import { sharesKey, type Dialect } from '@fourtwelve/protocol'
 import { hasBatchToken, hasWritten, isStored, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { TrialContext } from './trial.ts'
+import { configures } from './wrong-answers.ts'
 
 /** A request of the baseline that can reach a standby which lacks one of the client's earlier writes. */
 export interface Exposure {
@@ -19,13 +20,18 @@ export interface Exposure {
 
 export interface Exposures {
   readonly all: readonly Exposure[]
+  /**
+   * These requests follow several writes to the same data, and their standby lacks only the last one. A standby that
+   * lacks them all can be right by chance, as after a secret was created and deleted.
+   */
+  readonly midway: readonly Exposure[]
   /** A sentence about a request that a standby can answer wrongly in production, but not in the trial. */
   readonly untestable: string | undefined
 }
 
 const NEW_ENTITY = 'A standby that knows its new entity also has its earlier writes: log in once in --setup.'
 const describeUnindexed = ({ key }: Exchange): string =>
-  `${key} returns no X-Vault-Index, so a standby may still accept the token.`
+  `${key} returns no X-Vault-Index, so a standby may still answer as if that request had not been sent.`
 
 const numberOf = (position: Position | null | undefined): number => position?.number ?? 0
 const pickLater = (a: Position | null, b: Position | null): Position | null => (numberOf(b) > numberOf(a) ? b : a)
@@ -35,6 +41,7 @@ export function listExposures(context: TrialContext): Exposures {
   const writes = context.positions.filter(({ usual }) => hasWritten(usual))
   const firstStored = writes.find(({ usual }) => isStored(usual))?.number ?? Infinity
   const all: Exposure[] = []
+  const midway: Exposure[] = []
   let untestable: string | undefined
   let earlier = 0
   for (const position of context.positions) {
@@ -56,12 +63,36 @@ export function listExposures(context: TrialContext): Exposures {
     const isGuarded = last !== null && isInIndex(last.usual)
     const applied = isGuarded || !usual.hasIndex ? ofToken : pickLater(ofToken, findWrite(isInIndex))
     if (numberOf(last) > numberOf(applied)) all.push({ position, applied, isGuarded })
-    const unindexed = usual.hasIndex && usual.status >= 400 ? findWrite(() => true) : last
+    const overwritten = isGuarded || last === null ? null : findOverwritten(usual, last, findWrite)
+    if (numberOf(overwritten) > numberOf(applied)) midway.push({ position, applied: overwritten, isGuarded })
+    const unindexed = usual.hasIndex && showsRevocation(usual) ? findWrite(() => true) : last
     if (unindexed !== null && unindexed !== last) untestable ??= describeUnindexed(unindexed.usual)
     if (!usual.hasIndex && hasBatchToken(usual) && firstStored < numberOf(ofToken)) untestable ??= NEW_ENTITY
   }
-  return { all, untestable }
+  return { all, midway, untestable }
 }
+
+/**
+ * Finds the latest write up to `last` that concerns a request, and returns the write that it has overwritten. The
+ * active node does not say which storage keys it has read, so it takes a write to the same name, or else to the mount.
+ */
+function findOverwritten(
+  { path }: Exchange,
+  last: Position,
+  findWrite: (matches: (write: Exchange) => boolean) => Position | null,
+): Position | null {
+  const name = path.slice(path.lastIndexOf('/') + 1)
+  const isInMount = (write: Exchange): boolean => write.at <= last.usual.at && configures(write, path)
+  const latest = (
+    findWrite((write) => isInMount(write) && write.path.split('/').includes(name)) ?? findWrite(isInMount)
+  )?.usual
+  if (latest === undefined) return null
+  return findWrite((write) => write.answeredAt <= latest.at && sharesKey(latest.served, write.served))
+}
+
+/** Returns whether a response can show a revocation, because it is a refusal or a list of tokens or leases. */
+const showsRevocation = ({ status, key }: Exchange): boolean =>
+  status >= 400 || /^LIST (?:auth\/token|sys\/leases)\//.test(key)
 
 /** Returns the highest index that a request's X-Vault-Index requires, or 0 if it has none. */
 const readIndex = ({ index }: Exchange, { decodeIndex }: Dialect): number =>

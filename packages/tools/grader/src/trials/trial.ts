@@ -53,6 +53,8 @@ export interface TrialPlan {
   readonly whyUnmet: string
   /** A sentence about requests that the fault could affect in production, but that the trial cannot test. */
   readonly untestable?: string | undefined
+  /** `sequel` tests some requests again under another fault, unless this plan has failed. Only its failures count. */
+  readonly sequel?: TrialPlan | undefined
   /** Prepares one run of the client. The server has just been reset when this is called. */
   start(context: RunContext): Promise<TrialRun>
 }

@@ -37,11 +37,14 @@ export function describeWrongAnswer(exchange: Exchange, { standby, writes, tries
   return change === undefined ? null : `missed its write to ${change.path}`
 }
 
-/** Returns a note if the standby has accepted a request only because it lacks a write that has returned no index. */
-export function noteMissingIndex({ status, position }: Exchange, writes: readonly Exchange[]): string {
+/** Returns a note if the response is wrong only because the standby lacks a write that has returned no index. */
+export function noteMissingIndex({ status, position, served }: Exchange, writes: readonly Exchange[]): string {
   const last = writes.at(-1)
+  if (last === undefined || last.returnsIndex) return ''
   const isAccepted = isSuccessStatus(status) && (position?.usual.status ?? 0) >= 400
-  return isAccepted && last?.returnsIndex === false ? `. No index can prevent that: ${last.key} returns none` : ''
+  return isAccepted || missesWrite(served, last.served)
+    ? `. No index can prevent that: ${last.key} returns none. Send the later request to the active node`
+    : ''
 }
 
 /**
@@ -58,5 +61,5 @@ function hasOtherTerms(exchange: Exchange, { grant: usual }: Exchange): boolean 
 const findMount = (path: string): string | undefined => /^(?:sys\/(?:mounts\/)?)?((?:auth\/)?[^/]+)/.exec(path)?.[1]
 
 /** Returns whether a write has changed the mount of `path`, or something in that mount. */
-const configures = (write: Exchange, path: string): boolean =>
+export const configures = (write: Exchange, path: string): boolean =>
   isStored(write) && write.grant === null && findMount(write.path) === findMount(path)

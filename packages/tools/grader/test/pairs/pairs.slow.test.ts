@@ -32,7 +32,7 @@ describe.each(['vault', 'openbao'] as const)('%s', (dialect) => {
     if (isHarmed) expect([ofPlain.result, ofPlain.cause], ofPlain.text).toEqual(['fail', 'no-index'])
     // Vault returns no index for a revocation, so lag can harm a program although it sends every index that it gets.
     if (ofIndex.text.includes('No index can prevent that'))
-      expect((await referee.judge(pair, true)).isHarmed).toBe(true)
+      expect([ofIndex.result, (await referee.judge(pair, true)).isHarmed]).toEqual(['fail', true])
     else expect(ofIndex.result, ofIndex.text).toBe('pass')
   })
 })
