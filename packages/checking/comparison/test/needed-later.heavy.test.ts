@@ -64,6 +64,7 @@ describe('a request in the steps', () => {
   it.each([
     [{ node: 'n0', put: 'sys/step-down', expect: 204 }, { step_down: 'active' }],
     [{ node: 'n1', put: 'sys/step-down' }, { step_down: 'active' }],
+    [{ node: 'n0', put: 'sys/step-down', expect: { within: '5s' } }, { step_down: 'active' }],
     [{ node: 'n0', put: 'sys/seal' }, { kill: 'n0' }],
     [{ node: 'n0', put: 'sys/step-down', token: 'none', expect: 403 }, { wait: '1s' }],
   ])('%j gives the limit of %j', async (request, other) => {

@@ -70,6 +70,14 @@ it('lowers the limit of the recommended row, and then recommends another row', a
   expect(comparison.results.map((row) => row.weakness)).toEqual(['own-jobs', 'own-jobs'])
 })
 
+it('finds the failures of slow clients beside a busy one', async () => {
+  const busy = { ...GO, name: 'busy', arrival: { rate: '500/s' }, flow: [{ get: 'sys/mounts' }] }
+  const file = { ...ROLLOUT, clients: [...ROLLOUT.clients, busy] }
+  const workload = applyMitigation(parseMitigation('writers-index'), load(file))
+  const { limit } = await testOwnJobs(workload, { limit: seconds(15) }, { jobTime: 0, run: shareRuns(run) })
+  expect(limit).toBeLessThan(seconds(12))
+})
+
 it('tests a row that is not recommended only on request', async () => {
   const shared = shareRuns(run)
   const compare = (testsEveryLimit) =>

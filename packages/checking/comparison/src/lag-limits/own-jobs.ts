@@ -3,9 +3,9 @@
  * most three jobs of a client, so they miss a failure that takes many, such as an exceeded quota.
  */
 
-import { micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
-import type { ClientLoad, Scenario, Step } from '@fourtwelve/scenario'
+import { findFirstWriter, findJobRate, type ClientLoad, type Scenario, type Step } from '@fourtwelve/scenario'
 import { lagBetweenClusters, lagEverywhere, lagOnOneStandby, raiseLag } from './hostile-lags.ts'
 import type { FoundLimit } from './lag-limit.ts'
 import type { LimitSearch } from './limit-test.ts'
@@ -15,7 +15,7 @@ import { chooseLag, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './searc
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import { rateOf, type Workload } from '../workloads/workload.ts'
 
-/** A run is cut short after about this many jobs. */
+/** A run is cut short after about this many jobs, or twice as many if its clients have very different rates. */
 const OWN_JOBS_MAX = 2_000
 
 /** One way to run the file's jobs at a lag. */
@@ -98,18 +98,30 @@ function restoreRates({ stated, ...scenario }: Workload): Scenario {
   return { ...scenario, clients: scenario.clients.map(restore) }
 }
 
-/** Ends the arrivals of all clients at the same time. A closed loop has no rate, so its jobs are counted instead. */
+/**
+ * Lets all clients run together until they have started `OWN_JOBS_MAX` jobs. A slow client then goes on until it has
+ * had an equal share of that number, so that a busy one does not hide its failures. A closed loop has no rate, so only
+ * its jobs are counted.
+ */
 function limitJobs(scenario: Scenario): Scenario {
   const { clients, duration } = scenario
-  const timeMax = Math.ceil((OWN_JOBS_MAX / (rateOf(scenario) ?? 0)) * MICROS_PER_SECOND)
-  const limitLoop = (client: ClientLoad): ClientLoad =>
-    client.arrival.kind === 'closed'
-      ? { ...client, flowsMax: Math.min(client.flowsMax ?? Infinity, OWN_JOBS_MAX) }
-      : client
+  const secondsTogether = OWN_JOBS_MAX / (rateOf(scenario) ?? 0)
+  const findSeconds = (first: ClientLoad): number => {
+    const chain = clients.filter((client) => findFirstWriter(client, clients) === first)
+    const share = (OWN_JOBS_MAX * chain.length) / clients.length
+    return Math.max(secondsTogether, share / sumBy(chain, (client) => findJobRate(client, clients)))
+  }
+  const limit = (client: ClientLoad): ClientLoad => {
+    const { arrival, flowsMax } = client
+    if (arrival.kind !== 'closed' && !('per' in arrival)) return client
+    const jobs = 'per' in arrival ? Math.ceil(findSeconds(client) * findJobRate(client, clients)) : OWN_JOBS_MAX
+    return { ...client, flowsMax: Math.min(flowsMax ?? Infinity, jobs) }
+  }
+  const seconds = Math.max(secondsTogether, ...clients.filter(({ arrival }) => 'per' in arrival).map(findSeconds))
   return {
     ...scenario,
-    clients: clients.map(limitLoop),
-    duration: duration === null ? null : micros(Math.min(duration, timeMax)),
+    clients: clients.map(limit),
+    duration: duration === null ? null : micros(Math.min(duration, Math.ceil(seconds * MICROS_PER_SECOND))),
   }
 }
 

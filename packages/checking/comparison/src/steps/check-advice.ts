@@ -32,9 +32,12 @@ export async function checkAdvice(
   { testLimit, checkThresholds, testsEveryLimit, isBrief }: AdviceChecks,
 ): Promise<Results> {
   const checked = new Map<Mitigation, ComparedMitigation>()
+  // Once the file's jobs have refuted one limit, an untested row would look better than the tested one.
+  let testsAll = testsEveryLimit
   const lowerLimits = async (rows: Results): Promise<boolean> => {
     const lowered = (await Promise.all(rows.map(testLimit))).filter((row) => !rows.includes(row))
     for (const row of lowered) checked.set(row.mitigation, row)
+    testsAll ||= lowered.length > 0
     return lowered.length > 0
   }
   const findMisses = async (rows: Results): Promise<boolean> => {
@@ -50,7 +53,7 @@ export async function checkAdvice(
   for (let round = 0; round <= ROUNDS_PER_CANDIDATE * candidateCount; round += 1) {
     const results = await findRows(checked)
     const { best, keepsReads, whenBusy } = recommend(results, workload, { isBrief }) ?? {}
-    if (await lowerLimits(results.filter((row) => testsEveryLimit || row === best))) continue
+    if (await lowerLimits(results.filter((row) => testsAll || row === best))) continue
     if (await findMisses(results.filter((row) => [best, keepsReads, whenBusy].includes(row)))) continue
     return results.map((row) => checked.get(row.mitigation) ?? row)
   }

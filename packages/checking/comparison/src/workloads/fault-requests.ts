@@ -6,7 +6,9 @@ import type { Scenario, Step, TimedFault } from '@fourtwelve/scenario'
 type RequestStep = Extract<Step, { readonly kind: 'request' }>
 
 function findFault({ node, request: { method, path, token, expect } }: RequestStep): TimedFault['fault'] | null {
-  const isRefused = token.kind === 'none' || (expect !== null && !expect.status.some(isSuccessStatus))
+  const statuses = expect?.status ?? []
+  const isRefused =
+    token.kind === 'none' || expect?.error != null || (statuses.length > 0 && !statuses.some(isSuccessStatus))
   if (isReadMethod(method) || isRefused) return null
   // A standby forwards a step-down to the active node of its cluster.
   const active = node.includes('/') ? (`${node.slice(0, node.indexOf('/'))}/active` as const) : 'active'
