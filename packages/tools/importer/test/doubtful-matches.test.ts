@@ -57,6 +57,12 @@ test('equal requests that share a connection during a pause were all forwarded',
   expect(settle('child', [...forward(0, 1_100), ...forward(300, 810), ...forward(600, 520)])).toEqual(FORWARDED)
 })
 
+test('a late success may be a retry that asked to be forwarded, if a later request of that standby overtook it', () => {
+  expect(settle('child', [...forward(0, 300), ...forward(100, 5, 2000)])).toEqual(DOUBTFUL)
+  expect(settle('child', [...forward(0, 300), ...forward(100, 190, 2000)])).toEqual(FORWARDED)
+  expect(settle('child', [...forward(0, 300), ...forward(100, 5, 2000, 2)])).toEqual(FORWARDED)
+})
+
 test('without ports, a late success may be a retry on a new connection', () => {
   expect(settle('child', forward(0, 300, 0))).toEqual(DOUBTFUL)
 })

@@ -3,6 +3,7 @@
  * write or executes a forwarded request, and only a standby forwards.
  */
 
+import { countUpTo } from '../log/count-up-to.ts'
 import { isDeletion, isKv, isUndeletion, isWrite } from '../log/operation.ts'
 import { OUTCOME } from '../log/outcome.ts'
 import { NO_TOKEN } from '../log/digest.ts'
@@ -134,16 +135,4 @@ const mayNeedActiveNode = ({ operation, refusal, caller }: LoggedRequest): boole
 
 function increment(counts: Map<number, number>, key: number, step: number = 1): void {
   counts.set(key, (counts.get(key) ?? 0) + step)
-}
-
-/** Returns how many of the sorted items have a time of at most `time`. */
-export function countUpTo<Item>(items: readonly Item[], time: number, timeOf: (item: Item) => number): number {
-  let [low, high] = [0, items.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const item = items[middle]
-    if (item !== undefined && timeOf(item) <= time) low = middle + 1
-    else high = middle
-  }
-  return low
 }

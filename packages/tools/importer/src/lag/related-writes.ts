@@ -1,7 +1,7 @@
 /** Finds the write that a standby may have lacked when it refused a request. */
 
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
-import { countUpTo } from './active-nodes.ts'
+import { countUpTo } from '../log/count-up-to.ts'
 import { listDeciding, listNeeded, listWritten, type Subject } from './write-subjects.ts'
 
 export interface RelatedWrite {

@@ -4,6 +4,7 @@
  * standby and leaves a second record there. A late twin is doubtful only if this does not rule out a retry.
  */
 
+import { countUpTo } from './count-up-to.ts'
 import type { LoggedRequest, RequestDetails } from './logged-request.ts'
 import { OUTCOME } from './outcome.ts'
 
@@ -37,11 +38,13 @@ export function findDoubtful(log: Log, twins: ReadonlyMap<number, number>, rows:
   }
   if (late.length === 0) return new Set()
   // A client can ask a standby to forward its retry without trying it, and that retry leaves no record on the standby.
-  // So the error must also be one that standbys log when they forward.
+  // So the error must also be one that standbys log when they forward, and a slow node must explain the delay.
   const isForwardingError = (match: Match): boolean =>
     log.detailsAt(match[0]).outcome === OUTCOME.failedOrForwarded || promptErrors.has(nameError(log, match))
   const isRoaming = hasRoamingConnections(log, late, rows)
-  const isForwarded = (match: Match): boolean => !isRoaming && isForwardingError(match) && wouldShowRetry(log, match)
+  const isOvertaken = createOvertakingTest(log, twins)
+  const isForwarded = (match: Match): boolean =>
+    !isRoaming && isForwardingError(match) && wouldShowRetry(log, match) && !isOvertaken(match)
   return new Set(late.filter((match) => !isForwarded(match)).map(([attempt]) => attempt))
 }
 
@@ -58,6 +61,32 @@ function nameError(log: Log, [attempt, twin]: Match): string {
 function wouldShowRetry(log: Log, [attempt, twin]: Match): boolean {
   const { port, node } = log.detailsAt(attempt)
   return port !== 0 && (log.detailsAt(twin).node !== node || log.at(twin).operation.action === 'child')
+}
+
+/**
+ * Returns a function that says whether the standby forwarded a later request, which the active node answered well
+ * before the twin began. A slow node or network would have delayed that request too.
+ */
+function createOvertakingTest(log: Log, twins: ReadonlyMap<number, number>): (match: Match) => boolean {
+  const timeOf = (row: number): number => log.at(row).began
+  const byStandby = new Map<number, { readonly attempts: number[]; readonly firstAnswers: number[] }>()
+  for (const attempt of twins.keys()) {
+    const { node } = log.detailsAt(attempt)
+    const own = byStandby.get(node) ?? { attempts: [], firstAnswers: [] }
+    byStandby.set(node, own)
+    own.attempts.push(attempt)
+  }
+  for (const { attempts, firstAnswers } of byStandby.values()) {
+    attempts.sort((a, b) => timeOf(a) - timeOf(b))
+    for (const attempt of attempts.toReversed())
+      firstAnswers.push(Math.min(firstAnswers.at(-1) ?? Infinity, log.at(twins.get(attempt) ?? attempt).ended))
+    firstAnswers.reverse()
+  }
+  return ([attempt, twin]) => {
+    const { attempts = [], firstAnswers = [] } = byStandby.get(log.detailsAt(attempt).node) ?? {}
+    const firstAnswer = firstAnswers[countUpTo(attempts, log.at(attempt).ended, timeOf)] ?? Infinity
+    return firstAnswer < timeOf(twin) - PROMPT_TIME_MAX
+  }
 }
 
 const nameConnection = ({ address, port }: RequestDetails): string => `${address} ${port}`
