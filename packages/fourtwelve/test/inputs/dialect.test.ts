@@ -132,7 +132,7 @@ test('serve takes the weakest options of listeners that differ, and warns', () =
     consistency_fallback_behavior: 'fail',
     consistency_missing_header_forward: false,
   })
-  expect(warnings.match(/^bao.hcl: The listeners differ in/gm)).toHaveLength(3)
+  expect(warnings).toMatch(/^bao.hcl: The listeners differ, .* values: (consistency_\w+ = \S+ ){3}If your/m)
 })
 
 test('serve says what is wrong with such a file, or with its flags', () => {

@@ -43,23 +43,22 @@ export function findListener({ path, blocks }: Setting): symbol | undefined {
   return blocks[/^listener\.(?:tcp|unix)(?:\.|$)/.test(path) ? 1 : 0]
 }
 
-/** Returns the weakest value of each option that a listener sets, and a warning wherever the listeners differ. */
+/** Returns the weakest value of each option that a listener sets, and a warning if the listeners differ. */
 export function combineListeners(listeners: readonly JsonObject[]): {
   options: JsonObject
   warnings: readonly string[]
 } {
   const options: Record<string, JsonValue> = {}
-  const warnings: string[] = []
+  const differing: string[] = []
   for (const [name, { preset, rateStrength }] of Object.entries(OPTIONS)) {
     if (listeners.every((listener) => listener[name] === undefined)) continue
     const values = new Set(listeners.map((listener) => listener[name] ?? preset))
     const [weakest = preset] = [...values].toSorted((a, b) => rateStrength(a) - rateStrength(b))
     options[name] = weakest
-    if (values.size > 1)
-      warnings.push(
-        `The listeners differ in ${name}, so the weakest value, ${JSON.stringify(weakest)}, is simulated for all clients. ` +
-          'If your clients use only one listener, remove the others from a copy of the configuration.',
-      )
+    if (values.size > 1) differing.push(`${name} = ${JSON.stringify(weakest)}`)
   }
-  return { options, warnings }
+  const warning =
+    `The listeners differ, so all clients are simulated with the weakest values: ${differing.join(', ')}. ` +
+    'If your clients use only one listener, remove the others from a copy of the configuration.'
+  return { options, warnings: differing.length === 0 ? [] : [warning] }
 }

@@ -24,7 +24,7 @@ test("OpenBao's configuration gives its dialect, its options, and the lag of a h
 test('an option of only one listener is not simulated, and causes a warning', async () => {
   const { server, warnings } = await read([`listener "tcp" { address = ":8200" }\n${CONFIG}`])
   expect(server.listener.consistency_max_index_wait).toBe(25_000)
-  expect(warnings).toContain('The listeners differ in consistency_max_index_wait')
+  expect(warnings).toMatch(/The listeners differ, .* consistency_max_index_wait = /)
 })
 
 test('a rough probe of a healthy OpenBao gives the model of raft, and any other its whole range', async () => {
