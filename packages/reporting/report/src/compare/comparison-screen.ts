@@ -16,6 +16,7 @@ import {
   missesThreshold,
   outdatedShare,
   parseMitigation,
+  WORKLOADS,
   type ComparedMitigation,
 } from '@fourtwelve/comparison'
 import { sumBy } from '@fourtwelve/protocol'
@@ -163,14 +164,22 @@ function writeVerdict({ headline, action, reasons }: Advice, style: TextStyle): 
   return [...title, ...formatLabeled(reasons, style)]
 }
 
-function listHints({ scenario, recommendation }: ComparisonReport, { rows, isVerbose }: ComparisonView): string[] {
+function listHints(
+  { workload, scenario, recommendation }: ComparisonReport,
+  { rows, isVerbose }: ComparisonView,
+): string[] {
   const assumesHaproxy =
     getSituation(scenario).platform === undefined &&
     recommendation?.best.mitigation.changes.some(({ code }) => code(scenario).some(isForHaproxy))
+  // Only the recommended row and those in --only are tested with a file's own jobs.
+  const more =
+    Object.hasOwn(WORKLOADS, workload) || rows === 'named'
+      ? '--only NAME shows how to apply a row; --all and --verbose show more'
+      : 'test another row with --only NAME before you apply it; --all shows more'
   return [
     assumesHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
     rows === 'named' && recommendation?.verdict !== 'safe' ? 'remove --only to search for a safe mitigation' : '',
-    isVerbose && rows !== 'main' ? '' : '--only NAME shows how to apply a row; --all and --verbose show more',
+    isVerbose && rows !== 'main' ? '' : more,
   ].filter((hint) => hint !== '')
 }
 
