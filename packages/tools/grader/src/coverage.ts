@@ -3,7 +3,8 @@
 import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
 import { showName } from './effects/difference.ts'
 import type { Stage } from './gateway/stage.ts'
-import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
+import type { CompletedTrial } from './run-trial-plan.ts'
+import { BEYOND_LIMIT } from './trials/verdicts.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
 import { NO_STANDBY } from './trials/verdicts.ts'
 

@@ -46,6 +46,10 @@ const HEADINGS: Headings = {
     title: 'Stop with an error when the last retry fails',
     note: 'Only a 404 means that a secret is missing. Do not go on with a default.',
   },
+  'missed-revocation': {
+    title: 'Send a request that depends on a revocation to the active node',
+    note: 'A revocation returns no X-Vault-Index, so a standby cannot tell that it lacks one.',
+  },
   'redirect-not-followed': {
     title: 'Follow or retry a 307, also a second one',
     note: 'A 307 is not a success: Vault has not executed the request.',
@@ -164,6 +168,7 @@ const LOGIC_BUGS: ReadonlySet<FailureCause> = new Set([
   'new-index-per-retry',
   'rejected-retry',
   'harmful-fallback',
+  'missed-revocation',
 ])
 
 /** The program that has failed a trial. */

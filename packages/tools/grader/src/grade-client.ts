@@ -203,6 +203,7 @@ async function runAllTrials(
     firstRun: first.ending.exchanges,
     baselineMs: baseline.durationMs,
     isStrict: options.isStrict,
+    positionsMax: options.positionsMax,
   }
   for (const name of names) {
     options.onTrial(name, completed.size, names.length + 1)

@@ -9,7 +9,8 @@ import {
 } from '@fourtwelve/report'
 import { truncate } from '@fourtwelve/text'
 import { findLongestRetries, type Exchange } from './gateway/exchanges.ts'
-import { BEYOND_LIMIT, type CompletedTrial } from './run-trial-plan.ts'
+import type { CompletedTrial } from './run-trial-plan.ts'
+import { BEYOND_LIMIT } from './trials/verdicts.ts'
 
 /** A report lists at most this many requests for each trial. */
 const REPORTED_REQUESTS_MAX = 100

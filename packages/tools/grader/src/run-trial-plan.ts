@@ -13,7 +13,7 @@ import { isAnswered, type Exchange, type Position } from './gateway/exchanges.ts
 import { choosePositions } from './gateway/positions.ts'
 import type { Run } from './run-trial.ts'
 import type { Ending, RequestVerdict, TrialPlan, Verdict } from './trials/trial.ts'
-import { describeBadEnd } from './trials/verdicts.ts'
+import { BEYOND_LIMIT, describeBadEnd } from './trials/verdicts.ts'
 
 export interface CompletedTrial {
   readonly verdict: Verdict
@@ -33,7 +33,6 @@ export interface CompletedTrial {
  */
 const FILLING_MS_MAX = 3_000
 const SLOW_SHARE = 4
-export const BEYOND_LIMIT = 'This request was not tested, because a trial tests only a limited number of requests.'
 
 const skip = (position: Position, reason: string): RequestVerdict => ({
   position,
@@ -41,6 +40,9 @@ const skip = (position: Position, reason: string): RequestVerdict => ({
   reason,
   met: [],
 })
+
+const isAffected = ({ isUnaffected, reason }: RequestVerdict): boolean =>
+  isUnaffected !== true && reason !== BEYOND_LIMIT
 
 /**
  * Carries out a trial, and returns its result. `runOnce` runs the client with the fault injected into the given
@@ -129,7 +131,7 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
   const hopeless = outcomes.filter((outcome) => outcome.isHopeless === true)
   if (hopeless.length > 0) return { settled: hopeless, next: [without(hopeless)] }
   const badEnd = isHopeless === true ? null : describeBadEnd(ending)
-  const affected = outcomes.filter(({ isUnaffected }) => isUnaffected !== true)
+  const affected = outcomes.filter(isAffected)
   const failed = affected.filter(({ result }) => result === 'fail')
   if (isHopeless !== true && failed.length === 0 && ending.differences.length > 0) {
     const settlement = blameDifference(affected, batch, ending)
@@ -158,7 +160,7 @@ function settleRun({ outcomes, ending }: Run, batch: readonly Position[], { isHo
     }
   const place = outcomes.findIndex(({ position }) => position === culprit.position)
   const earlier = outcomes.slice(0, place).filter(({ result }) => result !== 'fail')
-  const survived = earlier.flatMap(({ position, isUnaffected }) => (isUnaffected === true ? [] : [position]))
+  const survived = earlier.filter(isAffected).map(({ position }) => position)
   if (culprit.isDoubtful === true && survived.length > 0)
     return { settled: earlier, next: [without(earlier), survived] }
   // Several requests had faults at the same time, and any of them may have made the client fail. Test the suspect
@@ -207,7 +209,7 @@ function blameDifference(
 }
 
 function concludeTrial(outcomes: readonly RequestVerdict[], { whyUnmet, share }: TrialPlan): Verdict {
-  const affected = outcomes.filter(({ isUnaffected, reason }) => isUnaffected !== true && reason !== BEYOND_LIMIT)
+  const affected = outcomes.filter(isAffected)
   const open = affected.find(({ result }) => result !== 'pass')
   const passed = affected.filter(({ result }) => result === 'pass').length
   const beyond = share === 'first' ? 0 : outcomes.filter(({ reason }) => reason === BEYOND_LIMIT).length

@@ -76,6 +76,7 @@ export type FailureCause =
   | 'redirect-not-followed'
   | 'rejected-retry'
   | 'harmful-fallback'
+  | 'missed-revocation'
 
 /** A name that `grade --client` accepts. `node` stands for the `fetch` of Node.js. */
 export type GradedClient = ProgramName | 'node'

@@ -46,7 +46,12 @@ const CAUSE_DIFFERENCES = 2
  * The causes of failure for which the report quotes the client's requests as evidence, because they show the cause
  * better than the resulting differences in stored data.
  */
-const CAUSES_IN_REQUESTS: ReadonlySet<FailureCause | undefined> = new Set(['no-retry', 'no-index', 'rejected-retry'])
+const CAUSES_IN_REQUESTS: ReadonlySet<FailureCause | undefined> = new Set([
+  'no-retry',
+  'no-index',
+  'missed-revocation',
+  'rejected-retry',
+])
 
 export function gradeText(report: GradeReport, style: TextStyle, isVerbose: boolean = false): string {
   // Show all details if only one trial ran after the baseline, or if grading stopped early, because the output is short

@@ -6,12 +6,13 @@
 import type { NodeId } from '@fourtwelve/protocol'
 import { nameRequest } from '@fourtwelve/report'
 import { hasWritten, type Exchange, type Position } from '../gateway/exchanges.ts'
+import { choosePositions } from '../gateway/positions.ts'
 import { isForwarded } from './lagging-standby.ts'
 import { divideIntoRuns, listExposures, type Exposure } from './standby-states.ts'
 import { createSurvivalRun, type Hit } from './survival.ts'
 import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
-import { NO_STANDBY } from './verdicts.ts'
-import { describeWrongAnswer, isReading, noteMissingIndex } from './wrong-answers.ts'
+import { BEYOND_LIMIT, NO_STANDBY } from './verdicts.ts'
+import { describeWrongAnswer, findMissedRevocation, isReading } from './wrong-answers.ts'
 
 /**
  * How long the retries after a wrong response keep going to the lagging standby. After that, a client that reads until
@@ -24,6 +25,17 @@ const STALE_MS = 1_000
  */
 const UNGUARDED_MAX = 1_000
 const UNGUARDED_RUNS_MAX = 4
+/**
+ * After this many wrong responses to the requests beyond `--positions`, a run leaves out the rest of them. A client that
+ * polls until it sees its write needs `STALE_MS` for each.
+ */
+const EXTRA_WRONG_MAX = 5
+
+interface Problem {
+  /** `text` ends a sentence that begins with the name of the request. */
+  readonly text: string
+  readonly revocation: Exchange | undefined
+}
 
 const UNMET = 'No request depended on an earlier write.'
 
@@ -40,38 +52,56 @@ function createPlan(context: TrialContext, standby: NodeId, all: readonly Exposu
   const select = (positions: Iterable<Position>): readonly Exposure[] =>
     [...positions].flatMap((position) => exposures.get(position) ?? [])
   const unguarded = all.filter(({ isGuarded }) => !isGuarded).slice(0, UNGUARDED_MAX)
+  const unlimited = divideIntoRuns(unguarded).slice(0, UNGUARDED_RUNS_MAX).flat()
+  const withinLimit = context.isStrict ? unlimited : choosePositions(unlimited, context.positionsMax)
+  const extra = new Set(unlimited.filter((each) => !withinLimit.includes(each)))
   return {
     exposed: [...exposures.keys()],
-    unlimited: divideIntoRuns(unguarded).slice(0, UNGUARDED_RUNS_MAX).flat(),
+    unlimited,
     share: 'all',
     divide: (chosen) => divideIntoRuns(select(chosen)),
     whyUnmet: UNMET,
-    start: (run) => context.stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets))),
+    start: (run) => context.stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets), extra)),
   }
 }
 
-function startRun(context: TrialContext, run: RunContext, standby: NodeId, exposures: readonly Exposure[]): TrialRun {
+function startRun(
+  context: TrialContext,
+  run: RunContext,
+  standby: NodeId,
+  exposures: readonly Exposure[],
+  extra: ReadonlySet<Position | null>,
+): TrialRun {
   const { stage } = context
   const { triesWrites } = stage
   const catchUpPoints = new Set(exposures.flatMap(({ applied }) => applied ?? []))
   /** The client's writes that the standby has not applied. */
   let lacked: Exchange[] = []
   /** Maps the position of each request that got a wrong response to what was wrong with it. */
-  const problems = new Map<Position | null, string>()
+  const problems = new Map<Position | null, Problem>()
+  const leftOut = new Set<Position | null>()
+  const isLeftOut = (position: Position | null): boolean =>
+    extra.has(position) &&
+    !problems.has(position) &&
+    [...problems.keys()].filter((each) => extra.has(each)).length >= EXTRA_WRONG_MAX
   const catchUp = async (): Promise<void> => {
     await stage.hold(standby)
     lacked = []
   }
   return createSurvivalRun(context, run, {
-    async inject(send, { at, kind, token, hasNewToken }) {
+    async inject(send, { at, kind, token, hasNewToken, position }) {
+      if (isLeftOut(position)) {
+        leftOut.add(position)
+        return send()
+      }
       // The client may use a token that it does not create without faults. Other trials test new tokens.
       if (hasNewToken && kind !== 'login' && lacked.some(({ grant }) => grant?.token === token)) await catchUp()
       // A request cannot depend on a write that was acknowledged only after the request began.
       const writes = lacked.filter(({ answeredAt }) => answeredAt <= at)
       const isWrong = (exchange: Exchange): boolean => {
-        const problem = describeWrongAnswer(exchange, { standby, writes, triesWrites })
-        if (problem !== null) problems.set(exchange.position, problem + noteMissingIndex(exchange, writes))
-        return problem !== null
+        const text = describeWrongAnswer(exchange, { standby, writes, triesWrites })
+        if (text !== null) problems.set(position, { text, revocation: findMissedRevocation(exchange, writes) })
+        return text !== null
       }
       return send(writes.length === 0 ? {} : { node: standby, isWrong })
     },
@@ -83,6 +113,7 @@ function startRun(context: TrialContext, run: RunContext, standby: NodeId, expos
       if (exchange.position !== null && catchUpPoints.has(exchange.position)) await catchUp()
     },
     amend(outcome, hit) {
+      if (leftOut.has(hit.position)) return { ...outcome, reason: BEYOND_LIMIT, isUnaffected: false }
       const problem = problems.get(hit.position)
       if (problem !== undefined) return judgeWrongAnswer(outcome, hit, problem)
       return hit.met.length === 0 && isForwarded(hit.attempts[0]) ? judgeForwarded(hit, triesWrites) : outcome
@@ -100,13 +131,19 @@ function judgeForwarded({ position, attempts }: Hit, triesWrites: boolean): Requ
   return { position, result: 'pass', reason, met: attempts }
 }
 
-function judgeWrongAnswer(outcome: RequestVerdict, { position, attempts }: Hit, problem: string): RequestVerdict {
+function judgeWrongAnswer(
+  outcome: RequestVerdict,
+  { position, attempts }: Hit,
+  { text, revocation }: Problem,
+): RequestVerdict {
   const [first] = attempts
   // The comparison of effects ignores logins, so it does not notice that the client has accepted a wrong one.
   const hasAcceptedLogin = first.kind === 'login' && attempts.every(({ isWrong }) => isWrong)
   if (outcome.result === 'fail' || hasAcceptedLogin) {
-    const reason = `${nameRequest(first.key, position.occurrence)} ${problem}.`
-    return { ...outcome, result: 'fail', reason, cause: 'no-index' }
+    const reason = `${nameRequest(first.key, position.occurrence)} ${text}.`
+    if (revocation === undefined) return { ...outcome, result: 'fail', reason, cause: 'no-index' }
+    const note = `No index can prevent that: ${revocation.key} returns none.`
+    return { ...outcome, result: 'fail', reason: `${reason} ${note}`, cause: 'missed-revocation' }
   }
   const hasReadAgain = outcome.result === 'pass' && attempts.length > 1 && isReading(position.usual)
   return hasReadAgain ? { ...outcome, reason: 'It read again until it saw its write.' } : outcome

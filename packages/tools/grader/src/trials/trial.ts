@@ -23,6 +23,8 @@ export interface TrialContext {
   readonly firstRun: readonly Exchange[]
   readonly baselineMs: number
   readonly isStrict: boolean
+  /** The value of `--positions`. */
+  readonly positionsMax: number
 }
 
 export interface TrialPlan {

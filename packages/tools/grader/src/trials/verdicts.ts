@@ -5,6 +5,7 @@ import { count } from '@fourtwelve/text'
 import type { Exchange } from '../gateway/exchanges.ts'
 import type { Ending } from './trial.ts'
 
+export const BEYOND_LIMIT = 'This request was not tested, because a trial tests only a limited number of requests.'
 export const NO_STANDBY = 'The cluster has no standby: leave out --standbys 0.'
 export const ONLY_STATUS = 'It only asked for the status of a node.'
 

@@ -37,14 +37,15 @@ export function describeWrongAnswer(exchange: Exchange, { standby, writes, tries
   return change === undefined ? null : `missed its write to ${change.path}`
 }
 
-/** Returns a note if the response is wrong only because the standby lacks a write that has returned no index. */
-export function noteMissingIndex({ status, position, served }: Exchange, writes: readonly Exchange[]): string {
+/** Returns the last write if it has returned no index, and the response is wrong because the standby lacks it. */
+export function findMissedRevocation(
+  { status, position, served }: Exchange,
+  writes: readonly Exchange[],
+): Exchange | undefined {
   const last = writes.at(-1)
-  if (last === undefined || last.returnsIndex) return ''
+  if (last === undefined || last.returnsIndex) return undefined
   const isAccepted = isSuccessStatus(status) && (position?.usual.status ?? 0) >= 400
-  return isAccepted || missesWrite(served, last.served)
-    ? `. No index can prevent that: ${last.key} returns none. Send the later request to the active node`
-    : ''
+  return isAccepted || missesWrite(served, last.served) ? last : undefined
 }
 
 /**

@@ -29,9 +29,10 @@ describe.each(['vault', 'openbao'] as const)('%s', (dialect) => {
     const { expected, isHarmed } = await referee.judge(pair, false)
     const ofPlain = await grade(pair.write({ sendsIndex: false, expected }))
     const ofIndex = await grade(pair.write({ sendsIndex: true, expected }))
-    if (isHarmed) expect([ofPlain.result, ofPlain.cause], ofPlain.text).toEqual(['fail', 'no-index'])
+    if (isHarmed)
+      expect(`${ofPlain.result} ${ofPlain.cause}`, ofPlain.text).toMatch(/^fail (no-index|missed-revocation)$/)
     // Vault returns no index for a revocation, so lag can harm a program although it sends every index that it gets.
-    if (ofIndex.text.includes('No index can prevent that'))
+    if (ofIndex.cause === 'missed-revocation')
       expect([ofIndex.result, (await referee.judge(pair, true)).isHarmed]).toEqual(['fail', true])
     else expect(ofIndex.result, ofIndex.text).toBe('pass')
   })
