@@ -63,6 +63,20 @@ test('a late success may be a retry that asked to be forwarded, if a later reque
   expect(settle('child', [...forward(0, 300), ...forward(100, 5, 2000, 2)])).toEqual(FORWARDED)
 })
 
+test('a backlog was only forwarded, in whatever order the active node works it off', () => {
+  expect(
+    settle(
+      'child',
+      [0, 100, 200].flatMap((at) => forward(at, 400)),
+    ),
+  ).toEqual(FORWARDED)
+  const queued = Array.from({ length: 20 }, (_, nth) => forward(nth * 50, 1_000 - nth * 40)).flat()
+  expect(settle('child', queued)).toEqual(FORWARDED)
+  expect(settle('child', [...forward(0, 1_500), ...forward(100, 1_100, 2000), ...forward(1_210, 5, 3000)])).toEqual(
+    FORWARDED,
+  )
+})
+
 test('without ports, a late success may be a retry on a new connection', () => {
   expect(settle('child', forward(0, 300, 0))).toEqual(DOUBTFUL)
 })

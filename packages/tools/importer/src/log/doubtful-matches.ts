@@ -25,6 +25,8 @@ interface Log {
 /** Pairs the row of a standby's error with the row of the success that was matched with it. */
 type Match = readonly [attempt: number, twin: number]
 
+const measureDelay = (log: Log, [attempt, twin]: Match): number => log.at(twin).began - log.at(attempt).ended
+
 /** Returns the standbys' rows of the doubtful matches. `rows` are all rows of the log, in any order. */
 export function findDoubtful(log: Log, twins: ReadonlyMap<number, number>, rows: Uint32Array): ReadonlySet<number> {
   const late: Match[] = []
@@ -33,7 +35,7 @@ export function findDoubtful(log: Log, twins: ReadonlyMap<number, number>, rows:
     const [attempt, twin] = match
     if (log.detailsAt(attempt).outcome < OUTCOME.failedOrForwarded) continue
     if (log.detailsAt(twin).outcome !== OUTCOME.succeeded) continue
-    if (log.at(twin).began - log.at(attempt).ended > PROMPT_TIME_MAX) late.push(match)
+    if (measureDelay(log, match) > PROMPT_TIME_MAX) late.push(match)
     else promptErrors.add(nameError(log, match))
   }
   if (late.length === 0) return new Set()
@@ -64,28 +66,27 @@ function wouldShowRetry(log: Log, [attempt, twin]: Match): boolean {
 }
 
 /**
- * Returns a function that says whether the standby forwarded a later request, which the active node answered well
- * before the twin began. A slow node or network would have delayed that request too.
+ * Returns a function that says whether the standby promptly forwarded a later request, and the active node answered it
+ * in the first half of the twin's delay. No slow node or network explains that delay then. The second half proves
+ * nothing, because an active node works off a backlog in any order.
  */
 function createOvertakingTest(log: Log, twins: ReadonlyMap<number, number>): (match: Match) => boolean {
-  const timeOf = (row: number): number => log.at(row).began
-  const byStandby = new Map<number, { readonly attempts: number[]; readonly firstAnswers: number[] }>()
-  for (const attempt of twins.keys()) {
-    const { node } = log.detailsAt(attempt)
-    const own = byStandby.get(node) ?? { attempts: [], firstAnswers: [] }
-    byStandby.set(node, own)
-    own.attempts.push(attempt)
+  const timeOf = (attempt: number): number => log.at(attempt).began
+  const promptByStandby = new Map<number, number[]>()
+  for (const match of twins) {
+    if (measureDelay(log, match) > PROMPT_TIME_MAX) continue
+    const { node } = log.detailsAt(match[0])
+    const prompt = promptByStandby.get(node) ?? []
+    promptByStandby.set(node, prompt)
+    prompt.push(match[0])
   }
-  for (const { attempts, firstAnswers } of byStandby.values()) {
-    attempts.sort((a, b) => timeOf(a) - timeOf(b))
-    for (const attempt of attempts.toReversed())
-      firstAnswers.push(Math.min(firstAnswers.at(-1) ?? Infinity, log.at(twins.get(attempt) ?? attempt).ended))
-    firstAnswers.reverse()
-  }
-  return ([attempt, twin]) => {
-    const { attempts = [], firstAnswers = [] } = byStandby.get(log.detailsAt(attempt).node) ?? {}
-    const firstAnswer = firstAnswers[countUpTo(attempts, log.at(attempt).ended, timeOf)] ?? Infinity
-    return firstAnswer < timeOf(twin) - PROMPT_TIME_MAX
+  for (const prompt of promptByStandby.values()) prompt.sort((a, b) => timeOf(a) - timeOf(b))
+  return (match) => {
+    const prompt = promptByStandby.get(log.detailsAt(match[0]).node) ?? []
+    const { ended } = log.at(match[0])
+    const nextTwin = twins.get(prompt[countUpTo(prompt, ended, timeOf)] ?? -1)
+    const [answered, delay] = [nextTwin === undefined ? Infinity : log.at(nextTwin).ended, measureDelay(log, match)]
+    return answered - ended < Math.min(delay / 2, delay - PROMPT_TIME_MAX)
   }
 }
 
@@ -97,7 +98,8 @@ function hasRoamingConnections(log: Log, late: readonly Match[], rows: Uint32Arr
   for (const row of rows) {
     const details = log.detailsAt(row)
     const match = details.port === 0 ? undefined : connections.get(nameConnection(details))
-    // A record of the twin's node proves nothing, because a standby forwards a request with an unknown token unlogged.
+    // Only a record on a third node counts. The twin's node can log a request that the standby forwarded without
+    // logging it, as with an unknown token.
     if (match === undefined || match.some((own) => log.detailsAt(own).node === details.node)) continue
     if (Math.abs(log.at(row).began - log.at(match[0]).began) <= ROAMING.time) roaming.add(nameConnection(details))
   }
