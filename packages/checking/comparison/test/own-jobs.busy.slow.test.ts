@@ -78,6 +78,24 @@ it('finds the failures of slow clients beside a busy one', async () => {
   expect(limit).toBeLessThan(seconds(12))
 })
 
+it('raises the lag for a busy client as fast as if no slow one ran beside it', async () => {
+  const busy = { ...GO, name: 'busy', arrival: { rate: '500/s' }, flow: [{ get: 'sys/mounts' }] }
+  async function listRises(clients) {
+    const workload = load({ ...ROLLOUT, clients })
+    const unharmed = await run({ ...workload, duration: 1_000 })
+    const stepTimes = []
+    const record = async ({ lag: { default: lag } }) => {
+      if (lag.distribution.dist === 'trace') stepTimes.push(lag.changesEvery)
+      return unharmed
+    }
+    await testOwnJobs(workload, { limit: seconds(15) }, { jobTime: 0, run: record })
+    return stepTimes
+  }
+  const [slow, fast] = await listRises([...ROLLOUT.clients, busy])
+  expect([fast]).toEqual(await listRises([busy]))
+  expect(slow).toBeGreaterThan(2 * fast)
+})
+
 it('tests a row that is not recommended only on request', async () => {
   const shared = shareRuns(run)
   const compare = (testsEveryLimit) =>

@@ -50,7 +50,7 @@ function listTrials(workload: Workload): readonly Trial[] {
     { jobs, planLag: lagEverywhere },
     { jobs: unlucky, planLag: lagEverywhere },
     { jobs: unlucky, planLag: (lag) => lagOnOneStandby(jobs, lag) },
-    { jobs: unlucky, planLag: (lag) => raiseLag(lag, measureArrivals(jobs)) },
+    ...listRiseTimes(jobs).map((time) => ({ jobs: unlucky, planLag: (lag: Micros) => raiseLag(lag, time) })),
     ...(jobs.topology.length > 1 ? [{ jobs: unlucky, planLag: (lag: Micros) => lagBetweenClusters(jobs, lag) }] : []),
   ]
   return trials.map((trial, nth) => ({ ...trial, jobs: { ...trial.jobs, seed: jobs.seed + nth } }))
@@ -125,11 +125,16 @@ function limitJobs(scenario: Scenario): Scenario {
   }
 }
 
-/** Returns for how long new jobs start, which can be shorter than the duration. */
-function measureArrivals({ clients, duration }: Scenario): number {
+/**
+ * Returns the times over which the lag rises: the longest time for which a client starts new jobs. If a client stops
+ * after less than half of that, it would see only the lowest lags, so the shortest time gets a rise too.
+ */
+function listRiseTimes({ clients, duration }: Scenario): readonly number[] {
   const times = clients.map(({ arrival, flowsMax }) => {
     if ('per' in arrival) return ((flowsMax ?? Infinity) * arrival.per) / arrival.count
     return arrival.kind === 'closed' ? Infinity : 0
   })
-  return Math.min(duration ?? 0, Math.max(...times))
+  const longest = Math.min(duration ?? 0, Math.max(...times))
+  const shortest = Math.min(...times.filter((time) => time > 0))
+  return shortest < longest / 2 ? [longest, shortest] : [longest]
 }

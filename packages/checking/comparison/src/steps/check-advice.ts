@@ -21,7 +21,7 @@ export interface AdviceChecks {
   readonly isBrief: boolean
 }
 
-/** A row can cause a further round once with its limit, and once with its thresholds. */
+/** The advice is chosen again at most twice for each row: if its limit is lowered, and if it misses a threshold. */
 const ROUNDS_PER_CANDIDATE = 2
 
 /** `findRows` returns the rows of up to `candidateCount` mitigations, and uses the checked rows that it is given. */
@@ -32,7 +32,7 @@ export async function checkAdvice(
   { testLimit, checkThresholds, testsEveryLimit, isBrief }: AdviceChecks,
 ): Promise<Results> {
   const checked = new Map<Mitigation, ComparedMitigation>()
-  // Once the file's jobs have refuted one limit, an untested row would look better than the tested one.
+  // After one limit is refuted, all rows are tested, because an untested row would otherwise look better.
   let testsAll = testsEveryLimit
   const lowerLimits = async (rows: Results): Promise<boolean> => {
     const lowered = (await Promise.all(rows.map(testLimit))).filter((row) => !rows.includes(row))

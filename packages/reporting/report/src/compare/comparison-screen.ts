@@ -165,21 +165,20 @@ function writeVerdict({ headline, action, reasons }: Advice, style: TextStyle): 
 }
 
 function listHints(
-  { workload, scenario, recommendation }: ComparisonReport,
+  { workload, scenario, recommendation, results }: ComparisonReport,
   { rows, isVerbose }: ComparisonView,
 ): string[] {
   const assumesHaproxy =
     getSituation(scenario).platform === undefined &&
     recommendation?.best.mitigation.changes.some(({ code }) => code(scenario).some(isForHaproxy))
-  // Only the recommended row and those in --only are tested with a file's own jobs.
-  const more =
-    Object.hasOwn(WORKLOADS, workload) || rows === 'named'
-      ? '--only NAME shows how to apply a row; --all and --verbose show more'
-      : 'test another row with --only NAME before you apply it; --all shows more'
+  // A file's own jobs test only the recommended row and those in --only, unless they refute a limit.
+  const hasUntestedRows =
+    !Object.hasOwn(WORKLOADS, workload) && rows !== 'named' && results.every(({ weakness }) => weakness !== 'own-jobs')
+  const more = isVerbose && rows !== 'main' ? '' : '--only NAME shows how to apply a row; --all and --verbose show more'
   return [
     assumesHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
     rows === 'named' && recommendation?.verdict !== 'safe' ? 'remove --only to search for a safe mitigation' : '',
-    isVerbose && rows !== 'main' ? '' : more,
+    hasUntestedRows ? 'test another row with --only NAME before you apply it; see also --verbose' : more,
   ].filter((hint) => hint !== '')
 }
 
