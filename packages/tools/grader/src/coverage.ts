@@ -4,9 +4,8 @@ import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } fr
 import { showName } from './effects/difference.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { CompletedTrial } from './run-trial-plan.ts'
-import { BEYOND_LIMIT } from './trials/verdicts.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
-import { NO_STANDBY } from './trials/verdicts.ts'
+import { BEYOND_LIMIT, NO_STANDBY } from './trials/verdicts.ts'
 
 export type Coverage = Pick<GradedTrial, 'coverage' | 'untested'>
 

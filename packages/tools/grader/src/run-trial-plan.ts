@@ -54,11 +54,14 @@ export async function runTrialPlan(plan: TrialPlan, limit: number, runOnce: RunO
   const second = await runBatches(plan.sequel, limit, runOnce)
   if (second === null) return null
   const durationMs = first.durationMs + second.durationMs
-  if (second.verdict.result !== 'fail') return { ...first, durationMs }
-  const failed = second.outcomes.filter(({ result }) => result === 'fail')
-  const byPosition = new Map([...first.outcomes, ...failed].map((outcome) => [outcome.position, outcome]))
+  if (second.run?.breakdown != null) return { ...second, untestable: first.untestable, durationMs }
+  const counted = second.outcomes.filter(({ result, reason }) => result === 'fail' || reason === BEYOND_LIMIT)
+  if (second.verdict.result !== 'fail' && counted.length === 0) return { ...first, durationMs }
+  const byPosition = new Map([...first.outcomes, ...counted].map((outcome) => [outcome.position, outcome]))
   const outcomes = [...byPosition.values()].toSorted((a, b) => a.position.number - b.position.number)
-  return { ...first, verdict: second.verdict, run: second.run, outcomes, durationMs }
+  return second.verdict.result === 'fail'
+    ? { ...first, verdict: second.verdict, run: second.run, outcomes, durationMs }
+    : { ...first, verdict: concludeTrial(outcomes, plan), outcomes, durationMs }
 }
 
 type RunOnce = (targets: readonly Position[], plan: TrialPlan) => Promise<Run | null>

@@ -30,7 +30,7 @@ A client passes a trial if it:
 ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
 lost-response, redirect and long-outage run only with --strict or --only. long-outage waits up to --timeout for the client to give up.
-own-write sends every request after a write to a standby that lacks the write. --positions limits only the requests that carry the write's X-Vault-Index.
+own-write sends every request after a write to a standby that lacks the write. It goes beyond --positions for requests without that write's X-Vault-Index, until five of them get a wrong response.
 With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
 A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN.
 To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same secrets as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.

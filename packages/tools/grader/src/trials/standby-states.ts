@@ -4,10 +4,10 @@
  * creation of the request's service token. Other trials test the lack of those writes.
  */
 
-import { sharesKey, type Dialect } from '@fourtwelve/protocol'
+import type { Dialect } from '@fourtwelve/protocol'
 import { hasBatchToken, hasWritten, isStored, type Exchange, type Position } from '../gateway/exchanges.ts'
+import { Overwrites } from './overwrites.ts'
 import type { TrialContext } from './trial.ts'
-import { configures } from './wrong-answers.ts'
 
 /** A request of the baseline that can reach a standby which lacks one of the client's earlier writes. */
 export interface Exposure {
@@ -43,10 +43,10 @@ export function listExposures(context: TrialContext): Exposures {
   const all: Exposure[] = []
   const midway: Exposure[] = []
   let untestable: string | undefined
+  const overwrites = new Overwrites()
   let earlier = 0
   for (const position of context.positions) {
     const { usual } = position
-    while ((writes[earlier]?.number ?? Infinity) < position.number) earlier += 1
     /** Returns the last write that matches, among those that were acknowledged before the request began. */
     const findWrite = (matches: (write: Exchange) => boolean): Position | null => {
       for (let at = earlier - 1; at >= 0; at--) {
@@ -63,31 +63,16 @@ export function listExposures(context: TrialContext): Exposures {
     const isGuarded = last !== null && isInIndex(last.usual)
     const applied = isGuarded || !usual.hasIndex ? ofToken : pickLater(ofToken, findWrite(isInIndex))
     if (numberOf(last) > numberOf(applied)) all.push({ position, applied, isGuarded })
-    const overwritten = isGuarded || last === null ? null : findOverwritten(usual, last, findWrite)
+    const overwritten = isGuarded || last === null ? null : overwrites.find(usual, last)
     if (numberOf(overwritten) > numberOf(applied)) midway.push({ position, applied: overwritten, isGuarded })
     const unindexed = usual.hasIndex && showsRevocation(usual) ? findWrite(() => true) : last
     if (unindexed !== null && unindexed !== last) untestable ??= describeUnindexed(unindexed.usual)
     if (!usual.hasIndex && hasBatchToken(usual) && firstStored < numberOf(ofToken)) untestable ??= NEW_ENTITY
+    if (!hasWritten(usual)) continue
+    overwrites.add(position)
+    earlier += 1
   }
   return { all, midway, untestable }
-}
-
-/**
- * Finds the latest write up to `last` that concerns a request, and returns the write that it has overwritten. The
- * active node does not say which storage keys it has read, so it takes a write to the same name, or else to the mount.
- */
-function findOverwritten(
-  { path }: Exchange,
-  last: Position,
-  findWrite: (matches: (write: Exchange) => boolean) => Position | null,
-): Position | null {
-  const name = path.slice(path.lastIndexOf('/') + 1)
-  const isInMount = (write: Exchange): boolean => write.at <= last.usual.at && configures(write, path)
-  const latest = (
-    findWrite((write) => isInMount(write) && write.path.split('/').includes(name)) ?? findWrite(isInMount)
-  )?.usual
-  if (latest === undefined) return null
-  return findWrite((write) => write.answeredAt <= latest.at && sharesKey(latest.served, write.served))
 }
 
 /** Returns whether a response can show a revocation, because it is a refusal or a list of tokens or leases. */

@@ -19,7 +19,7 @@ export interface TrialContext {
   readonly stage: Stage
   /** The requests of the baseline (the run without faults) at which a fault can be injected. */
   readonly positions: readonly Position[]
-  /** The requests of the run without faults that came before the baseline. */
+  /** The requests of the first run without faults. The baseline is a later such run. */
   readonly firstRun: readonly Exchange[]
   readonly baselineMs: number
   readonly isStrict: boolean
@@ -55,7 +55,10 @@ export interface TrialPlan {
   readonly whyUnmet: string
   /** A sentence about requests that the fault could affect in production, but that the trial cannot test. */
   readonly untestable?: string | undefined
-  /** `sequel` tests some requests again under another fault, unless this plan has failed. Only its failures count. */
+  /**
+   * `sequel` tests some requests again under another fault, unless this plan has failed. Only its failures and the
+   * requests beyond its limits count.
+   */
   readonly sequel?: TrialPlan | undefined
   /** Prepares one run of the client. The server has just been reset when this is called. */
   start(context: RunContext): Promise<TrialRun>

@@ -44,8 +44,9 @@ export function findMissedRevocation(
 ): Exchange | undefined {
   const last = writes.at(-1)
   if (last === undefined || last.returnsIndex) return undefined
+  const missed = writes.findLast((write) => missesWrite(served, write.served))
   const isAccepted = isSuccessStatus(status) && (position?.usual.status ?? 0) >= 400
-  return isAccepted || missesWrite(served, last.served) ? last : undefined
+  return missed === last || (isAccepted && missed?.returnsIndex !== true) ? last : undefined
 }
 
 /**
@@ -59,8 +60,9 @@ function hasOtherTerms(exchange: Exchange, { grant: usual }: Exchange): boolean 
   return grant.terms !== usual.terms || (grant.ttl !== usual.ttl && !hasBatchToken(exchange))
 }
 
-const findMount = (path: string): string | undefined => /^(?:sys\/(?:mounts\/)?)?((?:auth\/)?[^/]+)/.exec(path)?.[1]
+export const findMount = (path: string): string | undefined =>
+  /^(?:sys\/(?:mounts\/)?)?((?:auth\/)?[^/]+)/.exec(path)?.[1]
 
 /** Returns whether a write has changed the mount of `path`, or something in that mount. */
-export const configures = (write: Exchange, path: string): boolean =>
+const configures = (write: Exchange, path: string): boolean =>
   isStored(write) && write.grant === null && findMount(write.path) === findMount(path)

@@ -1,0 +1,52 @@
+/** Finds the write that was overwritten by the latest change of a request's data. */
+
+import { isStored, type Exchange, type Position } from '../gateway/exchanges.ts'
+import { findMount } from './wrong-answers.ts'
+
+/** A write to one of these paths can decide whether any request is allowed. */
+const ACCESS_PATH = /^(?:sys\/polic(?:y|ies)|identity)\//
+const ACCESS = 'access'
+
+function append<Value>(lists: Map<string, Value[]>, name: string, value: Value): void {
+  const list = lists.get(name)
+  if (list === undefined) lists.set(name, [value])
+  else list.push(value)
+}
+
+const nameTopic = (path: string, segment: string = ''): string => `${findMount(path)} ${segment}`
+
+export class Overwrites {
+  readonly #byStorageKey = new Map<string, Position[]>()
+  /** A topic is a mount, a name within a mount, or access in general. */
+  readonly #byTopic = new Map<string, Position[]>()
+  readonly #overwritten = new Map<Position, Position>()
+
+  /** Adds the client's next write. */
+  add(write: Position): void {
+    const { at, path, grant, served } = write.usual
+    for (const key of (served.keys ?? []).map(String)) {
+      const earlier = this.#byStorageKey.get(key)?.findLast(({ usual }) => usual.answeredAt <= at)
+      if (earlier !== undefined && earlier.number > (this.#overwritten.get(write)?.number ?? 0))
+        this.#overwritten.set(write, earlier)
+      append(this.#byStorageKey, key, write)
+    }
+    if (!isStored(write.usual) || grant !== null) return
+    for (const segment of ['', ...path.split('/')]) append(this.#byTopic, nameTopic(path, segment), write)
+    if (ACCESS_PATH.test(path)) append(this.#byTopic, ACCESS, write)
+  }
+
+  /**
+   * Finds the latest write up to `last` that concerns a request, and returns the write that it has overwritten. The
+   * active node does not say which storage keys it has read, so this takes a write to the same name, or else to the
+   * mount. If that write has overwritten nothing, it takes the latest change of a policy or an identity.
+   */
+  find({ path, at }: Exchange, last: Position): Position | null {
+    const findLatest = (topic: string): Position | undefined =>
+      this.#byTopic.get(topic)?.findLast(({ usual }) => usual.answeredAt <= at && usual.at <= last.usual.at)
+    const ofData = findLatest(nameTopic(path, path.slice(path.lastIndexOf('/') + 1))) ?? findLatest(nameTopic(path))
+    const [overwritten = null] = [ofData, findLatest(ACCESS)].flatMap(
+      (write) => (write && this.#overwritten.get(write)) ?? [],
+    )
+    return overwritten
+  }
+}
