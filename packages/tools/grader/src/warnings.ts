@@ -33,20 +33,25 @@ export function listWarnings(
   const passed = trials.filter(({ verdict }) => verdict.result === 'pass')
   const isPass = passed.length > 0 && trials.every(({ verdict }) => verdict.result !== 'fail')
   const isCompared = [baseline, ...passed.map(({ run }) => run)].every((run) => run?.recording.hasBodies !== false)
-  const warnings = isCompared ? [] : [TOO_LARGE]
-  if (always === 'unmet') warnings.push(NEVER_SATISFIED)
+  const isDaemon = until !== null
   const hasNoEffect = isPass && isCompared && !hasVisibleEffect && always === null
-  if (until === null) return hasNoEffect ? [...warnings, NO_EFFECT] : warnings
+  return [
+    isCompared ? null : TOO_LARGE,
+    always === 'unmet' ? NEVER_SATISFIED : null,
+    !isDaemon && hasNoEffect ? NO_EFFECT : null,
+    isDaemon && always === null ? warnOfLaterPoll(passed, exchanges) : null,
+    isDaemon && always === 'held' && !hasPolled(exchanges) ? NO_POLL : null,
+    isDaemon && passed.length > 0 && !exchanges.some(isRenewal) ? NO_RENEWAL : null,
+  ].filter((warning) => warning !== null)
+}
+
+/** Returns a warning if a retry in a passed trial came so late that it may have been the daemon's next poll. */
+function warnOfLaterPoll(passed: readonly CompletedTrial[], baseline: readonly Exchange[]): string | null {
   const poll = passed
     .flatMap(({ run }) => run?.ending.exchanges ?? [])
-    .find((each) => each.kind === 'read' && each.attempt > 1 && each.waitMs >= POLL_SHARE * findPollMs(each, exchanges))
-  if (always === null && poll !== undefined)
-    warnings.push(
-      `A later poll of ${truncate(poll.path, KEY_LENGTH_MAX)} may have been taken for a retry. To notice a blanked secret, add --always.`,
-    )
-  if (always === 'held' && !hasPolled(exchanges)) warnings.push(NO_POLL)
-  if (passed.length > 0 && !exchanges.some(isRenewal)) warnings.push(NO_RENEWAL)
-  return warnings
+    .find((each) => each.kind === 'read' && each.attempt > 1 && each.waitMs >= POLL_SHARE * findPollMs(each, baseline))
+  if (poll === undefined) return null
+  return `A later poll of ${truncate(poll.path, KEY_LENGTH_MAX)} may have been taken for a retry. To notice a blanked secret, add --always.`
 }
 
 function findPollMs({ key }: Exchange, baseline: readonly Exchange[]): number {
