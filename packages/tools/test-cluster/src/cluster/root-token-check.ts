@@ -13,11 +13,8 @@ const PAUSE_MS = 100
 /** The status that stands for a request that got no response. */
 const NO_STATUS = 0
 
-/**
- * Returns whether a status is temporary, so that the check should be retried. A second election can follow the
- * first, and a stored rate limit quota can reject the request.
- */
-const mayPass = (status: number): boolean => [NO_STATUS, 307, 412, 429].includes(status) || status >= 500
+/** A second election can follow the first, and a stored rate limit quota can reject the request for a while. */
+const isTemporary = (status: number): boolean => [NO_STATUS, 307, 412, 429].includes(status) || status >= 500
 
 /**
  * Sends `lookup-self` with `token` to the active node, and throws UserError unless the node accepts the token.
@@ -29,7 +26,7 @@ export async function checkRootToken(
   directory: string,
 ): Promise<void> {
   let status = await lookUp(await findActive(), token)
-  for (let attempts = 1; attempts < ATTEMPTS_MAX && mayPass(status); attempts++) {
+  for (let attempts = 1; attempts < ATTEMPTS_MAX && isTemporary(status); attempts++) {
     await realTime.sleep(PAUSE_MS)
     status = await lookUp(await findActive(), token)
   }
