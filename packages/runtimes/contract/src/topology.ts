@@ -32,11 +32,14 @@ interface ClustersState {
   readonly links: readonly { readonly link: LinkId }[]
 }
 
+const isNodeOf = (end: NodeId | ClusterName, cluster: ClusterName): boolean =>
+  cluster === ONLY_CLUSTER ? !end.includes('/') : end.startsWith(`${cluster}/`)
+
 /** Narrows a state to the nodes of one cluster and the links between them. */
 export const partOfCluster = <S extends ClustersState>(state: S, cluster: ClusterName): S => ({
   ...state,
   nodes: state.nodes.filter(({ node }) => clusterOf(node) === cluster),
-  links: state.links.filter(({ link }) => linkEnds(link).every((end) => clusterOf(end) === cluster)),
+  links: state.links.filter(({ link }) => linkEnds(link).every((end) => isNodeOf(end, cluster))),
 })
 
 /** Returns the nodes at one end of a link, which names either a single node or a whole cluster. */

@@ -21,7 +21,7 @@ import {
   clusterLink,
   clusterOf,
   HISTORY_VERSION,
-  linkEnds,
+  nodeLinkEnds,
   linkId,
   micros,
   NO_INDEX,
@@ -250,7 +250,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       if (clusterLink(copying.from, clusterOf(id)) === link) return copying.timer
     }
     if (!ids.some((id) => link.endsWith(`->${id}`))) return null
-    const [from, to] = linkEnds(link)
+    const [from, to] = nodeLinkEnds(link)
     const { state, applying } = nodeOf(to)
     return killed.has(to) || state.role === 'active' || (state.active ?? from) !== from ? null : applying
   }

@@ -5,7 +5,7 @@
  * goes unnoticed until it is healed. Both ends then reconnect, because they have lost messages.
  */
 
-import { linkEnds, linkId, type LinkId, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { linkId, nodeLinkEnds, type LinkId, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { laneOf, type PeerMessage } from '@fourtwelve/vault-node'
 import { messageDetail } from './fingerprint.ts'
 import type { PeerLink } from './peer-link.ts'
@@ -102,7 +102,7 @@ export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
       lane?.send(messageDetail(message), () => deps.receive(to, from, message), delay)
     },
     cut(link, oneWay) {
-      const [from, to] = linkEnds(link)
+      const [from, to] = nodeLinkEnds(link)
       if (oneWay) {
         oneWayCuts.add(link)
         return forLanes(link, (lane) => lane.cut())
@@ -111,7 +111,7 @@ export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
       update(from, to)
     },
     heal(link) {
-      const [from, to] = linkEnds(link)
+      const [from, to] = nodeLinkEnds(link)
       const wasOneWay = [link, linkId(to, from)].some((way) => oneWayCuts.has(way))
       for (const way of [link, linkId(to, from)]) {
         cuts.delete(way)
@@ -132,7 +132,7 @@ export function createSimulatedLinks(deps: LinkDeps): SimulatedLinks {
     },
     reset(members) {
       for (const link of lanes.keys()) {
-        if (!linkEnds(link).every((end) => members.includes(end))) continue
+        if (!nodeLinkEnds(link).every((end) => members.includes(end))) continue
         for (const changed of [cuts, oneWayCuts, down]) changed.delete(link)
         forLanes(link, (lane) => {
           lane.cut()

@@ -133,6 +133,7 @@ export {
   linkId,
   NO_INDEX,
   nodeId,
+  nodeLinkEnds,
   ONLY_CLUSTER,
   term,
   WAL_FORMAT,

@@ -27,8 +27,10 @@ export const clusterOf = (node: NodeId): ClusterName => clusterName(node.slice(0
 export type LinkId = `${string}->${string}`
 export const linkId = (from: NodeId, to: NodeId): LinkId => `${from}->${to}`
 export const clusterLink = (primary: ClusterName, secondary: ClusterName): LinkId => `${primary}->${secondary}`
-/** Returns the two ends of a link. For a link between clusters, they are cluster names, despite their type. */
-export const linkEnds = (link: LinkId): readonly [from: NodeId, to: NodeId] => link.split('->') as [NodeId, NodeId]
+type LinkEnd = NodeId | ClusterName
+export const linkEnds = (link: LinkId): readonly [from: LinkEnd, to: LinkEnd] => link.split('->') as [LinkEnd, LinkEnd]
+/** Returns the ends of a link that the caller knows to connect two nodes, and not two clusters. */
+export const nodeLinkEnds = (link: LinkId): readonly [from: NodeId, to: NodeId] => link.split('->') as [NodeId, NodeId]
 
 /** A position in the log. 0 is before the first entry. */
 export type WalIndex = number & { readonly WalIndex: unique symbol }

@@ -74,7 +74,7 @@ function describeUsualLag(lag: LagModel): string {
 /** Names a link for the reader: as the standby that it leads to, or by both ends if it leads to another cluster. */
 function describeLink(link: LinkId, { topology }: Workload): string {
   const [from, to] = linkEnds(link)
-  return topology.some(({ name }) => `${name}` === `${to}`) ? `the link from ${from} to ${to}` : `standby ${to}`
+  return topology.some(({ name }) => name === to) ? `the link from ${from} to ${to}` : `standby ${to}`
 }
 
 /** States the default lag and its stalls, the links whose usual lag differs, and the number of faults. */

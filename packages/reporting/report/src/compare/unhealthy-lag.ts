@@ -13,9 +13,7 @@ const MEDIAN = 0.5
  */
 export function needsRepair(workload: Workload): boolean {
   const { default: usual, links } = getStatedLag(workload)
-  const toStandbys = links.filter(({ link }) =>
-    workload.topology.every(({ name }) => `${name}` !== `${linkEnds(link)[1]}`),
-  )
+  const toStandbys = links.filter(({ link }) => workload.topology.every(({ name }) => name !== linkEnds(link)[1]))
   return [usual, ...toStandbys.map(({ lag }) => lag)].some(
     (model) => (statedLag(model)?.quantile(MEDIAN) ?? 0) >= UNHEALTHY_LAG,
   )
