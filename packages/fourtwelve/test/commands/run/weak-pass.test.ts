@@ -43,6 +43,11 @@ test("a mitigation of compare that is no client's leads to its key", async () =>
   })
 })
 
+test('the hint for unchecked jobs fits one line of 80 columns', async () => {
+  const { out } = await command(['run', 'a.yaml'], { files: writeFile('{ get: secret/data/none }') })
+  expect(out).toMatch(/^(?=.{1,80}$)hint: check them with --strict.*\[count==0\]\}\}$/m)
+})
+
 test('unchecked jobs show in a list and in JUnit, and fail with --strict', async () => {
   const files = writeFile('{ get: secret/data/none }')
   const list = await command(['run', 'a.yaml', 'a.yaml', '--junit', 'j.xml'], { files })

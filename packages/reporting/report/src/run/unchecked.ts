@@ -113,9 +113,7 @@ export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
     case 'steps':
       return 'correct the step, or put its status into `expect` (0 for no response)'
     case 'jobs':
-      return isStrict
-        ? `to check them in the file: ${CHECK_ALL_JOBS}`
-        : `check them with --strict, or ${CHECK_ALL_JOBS}`
+      return isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict or ${CHECK_ALL_JOBS}`
     case 'conditions':
       return 'let a client run jobs within `duration`, or remove the condition'
     case 'durations':
