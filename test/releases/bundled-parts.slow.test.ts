@@ -38,7 +38,7 @@ test.each([
       expect([digest, ...earlier_digests], line).toContain(part.digest)
     }
   }
-  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.ts').toEqual([
+  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.json').toEqual([
     CHANGED_IN_ALL,
     ...changed,
   ])

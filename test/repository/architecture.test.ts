@@ -269,7 +269,8 @@ describe("users' YAML and JSON pass the limits in packages/text/src/input", () =
 })
 
 test('every file opens with a comment that says what it owns', () => {
-  expect(sources.filter(({ text }) => !/^(\/\*\*|\/\/|#!)/.test(text)).map(short)).toEqual([])
+  const code = sources.filter(({ path }) => !path.endsWith('.json'))
+  expect(code.filter(({ text }) => !/^(\/\*\*|\/\/|#!)/.test(text)).map(short)).toEqual([])
 })
 
 test('no file says by its name that it holds anything and everything', () => {

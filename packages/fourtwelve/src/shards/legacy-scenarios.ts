@@ -2,7 +2,22 @@
 
 import type { Given, Scenario } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
-import { LEGACY_WORDINGS, type LegacyWording } from './legacy-wordings.ts'
+import LEGACY_WORDINGS from './legacy-wordings.json' with { type: 'json' }
+
+/**
+ * `legacy-wordings.json` lists the bundled scenarios whose wording differed in 1.2.0 or 1.3.0. The digests of those
+ * releases cover the wording, so it is needed to recognize their parts. If you reword a scenario,
+ * test/releases/bundled-parts.slow.test.ts fails until its former wording is in that file.
+ */
+interface LegacyWording {
+  readonly file: string
+  readonly question?: string
+  readonly answer: string
+  /** The line number of each row of `given`, in the order of the parsed scenario. Only sweeps need them. */
+  readonly givenLines?: readonly number[]
+  /** A check that was added later, and that no run can fail. */
+  readonly addedCheck?: string
+}
 
 /** Returns the scenario as earlier releases parsed it, and a copy for each earlier wording of a bundled file. */
 export function listWordings(parsed: Scenario, path: string): readonly Scenario[] {
