@@ -1,6 +1,6 @@
 /** Starts a real Vault, OpenBao or proxy on loopback. */
 
-import { freePort, PATIENCE } from '@fourtwelve/benchmark/servers/real-cluster'
+import { freePort, PATIENCE } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { expect } from 'vitest'
 import { startTool } from './programs.ts'
 import { send } from './requests.ts'
@@ -18,7 +18,7 @@ export {
   startRealCluster,
   VAULT,
   type RealCluster,
-} from '@fourtwelve/benchmark/servers/real-cluster'
+} from '@fourtwelve/benchmark/servers/raft-cluster'
 
 /** Starts a proxy for the current test on a free port, and returns its URL once it answers for an unsealed Vault. */
 export async function startServer(writeCommand: (address: string) => readonly string[]) {

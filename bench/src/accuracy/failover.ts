@@ -6,7 +6,7 @@
 import { count } from '@fourtwelve/benchmark/measuring/flag-values'
 import type { Server } from '@fourtwelve/benchmark/measuring/load'
 import { figuresOf, type Row, type Section, type Target } from '@fourtwelve/benchmark/measuring/row'
-import { ask, startRealCluster, until, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
+import { ask, startRealCluster, until, VAULT, versionOf } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from '../clone-cluster.ts'
 import { run } from '../command.ts'

@@ -5,7 +5,7 @@
 
 import { type Row } from '@fourtwelve/benchmark/measuring/row'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { BAO, hasOpenBao, startRealCluster, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, hasOpenBao, startRealCluster, versionOf } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from '../clone-cluster.ts'
 import { printRows, showProgress, writeResult } from '../result.ts'

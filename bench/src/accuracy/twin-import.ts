@@ -5,7 +5,7 @@
  */
 
 import { cleanEnv, newFolder } from '@fourtwelve/benchmark/servers/processes'
-import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, startRealCluster } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { sum } from '@fourtwelve/protocol'
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'

@@ -4,7 +4,7 @@
  * that it gets.
  */
 
-import { ask, until, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { ask, until, type RealCluster } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 

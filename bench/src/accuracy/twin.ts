@@ -12,7 +12,7 @@ import {
   until,
   versionOf,
   type RealCluster,
-} from '@fourtwelve/benchmark/servers/real-cluster'
+} from '@fourtwelve/benchmark/servers/raft-cluster'
 import {
   addTotals,
   applyMitigation,

@@ -6,7 +6,7 @@
 import { LOG_IN, simulateLoad } from '@fourtwelve/benchmark/measuring/simulated-load'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { BAO, startRealCluster, versionOf, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, startRealCluster, versionOf, type RealCluster } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -6,7 +6,7 @@
 import { median } from '@fourtwelve/benchmark/measuring/result'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { BAO, startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { CONNECTIONS_UNDER_LOAD, deriveCosts, FORWARDER, type TimesRow } from './cluster-costs.ts'
 import { createCpuMeter, prepareCluster, readToken, send, type CpuMeter, type Reply } from './real-load.ts'
 import { showProgress, writeResult } from '../result.ts'

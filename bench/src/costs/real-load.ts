@@ -1,7 +1,7 @@
 /** Prepares a real cluster for the benchmarks of load, and measures the CPU time that each of its nodes needs. */
 
 import { watchCpu } from '@fourtwelve/benchmark/measuring/cpu-time'
-import { ask, until, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { ask, until, type RealCluster } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { once } from 'node:events'
 import { request, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'

@@ -2,7 +2,7 @@
 
 import { median } from '@fourtwelve/benchmark/measuring/result'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/real-cluster'
+import { startRealCluster, VAULT, versionOf } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { writeResult } from '../result.ts'

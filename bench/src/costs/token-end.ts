@@ -6,7 +6,7 @@
 import { median } from '@fourtwelve/benchmark/measuring/result'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
-import { BAO, startRealCluster, VAULT, versionOf, type RealCluster } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, startRealCluster, VAULT, versionOf, type RealCluster } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CONNECTIONS_UNDER_LOAD, deriveCosts, type TimesRow } from './cluster-costs.ts'
 import { countTokens, createCpuMeter, logIn, prepareCluster, send, SHORT_TTL_MS, type CpuMeter } from './real-load.ts'

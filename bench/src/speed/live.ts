@@ -9,7 +9,7 @@ import { BATCH, LOOKUP, SERVICE, withNewToken } from '@fourtwelve/benchmark/meas
 import { figuresOf, type Row, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { takeTurns } from '@fourtwelve/benchmark/measuring/turns'
 import { hasVault, listMissingRivals, startDevVault } from '@fourtwelve/benchmark/servers/dev-vault'
-import { BAO, hasOpenBao, startRealCluster, VAULT } from '@fourtwelve/benchmark/servers/real-cluster'
+import { BAO, hasOpenBao, startRealCluster, VAULT } from '@fourtwelve/benchmark/servers/raft-cluster'
 import { startCluster } from '../clone-cluster.ts'
 import { showProgress } from '../result.ts'
 

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { sendOne, type Server } from '../measuring/load.ts'
 import { cleanEnv, startProcess, stopProcess } from './processes.ts'
-import { freePort, hasOpenBao, VAULT, versionOf } from './real-cluster.ts'
+import { freePort, hasOpenBao, VAULT, versionOf } from './raft-cluster.ts'
 import { LOOKUP } from '../measuring/requests.ts'
 
 const START_MS_MAX = 60_000
