@@ -35,7 +35,7 @@ import { realCryptoFor as createCrypto } from './runners/scenario-crypto.ts'
 import { simulateScenario as simulate } from './runners/simulate-scenario.ts'
 import type { Io } from './terminal/io.ts'
 
-/** @deprecated The help of each command lists its exit codes. */
+/** @deprecated Use the numbers that the `--help` of each command lists. */
 export const EXIT: Readonly<{
   pass: 0
   broken: 1
@@ -47,25 +47,25 @@ export const EXIT: Readonly<{
   interrupted: 130
 }> = { ...CODES, broken: CODES.fail, unknown: CODES.inconclusive }
 
-/** @deprecated */
+/** @deprecated Use `number`. */
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 
 type ReadText = (path: string) => { readonly text: string } | { readonly error: string }
 
-/** @deprecated */
+/** @deprecated Only `main` uses this type. Run the command `fourtwelve` as a child process instead. */
 export interface Output {
   write(text: string): void
   readonly isTerminal: boolean
 }
 
-/** @deprecated */
+/** @deprecated Only `main` uses this type. Run the command `fourtwelve` as a child process instead. */
 export interface TextSink {
   write(part: string | Uint8Array): void
   close(): void
   discard(): void
 }
 
-/** @deprecated */
+/** @deprecated Only `main` uses this type. Run the command `fourtwelve` as a child process instead. */
 export interface Ports {
   readonly stdout: Output
   readonly stderr: Output
@@ -118,7 +118,7 @@ export const KNOWN_WORDS: { readonly mitigations: readonly string[]; readonly la
   laws: INVARIANTS.map(({ name }) => downgradeName(name, LEGACY_INVARIANTS)),
 }
 
-/** @deprecated */
+/** @deprecated Use the flags `--set` and `--seed` of `fourtwelve run`. */
 export interface LoadOptions {
   readonly set: readonly (readonly [path: string, value: string])[]
   readonly seed: number | null
@@ -134,7 +134,7 @@ export function loadScenario(
   return 'problems' in loaded ? loaded : { scenario: downgradeScenario(loaded.scenario) }
 }
 
-/** @deprecated */
+/** @deprecated Use `fourtwelve run --history FILE` to get the records of a run. */
 export interface Listeners {
   readonly observe?: (record: LegacyRecord) => void
   readonly realCrypto: ((random: Random & { uint32(): number; bytes(length: number): Uint8Array }) => CryptoPort) | null
@@ -159,7 +159,7 @@ export function simulateScenario(scenario: LegacyScenario, listeners: Listeners)
   return { ...report, scenario, run: downgradeRun(run), judgement: downgradeEvaluation(evaluation) }
 }
 
-/** @deprecated `fourtwelve run` does this itself. */
+/** @deprecated Use `fourtwelve run`, which sets up the cryptography that a scenario needs. */
 export const realCryptoFor = (scenario: LegacyScenario): Promise<Listeners['realCrypto']> =>
   createCrypto(upgradeScenario(scenario))
 
@@ -174,7 +174,9 @@ function* upgradeRecords(records: Iterable<unknown>): Iterable<HistoryRecord> {
   for (const record of records) yield upgrade(record) as HistoryRecord
 }
 
-/** @deprecated Only fourtwelve's own tests have golden files. */
+/**
+ * @deprecated Use `expect` in the scenario, or compare the output of `fourtwelve run --json` with a file of your own.
+ */
 export const expectedFile: (file: string) => string = findExpectedFile
 
 /** @deprecated Use the option `given` of `startCluster`. */
@@ -184,7 +186,7 @@ export const givenRequests = (given: LegacyScenario['given']): readonly (VaultRe
     return { ...request, method: 'POST' }
   })
 
-/** @deprecated It is thrown when the cluster rejects a write of `given`. */
+/** @deprecated Use `fourtwelve run`, which exits with 4 if the cluster rejects a write of `given`. */
 export const BadGiven: new (message?: string, options?: ErrorOptions) => Error = GivenError
-/** @deprecated */
+/** @deprecated Use `Error`. */
 export type BadGiven = Error

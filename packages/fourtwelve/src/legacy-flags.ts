@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander'
 import { EventEmitter } from 'node:events'
 
-/** @deprecated For each command, this maps old flags to the names of today's. */
+/** @deprecated Use the flags to which this table maps the old flags of each command. */
 const FLAGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   serve: { '--data <dir>': 'data-dir', '--no-served-headers': 'no-debug-headers' },
   check: { '--laws': 'list' },

@@ -15,7 +15,7 @@ const STANDS_IN: Readonly<Record<string, string>> = {
 
 const downgradeInvariant = (name: string): string => downgradeName(name, LEGACY_INVARIANTS)
 
-/** @deprecated */
+/** @deprecated Read `caught_by` and `bug` instead of `law` and `breaks`, and `name` instead of `reference`. */
 export const describeLegacyMutant = ({ name, caughtBy, bug }: Mutant): object => ({
   reference: findMutantNumber(name),
   law: downgradeInvariant(caughtBy),
@@ -23,7 +23,7 @@ export const describeLegacyMutant = ({ name, caughtBy, bug }: Mutant): object =>
   stands_in: STANDS_IN[name] ?? null,
 })
 
-/** @deprecated */
+/** @deprecated Read `baseline` and `mutants` instead of `silent`, `clean_seeds` and `hunts`. */
 export function describeLegacyResult(
   { baseline, mutants }: MutationTestResult,
   findFile: (run: MutantRun) => string | null,

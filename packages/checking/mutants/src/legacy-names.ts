@@ -1,6 +1,6 @@
 /** The names and numbers that mutants had in release 0.1.0. This file imports nothing that a mutant may replace. */
 
-/** @deprecated Maps each old name to today's. */
+/** @deprecated Use the current name of a mutant, to which this table maps its old name. */
 const NAMES: Readonly<Record<string, string>> = {
   'children-outlive-on-standby': 'child-revocation-skipped',
   'batch-tokens-wait': 'batch-token-412',
@@ -19,7 +19,7 @@ const NAMES: Readonly<Record<string, string>> = {
   'commit-stops-after-heal': 'acks-ignored-after-heal',
 }
 
-/** @deprecated Maps each number to the old name. */
+/** @deprecated Use a mutant's name instead of its number. This table has the old names, which `NAMES` updates. */
 const NUMBERS: Readonly<Record<string, string>> = {
   M1: 'no-token-index-check',
   M2: 'off-by-one',

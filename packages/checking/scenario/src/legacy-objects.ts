@@ -71,7 +71,10 @@ const SCENARIO: Renames = {
   },
 }
 
-/** @deprecated The result of an invariant has these names as an object and in JSON. */
+/**
+ * @deprecated Read `counterexample` and its `explanation` instead of `witness` and `prose`, both in an invariant's
+ * result object and in JSON.
+ */
 export const LEGACY_INVARIANT_RESULT: Renames = {
   keys: { witness: 'counterexample' },
   inside: {

@@ -36,7 +36,7 @@ const WITHOUT_SWITCHES: Renames = {
   },
 }
 
-/** @deprecated */
+/** @deprecated Use the fields and kinds to which the tables above map the old ones, such as `servedBy` for `by`. */
 export const LEGACY_RECORD: Renames = {
   keys: RECORD_KEYS,
   inside: { ...WITHOUT_SWITCHES.inside, switches: LEGACY_SWITCHES },

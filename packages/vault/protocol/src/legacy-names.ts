@@ -2,7 +2,7 @@
 
 import type { LegacyNames, Renames } from './legacy-renames.ts'
 
-/** @deprecated */
+/** @deprecated Use the name to which this table maps the old name of each invariant. */
 export const LEGACY_INVARIANTS: LegacyNames = {
   'one-active-a-term': 'one-leader-per-term',
   'term-and-index-rise': 'committed-log-immutable',
@@ -27,34 +27,34 @@ export const LEGACY_INVARIANTS: LegacyNames = {
   'lease-follows-its-owner': 'no-orphan-leases',
 }
 
-/** @deprecated */
+/** @deprecated Use `held`, `violated` and `not-exercised` as the verdicts of an invariant. */
 export const LEGACY_INVARIANT_VERDICTS = { holds: 'held', broken: 'violated', unknown: 'not-exercised' } as const
 
-/** @deprecated */
+/** @deprecated Use `inconclusive` and `threshold-missed` as the verdicts of a run. */
 export const LEGACY_RUN_VERDICTS = { unknown: 'inconclusive', threshold: 'threshold-missed' } as const
 
-/** @deprecated */
+/** @deprecated Use the name to which this table maps the old name of each metric. */
 export const LEGACY_METRICS = {
   survived_412: 'recovered_412',
   faults_left_out: 'faults_skipped',
   unavailable: 'write_outage',
 } as const
 
-/** @deprecated */
+/** @deprecated Use the name to which this table maps the old name of each client preset. */
 export const LEGACY_MITIGATIONS: LegacyNames = {
   index: 'read-your-writes',
   'go-bare': 'go-no-retry',
   'blind-forward': 'unconditional-forward',
 }
 
-/** @deprecated */
+/** @deprecated Use the name to which this table maps the old name of each switch. */
 export const LEGACY_SWITCH_NAMES = {
   bad_index: 'invalid_index',
   bad_token: 'invalid_token',
   several_indexes: 'multiple_indexes',
 } as const
 
-/** @deprecated */
+/** @deprecated Use the switches and values to which this table maps the old ones. */
 export const LEGACY_SWITCHES: Renames = {
   keys: LEGACY_SWITCH_NAMES,
   inside: {

@@ -31,13 +31,13 @@ const LAG: Renames = {
   },
 }
 
-/** @deprecated */
+/** @deprecated Use `changes_every` instead of `sample` in a lag. */
 export const LEGACY_LAG_PLAN: Renames = { ...LAG, inside: { default: LAG, links: { inside: { '*': LAG } } } }
 
 const THRESHOLDS: Renames = { keys: LEGACY_METRICS }
 const MITIGATION: Renames = { values: LEGACY_MITIGATIONS }
 
-/** @deprecated */
+/** @deprecated Use the keys and values to which this table maps the old ones, such as `mitigation` for `as`. */
 export const LEGACY_SCENARIO: Renames = {
   inside: {
     lag: LEGACY_LAG_PLAN,
@@ -70,10 +70,10 @@ export const LEGACY_SCENARIO: Renames = {
   },
 }
 
-/** @deprecated */
+/** @deprecated Use `changes_every` in a lag, and the switches to which `LEGACY_SWITCHES` maps the old ones. */
 export const LEGACY_SERVE_CONFIG: Renames = { inside: { lag: LEGACY_LAG_PLAN, switches: LEGACY_SWITCHES } }
 
-/** @deprecated In a body of the control API, null stood for the default of `entries` and `delay`. */
+/** @deprecated To get the default of `entries` or `delay` in the control API, omit the key instead of sending null. */
 export const LEGACY_FAULT_BODY: Renames = {
   inside: { lag: LEGACY_LAG_PLAN },
   upgrade: (body) =>

@@ -4,7 +4,7 @@ import { LEGACY_INVARIANTS, LEGACY_RUN_VERDICTS, type Renames } from '@fourtwelv
 
 const INVARIANT: Renames = { values: LEGACY_INVARIANTS }
 
-/** @deprecated */
+/** @deprecated Read the fields to which this table maps the old ones, such as `finding` for `found`. */
 export const LEGACY_FUZZ_JSON: Renames = {
   keys: { unended: 'unfinished', broken: 'violated', found: 'finding' },
   inside: {

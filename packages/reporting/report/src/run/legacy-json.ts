@@ -16,7 +16,10 @@ export const LEGACY_RUN_JSON: Renames = {
   },
 }
 
-/** @deprecated */
+/**
+ * @deprecated Read `invariants` instead of `laws`, and the outcomes `ok` and `committed` instead of `done` and
+ * `happened`.
+ */
 export const LEGACY_CHECK_JSON: Renames = {
   keys: { laws: 'invariants' },
   inside: { invariants: LEGACY_INVARIANT_RESULT, outcomes: { keys: { done: 'ok', happened: 'committed' } } },

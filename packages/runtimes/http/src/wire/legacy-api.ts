@@ -2,13 +2,16 @@
 
 import type { LegacyNames, Renames, ServeInfo } from '@fourtwelve/protocol'
 
-/** @deprecated */
+/** @deprecated Request `/status` instead of `/state`. */
 export const LEGACY_ROUTES: LegacyNames = { state: 'status' }
 
-/** @deprecated */
+/** @deprecated Read a node's `persisted` instead of `received`. */
 export const LEGACY_STATUS: Renames = { inside: { nodes: { keys: { received: 'persisted' } } } }
 
-/** @deprecated Appends to a list of alternating names and values. */
+/**
+ * @deprecated Read X-Fourtwelve-Served-By and X-Fourtwelve-Node-Applied. This function appends their old names to a
+ * list of alternating names and values.
+ */
 export function addLegacyHeaders(headers: string[], { servedBy, nodeApplied }: ServeInfo): void {
   headers.push('X-Fourtwelve-By', servedBy, 'X-Fourtwelve-Applied-Here', String(nodeApplied))
 }
