@@ -70,7 +70,8 @@ export async function startComparison(workload: Workload, options: CompareOption
   return {
     complete,
     async draft() {
-      // A missed threshold can change the advice, and a report states the size of the smallest sample.
+      // Only the complete comparison can check upper limits, which can change the advice. If samples differ in size,
+      // only it knows the smallest one, which the report states.
       if (listUpperLimits(workload).length > 0 || !hasEqualJobs(workload)) return null
       const draft = await draftRecommendation(candidates, workload, measuring)
       if (draft === null) return null
@@ -89,7 +90,7 @@ interface PreparedComparison {
   readonly complete: () => Promise<Comparison>
 }
 
-/** This function does not refer to drafts, so that the playground's bundle leaves out their code. */
+/** Simulates the first samples. Keep drafts out of this function, so that the playground can leave out their code. */
 async function prepareComparison(workload: Workload, options: CompareOptions): Promise<PreparedComparison> {
   const { simulate = options.run, onlyMain = false, isBrief = false, testsEveryLimit = false, written = null } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)

@@ -1,14 +1,17 @@
-/** Keeps a pattern of `matches` that backtracks from hanging a run. */
+/** Limits the time of the regular expressions in `matches`, so that one that backtracks cannot hang a run. */
 
 import { setPatternTest } from '@fourtwelve/scenario'
 import { createContext, Script, type Context } from 'node:vm'
 
 const ATTEMPT_MS_MAX = 200
-/** A stall of the machine can make one attempt time out, but only a slow pattern makes them all time out. */
+/** A match is tried several times, because a stall of the machine can make a single attempt time out. */
 const USUAL_LIMITS = { attempts: 5, timeout: ATTEMPT_MS_MAX }
 /** A pattern that has been too slow gets less time for later texts, so that a run with many jobs still ends soon. */
 const LIMITS_WHEN_SLOW = { attempts: 2, timeout: 5 }
-/** A timeout costs a thread for each test. A short text needs none, if the pattern has no group and few quantifiers. */
+/**
+ * A text up to this length is matched without a timeout, if the pattern has no group and few quantifiers. That saves
+ * the thread that Node.js starts for each timeout.
+ */
 const SHORT_TEXT_MAX = 300
 const MAY_BACKTRACK = /\(|(?:[*+?{][^*+?{]*){3}/
 

@@ -32,8 +32,8 @@ interface IdleDeps {
 /** A random delay is assumed to stay below this quantile of its distribution. */
 const LONGEST_DELAY_QUANTILE = 1 - 1e-9
 /**
- * Fewer than this many messages and flushes lead from the write of a canary, through its copy in a secondary, to the
- * reply to the echo that reports its age.
+ * An upper bound of the messages and disk flushes that one replication canary causes in a row. They include its write,
+ * its copy to a secondary cluster, the echo that reports its age, and the reply to that echo.
  */
 const HOPS_MAX = 8
 /** This many rounds of heartbeats are simulated at the end of a pause, so that at least one is complete. */

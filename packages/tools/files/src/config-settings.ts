@@ -14,8 +14,8 @@ export interface Setting {
   /** The line number of the setting in an HCL file, or 0 in a JSON file. */
   readonly line: number
   /**
-   * Identifies the blocks that the first two names of `path` stand for. Repeated blocks, such as two of
-   * `listener "tcp"`, have the same path but other identities.
+   * Has a symbol for each of the first two names of `path`, which identifies the block that the name belongs to. The
+   * settings of two `listener "tcp"` blocks have the same paths, but different symbols.
    */
   readonly blocks: readonly symbol[]
 }
@@ -68,7 +68,7 @@ function extendPath(place: string, outer: readonly string[], names: readonly str
   )
 }
 
-/** Adds one new identity for the names of `path` that the enclosing blocks do not cover. */
+/** Returns `blocks` for the settings of a new block: the symbols of the enclosing blocks, followed by a new one. */
 function enterBlock(enclosing: Setting['blocks'], path: readonly string[]): Setting['blocks'] {
   const block = Symbol('block')
   return path.slice(0, BLOCK_DEPTH_MAX).map((_, depth) => enclosing[depth] ?? block)

@@ -110,7 +110,10 @@ const SETTINGS: Readonly<Record<DialectName, Settings>> = {
   openbao: { ...OF_BOTH, ...OF_OPENBAO },
 }
 
-/** Returns the normalized name of a setting. A consistency option loses the type of its listener. */
+/**
+ * Returns the normalized name of a setting. For example, `backend.raft.path` becomes `storage.raft.path`, and
+ * `listener.tcp.consistency_max_index_wait` becomes `listener.consistency_max_index_wait`.
+ */
 const nameOf = ({ path }: Setting): string =>
   path.replace(/^backend\./, 'storage.').replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
 

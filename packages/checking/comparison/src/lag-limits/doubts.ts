@@ -17,7 +17,6 @@ import { findWorstLag } from '../workloads/worst-lag.ts'
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight'
 
-/** What the search for a limit has found. */
 interface Findings {
   readonly workload: Workload
   readonly variants: readonly Variant[]
@@ -31,7 +30,7 @@ interface Findings {
 
 type Rule = (findings: Findings) => boolean | Promise<boolean>
 
-/** The first rule that applies gives the reason. */
+/** Pairs each rule with the reason that is reported for an unknown limit. The first rule that applies wins. */
 const RULES: readonly (readonly [Rule, Doubt])[] = [
   [failsHypotheticalTest, 'shared-data'],
   [failsAfterRefusedPreflight, 'preflight'],
@@ -70,7 +69,10 @@ function sharesRetriesWithOutage({ workload, limit }: Findings): boolean {
   return hasFewRetries && mayRetryOnStoppedNode(workload)
 }
 
-/** The worst-case jobs wait in the middle of their flow, where they can outlast their token without lag. */
+/**
+ * Returns whether worst-case jobs fail even without lag because their token expires. They wait in the middle of their
+ * flow, which can take longer than the token lives.
+ */
 function isHiddenByExpiry({ variants, isHidden }: Findings): boolean {
   const holdsForSome = (holds: (scenario: Scenario, client: ClientLoad) => boolean): boolean =>
     variants.some(({ scenario, clients }) => clients.some((client) => holds(scenario, client)))
@@ -85,7 +87,9 @@ function isHiddenByOtherJobs({ isHidden }: Findings): boolean {
   return isHidden
 }
 
-/** Returns whether standbys serve any job for which `usesReplicatedValue` holds. */
+/**
+ * Returns whether a standby serves a job that runs in a secondary cluster and needs data that another cluster changes.
+ */
 async function mayMissReplicatedValue({ workload, limit, search }: Findings): Promise<boolean> {
   const readers = limit === 0 ? [] : workload.clients.filter((client) => usesReplicatedValue(workload, client))
   if (readers.length === 0) return false

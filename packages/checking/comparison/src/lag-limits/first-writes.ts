@@ -17,7 +17,7 @@ import { listEarliestWrites, startLagAt } from './worst-case-jobs.ts'
 
 export function listFirstWrites(scenario: Workload, reader: ClientLoad): readonly LimitTest[] {
   const writers = [reader, ...listChain(reader, scenario.clients)]
-  // The built-in jobs need only secrets, and the search notices every stale read of a secret.
+  // The built-in jobs need no such test. They depend only on secrets, and the worst-case jobs find every stale secret.
   if (scenario.isBuiltIn === true || !needsFixedWrite(scenario, writers)) return []
   const linked = listLinkedClients(scenario, [reader])
   const plan = (route: Route, lag: Micros): Scenario =>

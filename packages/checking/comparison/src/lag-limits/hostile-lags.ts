@@ -13,7 +13,9 @@ const RISE_TIME_MIN: Micros = milliseconds(250)
 
 export const lagEverywhere = (lag: Micros): LagPlan => ({ default: constantLag(lag), links: [] })
 
-/** Only one standby of each cluster lags, so a job can learn on another standby what this one lacks. */
+/**
+ * Lets only one standby of each cluster lag, so that a job can see a write on another standby and then miss it there.
+ */
 export const lagOnOneStandby = ({ topology }: Scenario, lag: Micros): LagPlan => ({
   default: NO_LAG,
   links: topology
@@ -21,7 +23,7 @@ export const lagOnOneStandby = ({ topology }: Scenario, lag: Micros): LagPlan =>
     .map(({ name }) => ({ link: linkId(nodeId(0, name), nodeId(1, name)), lag: constantLag(lag) })),
 })
 
-/** Only the secondaries lag behind the primary, so no wait for a standby gives them time to catch up. */
+/** Lets only the secondaries lag. Standbys then delay no response, so the secondaries get no time to catch up. */
 export const lagBetweenClusters = ({ topology: [primary, ...secondaries] }: Scenario, lag: Micros): LagPlan => ({
   default: NO_LAG,
   links: secondaries.map(({ name }) => ({ link: clusterLink(primary.name, name), lag: constantLag(lag) })),
@@ -37,7 +39,8 @@ export function raiseLag(lag: Micros, time: number): LagPlan {
   const values = [top]
   for (let value = top / RISE_FACTOR; values.length < RISES; value /= RISE_FACTOR)
     values.unshift(micros(Math.floor(value)))
-  // A trace repeats, and a lag falls by at most a second per second. These values let it begin at its lowest one.
+  // A trace repeats, and a lag falls by at most a second per second. The zeros at the end give the lag time to fall, so
+  // that each repetition starts at the lowest value.
   const fall = Array.from({ length: Math.ceil(top / changesEvery) }, () => micros(0))
   const distribution = { dist: 'trace', values: [...values, ...fall] } as const
   return { default: { kind: 'sampled', distribution, changesEvery, spikes: null }, links: [] }

@@ -51,7 +51,10 @@ function listIndexesFromReads(scenario: Scenario, reader: ClientLoad): readonly 
   return createTests(scenario, reader, writers, (job) => writeAfterResponses(scenario, reader, job))
 }
 
-/** `insertWrites` adds the writes of other jobs to the reader's flow. There is no test if none of them can overlap. */
+/**
+ * Returns a test in which `insertWrites` has added the writes of other jobs to the reader's flow. Returns no test if
+ * none of the `writers` can run at the same time as the reader.
+ */
 function createTests(
   scenario: Scenario,
   reader: ClientLoad,
@@ -81,7 +84,10 @@ function createTests(
 
 const readsBringIndex = ({ server }: Scenario): boolean => dialectOf(server).indexOn === 'successes'
 
-/** Lists the clients whose jobs can leave an index for a job of `reader`, which may be one of them. */
+/**
+ * Lists the sharers: the clients whose jobs pass their index to a job of `reader` through a session or a Proxy.
+ * `reader` itself can be one of them.
+ */
 const listSharers = (scenario: Scenario, reader: ClientLoad): readonly ClientLoad[] =>
   listLinkedClients(scenario, [reader]).filter((one) =>
     one === reader ? keepsIndex(reader) : sharesIndex(reader) && sharesIndex(one),

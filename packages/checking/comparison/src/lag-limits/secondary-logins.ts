@@ -29,7 +29,10 @@ export function listNewInSecondary(scenario: Scenario): readonly ClientLoad[] {
   )
 }
 
-/** The control runs the same jobs at the same lag, but after their users have logged in once. */
+/**
+ * Returns a test of first logins in a secondary, if the scenario has any. A failure counts only if the same jobs
+ * succeed at the same lag after their users have logged in once.
+ */
 export function listSecondaryLogins(scenario: Scenario): readonly LimitTest[] {
   const newcomers = listNewInSecondary(scenario)
   if (newcomers.length === 0) return []
@@ -60,6 +63,6 @@ export function listSecondaryLogins(scenario: Scenario): readonly LimitTest[] {
 /** Only the link between the clusters lags, so the node within a cluster makes no difference. */
 const chooseRoute = ({ routing }: ClientLoad): Route => (routing.kind === 'node' ? ON_STANDBY : ON_ACTIVE)
 
-/** Two jobs that arrive at random can start at the same moment. */
+/** Starts two jobs at the same moment if the client has random arrivals, because chance can do the same. */
 const arriveTogether = (client: ClientLoad): ClientLoad =>
   client.arrival.kind === 'poisson' ? { ...client, arrival: { ...client.arrival, burst: 2 } } : client

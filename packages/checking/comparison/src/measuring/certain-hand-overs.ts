@@ -1,4 +1,7 @@
-/** A reader's job is abandoned if the write that it waits for fails, so a sample with hand-overs can lose jobs. */
+/**
+ * Finds out whether a sample with hand-overs keeps all its jobs. A reader's job is abandoned, and not counted, if the
+ * write that it waits for fails.
+ */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import type { ClientLoad } from '@fourtwelve/scenario'
@@ -17,7 +20,10 @@ export function hasCertainHandOvers(workload: Workload): boolean {
   )
 }
 
-/** The only request of a new session sends no index, and the root token needs none, so no standby returns 412. */
+/**
+ * Returns whether a writer's job succeeds at any lag of the workload. A single request with the root token in a new
+ * session requires no index, so no standby returns 412.
+ */
 function writesDespiteLag({ flow, sessions, mitigation }: ClientLoad, workload: Workload): boolean {
   const { index, timeout } = CLIENT_PRESETS[mitigation]
   const sharesIndex = sessions !== null || (index.kind === 'remember' && index.sharedBy === 'all')

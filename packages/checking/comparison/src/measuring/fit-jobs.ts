@@ -174,9 +174,11 @@ function fitClient(client: ClientLoad, stretch: number, totalJobs: number, total
 }
 
 /**
- * A lag falls by at most a second per second, so a lag that changes too often cannot reach its highest values and come
- * back in time. `fitRound` therefore measures how much the lag grows between the quantiles `from` and `to`. One value
- * of a random lag spans `partsOfSlice` such intervals, so it must last that many times as long as this growth.
+ * Sets how long each value of a random lag must last, so that jobs also see its highest values. A lag falls by at most
+ * a second per second, so it needs time to move between values that are far apart, as those in the tail are.
+ *
+ * `fitRound` takes the difference between the lags at the quantiles `from` and `to`. One value of a random lag covers
+ * `partsOfSlice` such ranges of quantiles, so it lasts at least that many times as long as the difference.
  */
 const TAIL = { from: 0.99, to: 0.995, partsOfSlice: 5 }
 

@@ -93,7 +93,7 @@ export interface RecommendOptions {
    * former can take a sample of every mitigation.
    */
   readonly isBrief?: boolean
-  /** No alternative is sought for these parts, and no other results take their places in `main`. */
+  /** A draft seeks no alternative that changes these parts of the setup, and leaves their places in `main` empty. */
   readonly deferredParts?: readonly Part[]
 }
 

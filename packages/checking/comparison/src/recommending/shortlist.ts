@@ -29,7 +29,7 @@ export interface Measuring<Candidate> {
 
 export interface Shortlist {
   readonly measured: readonly ComparedMitigation[]
-  /** Each candidate that was not measured has the best result that is still possible. */
+  /** The rows of the candidates that were not measured, each with the best result that it could still have. */
   readonly assumed: readonly ComparedMitigation[]
 }
 

@@ -44,13 +44,13 @@ export function createMeasuring(
     if (totals.failed > 0) return applyGaps({ mitigation, totals, limit: null }, workload, evidence)
     const ofRow = { ...search, allowsStale: countOutdated(totals) > 0 }
     const found = await findLagLimit(changed, ofRow)
-    // A test of this package confirms the limits of the built-in jobs, so that `compare` need not.
+    // `testLimit` skips the built-in jobs, because this package's own tests confirm their limits.
     if (workload.isBuiltIn !== true) searches.set(mitigation, { changed, found, search: ofRow })
     return applyGaps({ mitigation, totals, ...found }, workload, evidence)
   }
   const rows = new Map<Candidate, ComparedMitigation>()
   const bounds = new Map<Candidate, LagLimit>()
-  // A sample only grows, so a repeated preview would otherwise include later runs, and change the shortlist.
+  // Previews are cached, because a sample grows. A repeated preview would include later runs, and change the shortlist.
   const previews = new Map<string, ReturnType<Samples['preview']>>()
   return {
     async measure(candidate) {

@@ -111,7 +111,8 @@ async function countRuns(
   )
   const batch = isLazy ? CANDIDATES_PER_BATCH : deciding.length
   if (isLazy && hasHandOver(workload.clients) && startsEqualJobs(workload)) {
-    // A candidate that abandons no reader's job has at least as many jobs as those of the first batch.
+    // A candidate whose hand-overs cannot fail has at least as many jobs as any candidate of the first batch, so it
+    // need not be simulated to find the smallest sample.
     const counted = deciding.filter(({ changed }, at) => at < batch || !hasCertainHandOvers(changed))
     const samples =
       counted.length < deciding.length ? await Promise.all(counted.map((one) => sample(one, inRound))) : null

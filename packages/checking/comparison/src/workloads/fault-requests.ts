@@ -24,7 +24,9 @@ export const listStepsWithFaults = ({ steps }: Scenario): readonly Step[] =>
     return fault === null ? step : { kind: 'fault', fault, for: null, note: step.note }
   })
 
-/** Returns the same object if no step changes, because results are cached for each scenario. */
+/**
+ * Applies `listStepsWithFaults`. Returns the same object if no step changes, because results are cached by scenario.
+ */
 export function turnRequestsIntoFaults<Given extends Scenario>(scenario: Given): Given {
   const steps = listStepsWithFaults(scenario)
   return steps.every((step, at) => step === scenario.steps[at]) ? scenario : { ...scenario, steps }

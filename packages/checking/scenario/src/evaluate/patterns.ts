@@ -7,7 +7,10 @@ let test: TestPattern = (pattern, text) => new RegExp(pattern).test(text)
 
 export const testPattern: TestPattern = (pattern, text) => test(pattern, text)
 
-/** Replaces the test in this thread. Only a runtime can interrupt a pattern that backtracks, so it supplies its own. */
+/**
+ * Replaces the function that applies patterns in this thread. This package cannot interrupt a pattern that backtracks,
+ * so a runtime supplies a function with a time limit.
+ */
 export function setPatternTest(own: TestPattern): void {
   test = own
 }

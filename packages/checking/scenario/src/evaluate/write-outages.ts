@@ -30,7 +30,7 @@ interface OpenWrite {
 }
 
 export class WriteOutages {
-  /** `hasWrites` is false until a client has tried to write. Without a write, no outage can show. */
+  /** Whether any client has tried to write. A run without writes cannot measure an outage. */
   hasWrites = false
   #active: NodeId | null
   /** The writes in flight that indicate an outage until one succeeds, by attempt id, earliest first. */

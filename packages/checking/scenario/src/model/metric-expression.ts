@@ -81,7 +81,7 @@ export function limitsShare(threshold: Threshold): boolean {
   return !isAlwaysMet && !isAbsolute(threshold)
 }
 
-/** Returns whether a threshold's limit is no possible rate, and every rate meets it, as with `rate<5`. */
+/** Returns whether every rate meets a threshold because its limit is outside the range from 0 to 1, as in `rate<5`. */
 export const checksNothing = (threshold: Pick<Threshold, 'aggregate' | 'comparator' | 'limit'>): boolean =>
   hasImpossibleRate(threshold) && isWithinLimit(0, threshold.comparator, threshold.limit)
 
@@ -141,7 +141,7 @@ export function parseThreshold(reference: string, condition: string): Threshold 
   const written = parts[4] ?? ''
   if (aggregate.kind === 'count' && kind === 'rate' && PERCENTAGE.test(written))
     return fail(`a count is no percentage: write rate${comparator}${written}`)
-  // The exponent gives the same number as the decimal spelling, whereas a division by 100 can round differently.
+  // `1.1%` is parsed as `1.1e-2`, which equals `0.011` exactly. A division by 100 could round differently.
   const limit = limitOf(kind, aggregate.kind === 'rate' ? written.replace(PERCENTAGE, '$1e-2') : written)
   if (typeof limit !== 'number') return limit
   return { text: `${reference.trim()} ${condition.trim()}`, reference, metric, aggregate, comparator, limit }

@@ -7,10 +7,16 @@ import { findKeyPlaces } from '../schema/key-places.ts'
 import { VERBS } from '../schema/request.ts'
 import type { AppliedSetting } from './set-value.ts'
 
-/** Compose and GitLab ignore keys of these forms, so their users define anchors there. */
+/**
+ * Docker Compose ignores keys that begin with `x-`, and GitLab CI those that begin with a dot. Their users are used to
+ * defining YAML anchors under such keys.
+ */
 const ANCHOR_HOLDER = /^(?:x-|\.)/
 
-/** Returns the message for a finding of any kind. `setting` is the `--set` whose path has the key. */
+/**
+ * Returns a message that says where an unknown key belongs. Any other finding keeps its own message. `setting` is the
+ * `--set` that has added the key, if there is one.
+ */
 export function explainMisplacedKey(
   { path, at, message, suggestion }: Finding,
   file: JsonValue,
@@ -35,7 +41,8 @@ export function explainMisplacedKey(
     return `${unknown}: ${rest === null ? `move ${subject} to` : 'use'} ${[...names].join(' or ')}${orBody}`
   }
 
-  // The configuration of `serve` has no `server` or `topology`, but has the keys that are inside them.
+  // The configuration of `serve` has no `server` or `topology`, and takes their keys at the top level. So if an unknown
+  // key holds a mapping, also look for the place of its first key.
   const value = findValue(file, path)
   const [inner] = isAtTop && suggestion === null && isJsonObject(value) ? Object.keys(value) : []
   return advise(path, 'it') ?? (inner === undefined ? null : advise([key, inner], `"${inner}"`)) ?? message

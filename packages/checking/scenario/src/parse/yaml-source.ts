@@ -137,7 +137,9 @@ const IDLE_MERGE = '`<<` merges only mappings, so it is an ordinary key here: wr
 /** Converts YAML nodes to JSON. */
 class PlainReader {
   readonly errors: Mistake[] = []
-  /** The offsets of the merge keys that merge nothing. They are no errors, because a body may have such a field. */
+  /**
+   * The offsets of the `<<` keys whose value cannot be merged. A request body may have such a field, so it is valid.
+   */
   readonly idleMerges: Set<number> = new Set()
   /** The node that each alias refers to. */
   readonly targets: YamlDocument['targets']

@@ -14,7 +14,10 @@ export interface RangeCheck {
   readonly needed: Micros
   /** The `unchecked` thresholds have been judged only at the lags of the first run. */
   readonly unchecked: readonly Threshold[]
-  /** `checkedUpTo` is the highest lag of the further runs, or null unless they have confirmed their thresholds. */
+  /**
+   * The highest lag at which further runs have confirmed the thresholds that a single job can violate. It is null if
+   * there were no such runs, or if one of them failed or was cut short.
+   */
   readonly checkedUpTo: Micros | null
   readonly failure: RangeFailure | null
 }

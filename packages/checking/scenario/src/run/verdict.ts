@@ -21,8 +21,8 @@ export interface ConditionResult {
   readonly value: number
   readonly holds: boolean
   /**
-   * `unchecked` says why the condition holds without having checked anything, and is absent otherwise. Its limit is
-   * no possible rate, or the run has none of the jobs or requests that it is about.
+   * Set if the condition holds without having checked anything. Either its limit is a rate outside the range from 0 to
+   * 1, or the run has none of the jobs or requests that it is about.
    */
   readonly unchecked?: 'impossible-rate' | 'no-jobs' | 'no-requests'
 }
@@ -81,7 +81,7 @@ function findEmptySample(
   measurements: Measurements,
 ): 'no-jobs' | 'no-requests' | null {
   if (name === 'write_outage') return measurements.hasWrites() ? null : 'no-requests'
-  // A condition such as `jobs == 0` or `requests == 0` is meant for an empty sample.
+  // A condition such as `jobs == 0` or `requests == 0` checks something even if the run has no jobs or requests.
   const countsSample = name === 'jobs' || (METRICS[name].kind === 'counter' && comparator === '==')
   if (countsSample || !METRICS[name].perClient) return null
   const hasNo = (sample: 'jobs' | 'requests'): boolean =>

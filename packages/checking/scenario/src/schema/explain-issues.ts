@@ -39,7 +39,10 @@ function unknownKey(path: Path, key: string, message: string): Finding {
   return { path: [...path, key], at: 'key', message: `unknown key "${key}"${fix}`, suggestion }
 }
 
-/** A key that is the first word, as `min` is of `min_wait`, wins over a similar key with another first word. */
+/**
+ * Returns the known key that the user probably meant. For `min_wait`, it prefers the first word, `min`, to the similar
+ * key `max_wait`, which begins with another word.
+ */
 function suggestKey(key: string, known: readonly string[]): string | null {
   const [word = ''] = key.split('_')
   const similar = closestMatch(key, known)

@@ -1,4 +1,4 @@
-/** Searches a schema for the places where a key belongs. */
+/** Searches a schema for the places where a key belongs. A place is a path of keys, such as `clients.N.flow`. */
 
 import type { JsonValue } from '@fourtwelve/protocol'
 import { z } from 'zod'
@@ -6,9 +6,9 @@ import type { Path } from '../problems/problem.ts'
 import { isImported, PARSE_OPTIONS } from './strict-object.ts'
 import { unionMembers } from './union.ts'
 
-/** In a place, this word stands for any position in a list. */
+/** A path has this placeholder instead of the position in a list, as in `clients.N.flow`. */
 const ANY_ITEM = 'N'
-/** In a place, this word stands for a key that the user chooses. */
+/** A path has this placeholder instead of a name that the user chooses, as in `given.users.NAME.password`. */
 const ANY_NAME = 'NAME'
 
 interface KeyPlace {
@@ -36,7 +36,7 @@ const placesOf = new WeakMap<z.ZodType, readonly KeyPlace[]>()
 
 interface Candidate {
   readonly path: Path
-  /** How many parts the place shares with the path of the unknown key, or -1 if it is that path. */
+  /** The number of leading keys that `path` shares with the path of the unknown key, or -1 if the two are equal. */
   readonly shared: number
   readonly acceptsValue: boolean
 }

@@ -18,12 +18,15 @@ import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import type { Io } from '../../terminal/io.ts'
 
 interface LoadedFile {
-  /** The scenario's name is in a form that is safe in a file name. */
+  /** The scenario's name, in a form that is safe in a file name. */
   readonly name: string
   readonly file: JsonObject
   /** The file's `lag` is kept apart from `file`, because the fuzzer chooses other lags. */
   readonly ownLag: JsonValue | undefined
-  /** `stated` keeps the user's thresholds even if they check nothing, so that their saved parts keep their digest. */
+  /**
+   * The file with the user's own thresholds, even if they check nothing. The digest of a saved part is computed from
+   * it, so that parts from earlier releases still match.
+   */
   readonly stated: { readonly file: JsonObject; readonly scenario: Scenario }
 }
 

@@ -41,7 +41,7 @@ export function resume(
 }
 
 interface Correction {
-  /** `since` is the first format whose runs have the correction. */
+  /** The first format of saved results whose runs no longer ignore the part of the scenario that `ignored` names. */
   readonly since: number
   readonly ignored: string
   readonly concerns: (scenario: Scenario) => boolean

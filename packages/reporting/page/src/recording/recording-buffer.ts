@@ -27,7 +27,7 @@ interface BufferOptions {
   /** `written` and `applied` are the last indexes before the first record. */
   readonly written: number
   readonly applied: readonly (readonly [NodeId, number])[]
-  /** If `keepsWorst` is true, the part with the worst problem is saved before it is trimmed. */
+  /** Whether to save a copy of the period with the worst problem before the buffer drops its older records. */
   readonly keepsWorst: boolean
   readonly missedWrites: MissedWrites
   readonly listJobs: () => readonly RecordedJob[]

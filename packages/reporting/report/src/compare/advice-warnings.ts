@@ -28,7 +28,10 @@ export const STALLS_REMARK =
 const ENTITY_WARNING =
   "After a user's first login in a secondary, jobs can get a 403 until the primary has replicated the user's entity. Log in once before the jobs start, and add that login to given.requests."
 
-/** A row whose sample has failed jobs has no limit and no weakness, so its errors decide. */
+/**
+ * Returns whether a row's jobs may fail because a secondary cluster lacks the user's entity. A row with failed jobs has
+ * no `weakness`, so a 403 among its errors counts as the sign.
+ */
 const mayLackEntity = ({ weakness, limit, totals }: ComparedMitigation, workload: Workload): boolean =>
   weakness === 'secondary-login' ||
   (limit === null &&

@@ -270,7 +270,8 @@ function fillScreen(
   for (const result of chosen.filter((one) => !needed.includes(one)))
     if (isShortEnough(layOut([...shown, result], hasClients, notes))) shown = [...shown, result]
   const screen = layOut(shown, hasClients, notes)
-  // Another row can change the table's columns and legends, but the titles and each row take at least one line.
+  // Check the room for another row with the shortest possible table: one line for the titles, and one for each row. The
+  // real height is unknown, because another row can change the columns and legends.
   const shortestTable = ['titles', ...shown.map(() => 'row'), 'another row']
   const hasRoom = isShortEnough({ ...screen, results: screen.results.with(0, shortestTable) })
   return { screen: placeHowTo(screen, howTo, style), hasRoom }

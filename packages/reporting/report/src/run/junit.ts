@@ -73,7 +73,7 @@ function suiteOf(suite: JunitSuite): Suite {
   }
 }
 
-/** Whatever is unchecked is a skipped case, or a failed one in a strict run, so that CI matches the exit code. */
+/** Reports a missing check as a skipped test case, or as a failed one with `--strict`, to match the exit code. */
 export const createUncheckedCase = ({ kind, text }: Unchecked, isStrict: boolean): Case => ({
   name: `unchecked ${kind}`,
   outcome: isStrict ? 'failed' : 'skipped',

@@ -57,7 +57,10 @@ export const UNCHECKED_REASONS: Readonly<Record<NonNullable<ConditionResult['unc
   'no-requests': 'no such request was sent',
 }
 
-/** An impossible rate is left out, because it puts a pass in doubt only if jobs have failed. */
+/**
+ * Describes the conditions that had no jobs or requests to check. A threshold such as `rate<5` is left out, because it
+ * puts a pass in doubt only if jobs have failed.
+ */
 function describeEmptyConditions(conditions: readonly ConditionResult[]): string | null {
   const [first, ...others] = conditions.filter(
     ({ unchecked }) => unchecked === 'no-jobs' || unchecked === 'no-requests',

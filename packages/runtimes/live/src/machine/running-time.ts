@@ -24,7 +24,10 @@ const NO_DEADLINE = Number.MAX_SAFE_INTEGER
  * A turn therefore counts as at most this share of an election timeout.
  */
 const TURN_SHARE = 1 / 16
-/** A turn never counts as longer than this, so that stalls end no other timeout under a long election timeout. */
+/**
+ * One turn of an event loop counts as at most this much running time, however long the election timeout is. Otherwise,
+ * a stall could count as enough time to trigger the other, shorter timeouts.
+ */
 const TURN_MAX: Micros = milliseconds(100)
 
 /** One thread's access to the running time. */

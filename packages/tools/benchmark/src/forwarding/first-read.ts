@@ -12,7 +12,10 @@ import { DEFAULT_JOBS, listPaces, type Pace } from './paces.ts'
 import type { FirstRead, FirstReadRow, LiveFigures } from './result.ts'
 import { simulateJobs } from './simulated-jobs.ts'
 
-/** Each cluster warms up with the jobs of this many rows, up to the number that V8 needs to optimize the code. */
+/**
+ * Each cluster warms up with as many jobs as this many rows have, but with at most `WARM_UP_JOBS_MAX`, which is enough
+ * for V8 to optimize the code.
+ */
 const WARM_UP_ROWS = 10
 const WARM_UP_JOBS_MAX = 800
 /**
@@ -20,7 +23,7 @@ const WARM_UP_JOBS_MAX = 800
  * waits between their retries.
  */
 const SIMULATED_JOBS_MAX = 200
-/** Jobs that never retry hardly differ at all. */
+/** A row without retries needs fewer simulated jobs, because its jobs have no random waits and hardly differ. */
 const SIMULATED_JOBS_WITHOUT_RETRIES_MAX = 40
 /**
  * In the simulation `distant`, a message between a client and a node takes this many milliseconds. The delay equals the

@@ -130,7 +130,8 @@ export async function runLiveJob(
     const elapsed = micros((performance.now() - createdAt) * MICROS_PER_MS)
     const decision = decide(policy, { number, elapsed, status: reply.status }, Math.random())
     if (decision.kind !== 'retry') return { ...job, isDone: false, rejections: number }
-    // A 412 after the lag has passed means that the machine has delayed the standby.
+    // The wait counts for the mitigation only if the lag explains the 412. After a later 412, it counts as a delay that
+    // the machine has caused.
     if (isWithinLag) waitedMs += decision.after / MICROS_PER_MS
     await sleep(decision.after / MICROS_PER_MS)
   }

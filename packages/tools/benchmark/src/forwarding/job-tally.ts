@@ -16,7 +16,7 @@ export interface Job {
   readonly isForwarded: boolean
 }
 
-/** Even a quiet machine delays its slowest jobs more than its median job. */
+/** The p99 may be delayed twice as much as the median, because even a quiet machine delays some jobs. */
 const P99_DELAY_MS_MAX = 2 * DELAY_MS_MAX
 /** This share of a job's waits does not count as a delay, because each retry also takes a timer and a request. */
 const WAIT_OVERHEAD = 0.1

@@ -23,8 +23,8 @@ const PACES: readonly Pace[] = [
 ]
 
 /**
- * Returns the paces to try, beginning with the fastest. What the user has stated is never changed. `warmUpRate` is the
- * number of jobs a second that the machine has served at full load.
+ * Returns the paces to try, beginning with the fastest. A rate or a number of jobs that the user has stated is kept.
+ * `warmUpRate` is the number of jobs a second that the machine has served at full load.
  */
 export function listPaces(stated: Partial<Pace>, warmUpRate: number): readonly Pace[] {
   if (stated.rate !== undefined) return [{ rate: stated.rate, jobs: stated.jobs ?? DEFAULT_JOBS }]

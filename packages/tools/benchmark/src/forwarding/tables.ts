@@ -35,7 +35,7 @@ interface Table<Item> {
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
   readonly below?: (item: Item) => readonly Cell[]
-  /** Any entry here marks the whole table as not valid. */
+  /** The reasons why the figures are not valid. If there is one, the heading begins with NOT VALID. */
   readonly whyInvalid: readonly string[]
   readonly notes?: readonly string[]
 }

@@ -29,7 +29,7 @@ const listFields = ({ sent }: Transfer): readonly string[] =>
  */
 const isRotation = (transfer: Transfer): boolean => isExecuted(transfer) && transfer.path.endsWith('/rotate')
 
-/** Returns whether a standby has reported a success for a request that writes without faults, and stored nothing. */
+/** Returns whether a request succeeded but stored nothing, although the same request writes in a run without faults. */
 const isSilentlyLost = (transfer: Transfer): boolean => {
   const usual = transfer.exchange.position?.usual
   return isSuccessStatus(transfer.status) && !isExecuted(transfer) && usual !== undefined && hasWritten(usual)

@@ -89,7 +89,7 @@ interface Grant {
   readonly token: string | null
   /** The ID of the token's entity, or an empty string. */
   readonly entity: string
-  /** The fields that the role decides, other than the TTL, as JSON. */
+  /** The fields of the token or lease that come from its role, such as the policies, as JSON. The TTL is left out. */
   readonly terms: string
   readonly ttl: JsonValue
 }
@@ -241,7 +241,10 @@ export class ExchangeLog {
     }
   }
 
-  /** Leaves the position of a first attempt that the client has abandoned to the next such request. */
+  /**
+   * Gives back the position of a first attempt that the client has abandoned, so that the next request with the same
+   * method and path takes it.
+   */
   withdraw(arrival: Arrival): Arrival {
     if (arrival.position !== null) this.#locator.putBack(arrival.key, arrival.position)
     return { ...arrival, position: null, isWithdrawn: true }
@@ -282,7 +285,10 @@ export class ExchangeLog {
     return exchange
   }
 
-  /** A client that creates its user after a refused login then sends a new request, and not a retry. */
+  /**
+   * Stops expecting retries of refused logins. If a client creates its user after a refused login, its next login is a
+   * new request.
+   */
   #forgetRefusedLogins(): void {
     for (const [key, failed] of this.#unrepeated) {
       const kept = failed.filter((each) => !isRefusedLogin(each))

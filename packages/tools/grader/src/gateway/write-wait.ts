@@ -17,7 +17,10 @@ export const disableWriteWait = (config: ServerConfig): ServerConfig =>
 const WAIT_WARNING = /(?:\[|(,))"Timeout hit while waiting for local replicated cluster[^"]*"\](?=,"auth":)/
 const CONTENT_FIELDS: readonly string[] = ['data', 'auth', 'wrap_info', 'warnings', 'mount_type']
 
-/** Returns the response as the active node has sent it. The warning had turned a 204 into a 200. */
+/**
+ * Removes the standby's warning that its wait has timed out. If the warning was the only content, the active node had
+ * sent a 204, so that status is restored.
+ */
 export function removeWaitWarning(response: HttpResponse | null): HttpResponse | null {
   if (response === null || findHeader(response.headers, 'x-fourtwelve-wait-timed-out') !== 'true') return response
   const text = response.body?.toString() ?? ''

@@ -137,7 +137,8 @@ export class EmulatedNodes {
     current: HttpResponse,
   ): Promise<HttpResponse> {
     const second = await state.findServer(path)
-    // An engine for an outside system gets no second server, so its reads are as untested as writes are.
+    // An engine that changes an outside system, such as `database`, gets no second server with the old state. Its reads
+    // are therefore marked as forwarded writes, which no trial tests.
     if (second === null) return this.#forwarded(current, node, 'write')
     const [old, hasWritten] = await sendWatched(second, request)
     // The request wrote to the old copy, as `transit/encrypt` does when it creates a missing key. A standby cannot

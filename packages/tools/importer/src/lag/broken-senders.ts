@@ -52,7 +52,10 @@ export function findBrokenSenders(
   return (request) => senders.size > 0 && listSenders(request).some((name) => senders.has(name))
 }
 
-/** Returns whether chance explains how many of the refused `rows` came within the lag after a deciding write. */
+/**
+ * Counts the refused `rows` that came within the lag after a write that they directly depend on. Returns whether chance
+ * can explain that number.
+ */
 export function isTimingByChance(rows: readonly number[], sources: JudgingSources): boolean {
   const { log, writes, assumedLag } = sources
   let [following, expected] = [0, 0]

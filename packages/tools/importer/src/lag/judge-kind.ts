@@ -13,7 +13,7 @@ interface KindFacts {
 
 interface Facts extends KindFacts {
   readonly group: RefusalGroup
-  /** The refusals that account for the group's excess, apart from the proven ones. */
+  /** The refusals that exceed the active node's rate of the same error, apart from those that `isProven` accepts. */
   readonly surplus: ReadonlySet<Refused>
 }
 
@@ -86,7 +86,10 @@ export function judgeKind(kind: RequestKind, sources: JudgingSources): Verdicts 
   }
 }
 
-/** A doubtful record may be no refusal at all, so it stays out of the statistics, and has a rule of its own. */
+/**
+ * Blames lag for the errors after a related write that the client may have got and retried. The standby may instead
+ * have forwarded such a request, so these errors stay out of the statistics.
+ */
 const blamePossibleRetries = ({ rows }: RequestKind, sources: JudgingSources): readonly Blamed[] =>
   rows
     .filter((row) => sources.doubtful.has(row) && mayLackWrite(sources.log.at(row), sources))

@@ -25,9 +25,15 @@ export interface KindEvidence {
   readonly arrivals: Readonly<Record<NodeRole, number>>
   /** Whether the active node got such a request directly. */
   readonly hasControl: boolean
-  /** Whether the active node never lacks a secret. Otherwise secrets expire at once, or the log hides their data. */
+  /**
+   * Whether a 404 for a newly written secret can show lag. It cannot if the active node returns one too, which happens
+   * if secrets expire at once or the log hides their data.
+   */
   readonly showsSecrets: boolean
-  /** Whether the active node never lacks a new token. Otherwise tokens expire at once. */
+  /**
+   * Whether the refusal of a new token can show lag. It cannot if the active node refuses new tokens too, which happens
+   * if they expire at once.
+   */
   readonly showsTokens: boolean
 }
 
@@ -59,7 +65,9 @@ export function collectEvidence(kind: RequestKind, sources: JudgingSources): Kin
   }
 }
 
-/** Returns a function that checks whether a refusal is one of a broken sender, and shows no sign of lag. */
+/**
+ * Returns a function that checks whether a refusal shows no sign of lag, and goes to a client that is always refused.
+ */
 function findAlwaysRefused(
   kind: RequestKind,
   isControlled: boolean,

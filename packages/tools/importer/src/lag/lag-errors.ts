@@ -81,11 +81,11 @@ export function describeHarmless(kinds: readonly LagErrorKind[]): string | null 
 /** A successful request counts as a retry only if it begins within this many milliseconds of the refused request. */
 const RETRY_TIME_MAX = 30_000
 
-/** Has the two sources of the longest lag of a standby, in milliseconds. */
+/** The longest lag of a standby, in milliseconds. */
 export interface LagSources {
-  /** This lag is 0 without a probe. */
+  /** The lag that a probe has measured, or 0 without a probe. */
   readonly measured: number
-  /** The scenario has this lag if none was measured. */
+  /** The lag that the scenario assumes if none was measured. */
   readonly guessed: number
 }
 

@@ -12,8 +12,9 @@ export interface RefusalGroup {
   /** Whether the refusals closely follow related writes on the standbys, but not on the active node. */
   readonly followsWrites: boolean
   /**
-   * Whether the active node returned the error to a direct request within the lag after a deciding write. A forwarded
-   * request shows no other cause, because it may fail after a lagging standby has lost the preceding change.
+   * Whether the active node returned the same error to a direct request soon after a write that the request depends on,
+   * so that lag cannot be the only cause. Forwarded requests do not count, because they may fail after a lagging
+   * standby has lost the preceding change.
    */
   readonly hasOtherCause: boolean
   /** The number of the standbys' refusals above the active node's rate. It is 0 if chance explains them. */

@@ -30,7 +30,7 @@ export function listNeeded(log: RequestLog, request: LoggedRequest): readonly Su
   return subjects
 }
 
-/** Lists what a refused request may depend on, and its node may also have lacked. */
+/** Returns `listNeeded` without the subjects that cannot explain the refusal, such as a token that the node knew. */
 export function listLackable(log: RequestLog, request: LoggedRequest): readonly Subject[] {
   const subjects = new Set(listNeeded(log, request))
   // A node that knows a token has applied its login, and no policy applies to a request without a token.

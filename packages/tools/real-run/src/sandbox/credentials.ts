@@ -1,6 +1,6 @@
 /**
  * The credentials of a run. A scenario knows them by aliases, such as `token-3` or its own `hunter2`.
- * Invariant: a real one reaches only the patterns of `matches`, so none can reach a result.
+ * Invariant: no result contains a real credential. Only the regular expressions of `matches` are applied to real ones.
  */
 
 import { parseToken, isSignedBy, type PublicKey } from '@fourtwelve/vault-sdk/formats'
@@ -23,7 +23,7 @@ export class Credentials {
   readonly #keyPair = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   readonly publicKey: string = this.#keyPair.publicKey.export({ type: 'spki', format: 'pem' }).toString()
 
-  /** Registers a value that the server has issued, and returns its alias, which the scenario may have `chosen`. */
+  /** Registers a value that the server has issued, and returns its alias. `chosen` is an alias from the scenario. */
   add(kind: IssuedKind, real: string, chosen?: string): string {
     const known = this.#aliases.get(real)
     if (known !== undefined) return known
@@ -78,7 +78,10 @@ export class Credentials {
     return `${signed}.${signature.toString('base64url')}`
   }
 
-  /** Replaces only what stands in for a value of the scenario, and keeps the credentials that the server has issued. */
+  /**
+   * Returns the scenario's own value, such as its password, for the real value that was used in its place. Unlike
+   * `hide`, it leaves the credentials that the server has issued as they are.
+   */
   reveal(text: string): string {
     return this.#standIns.has(text) ? this.hide(text) : text
   }

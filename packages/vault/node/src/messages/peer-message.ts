@@ -30,7 +30,10 @@ export type PeerMessage = RaftMessage | CallMessage | ReplicationMessage | Event
 export interface ReadIndexMessage {
   readonly kind: 'read-index'
   readonly call: number
-  /** Only the answer has this field. It lists the peer's last index once for each node for which the peer answers. */
+  /**
+   * Only the answer has this field. A follower lists its last index once. The leader lists its last index once for each
+   * voter, because it has every acknowledged write and needs no confirmation from the others.
+   */
   readonly lastIndexes?: readonly WalIndex[]
 }
 

@@ -43,8 +43,8 @@ export function releaseHeld(turn: Turn): void {
 }
 
 /**
- * A runtime fetches the keys for a login when the request arrives. If the node has applied their URL only since then,
- * it has no keys, and leaves the login to the active node.
+ * Returns whether a JWT login needs public keys that were not fetched. A runtime fetches them when the request arrives,
+ * so they are missing if the node applied their URL while the request waited. The node then forwards the login.
  */
 function lacksKeys({ node, now, crypto }: Turn, request: VaultRequest): boolean {
   const needed = findNeededKeys(node, request, now, crypto)

@@ -23,7 +23,7 @@ import type { Turn } from '../state/turn.ts'
 /** A resolved request whose route includes the handlers of its path. */
 export interface RoutedRequest extends ResolvedRequest {
   readonly route: Route | null
-  /** A standby on Consul storage could not make sure that it has every acknowledged write. */
+  /** Whether this node is a standby on Consul storage that could not confirm that it has every acknowledged write. */
   readonly mayLackWrites?: boolean
 }
 

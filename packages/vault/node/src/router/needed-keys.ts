@@ -1,4 +1,6 @@
-/** Finds the URL whose keys a plugin needs for a request. */
+/**
+ * Finds the URL from which a plugin's public keys must be fetched for a request, such as the JWKS URL for a JWT login.
+ */
 
 import type { CryptoPort, KeySource, Micros, VaultRequest } from '@fourtwelve/protocol'
 import { viewMount } from '../backend/storage-view.ts'

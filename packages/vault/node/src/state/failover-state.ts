@@ -39,7 +39,7 @@ interface HeldRequest {
    * Set if the request has already waited for an index. `headers` come from the rate limit check, which it has passed.
    */
   readonly resumed?: { readonly headers: ResolvedRequest['headers'] }
-  /** Set if the request has already waited on Consul storage. It is true if the node could not catch up. */
+  /** Set once the request has waited for a standby on Consul storage to catch up. It is true if that wait failed. */
   readonly mayLackWrites?: boolean
 }
 

@@ -72,7 +72,7 @@ export const createWaiting = (): Waiting => ({
   nextCall: 1,
 })
 
-/** Ignores `waiting.states` and `waiting.reads`, whose deadlines are not on the node's clock. */
+/** Returns the earliest deadline, apart from those of `states` and `reads`, which are not on the node's clock. */
 export function nextDeadline(waiting: Waiting): Micros | null {
   let next: Micros | null = waiting.commits.peek()?.deadline ?? null
   const state = waiting.deadlines.peek()
