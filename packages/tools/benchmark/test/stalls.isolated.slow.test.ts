@@ -5,6 +5,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
 import { measureForwarding } from '../dist/index.js'
+import { CONNECTIONS } from '../dist/measuring/load.js'
 
 // These names hide any installed Vault or OpenBao, so that the benchmark starts only clusters of fourtwelve.
 vi.hoisted(() => Object.assign(process.env, { VAULT: 'no-vault', BAO: 'no-bao' }))
@@ -18,23 +19,30 @@ function listen(channel, listener) {
   onTestFinished(() => void unsubscribe(channel, listener))
 }
 
+/** Calls `listener` with the number of each load that begins. A load opens all its connections at once. */
+function listenForLoads(listener) {
+  let [loads, connections] = [0, 0]
+  listen('net.client.socket', () => {
+    queueMicrotask(() => (connections = 0))
+    if (++connections === CONNECTIONS) listener(++loads)
+  })
+}
+
 /** Runs the part of the benchmark that `only` names, and calls `inject` on each cluster process after the warm-up. */
 function measureWithFault(only, inject) {
   const clusters = []
   listen('child_process', ({ process }) => clusters.push(process))
   const injectOnce = () => clusters.splice(0).forEach(inject)
   let stage = ''
-  let statusRequests = 0
   listen('undici:request:create', ({ request }) => {
-    if (request.path.endsWith('/status')) statusRequests += 1
     if (stage.includes('a lag of') && request.path.endsWith('/token/create')) injectOnce()
   })
   listen('net.client.socket', () => {
     if (stage.includes('measuring')) injectOnce()
   })
-  // The benchmark of token types starts to measure after its third request for the cluster's status.
-  listen('undici:request:trailers', () => {
-    if (statusRequests === 3) injectOnce()
+  listenForLoads((load) => {
+    // The first load is the warm-up, which has no stage of its own.
+    if (stage.includes('token types') && load === 2) injectOnce()
   })
   return measureForwarding({ ...OPTIONS, only }, { bin: BIN, onStage: (name) => (stage = name) })
 }

@@ -94,7 +94,7 @@ it.each([
   ['incomplete snapshot, unable to read SHA256SUMS.sealed file', 'incomplete-snapshot'],
   ['nomad: apply failed: leadership lost while committing log', '?other'],
   ['[ERROR] core: failed to write: error="leadership lost while committing log"', 'leadership-lost'],
-])('goes by who has said %j', (text, names) => {
+])('takes into account which program has printed %j', (text, names) => {
   const { errors, unrecognized } = explain(text)
   expect([...errors.map(({ name }) => name), ...unrecognized.map(({ source }) => `?${source}`)].join(' ')).toBe(names)
 })
@@ -113,7 +113,7 @@ it.each([
   [cli(400, 'missing client token'), /Lag\? +No/],
   ['PUT https://v/v1/auth/k8s/login\n{"errors":["missing client token"]}', /Lag\? +Possibly/],
   [cli(403, 'permission denied'), /cause:\n {2}- It has expired/],
-])('admits what %j leaves open', (text, expected) => {
+])('says what can and cannot be concluded from %j', (text, expected) => {
   expect(words(text)).toMatch(expected)
 })
 

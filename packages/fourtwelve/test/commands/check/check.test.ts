@@ -1,4 +1,4 @@
-import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
+import { INVARIANTS } from '@fourtwelve/checker'
 import { HISTORY_VERSION, type HistoryRecord } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { main } from 'fourtwelve/commands'
@@ -137,7 +137,6 @@ describe('fourtwelve check', () => {
     }
     const { out } = await check([huge, call, reply].map((record) => JSON.stringify(record)).join('\n'))
     expect(out).toContain('9223372036854775808')
-    expect(createHistoryChecker().verdicts().length).toBeGreaterThan(20)
   })
 
   it.each<readonly [string, (text: string) => string, string]>([
@@ -178,6 +177,7 @@ describe('fourtwelve check', () => {
     const { code, out } = await command(['check', '--list'])
     expect(code).toBe(0)
     const { invariants } = JSON.parse((await command(['check', '--list', '--json'])).out)
+    expect(invariants.length).toBeGreaterThan(20)
     expect(invariants).toEqual(INVARIANTS.map(({ name, statement }) => ({ name, statement })))
     for (const { name, statement } of INVARIANTS) {
       expect(out).toContain(`${name}\n  `)

@@ -55,11 +55,19 @@ describe('database/config/:name', () => {
     expect(details).toEqual({ username, connection_url: 'postgresql://vault:xxxxx@db/app' })
   })
 
-  test('can be reset, and its password rotated', () => {
+  test('can be reset if it exists', () => {
     const node = nodeWithDatabase()
     expect(node.ask('POST', 'database/reset/db').status).toBe(204)
-    expect(node.ask('POST', 'database/rotate-root/db').status).toBe(204)
     expect(node.ask('POST', 'database/reset/none').status).toBe(500)
+  })
+
+  test('gets a new password at a rotation', () => {
+    const node = nodeWithDatabase()
+    // No response shows the password, so it is read from storage.
+    const readPassword = () => /"password":"([^"]*)"/.exec(JSON.stringify([...node.state.store.entries()]))?.[1]
+    expect(readPassword()).toBe(CONNECTION['password'])
+    expect(node.ask('POST', 'database/rotate-root/db').status).toBe(204)
+    expect(readPassword()).toMatch(/^[0-9A-Za-z-]{20}$/)
   })
 })
 
