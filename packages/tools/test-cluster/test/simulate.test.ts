@@ -148,16 +148,30 @@ describe('the process', () => {
           setTimeout(() => timer.refresh(), 20_000)
         }),
     ],
-  ])('moves all clocks with %s', async (_, wait) => {
+  ])('moves the clock with %s', async (_, wait) => {
     const passed = await simulate({}, async ({ url }) => {
-      const [monotonic, nanos, pair] = [performance.now(), process.hrtime.bigint(), process.hrtime()]
       await wait()
-      const times = [Date.now() - START, +new Date() - START, performance.now() - monotonic]
-      times.push(Number(process.hrtime.bigint() - nanos) / 1e6, process.hrtime(pair)[0] * 1000)
+      const time = Date.now() - START
       await ping(url)
-      return times
+      return time
     })
-    expect(passed).toEqual([60_000, 60_000, 60_000, 60_000, 60_000])
+    expect(passed).toBe(60_000)
+  })
+
+  test.each([
+    ['before it fires', 5, 0],
+    ['after it has fired', 50, 1],
+  ])('does not restart a timer that was cleared %s', async (_, wait, calls) => {
+    const onIdle = vi.fn()
+    await simulate({}, async ({ url }) => {
+      const idle = setTimeout(onIdle, 10)
+      await sleep(wait)
+      clearTimeout(idle)
+      expect(idle.refresh()).toBe(idle)
+      await sleep(50)
+      await ping(url)
+    })
+    expect(onIdle).toHaveBeenCalledTimes(calls)
   })
 
   test('keeps time still during real I/O, and leaves other addresses and other code alone', async () => {

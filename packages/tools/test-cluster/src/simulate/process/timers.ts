@@ -133,7 +133,8 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
   const sample = runOutside(() => setTimeout(() => undefined))
   clearTimeout(sample)
   intercept(undo, Object.getPrototypeOf(sample) as NodeTimeout, 'refresh', (timeout, _, proceed) => {
-    if (timeout._onTimeout == null) return proceed()
+    // A cleared timer has no callback. If it had already fired, Node.js would start it again only to call nothing.
+    if (timeout._onTimeout == null) return timeout
     const timer = pending.get(timeout)
     if (timer === undefined) adopt(timeout, false)
     else schedule(timeout, timer)
