@@ -27,6 +27,7 @@ import type { Program, SimulatedCluster, SimulateOptions } from './options/optio
 import { replaceClocks } from './process/clocks.ts'
 import { watchEventLoop } from './process/event-loop.ts'
 import { sleep, warnOfOverflow, watchOverflow } from './process/long-waits.ts'
+import { bypassProxies } from './process/proxies.ts'
 import { watchRealIo } from './process/real-io.ts'
 import {
   catchUncaught,
@@ -97,6 +98,7 @@ async function runProgram<Result>(
   const io = watchRealIo(undo)
   const timers = createTimers(undo, { now, after, onFire: wake, onError: (error) => fail('a timer threw', error) })
   const sockets = interceptSockets(undo, { accept: servers.accept, onRealConnection: io.connect })
+  bypassProxies(undo)
   const loop = watchEventLoop(undo, timers, io)
   if (!timers.isConnected())
     throw new Error(

@@ -62,7 +62,7 @@ export function interceptSockets(undo: Undo, { accept, onRealConnection }: Socke
 
   intercept(undo, Socket.prototype, 'connect', (socket, given, proceed) => {
     const target = readTarget(given)
-    if (!isSimulated(target)) {
+    if (!isSimulated(target.host)) {
       onRealConnection(socket, Number.isNaN(target.port) ? target.host : `${target.host}:${target.port}`)
       return proceed()
     }
@@ -71,11 +71,10 @@ export function interceptSockets(undo: Undo, { accept, onRealConnection }: Socke
   })
   intercept(undo, tls, 'connect', (_, given, proceed) => {
     const target = readTarget(given)
-    if (!isSimulated(target)) return proceed()
+    if (!isSimulated(target.host)) return proceed()
     const socket = Object.assign(new Socket(), { encrypted: true, authorized: true, alpnProtocol: false })
     return connect(socket.setTimeout(target.timeout ?? 0), target, ['connect', 'ready', 'secureConnect'])
   })
-  bypassProxies(undo)
 
   return {
     isStarting() {
@@ -92,7 +91,7 @@ export function interceptSockets(undo: Undo, { accept, onRealConnection }: Socke
   }
 }
 
-const isSimulated = ({ host }: Target): boolean => host.endsWith(`.${DOMAIN}`)
+export const isSimulated = (host: string): boolean => host.endsWith(`.${DOMAIN}`)
 
 const refuse = (host: string, port: number): Error =>
   Object.assign(new Error(`connect ECONNREFUSED ${host}:${port}`), { code: 'ECONNREFUSED', syscall: 'connect', port })
@@ -167,18 +166,4 @@ function joinInMemory(client: Socket, port: number): Duplex {
   server.once('close', () => server.removeAllListeners())
   client.once('close', () => server.destroy())
   return Object.assign(server, { remoteAddress: LOOPBACK, remotePort: CLIENT_PORT })
-}
-
-/**
- * Adds the simulated domain to `no_proxy` during a run. Otherwise, if the environment names an HTTP proxy, axios would
- * send the cluster's requests to that proxy.
- */
-function bypassProxies(undo: Undo): void {
-  const { env } = process
-  const read = (name: string): string => env[name] || env[name.toUpperCase()] || ''
-  const before = read('no_proxy')
-  if (before === '*' || ['http_proxy', 'https_proxy', 'all_proxy'].every((name) => read(name) === '')) return
-  const own = env['no_proxy']
-  env['no_proxy'] = `${before}${before === '' ? '' : ','}.${DOMAIN}`
-  undo.push(() => (own === undefined ? delete env['no_proxy'] : (env['no_proxy'] = own)))
 }
