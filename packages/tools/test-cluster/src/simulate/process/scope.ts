@@ -57,21 +57,40 @@ export function replace<T extends object, Key extends keyof T>(undo: Undo, objec
 
 /**
  * Replaces a method for the simulated program only, while other callers still get the original. `call` receives the
- * method's `this`, its arguments, and a function that calls the original.
+ * method's `this`, its arguments, and a function that calls the original with these arguments or with others.
  */
 export function intercept<T extends object>(
   undo: Undo,
   object: T,
   key: keyof T,
-  call: (receiver: T, given: readonly unknown[], proceed: () => unknown) => unknown,
+  call: (receiver: T, given: readonly unknown[], proceed: (changed?: readonly unknown[]) => unknown) => unknown,
 ): void {
   const method = new Proxy(object[key] as T[keyof T] & (() => unknown), {
     apply(original, receiver: T, given: unknown[]): unknown {
-      const proceed = (): unknown => Reflect.apply(original, receiver, given)
+      const proceed = (changed: readonly unknown[] = given): unknown => Reflect.apply(original, receiver, changed)
       return isInProgram() ? call(receiver, given, proceed) : proceed()
     },
   })
   replace(undo, object, key, method)
+}
+
+/** Replaces a getter for the simulated program only. `read` receives the value that other callers get. */
+export function interceptGetter(undo: Undo, object: object, key: string, read: (real: unknown) => unknown): void {
+  const before = Object.getOwnPropertyDescriptor(object, key)
+  const original = Object.create(
+    Reflect.getPrototypeOf(object),
+    before === undefined ? {} : { [key]: before },
+  ) as object
+  Reflect.defineProperty(object, key, {
+    configurable: true,
+    get(): unknown {
+      const real: unknown = Reflect.get(original, key, this)
+      return isInProgram() ? read(real) : real
+    },
+  })
+  undo.push(() =>
+    before === undefined ? Reflect.deleteProperty(object, key) : Reflect.defineProperty(object, key, before),
+  )
 }
 
 /** The real `process` object. Jest gives each test file a copy of `process`, which receives no events. */
