@@ -1,7 +1,6 @@
 /** `fourtwelve run FILE...` */
 
 import { DEFAULT_RATE } from '@fourtwelve/real-run/load'
-import { CURRENT_PRESETS } from '@fourtwelve/client'
 import { junitXml } from '@fourtwelve/report'
 import { openHistory } from '@fourtwelve/files/history'
 import { truncate, UserError } from '@fourtwelve/text'
@@ -26,8 +25,6 @@ import {
   type RunOptions,
 } from '../../inputs/run-options.ts'
 
-const NAME_WIDTH = Math.max(...Object.keys(CURRENT_PRESETS).map((name) => name.length))
-
 const EXAMPLES = `
 Examples:
   $ fourtwelve run scenario.yaml
@@ -39,10 +36,7 @@ Examples:
 
 --against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if it could not remove everything. After kill -9, \`fourtwelve cleanup\` removes what it has left.
 
-Values of a client's \`mitigation\` in a file (\`compare --help\` has all names for --mitigation):
-${Object.entries(CURRENT_PRESETS)
-  .map(([name, { help }]) => `  ${name.padEnd(NAME_WIDTH)}  ${help}`)
-  .join('\n')}
+\`compare --help\` lists the names for --mitigation. The values of a client's \`mitigation\` in a file are in docs/reference/scenario-format.md#client-presets.
 
 Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also UNCHECKED), 4 invalid input, \
 5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.

@@ -1,5 +1,6 @@
 /** A scenario that expects too little exits with 0, but its verdict must show what went wrong. */
 
+import { CURRENT_PRESETS } from '@fourtwelve/client'
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'
 
@@ -46,6 +47,14 @@ test("a mitigation of compare that is no client's leads to its key", async () =>
 test('the hint for unchecked jobs fits one line of 80 columns', async () => {
   const { out } = await command(['run', 'a.yaml'], { files: writeFile('{ get: secret/data/none }') })
   expect(out).toMatch(/^(?=.{1,80}$)hint: check them with --strict.*\[count==0\]\}\}$/m)
+})
+
+test('the error for an unknown preset lists all presets, and the help leaves them to the manual', async () => {
+  const { text } = await run(writeFile('{ get: sys/mounts }', '', 'mitigation: unheard-of, '))
+  expect(text.split(/[\s,.]+/)).toEqual(expect.arrayContaining(Object.keys(CURRENT_PRESETS)))
+  const { out } = await command(['run', '--help'])
+  expect(out).toContain('docs/reference/scenario-format.md#client-presets')
+  expect(out).not.toContain('hvac-retry')
 })
 
 test('unchecked jobs show in a list and in JUnit, and fail with --strict', async () => {
