@@ -180,7 +180,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     const read = async (): Promise<readonly unknown[]> => {
       const { page } = await open('playground', '#lag=2.5s&with=retry&job=7&at=1.2s')
       // Until the comparison at this lag ends, the page counts its runs.
-      await page.locator('.advice summary').waitFor()
+      await page.locator('.advice > summary').waitFor()
       return [
         await shownFigures(page),
         await page.locator('main').innerText(),

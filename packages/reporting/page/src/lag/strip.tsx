@@ -17,7 +17,6 @@ import { figuresAt, getShares, nameOverloadedNode, type Limit, type NodeLoads, t
 const WORDS = 13
 const WORDS_SIZE = 11.5
 const CHART = 25
-const STRIP_HEIGHT = WORDS + CHART
 /** The fraction of the scale, at its left end, in which the highest safe lag is not marked with a vertical line. */
 const LEFT_EDGE = 0.05
 const NONE: WrongJobs = { failed: 0, oldValue: 0, missedHandOver: 0 }
@@ -88,24 +87,41 @@ function drawStrip({ sweep, answer, scale, width, limit, claim }: StripProps): J
     place(limit) >= LEFT_EDGE &&
     limit <= max &&
     points.every((point) => point.x >= x(limit) || point.failed === 0)
+  const namesLimit = typeof limit === 'number' && claim !== 'overloaded'
+  // The caption has its own SVG element, so that it can cover the line that marks the current lag.
   return (
-    <svg
-      class="strip"
-      width={width}
-      height={STRIP_HEIGHT}
-      role="img"
-      aria-label={words || 'Failed jobs and stale reads at each lag'}
-    >
-      <OutcomeAreas
-        id={`strip-${answer.replaceAll('+', '-')}`}
-        points={withStepsBetween(points)}
-        top={WORDS}
+    <>
+      <svg class="strip caption" width={width} height={WORDS} aria-hidden="true">
+        <text
+          class={limit === 'any' ? 'never' : 'words'}
+          y="10"
+          {...placeCaption(words, namesLimit ? x(limit) : width)}
+        >
+          {words}
+        </text>
+      </svg>
+      <svg
+        class="strip"
+        width={width}
         height={CHART}
-      />
-      {hasLine ? <path class="limit" d={`M${x(limit)} ${WORDS}V${STRIP_HEIGHT}`} /> : null}
-      <text class={limit === 'any' ? 'never' : 'words'} x={width} y="10" text-anchor="end">
-        {words}
-      </text>
-    </svg>
+        role="img"
+        aria-label={words || 'Failed jobs and stale reads at each lag'}
+      >
+        <OutcomeAreas
+          id={`strip-${answer.replaceAll('+', '-')}`}
+          points={withStepsBetween(points)}
+          top={0}
+          height={CHART}
+        />
+        {hasLine ? <path class="limit" d={`M${x(limit)} 0V${CHART}`} /> : null}
+      </svg>
+    </>
   )
 }
+
+/**
+ * Places a caption so that it ends at the position `end`, above the lags that it describes. A caption that is too long
+ * for that starts at the left edge.
+ */
+const placeCaption = (words: string, end: number): { readonly x: number; readonly 'text-anchor': 'start' | 'end' } =>
+  textWidth(words, WORDS_SIZE) <= end ? { x: end, 'text-anchor': 'end' } : { x: 0, 'text-anchor': 'start' }

@@ -5,18 +5,37 @@ import { JOB_TERMS } from '@fourtwelve/text'
 import type { JSX } from 'preact'
 import { ClientTable } from '../frame/client-table.tsx'
 import type { PageAdvice } from '../simulator/advise.ts'
+import { shortenCost } from './shorten-cost.ts'
 
 export const Badge = ({ advice }: { readonly advice: PageAdvice }): JSX.Element => (
   <span class={advice.isSafe ? 'badge ok' : 'badge old'}>{advice.isSafe ? 'recommended' : 'best here'}</span>
 )
 
-export const SnippetsAndCost = ({
-  code,
-  cost,
-}: {
-  readonly code: readonly Snippet[]
-  readonly cost: string
-}): JSX.Element => (
+/** Shows the cost of a mitigation, or nothing if the text is empty. */
+export const Cost = ({ text }: { readonly text: string }): JSX.Element | null =>
+  text === '' ? null : (
+    <p class="cost">
+      <b>Cost:</b> {text}
+    </p>
+  )
+
+/** Shows the first sentences of a cost. The others are only folded, because some warn of harm from a snippet. */
+export function BriefCost({ text }: { readonly text: string }): JSX.Element {
+  const { shown, folded } = shortenCost(text)
+  return (
+    <>
+      <Cost text={shown} />
+      {folded === '' ? null : (
+        <details class="caveats">
+          <summary>More caveats</summary>
+          <p>{folded}</p>
+        </details>
+      )}
+    </>
+  )
+}
+
+export const Snippets = ({ code }: { readonly code: readonly Snippet[] }): JSX.Element => (
   <>
     {code.map(({ where, tested, text }) => (
       <figure key={text}>
@@ -26,11 +45,6 @@ export const SnippetsAndCost = ({
         <pre tabIndex={0}>{text}</pre>
       </figure>
     ))}
-    {cost === '' ? null : (
-      <p class="cost">
-        <b>Cost:</b> {cost}
-      </p>
-    )}
   </>
 )
 
@@ -59,12 +73,23 @@ const Reasons = ({ advice }: { readonly advice: PageAdvice }): JSX.Element => (
   </>
 )
 
-export const AdviceBody = ({ advice }: { readonly advice: PageAdvice }): JSX.Element => (
+interface AdviceBodyProps {
+  readonly advice: PageAdvice
+  /** Whether to show the short form of the cost, as the playground does. A report shows the whole cost. */
+  readonly isBrief?: boolean
+}
+
+export const AdviceBody = ({ advice, isBrief = false }: AdviceBodyProps): JSX.Element => (
   <>
     <p>{`${advice.text} ${advice.scope} ${JOB_TERMS}`}</p>
     <Reasons advice={advice} />
     <OwnClients {...advice.ownClients} />
-    <SnippetsAndCost {...advice} />
+    <Snippets code={advice.code} />
+    {isBrief ? (
+      <BriefCost text={advice.reasons.find(([label]) => label === 'Cost')?.[1] ?? ''} />
+    ) : (
+      <Cost text={advice.cost} />
+    )}
     {advice.warnings.map((warning) => (
       <p key={warning} class="warning">
         {warning}

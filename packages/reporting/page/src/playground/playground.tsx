@@ -2,7 +2,7 @@
 
 import type { DialectName } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
-import { AdviceBody, Doubt, SnippetsAndCost } from './advice.tsx'
+import { AdviceBody, BriefCost, Doubt, Snippets } from './advice.tsx'
 import { Bar } from '../frame/bar.tsx'
 import { formatLag } from '../frame/format.ts'
 import { DESKTOP, PHONE, type Geometry } from '../timeline/geometry.ts'
@@ -242,7 +242,7 @@ function Recommendation({ state }: { readonly state: Playground }): JSX.Element 
   return (
     <details class="advice" open={state.answer.value === 'none'}>
       <summary class={advice.isSafe ? 'ok' : 'old'}>{advice.headline}</summary>
-      <AdviceBody advice={advice} />
+      <AdviceBody advice={advice} isBrief />
     </details>
   )
 }
@@ -272,7 +272,8 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
         </p>
       ) : null}
       {facts?.obstacle ? <p class="warning">Not recommended: {facts.obstacle}.</p> : null}
-      {facts === undefined ? null : <SnippetsAndCost {...facts} />}
+      <Snippets code={facts?.code ?? []} />
+      <BriefCost key={key} text={facts?.cost ?? ''} />
       <hr />
       {option === null ? null : (
         <>

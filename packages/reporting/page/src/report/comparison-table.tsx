@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { Badge, SnippetsAndCost } from '../playground/advice.tsx'
+import { Badge, Cost, Snippets } from '../playground/advice.tsx'
 import { formatRoundTime, formatShare } from '../frame/format.ts'
 import { endsTooEarly } from '../timeline/fit-window.ts'
 import { SMALL } from '../timeline/geometry.ts'
@@ -203,7 +203,8 @@ function Row({ row, state, width }: RowProps): JSX.Element {
       {showsSnippets ? (
         <tr class="pasted">
           <td colSpan={again === null ? 6 : 7}>
-            <SnippetsAndCost {...row} />
+            <Snippets code={row.code} />
+            <Cost text={row.cost} />
           </td>
         </tr>
       ) : null}
