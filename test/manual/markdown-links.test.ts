@@ -28,7 +28,13 @@ test('links to shipped files, to anchors and to the web are not dead', () => {
   expect(findDeadLinks(createPackage(page))).toEqual([])
 })
 
+test('links to pages for contributors are not dead, although the package lacks those pages', () => {
+  const page = '[a](../CONTRIBUTING.md) [b](../docs/development/testing.md#ci) [c](../packages/tools/grader/README.md)'
+  expect(findDeadLinks(createPackage(page))).toEqual([])
+})
+
 test.each([
+  ['a missing README for users', '[a](../scenarios/README.md)', '../scenarios/README.md'],
   ['a source file', '[64 MiB](../src/limits.ts "BYTES_MAX")', '../src/limits.ts'],
   ['a missing page, by label', '[label]: missing.md#top', 'missing.md#top'],
   ['a missing picture', '<img src="missing.png">', 'missing.png'],

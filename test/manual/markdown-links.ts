@@ -16,16 +16,23 @@ export function linksIn(text: string): readonly string[] {
     .filter((target) => !/^[a-z][a-z+.-]*:/i.test(target))
 }
 
+/** Returns whether a path from the repository's root is a page for contributors, which the package leaves out. */
+export const isForContributors = (path: string): boolean =>
+  /^(?:CONTRIBUTING\.md$|docs\/development\/|(?:bench|test|packages)\/(?:.*\/)?README\.md$)/.test(path)
+
+/** Lists the files and folders of the package that is installed in `directory`, without its dependencies. */
+export const listShipped = (directory: string): readonly string[] =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => !path.startsWith('node_modules/'))
+
 /**
  * Checks every Markdown page of the package that is installed in `directory`. Returns `page: target` for each link or
- * picture whose target is not a part of that package. Anchors are left to test/manual/citations.test.ts.
+ * picture whose target is neither a part of that package nor a page for contributors. Anchors are left to
+ * test/manual/citations.test.ts.
  */
 export function findDeadLinks(directory: string): readonly string[] {
-  const shipped = new Set(
-    readdirSync(directory, { recursive: true, encoding: 'utf8' })
-      .map((path) => path.replaceAll('\\', '/'))
-      .filter((path) => !path.startsWith('node_modules/')),
-  )
+  const shipped = new Set(listShipped(directory))
   const links = [...shipped]
     .filter((path) => path.endsWith('.md'))
     .flatMap((page) => linksIn(prose(readFileSync(join(directory, page), 'utf8'))).map((target) => ({ page, target })))
@@ -33,7 +40,8 @@ export function findDeadLinks(directory: string): readonly string[] {
   return links
     .filter(({ page, target }) => {
       const file = target.replace(/\/?(#.*)?$/, '')
-      return file !== '' && !shipped.has(join(dirname(page), file))
+      const path = join(dirname(page), file)
+      return file !== '' && !shipped.has(path) && !isForContributors(path)
     })
     .map(({ page, target }) => `${page}: ${target}`)
 }

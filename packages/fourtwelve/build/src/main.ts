@@ -7,7 +7,7 @@
 import { collectLicenses } from '@fourtwelve/page/licenses'
 import { readTemplate } from '@fourtwelve/page/templates'
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { bundleAll } from './bundle.ts'
 import { copyTypes, declareForRequire } from './declarations.ts'
 import { compiled, PACKAGES, readManifest, ROOT, TO } from './paths.ts'
@@ -33,14 +33,22 @@ function createManifest(): object {
   return JSON.parse(JSON.stringify(manifest).replaceAll(/(?<="(?:\.\/)?)release\//g, '')) as object
 }
 
-/** Copies a document with the documents, pictures and code that it links to, so that the links work offline. */
-function copyDocument(file: string, copied = new Set<string>()): void {
-  if (copied.has(file)) return
-  copied.add(file)
-  cpSync(join(ROOT, file), join(TO, file), { recursive: true })
-  if (!file.endsWith('.md')) return
-  for (const [, link = ''] of readFileSync(join(ROOT, file), 'utf8').matchAll(/(?:\]\(|src(?:set)?=")([\w./-]+)[)#"]/g))
-    if (/\.(md|png|svg|ts)$|examples/.test(link)) copyDocument(join(dirname(file), link), copied)
+/**
+ * Copies the manual, the scenarios and the examples, as `files` in the root's manifest lists them. An entry is a path, a
+ * pattern such as `scenarios/*.yaml`, or a path to leave out after a `!`.
+ */
+function copyListedFiles(): void {
+  const { files = [] } = readManifest(ROOT)
+  const leftOut = files.filter((entry) => entry.startsWith('!')).map((entry) => join(ROOT, entry.slice(1)))
+  const listed = files.filter((entry) => !/^(?:!|release\/)/.test(entry))
+  for (const path of ['README.md', 'LICENSE', ...listed.flatMap(expandPattern)])
+    cpSync(join(ROOT, path), join(TO, path), { recursive: true, filter: (source) => !leftOut.includes(source) })
+}
+
+function expandPattern(entry: string): readonly string[] {
+  const [folder = '', ending] = entry.split('/*')
+  if (ending === undefined) return [entry]
+  return readdirSync(join(ROOT, folder)).flatMap((name) => (name.endsWith(ending) ? [join(folder, name)] : []))
 }
 
 /** Marks a folder as a release. It is written first, so that a release that failed can be replaced. */
@@ -61,9 +69,5 @@ writeFileSync(
 )
 writeFileSync(LICENSES, collectLicenses([...modules, ...IN_PAGES]))
 writeFileSync(join(TO, 'package.json'), `${JSON.stringify(createManifest(), null, 2)}\n`)
-for (const file of ['README.md', 'LICENSE']) copyDocument(file)
+copyListedFiles()
 chmodSync(join(TO, 'bin/fourtwelve.js'), 0o755)
-cpSync(join(ROOT, 'scenarios'), join(TO, 'scenarios'), {
-  recursive: true,
-  filter: (path) => basename(path) !== 'expected' && !path.endsWith('.txt'),
-})

@@ -14,6 +14,7 @@ export const inStart = (name: string): string => join(PACKAGES, 'fourtwelve/buil
 
 interface Manifest {
   readonly exports: Readonly<Record<string, unknown>>
+  readonly files?: readonly string[]
   readonly dependencies?: object
 }
 

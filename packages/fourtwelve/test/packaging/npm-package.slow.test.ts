@@ -6,11 +6,13 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { createFolder } from '../../../../test/kit/folders.ts'
 import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { runs } from '../../../../test/kit/random-runs.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
+import { findDeadLinks, isForContributors, listShipped } from '../../../../test/manual/markdown-links.ts'
 import { convertForJest, PROPERTY_GUIDE, readExamples, readPage } from './manual-examples.ts'
-import { copyExample, findBrokenLinks, folder, installNode, installPacked, must, ROOT, run } from './packed-package.ts'
+import { copyExample, copyRelease, folder, installNode, installPacked, must, ROOT, run } from './packed-package.ts'
 
 beforeAll(async () => {
   await installPacked('vitest@4', 'jest@30', 'typescript@7', '@types/node', 'fast-check@3')
@@ -196,9 +198,31 @@ leaveToLong(() =>
   }),
 )
 
-test('has every page and picture that its manual links to', () => {
-  expect(findBrokenLinks(folder)).toEqual([])
-})
+test.each([
+  ['the packed root', () => join(folder, 'node_modules/fourtwelve')],
+  [
+    'the folder release',
+    async () => {
+      const to = createFolder('fourtwelve-release-')
+      await copyRelease(to)
+      return to
+    },
+  ],
+])(
+  '%s has the pages that the product and the manual name, but no sources or pages for contributors',
+  async (_, locate) => {
+    const directory = await locate()
+    const shipped = listShipped(directory)
+    const isSource = (path: string): boolean => /\/src\/.*\.ts$/.test(path)
+    expect(shipped.filter((path) => isForContributors(path) || isSource(path))).toEqual([])
+    const named = shipped
+      .filter((path) => /(?:^|\/)dist\/.*\.c?js$/.test(path))
+      .flatMap((path) => readFileSync(join(directory, path), 'utf8').match(/\bdocs\/[\w/-]+\.md/g) ?? [])
+    expect(named).toContain('docs/412.md')
+    expect(named.filter((path) => !shipped.includes(path))).toEqual([])
+    expect(findDeadLinks(directory)).toEqual([])
+  },
+)
 
 test('a release does not replace a folder with other files', async () => {
   mkdirSync(join(folder, 'mine/work'), { recursive: true })
