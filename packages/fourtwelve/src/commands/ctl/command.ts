@@ -12,7 +12,7 @@ import {
 import { type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
-import { callControl, controlAddress, readControl, READY_FILE_VARIABLE } from './control-client.ts'
+import { callControl, CONTROL_VARIABLE, controlAddress, readControl, READY_FILE_VARIABLE } from './control-client.ts'
 import { statusText } from './text.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
@@ -26,7 +26,7 @@ Examples:
   $ fourtwelve ctl kill active            until: fourtwelve ctl restart n0
   $ fourtwelve ctl slow-disk standby 20ms until: fourtwelve ctl slow-disk n1 0s
 
-It finds the cluster by --address, by the ready file in ${READY_FILE_VARIABLE}, or at http://127.0.0.1:8300.
+It uses the first of these that is set: --address, the ready file in ${READY_FILE_VARIABLE}, the address in ${CONTROL_VARIABLE}. The default is http://127.0.0.1:8300.
 A node is n1, active, standby (the first running one), or all.
 A standby on hold applies no writes until it is released.
 A lag or a hold applies to the link from the currently active node, so set it again after a failover.

@@ -14,16 +14,25 @@ import { CONTROL_PORT_OFFSET, DEFAULT_PORT } from '../../cluster/options.ts'
 const DEFAULT_ADDRESS = `http://127.0.0.1:${DEFAULT_PORT + CONTROL_PORT_OFFSET}`
 /** The environment variable with the ready file of the cluster. */
 export const READY_FILE_VARIABLE = 'FOURTWELVE_READY_FILE'
+/** The environment variable with the address of the control API. */
+export const CONTROL_VARIABLE = 'FOURTWELVE_CONTROL'
 
-/** The address of --address, of the ready file, or the default. Throws UserError. */
+/** Returns the address from --address, the ready file or CONTROL_VARIABLE, or else the default. Throws UserError. */
 export function controlAddress(given: string | undefined, { env, readText }: Pick<Io, 'env' | 'readText'>): string {
-  if (given !== undefined) {
-    if (!URL.canParse(given) || !given.startsWith('http://'))
-      throw new UserError(`--address ${given}: write it as http://127.0.0.1:8300`)
-    return given.replace(/\/+$/, '')
-  }
+  if (given !== undefined) return readAddress(given, '--address ')
   const file = env[READY_FILE_VARIABLE] ?? ''
-  if (file === '') return DEFAULT_ADDRESS
+  if (file !== '') return readReadyFile(file, readText)
+  const address = env[CONTROL_VARIABLE] ?? ''
+  return address === '' ? DEFAULT_ADDRESS : readAddress(address, `${CONTROL_VARIABLE}=`)
+}
+
+function readAddress(address: string, source: string): string {
+  if (!URL.canParse(address) || !address.startsWith('http://'))
+    throw new UserError(`${source}${address}: write it as ${DEFAULT_ADDRESS}`)
+  return address.replace(/\/+$/, '')
+}
+
+function readReadyFile(file: string, readText: Io['readText']): string {
   const read = readText(file)
   if ('error' in read)
     throw new UserError(`${READY_FILE_VARIABLE} names ${file}: ${read.error}. Is the cluster running?`)

@@ -85,6 +85,21 @@ describe('fourtwelve ctl', () => {
     )
   })
 
+  test('uses FOURTWELVE_CONTROL only without --address and without a ready file', async () => {
+    const files = { 'ready.json': JSON.stringify({ control: cluster.controlAddress }) }
+    const status = (env: Record<string, string>, ...words: string[]) =>
+      command(['ctl', 'status', ...words], { env, files })
+    const wrong = { FOURTWELVE_CONTROL: 'localhost' }
+    expect((await status({ FOURTWELVE_CONTROL: `${cluster.controlAddress}/`, FOURTWELVE_READY_FILE: '' })).code).toBe(0)
+    expect((await status({ ...wrong, FOURTWELVE_READY_FILE: 'ready.json' })).code).toBe(0)
+    const missing = { ...wrong, FOURTWELVE_READY_FILE: 'missing.json' }
+    expect((await status(missing, '--address', cluster.controlAddress)).code).toBe(0)
+    expect(await status(wrong)).toMatchObject({
+      code: 4,
+      err: 'fourtwelve: FOURTWELVE_CONTROL=localhost: write it as http://127.0.0.1:8300\n',
+    })
+  })
+
   test.each([
     [['hold', 'n7'], 'there is no link "n7"'],
     [['condition', 'n1', 'ill'], 'condition: must be one of normal'],
