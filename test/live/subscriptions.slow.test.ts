@@ -2,11 +2,15 @@
 
 import { simulate } from 'fourtwelve'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { createFolder } from '../kit/folders.ts'
+import { send } from '../kit/requests.ts'
+import { serve } from '../kit/serve.ts'
 import { serveForEvents, TOKEN_HEADER } from './events-cluster.ts'
 
 const ALL = 'kv*?json=true'
@@ -130,6 +134,17 @@ test('a subscription ends with its token, its node or the cluster', async () => 
   for (const { socket } of others) socket.pause()
   // The library `ws` would give up the handshake after 30 s, so the limit must be shorter than that.
   expect(await Promise.race([cluster.stop(), sleep(25_000, 'still running', { ref: false })])).toBe(0)
+})
+
+test('an unfinished restore says so, and ends a subscription with as much of its error as a close frame holds', async () => {
+  const folder = join(createFolder('fourtwelve-events-'), 'data')
+  const { ready } = await serve({}, '--root-token=root', '--standbys=0', `--data-dir=${folder}`)
+  const { closed } = await subscribe(ready.vault_addr)
+  await send(ready.control, '/backup', { body: {} })
+  // A directory with this name keeps the restore from writing its marker file.
+  mkdirSync(join(folder, 'fourtwelve-unfinished'))
+  expect((await send(ready.control, '/restore', { body: {} })).text).toContain('The next start completes the restore')
+  expect(await closed).toMatch(/^1000 the restore is unfinished.*The next start completes the restore.*\.\.\.$/)
 })
 
 test('a subscriber that does not read is disconnected, and writes and other subscribers continue', async () => {

@@ -24,6 +24,9 @@ const RECEIVED_BYTES_MAX = 1024
 /** The interval between pings, the same as in Vault. Pings keep a load balancer from closing an idle connection. */
 const PING_INTERVAL_MS = 30_000
 const NORMAL_CLOSURE = 1000
+/** A close frame has room for a reason of this many bytes (RFC 6455, section 5.5), and `ws` throws for a longer one. */
+const REASON_BYTES_MAX = 123
+const ELLIPSIS = '...'
 
 export function isWebSocketRequest({ method, headers }: HttpRequest): boolean {
   if (method !== 'GET') return false
@@ -66,7 +69,7 @@ export class WebSocketSubscriber implements Subscriber {
 
   end(reason: string): void {
     this.#endReason = reason
-    this.#webSocket?.close(NORMAL_CLOSURE, reason)
+    this.#webSocket?.close(NORMAL_CLOSURE, fitReason(reason))
   }
 
   /**
@@ -107,6 +110,13 @@ export class WebSocketSubscriber implements Subscriber {
     for (const message of this.#early.splice(0)) webSocket.send(message)
     if (this.#endReason !== null) this.end(this.#endReason)
   }
+}
+
+/** Shortens a reason to fit a close frame. The cut is between characters, because a client rejects invalid UTF-8. */
+function fitReason(reason: string): string {
+  if (Buffer.byteLength(reason) <= REASON_BYTES_MAX) return reason
+  const { read } = new TextEncoder().encodeInto(reason, new Uint8Array(REASON_BYTES_MAX - ELLIPSIS.length))
+  return reason.slice(0, read) + ELLIPSIS
 }
 
 const toPairs = (headers: readonly string[]): (readonly [string, string])[] =>
