@@ -3,6 +3,7 @@
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import { UserError } from '@fourtwelve/text'
 import { Worker } from 'node:worker_threads'
+import { explainThreadError } from '../runners/check-heap.ts'
 import { limitInlining, YOUNG_MB } from '../runners/v8-settings.ts'
 import type { FileTask } from './file-thread.ts'
 import { FUZZ_ENTRY } from './fuzz-entry.ts'
@@ -47,7 +48,7 @@ export function startFuzzThread<Run extends Ran = SeedRun, Finding extends Found
           return reject(new Error(`a thread of the fuzzer failed: ${message.why}`))
       }
     })
-    worker.on('error', reject)
+    worker.on('error', (error) => reject(explainThreadError(error)))
     worker.on('exit', () => resolve(result))
   })
   return {

@@ -40,8 +40,15 @@ export function checkPlannedFlows({ clients, duration }: Scenario): void {
     )
 }
 
+const createFullHeapError = (): UserError => createMemoryError('the run needs more memory than Node has', readHeapMib())
+
 export function checkHeap(): void {
-  const limit = readHeapMib()
-  if (getHeapStatistics().used_heap_size / MIB > (limit * HEAP_PERCENT_MAX) / 100)
-    throw createMemoryError('the run needs more memory than Node has', limit)
+  if (getHeapStatistics().used_heap_size / MIB > (readHeapMib() * HEAP_PERCENT_MAX) / 100) throw createFullHeapError()
 }
+
+/** Whether Node.js has ended a worker thread with this error because the thread's heap was full. */
+export const isFullHeap = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY'
+
+/** Returns the UserError of `checkHeap` for a thread whose heap was full, and any other error unchanged. */
+export const explainThreadError = (error: unknown): unknown => (isFullHeap(error) ? createFullHeapError() : error)

@@ -5,6 +5,7 @@ import { sumBy } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { Tinypool } from 'tinypool'
+import { explainThreadError, isFullHeap } from './check-heap.ts'
 import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
 import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
 import { WORKLOAD_ENTRY } from './workload-entry.ts'
@@ -27,7 +28,20 @@ export function createWorkloadPool(threads: number): WorkloadRunner {
     maxQueue: QUEUED_RUNS_MAX,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
   })
-  return { run: async (scenario) => unwrap((await pool.run(scenario)) as WorkloadResult), stop: () => pool.destroy() }
+  // A further thread can fill its heap while the pool stops. The result of that thread is no longer needed.
+  const ignoreFullHeap = (error: unknown): void => {
+    if (!isFullHeap(error)) throw error
+  }
+  pool.on('error', ignoreFullHeap)
+  return {
+    async run(scenario) {
+      const result: unknown = await pool
+        .run(scenario)
+        .catch((error: unknown) => Promise.reject(explainThreadError(error)))
+      return unwrap(result as WorkloadResult)
+    },
+    stop: () => pool.destroy().catch(ignoreFullHeap),
+  }
 }
 
 function unwrap(result: WorkloadResult): JobTotals {
