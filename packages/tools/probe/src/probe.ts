@@ -174,7 +174,7 @@ async function measure(
   const [error] = errors
   if (errors.length > 0 && canary !== null && removalError !== null) {
     const cause = error instanceof Error ? error.message : String(error)
-    throw new KeyRemainsError(`${cause}\nIts removal failed with ${removalError}`, { cause: error })
+    throw new KeyRemainsError(`${cause}\nThe removal of the key is not confirmed: ${removalError}`, { cause: error })
   }
   if (errors.length > 0) throw error
   const key = canary === null ? null : { ...canary.paths, removalError }

@@ -2,7 +2,9 @@
 
 import { readProbeResult } from '@fourtwelve/probe'
 import { startCluster } from 'fourtwelve'
+import { main } from 'fourtwelve/commands'
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { join } from 'node:path'
@@ -14,8 +16,8 @@ import { eventually } from '../../../../test/kit/waiting.ts'
 import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { prepareNodes } from '../../../../bench/dist/accuracy/write-and-poll.js'
 import { lacks } from '../../../../test/kit/skip.ts'
-import { command } from '../../../fourtwelve/test/memory-io.ts'
-import { probe, startProbe, watchNode, type Seen } from './probing.ts'
+import { command, memoryIo } from '../../../fourtwelve/test/memory-io.ts'
+import { delayWrite, probe, startProbe, watchNode, type Seen } from './probing.ts'
 
 const WRITE = ['--write', 'secret/data/canary']
 const SHORT = ['--duration', '3s']
@@ -254,6 +256,27 @@ describe.concurrent('probe', () => {
     const { code, text, files } = await probe([...addresses, ...WRITE, ...LONG, '--save', 'lag.json'], env)
     expect([code, files.size]).toEqual([1, 0])
     expect(text).toMatch(/cannot write.*the key may remain: delete secret\/metadata\/canary\/fourtwelve-probe-/)
+  })
+
+  test('deletes its key only after a write without a response has arrived', async (context) => {
+    const { nodes, env, listKeys } = await start(context, { lag: '0s' })
+    const pressed = new AbortController()
+    const signal = once(pressed.signal, 'abort').then(() => 'SIGINT' as const)
+    const isLate = () => (pressed.abort(), true)
+    const { address, deliver } = await delayWrite(context, nodes[0], isLate, (_, path) => path.includes('/canary/'))
+    const io = memoryIo({ env })
+    const words = ['probe', address, nodes[1], ...WRITE, ...LONG, '--rate', '50', '--json']
+    await main(words, { ...io, untilSignal: () => signal })
+    expect([JSON.parse(io.out()).key.removed, await deliver(), await listKeys()]).toEqual([true, 200, []])
+  })
+
+  test('says that its key may remain if a write without a response has not arrived', async (context) => {
+    const { nodes, env, listKeys } = await start(context, { lag: '0s' })
+    const { address, deliver } = await delayWrite(context, nodes[0], () => true)
+    const { code, json, err } = await probe([address, nodes[1], ...WRITE, ...SHORT, '--json'], env)
+    expect([code, json.key?.removed, await listKeys()]).toEqual([1, false, []])
+    await deliver()
+    expect(err).toContain(`the key may remain: delete secret/metadata/canary/${(await listKeys())[0]}`)
   })
 
   test('survives a failover, and removes its key on the new active node', async (context) => {

@@ -8,11 +8,14 @@ import { createServer, request, type RequestListener, type Server } from 'node:h
 import type { AddressInfo } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import type { TestContext } from 'vitest'
+import { send } from '../../../../test/kit/requests.ts'
 import { memoryIo } from '../../../fourtwelve/test/memory-io.ts'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
 
 /** The default rate makes a probe take longer. A later `--rate` wins. */
 const QUICK = ['--rate', '50']
+/** `delayWrite` closes the connection instead of sending this status. */
+const LOST = 599
 
 export function startProbe({ onTestFinished }: TestContext, words: readonly string[], env: NodeJS.ProcessEnv = {}) {
   const child = spawn(process.execPath, [BIN, 'probe', ...QUICK, ...words], { env })
@@ -76,4 +79,38 @@ export async function watchNode({ onTestFinished }: TestContext, node: string, o
   onTestFinished(() => server.close().closeAllConnections())
   const { port } = server.address() as AddressInfo
   return { address: `http://127.0.0.1:${port}`, port, requests }
+}
+
+/**
+ * A proxy that closes the connection of the first POST that matches `isLate`, and passes that request to the node only
+ * after the response to a request that matches `isDue`, or when the test calls `deliver`.
+ */
+export async function delayWrite(
+  context: TestContext,
+  node: string,
+  isLate: (seen: Seen) => boolean,
+  isDue: (method: string, path: string) => boolean = () => false,
+) {
+  let late: Seen | undefined
+  let delivered: Promise<number> | undefined
+  const deliver = (): Promise<number> => {
+    if (late === undefined) throw new Error('no write was delayed')
+    const { path, token, body } = late
+    return (delivered ??= send(node, path, { token, body: JSON.parse(body) }).then(({ status }) => status))
+  }
+  const watched = await watchNode(context, node, {
+    refuse: (seen) => (late === undefined && seen.method === 'POST' && isLate(seen) ? ((late = seen), LOST) : null),
+    create: (listener) =>
+      createServer(async (incoming, response) => {
+        await delivered
+        const writeHead = response.writeHead.bind(response)
+        response.writeHead = (status, headers) => {
+          if (status === LOST) incoming.socket.destroy()
+          else if (late !== undefined && isDue(incoming.method ?? '', incoming.url ?? '')) void deliver()
+          return writeHead(status, headers)
+        }
+        listener(incoming, response)
+      }),
+  })
+  return { ...watched, deliver }
 }

@@ -14,6 +14,7 @@ export {
   type Request,
   type Timed,
 } from './endpoint.ts'
+export { awaitLateWrites, LATE_WRITE_ERROR, mayApplyLater, type LateWriteCheck } from './late-writes.ts'
 export {
   CAUTIOUS_RATE,
   describeQuotaStop,

@@ -44,7 +44,7 @@ The probe's requests count against rate limit quotas, so the default rate is low
 
 It reads VAULT_ADDR, VAULT_CACERT, VAULT_CACERT_BYTES, VAULT_CAPATH, VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME, VAULT_SKIP_VERIFY and their BAO_ equivalents. Only --write uses VAULT_TOKEN or ~/.vault-token, and VAULT_NAMESPACE.
 
-It exits with 2 if it reached no standby, saw no writes or was ended by a quota, and with 1 if it could not remove its key.
+It exits with 2 if it reached no standby, saw no writes or was ended by a quota, and with 1 if its key may remain.
 `
 
 interface ProbeFlags {
@@ -156,7 +156,7 @@ function deliver(result: ProbeResult, flags: ProbeFlags, io: Io): ExitCode {
   const view = { savedAs: save, isVerbose: flags.verbose === true }
   io.stdout.write(flags.json === true ? json : writeResultText(result, view, textStyle(io.stdout, io.env)))
   const { key } = result
-  if (key?.removed === false) io.stderr.write(`fourtwelve: the key remains: delete ${key.removal_path}\n`)
+  if (key?.removed === false) io.stderr.write(`fourtwelve: the key may remain: delete ${key.removal_path}\n`)
   const saved = save === null ? null : io.createFile(save, 'replace')
   saved?.write(json)
   saved?.close()

@@ -6,14 +6,18 @@
 
 import { asObject, isBehind, isSuccessStatus } from '@fourtwelve/protocol'
 import {
+  awaitLateWrites,
   describeReply,
   encodePath,
   isQuotaRefusal,
+  LATE_WRITE_ERROR,
+  mayApplyLater,
   measureQuotaWait,
   NOT_SENT,
   OWN_ANSWER,
   type Credentials,
   type Failure,
+  type LateWriteCheck,
   type Reply,
   type Request,
   type Server,
@@ -23,13 +27,14 @@ import {
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { guessCanary, placeCanary, writePolicy, type CanaryPaths } from './canary-path.ts'
+import { LateWrites } from './late-writes.ts'
 
 /** The removal is retried for up to this long, which outlasts the election after a crash. */
 const REMOVAL_MS_MAX = 45_000
+/** The deletion gets at least this long, even if the wait for a late write has used up REMOVAL_MS_MAX. */
+const LAST_TRY_MS = 5_000
 const CHECK_MS_MAX = 15_000
 const RETRY_MS = 250
-/** The removal waits this long after a write with an unknown outcome, because that write may still be on its way. */
-const LATE_WRITE_MS = 2_000
 
 export interface Canary {
   readonly paths: CanaryPaths
@@ -135,8 +140,9 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
   let needsCas = false
   let version = 0
   let lastIndex: string | null = null
-  /** This is the end time of the last write whose outcome is unknown. */
-  let doubtedAt: number | null = null
+  /** Whether a failed write may have created the key. */
+  let isDoubted = false
+  const lateWrites = new LateWrites()
   const noteVersion = (seen: unknown): void => {
     if (typeof seen === 'number') version = Math.max(version, seen)
   }
@@ -145,6 +151,21 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
     ...(lastIndex === null ? {} : { 'X-Vault-Index': lastIndex }),
     ...(server.product === 'openbao' ? { 'X-Vault-Inconsistent': 'forward-active-node' } : {}),
   })
+
+  const readPosition = (reply: Reply | Failure): number => {
+    const { position } = paths.kvVersion === 1 ? readData(reply) : asObject(readData(reply)['data'])
+    return (typeof position === 'string' && Number(position)) || 0
+  }
+  const checkLateWrites = async (listTargets: () => readonly Target[]): Promise<LateWriteCheck> => {
+    const request: Request = { method: 'GET', path, headers: requireLastWrite(), credentials }
+    const reply = await sendToAny(listTargets, request, RETRY_MS)
+    if (isUnsent(reply) || isQuotaRefusal(reply)) return 'over'
+    if (!isSuccess(reply) && !isRefusal(reply)) return 'silent'
+    noteVersion(asObject(readData(reply)['metadata'])['version'])
+    lateWrites.seeVersion(version)
+    lateWrites.seePosition(readPosition(reply))
+    return lateWrites.isPending() ? 'pending' : 'over'
+  }
 
   const canary: Canary = {
     paths,
@@ -158,6 +179,7 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
         isCreated = true
         lastIndex = reply.index ?? lastIndex
         noteVersion(readData(reply)['version'])
+        lateWrites.confirm(version, reply.receivedAt)
         return reply
       }
       const failure = toFailure(reply)
@@ -166,24 +188,21 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
         needsCas = true
         return canary.write(target, position)
       }
-      if ('error' in reply || reply.status >= 500) doubtedAt = performance.now()
-      else if (failure.error.includes('check-and-set') && doubtedAt !== null) isCreated = true
+      if (mayApplyLater(reply)) lateWrites.add(position)
+      if ('error' in reply || reply.status >= 500) isDoubted = true
+      else if (failure.error.includes('check-and-set') && isDoubted) isCreated = true
       else if (!isCreated && isRefusal(reply))
         throw new UserError(`cannot write ${paths.key}: ${failure.error}\n${describeNeeds(paths)}`)
-      if (needsCas && doubtedAt !== null)
+      if (needsCas && isDoubted)
         noteVersion(asObject(readData(await send(target, { method: 'GET', path, credentials }))['metadata'])['version'])
       return failure
     },
     async read(target, signal) {
       const reply = await send(target, { method: 'GET', path, headers: readHeaders, credentials, signal })
       if ('error' in reply || !([200, 404].includes(reply.status) || isBehind(reply))) return toFailure(reply)
-      const data = paths.kvVersion === 1 ? readData(reply) : asObject(readData(reply)['data'])
-      const { position } = data
-      return {
-        position: (typeof position === 'string' && Number(position)) || 0,
-        sentAt: reply.sentAt,
-        receivedAt: reply.receivedAt,
-      }
+      const position = readPosition(reply)
+      lateWrites.seePosition(position)
+      return { position, sentAt: reply.sentAt, receivedAt: reply.receivedAt }
     },
     async isMissing(target, signal) {
       if (server.product !== 'openbao' || lastIndex === null) return false
@@ -192,16 +211,18 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
       return 'status' in reply && isBehind(reply)
     },
     async remove(listTargets) {
-      if (!isCreated && doubtedAt === null) return null
-      if (doubtedAt !== null) await sleep(Math.max(0, doubtedAt + LATE_WRITE_MS - performance.now()))
+      if (!isCreated && !isDoubted) return null
+      const end = performance.now() + REMOVAL_MS_MAX
+      if (lateWrites.isPending()) await awaitLateWrites(() => checkLateWrites(listTargets), end)
       const request: Request = {
         method: 'DELETE',
         path: encodePath(paths.removal),
         headers: requireLastWrite(),
         credentials,
       }
-      const reply = await sendToAny(listTargets, request, REMOVAL_MS_MAX, true)
-      return isSuccess(reply) ? null : describeReply(reply)
+      const reply = await sendToAny(listTargets, request, Math.max(LAST_TRY_MS, end - performance.now()), true)
+      if (!isSuccess(reply)) return describeReply(reply)
+      return lateWrites.isPending() ? LATE_WRITE_ERROR : null
     },
   }
   return canary

@@ -1,7 +1,7 @@
 /** Puts the figures of a probe into sentences, for the terminal, the page and the saved file. */
 
 import { DIALECTS, formatDuration, seconds } from '@fourtwelve/protocol'
-import { describeQuotaStop } from '@fourtwelve/real-cluster'
+import { describeQuotaStop, LATE_WRITE_ERROR } from '@fourtwelve/real-cluster'
 import { count } from '@fourtwelve/text'
 import { formatMs } from '../samples/fit-lag.ts'
 import { findWideMargin, listCutOff, type Measured, type StandbyResult } from './probe-result.ts'
@@ -60,7 +60,8 @@ function describeLag(result: Measured): string {
 export function listNotes(result: Measured): readonly string[] {
   const { key, failover_count: failovers, interrupted, duration_s: duration } = result
   return [
-    key?.removed === false && `The key ${key.path} could not be removed: ${key.removal_error}.`,
+    key?.removed === false &&
+      `The key ${key.path} ${key.removal_error === LATE_WRITE_ERROR ? 'was deleted, but may come back' : 'could not be removed'}: ${key.removal_error}.`,
     describeMargin(result),
     explainOutcome(result),
     result.slowed_by_quota && 'The probe stayed below its rate, to leave half of a rate limit quota to other clients.',

@@ -1,0 +1,34 @@
+/**
+ * Handles writes with an unknown outcome. A stalled server or a load balancer can apply such a write after a later
+ * deletion, so the deletion alone does not prove that the object is gone.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import { describeReply, NOT_SENT, type Failure, type Reply } from './endpoint.ts'
+
+/** The milliseconds for which a late write is awaited, from the moment at which the server answers again. */
+const LATE_WRITE_MS_MAX = 5_000
+const POLL_MS = 500
+/** Matches the failures after which a write is known not to have been executed. */
+const NOT_EXECUTED = /^503\b|^connection refused|^no host has this name|local node not active/
+
+export const LATE_WRITE_ERROR = 'a write got no clear response, and the server may still apply it'
+
+/** Whether a write that ended with this response or failure may still be applied. */
+export const mayApplyLater = (reply: Reply | Failure): boolean =>
+  ('error' in reply ? reply.error !== NOT_SENT : reply.status >= 500) && !NOT_EXECUTED.test(describeReply(reply))
+
+/** `over` means that all late writes were seen, or that further reads are refused. */
+export type LateWriteCheck = 'over' | 'pending' | 'silent'
+
+/**
+ * Calls `check` repeatedly, which reads whether the late writes were applied. It gives up LATE_WRITE_MS_MAX after the
+ * server first answered, or at `silentUntil` (from `performance.now`) if the server has not answered by then.
+ */
+export async function awaitLateWrites(check: () => Promise<LateWriteCheck>, silentUntil: number): Promise<void> {
+  for (let end: number | null = null; ; await sleep(POLL_MS)) {
+    const found = await check()
+    if (found === 'pending') end ??= performance.now() + LATE_WRITE_MS_MAX
+    if (found === 'over' || performance.now() >= (end ?? silentUntil)) return
+  }
+}
