@@ -5,9 +5,12 @@ import { readCredentials, type Environment } from '@fourtwelve/real-cluster'
 import { UserError } from '@fourtwelve/text'
 import type { Connection } from './remote/connect.ts'
 import { Inventory, type Remains } from './remote/inventory.ts'
-import { findLeftovers } from './remote/leftovers.ts'
+import { findLeftovers, type Leftovers } from './remote/leftovers.ts'
 import { Operator } from './remote/operator.ts'
-import { removeInRounds } from './remote/removal.ts'
+import { removeInRounds, type Ask } from './remote/removal.ts'
+
+/** `cleanup` removes and lists again at most this many times, because a run in progress keeps creating things. */
+const PASSES_MAX = 3
 
 export interface LeftRun {
   readonly prefix: string
@@ -30,8 +33,8 @@ export interface LeftRun {
 export interface Cleanup {
   readonly runs: readonly LeftRun[]
   /**
-   * Removes the leftovers of the runs with these prefixes. Returns an error message if something could not be removed,
-   * and otherwise null. The promise never rejects.
+   * Removes the leftovers of the runs with these prefixes. Returns null if a new listing shows that nothing is left,
+   * and otherwise an error message.
    */
   remove(prefixes: readonly string[]): Promise<string | null>
   /** Lists what is still on the cluster from the runs that were passed to `remove`. */
@@ -48,7 +51,11 @@ export async function prepareCleanup(connection: Connection, env: Environment, s
   if (user === null) throw new UserError(`cleanup needs a token: set ${variablePrefix}_TOKEN, or log in`)
   const operator = new Operator(connection, user)
   const leftovers = await findLeftovers(operator, signal)
-  const chosen: Inventory[] = []
+  let chosen: readonly Inventory[] = []
+  // Each round tries all runs, so that failures in one run do not delay the others.
+  const removeOnce = async (ask: Ask): Promise<void> => {
+    for (const inventory of chosen) await inventory.removeOnce(ask)
+  }
   return {
     runs: leftovers.map((left) => ({
       prefix: left.prefix,
@@ -57,12 +64,22 @@ export async function prepareCleanup(connection: Connection, env: Environment, s
       tokenDoubt: left.tokenDoubt,
       found: new Inventory().adopt(left).listRemains(program),
     })),
-    remove(prefixes) {
-      for (const left of leftovers) if (prefixes.includes(left.prefix)) chosen.push(new Inventory().adopt(left))
-      // Each round tries all runs, so that failures in one run do not delay the others.
-      return removeInRounds(operator, async (ask) => {
-        for (const inventory of chosen) await inventory.removeOnce(ask)
-      })
+    async remove(prefixes) {
+      const choose = (all: readonly Leftovers[]): readonly Inventory[] =>
+        all.filter(({ prefix }) => prefixes.includes(prefix)).map((left) => new Inventory().adopt(left))
+      chosen = choose(leftovers)
+      for (let pass = 0; pass < PASSES_MAX && chosen.length > 0; pass += 1) {
+        const failure = await removeInRounds(operator, removeOnce)
+        if (failure !== null) return failure
+        // A late write, or a run that is still going, may have created something since the last listing.
+        try {
+          chosen = choose(await findLeftovers(operator, signal))
+        } catch (error) {
+          if (error instanceof UserError) return error.message
+          throw error
+        }
+      }
+      return chosen.length === 0 ? null : 'new things keep appearing, so the run may still be going'
     },
     listRemains: () => chosen.flatMap((inventory) => inventory.listRemains(program)),
   }

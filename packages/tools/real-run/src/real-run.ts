@@ -21,6 +21,7 @@ import { Inventory, type Remains } from './remote/inventory.ts'
 import { collectResult, type AgainstResult, type Outcome } from './result/against-result.ts'
 import { describePlan, describeRemains } from './result/plan-text.ts'
 import { createState } from './sandbox/state.ts'
+import { writeCleanupCommand } from './survey.ts'
 
 export type Progress = 'setting up' | Micros | 'removing'
 
@@ -93,6 +94,11 @@ export async function prepareRealRun(
       return collectResult({ ...described, simulated, observable, remoteRun, connection, plan, remains: listRemains() })
     },
     listWrongJobs: () => wrongJobs,
-    describeRemains: () => (listRemains().length === 0 ? null : describeRemains(listRemains(), inventory.error)),
+    describeRemains() {
+      const cleanup = inventory.hasLateWrites()
+        ? `${writeCleanupCommand(connection)} --run ${plan.layout.prefix}`
+        : null
+      return listRemains().length === 0 ? null : describeRemains(listRemains(), inventory.error, cleanup)
+    },
   }
 }

@@ -90,6 +90,11 @@ async function remove(
     io.stderr.write(describeRemains(remains, error))
     return EXIT.fail
   }
+  if (error !== null) {
+    io.stderr.write(`fourtwelve: what was listed is removed, but the check for anything newer failed: ${error}\n`)
+    io.stderr.write('Run cleanup again.\n')
+    return EXIT.fail
+  }
   const exception = runs.some(({ tokenDoubt }) => tokenDoubt !== null) ? ', except what is left to expire' : ''
   print(`All that ${prefixes.join(', ')} had left is removed${exception}.`)
   return EXIT.pass

@@ -15,7 +15,7 @@ It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. Without a 
 
 Without --run, it removes the data of a run only if the run's record on the cluster shows that the run has ended. It lists all other runs as kept, and leaves their data in place.
 
-It exits with 0 if nothing is left, with 1 if something remains, and with 2 if only such kept runs remain.
+It exits with 0 if nothing is left, with 1 if something remains or may remain, and with 2 if only such kept runs remain.
 `
 
 export function addCleanupCommand(program: Command, { io, finish }: CommandContext): void {

@@ -2,22 +2,24 @@
  * Tracks what a run has created on a real cluster, and removes it.
  *
  * Invariant: a mount, a policy or a login is recorded before its request is sent, and an object stays recorded until
- * its removal is confirmed. So a lost response hides nothing from `listRemains`.
+ * its removal is confirmed and no write can create it again. So a lost response hides nothing from `listRemains`.
  */
 
+import { LATE_WRITE_ERROR, mayApplyLater } from '@fourtwelve/real-cluster'
 import { shellQuote } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { findPrefix, isAuthMount, systemPathOf, type Mount } from '../sandbox/layout.ts'
 import type { Login, SandboxedRequest } from '../sandbox/state.ts'
+import { Creations, type Created } from './creations.ts'
 import { writeUnlockPath, type Leftovers } from './leftovers.ts'
 import { isDoubtful, isSuccess, readField, type Answer, type Operator } from './operator.ts'
 import { removeInRounds, type Ask } from './removal.ts'
 
 /**
- * The milliseconds that the removal waits after a request with an unknown outcome, because that request may still reach
- * the server and create something.
+ * The milliseconds that the removal waits after a request with an unknown outcome, so that a request which the server
+ * is still handling can end before its token and its mount are removed.
  */
-const LATE_WRITE_MS = 2_000
+const DOUBT_PAUSE_MS = 2_000
 
 export interface Remains {
   readonly what: string
@@ -31,6 +33,8 @@ interface Alias {
   /** The number of logins with this alias that may have created an entity whose ID was not in the response. */
   doubts: number
   hasEntity: boolean
+  /** Whether a login got no clear response, so that it can create an entity for as long as its mount exists. */
+  mayLogInLater: boolean
   /**
    * Whether a login may have failed and counted toward a lockout. Vault stores lockouts outside the auth mount, so they
    * must be removed separately.
@@ -53,7 +57,13 @@ type Lookup = Readonly<Record<'alias_name' | 'alias_mount_accessor', string>>
  */
 const isFirstPolicy = (name: string): boolean => findPrefix(name) === name
 
+/** Calls `remove` for each thing, and deletes the thing from the set if its removal succeeds. */
+async function drop<Thing>(things: Set<Thing>, remove: (thing: Thing) => Promise<Answer | null> | null): Promise<void> {
+  for (const thing of things) if ((await remove(thing)) !== null) things.delete(thing)
+}
+
 export class Inventory {
+  readonly #creations = new Creations()
   readonly #mounts = new Set<NotedMount>()
   readonly #policies = new Set<string>()
   readonly #entities = new Set<string>()
@@ -61,6 +71,8 @@ export class Inventory {
   /** The API paths that unlock the users who may have been locked out by failed logins. */
   readonly #lockouts = new Set<string>()
   readonly #lookups = new Set<Lookup>()
+  /** Maps each lookup that must be repeated after the removal of an auth mount to that mount. */
+  readonly #laterLookups = new Map<Lookup, NotedMount>()
   /**
    * The accessors of the run's first tokens. Revoking such a token also revokes its descendants, so those need no
    * record.
@@ -78,12 +90,14 @@ export class Inventory {
    * Records what a request may create. Call it before the request is sent, and call the returned function with the
    * response.
    */
-  note({ creates, login, wrapTtl }: Pick<SandboxedRequest, 'creates' | 'login' | 'wrapTtl'>): (answer: Answer) => void {
+  note({ creates, body, login, wrapTtl }: Partial<SandboxedRequest>): (answer: Answer) => void {
     if (creates !== undefined && 'mount' in creates) this.#mounts.add(creates.mount)
     if (creates !== undefined && 'policy' in creates) this.#policies.add(creates.policy)
+    const settleCreation = creates === undefined ? null : this.#creations.note(creates, body)
     const aliases = login === undefined ? [] : this.#findAliases(login)
     for (const alias of aliases) alias.doubts += 1
     return (answer) => {
+      settleCreation?.(answer)
       if (isDoubtful(answer)) this.#doubtedAt = performance.now()
       const [wrapping, accessor] = ['token', 'accessor'].map((key) => readField(answer, 'wrap_info', key))
       if (typeof wrapping === 'string' && typeof accessor === 'string') this.#wrappings.set(wrapping, accessor)
@@ -97,6 +111,7 @@ export class Inventory {
         // created.
         if (hasEntity) alias.doubts -= 1
         alias.hasEntity ||= hasEntity && aliases.length === 1
+        alias.mayLogInLater ||= mayApplyLater(answer)
         alias.mayBeLocked ||= mayHaveFailed && ['userpass', 'approle'].includes(alias.mount.type)
       }
     }
@@ -141,6 +156,7 @@ export class Inventory {
         name,
         doubts: 0,
         hasEntity: false,
+        mayLogInLater: false,
         mayBeLocked: false,
       }
       this.#aliases.set(`${mount.path} ${name}`, alias)
@@ -150,7 +166,8 @@ export class Inventory {
 
   #listDoubted(): readonly Alias[] {
     return [...this.#aliases.values()].filter(
-      ({ mount, doubts, hasEntity }) => doubts > 0 && !hasEntity && this.#mounts.has(mount),
+      ({ mount, doubts, hasEntity, mayLogInLater }) =>
+        (mayLogInLater || (doubts > 0 && !hasEntity)) && this.#mounts.has(mount),
     )
   }
 
@@ -167,6 +184,22 @@ export class Inventory {
     const readAccessor = (mount: Mount): string => `"$(${run('read', '-field=accessor', systemPathOf(mount))})"`
     const deleteEntity = (name: string, quotedAccessor: string): string =>
       `id=$(${run('write', '-field=id', 'identity/lookup/entity', `alias_name=${name}`)} alias_mount_accessor=${quotedAccessor}) && ${program} delete "identity/entity/id/$id"`
+    const describeMount = (mount: NotedMount): Remains =>
+      isAuthMount(mount)
+        ? {
+            what: `the auth method ${mount.path}/ and its tokens`,
+            command: run('auth', 'disable', mount.path.slice('auth/'.length)),
+          }
+        : { what: `the mount ${mount.path}/`, command: run('secrets', 'disable', mount.path) }
+    const describePolicy = (name: string): Remains => ({
+      what: `the policy ${name}`,
+      command: run('policy', 'delete', name),
+    })
+    const describeLate = (created: Created): readonly Remains[] => {
+      if ('mount' in created ? this.#mounts.has(created.mount) : this.#policies.has(created.policy)) return []
+      const { what, command } = 'mount' in created ? describeMount(created.mount) : describePolicy(created.policy)
+      return [{ what: `perhaps ${what}`, command }]
+    }
     return [
       ...(this.#mayHaveLostToken || this.#mayHaveLostWrapping
         ? [{ what: 'perhaps a token whose response was lost, until it expires', command: null }]
@@ -199,18 +232,17 @@ export class Inventory {
         what: `the entity ${id}`,
         command: run('delete', `identity/entity/id/${id}`),
       })),
-      ...Array.from(this.#mounts, (mount) =>
-        isAuthMount(mount)
-          ? {
-              what: `the auth method ${mount.path}/ and its tokens`,
-              command: run('auth', 'disable', mount.path.slice('auth/'.length)),
-            }
-          : { what: `the mount ${mount.path}/`, command: run('secrets', 'disable', mount.path) },
-      ),
+      ...Array.from(this.#mounts, describeMount),
+      ...this.#creations.listUnsettled().flatMap(describeLate),
       ...[...this.#policies]
         .toSorted((a, b) => Number(isFirstPolicy(a)) - Number(isFirstPolicy(b)))
-        .map((name) => ({ what: `the policy ${name}`, command: run('policy', 'delete', name) })),
+        .map(describePolicy),
     ]
+  }
+
+  /** Whether the server may still apply a write that creates a mount or a policy. */
+  hasLateWrites(): boolean {
+    return this.#creations.listUnsettled().length > 0
   }
 
   /**
@@ -218,8 +250,10 @@ export class Inventory {
    * rejects. Call it only after all requests of the run have ended.
    */
   async remove(operator: Operator): Promise<void> {
-    if (this.#doubtedAt !== null) await sleep(Math.max(0, this.#doubtedAt + LATE_WRITE_MS - performance.now()))
-    this.error = await removeInRounds(operator, (ask) => this.removeOnce(ask))
+    if (this.#doubtedAt !== null) await sleep(Math.max(0, this.#doubtedAt + DOUBT_PAUSE_MS - performance.now()))
+    await this.#creations.settle(operator)
+    const error = await removeInRounds(operator, (ask) => this.removeOnce(ask))
+    this.error = error ?? (this.hasLateWrites() ? LATE_WRITE_ERROR : null)
   }
 
   /**
@@ -227,12 +261,6 @@ export class Inventory {
    * repeatedly.
    */
   async removeOnce(ask: Ask): Promise<void> {
-    const drop = async <Thing>(
-      things: Set<Thing>,
-      remove: (thing: Thing) => Promise<Answer | null> | null,
-    ): Promise<void> => {
-      for (const thing of things) if ((await remove(thing)) !== null) things.delete(thing)
-    }
     await drop(this.#accessors, (accessor) =>
       ask({ method: 'POST', path: 'auth/token/revoke-accessor', body: { accessor } }),
     )
@@ -241,6 +269,29 @@ export class Inventory {
         this.#wrappings.delete(token)
     for (const mount of this.#listNeededMounts()) await this.#settleLogins(mount, ask)
     await drop(this.#lockouts, (path) => ask({ method: 'POST', path }))
+    await this.#removeEntities(ask)
+    const needed: ReadonlySet<NotedMount> = this.#listNeededMounts()
+    await drop(this.#mounts, (mount) =>
+      needed.has(mount) ? null : ask({ method: 'DELETE', path: systemPathOf(mount) }),
+    )
+    const due = [...this.#laterLookups].flatMap(([lookup, mount]) => (this.#mounts.has(mount) ? [] : [lookup]))
+    for (const lookup of due) this.#laterLookups.delete(lookup)
+    // A lookup that is still listed has just failed, and is retried in the next round.
+    const repeated = due.filter((lookup) => !this.#lookups.has(lookup))
+    for (const lookup of repeated) this.#lookups.add(lookup)
+    if (repeated.length > 0) await this.#removeEntities(ask)
+    const deletePolicy = (name: string): Promise<Answer | null> =>
+      ask({ method: 'DELETE', path: `sys/policies/acl/${name}` })
+    await drop(this.#policies, (name) => (isFirstPolicy(name) ? null : deletePolicy(name)))
+    const others = [this.#accessors, this.#lockouts, this.#lookups, this.#entities, this.#mounts]
+    // `cleanup` needs the record to remove what a late write creates. A late write of the first policy brings its own
+    // record.
+    const needsRecord = this.#creations.listUnsettled().some((late) => 'mount' in late || !isFirstPolicy(late.policy))
+    if (!needsRecord && others.every(({ size }) => size === 0) && [...this.#policies].every(isFirstPolicy))
+      await drop(this.#policies, deletePolicy)
+  }
+
+  async #removeEntities(ask: Ask): Promise<void> {
     await drop(this.#lookups, async (body) => {
       const found = await ask({ method: 'POST', path: 'identity/lookup/entity', body })
       const id = found === null ? null : readField(found, 'data', 'id')
@@ -248,16 +299,6 @@ export class Inventory {
       return found
     })
     await drop(this.#entities, (id) => ask({ method: 'DELETE', path: `identity/entity/id/${id}` }))
-    const needed: ReadonlySet<NotedMount> = this.#listNeededMounts()
-    await drop(this.#mounts, (mount) =>
-      needed.has(mount) ? null : ask({ method: 'DELETE', path: systemPathOf(mount) }),
-    )
-    const deletePolicy = (name: string): Promise<Answer | null> =>
-      ask({ method: 'DELETE', path: `sys/policies/acl/${name}` })
-    await drop(this.#policies, (name) => (isFirstPolicy(name) ? null : deletePolicy(name)))
-    const others = [this.#accessors, this.#lockouts, this.#lookups, this.#entities, this.#mounts]
-    if (others.every(({ size }) => size === 0) && [...this.#policies].every(isFirstPolicy))
-      await drop(this.#policies, deletePolicy)
   }
 
   /**
@@ -280,9 +321,13 @@ export class Inventory {
     for (const alias of this.#aliases.values()) {
       if (alias.mount !== mount) continue
       if (typeof accessor === 'string' && alias.mayBeLocked) this.#lockouts.add(writeUnlockPath(accessor, alias.name))
-      if (typeof accessor === 'string' && doubted.has(alias))
-        this.#lookups.add({ alias_name: alias.name, alias_mount_accessor: accessor })
+      if (typeof accessor === 'string' && doubted.has(alias)) {
+        const lookup = { alias_name: alias.name, alias_mount_accessor: accessor }
+        this.#lookups.add(lookup)
+        if (alias.mayLogInLater) this.#laterLookups.set(lookup, mount)
+      }
       alias.doubts = 0
+      alias.mayLogInLater = false
       alias.mayBeLocked = false
     }
   }

@@ -12,7 +12,7 @@ import { isSuccess, mayPassLater, type Answer, type Operator, type Order } from 
  * The milliseconds without any progress after which the removal gives up. This is long enough for an election after a
  * crash.
  */
-const REMOVAL_MS_MAX = 30_000
+export const REMOVAL_MS_MAX = 30_000
 /**
  * The milliseconds without any progress after which the removal gives up if a quota blocks it. This is longer than
  * REMOVAL_MS_MAX, because such a block ends by itself.

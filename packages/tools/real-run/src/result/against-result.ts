@@ -107,7 +107,7 @@ export interface AgainstResult {
   /** The scenario's `lag_errors`. The run says nothing about those that are not `reproduced`. */
   readonly lag_errors: readonly LagErrorJson[]
   readonly notes: readonly string[]
-  /** What the run created and could not remove. */
+  /** What the run created and could not remove, or what a write without a response may still create. */
   readonly remains: readonly Remains[]
 }
 

@@ -65,12 +65,22 @@ export function describePlan({ scenario, layout, hasBatchTokens, hasWrapping, ti
   return `${wrapLines(lines.join('\n'), facts.width)}\n\n`
 }
 
-/** Lists what remains on the cluster, as an introduction followed by a shell script that removes it. */
-export const describeRemains = (remains: readonly Remains[], why: string | null): string =>
+/**
+ * Lists what remains on the cluster, as an introduction followed by a shell script that removes it. `cleanupCommand` is
+ * given if a late write may still create something.
+ */
+export const describeRemains = (
+  remains: readonly Remains[],
+  why: string | null,
+  cleanupCommand: string | null = null,
+): string =>
   [
-    `fourtwelve: these things remain on the cluster${why === null ? '' : ` (${why})`}.`,
+    `fourtwelve: these things ${cleanupCommand === null ? '' : 'may '}remain on the cluster${why === null ? '' : ` (${why})`}.`,
     'Remove them in this order, with the same token and namespace:',
     '',
     ...remains.flatMap(({ what, command }) => [`# ${what}`, ...(command === null ? [] : [command])]),
+    ...(cleanupCommand === null
+      ? []
+      : ['', '# Or check again later, and remove what is there:', `# ${cleanupCommand}`]),
     '',
   ].join('\n')
