@@ -34,7 +34,7 @@ Examples:
   $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
   $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
 
---against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if it could not remove everything. After kill -9, \`fourtwelve cleanup\` removes what it has left.
+--against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if something may remain. After kill -9, \`fourtwelve cleanup\` removes what it has left.
 
 \`compare --help\` lists the names for --mitigation. The values of a client's \`mitigation\` in a file are in docs/reference/scenario-format.md#client-presets.
 
