@@ -72,10 +72,11 @@ if (HAS_PROXIES) {
 }
 
 if ('setGlobalProxyFromEnv' in http)
-  test('fetch and node:http bypass the proxy of setGlobalProxyFromEnv', async () => {
+  test.each(['before', 'during'])('fetch and node:http bypass setGlobalProxyFromEnv %s the run', async (when) => {
     const { env, received } = await startProxy()
-    onTestFinished(http.setGlobalProxyFromEnv(env))
+    if (when === 'before') onTestFinished(http.setGlobalProxyFromEnv(env))
     await simulate({}, async ({ url }) => {
+      if (when === 'during') onTestFinished(http.setGlobalProxyFromEnv(env))
       await (await fetch(`${url}/v1/sys/leader`)).text()
       await get(`${url}/v1/sys/leader`)
     })

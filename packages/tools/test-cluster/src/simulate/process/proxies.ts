@@ -3,7 +3,7 @@
  * still go through that proxy.
  */
 
-import { Agent, type AgentOptions } from 'node:http'
+import http, { Agent, type AgentOptions } from 'node:http'
 import { runInThisContext } from 'node:vm'
 import { intercept, type Undo } from './scope.ts'
 import { DOMAIN, isSimulated } from './sockets.ts'
@@ -25,6 +25,12 @@ export function bypassProxies(undo: Undo): void {
   extendNoProxy(undo)
   bypassInAgents(undo)
   bypassInFetch(undo)
+  if ('setGlobalProxyFromEnv' in http)
+    intercept(undo, http, 'setGlobalProxyFromEnv', (_, __, proceed) => {
+      const restore = proceed()
+      bypassInFetch(undo)
+      return restore
+    })
 }
 
 /** Adds the simulated domain to `no_proxy`, for clients such as axios that read this variable for each request. */
