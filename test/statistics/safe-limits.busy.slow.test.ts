@@ -187,18 +187,20 @@ function writeFile({
 
 const simulator = createSimulator()
 
-/** Each command simulates one seed with a lag of up to `max`, and returns how many jobs or checks have failed. */
+/** Each command simulates one seed with a lag of up to `max`, and returns a count for each kind of harm. */
 const COUNT_HARM = {
   async run(written, scenario) {
     const { failed, oldValue, missedHandOver } = await run(simulator.mitigate(scenario))
-    return failed + oldValue + missedHandOver
+    return [failed, oldValue, missedHandOver]
   },
   fuzz(written, scenario, max) {
     const file = prepareFile(written, scenario)
     const bounds = { lag: { min: 0, max }, faults: [], outage: { min: 0, max: 0 } }
     const subject = { file, scenario: parsePrepared(file, simulator), bounds, simulator }
-    return simulateSeed(subject, scenario.seed, (name) => createRandomStreams(scenario.seed).stream(name)).last.broken
-      .length
+    return [
+      simulateSeed(subject, scenario.seed, (name) => createRandomStreams(scenario.seed).stream(name)).last.broken
+        .length,
+    ]
   },
 }
 
@@ -211,7 +213,8 @@ async function refute(written, max) {
     for (const [command, countHarm] of Object.entries(COUNT_HARM)) {
       const countAt = (lag) => countHarm(written, parsePrepared({ ...written, seed, lag: `${lag}us` }, simulator), lag)
       const harm = await countAt(max)
-      if (harm > 0 && harm > (await countAt(0))) return { command, seed, max, harm }
+      const usual = harm.some(Boolean) ? await countAt(0) : harm
+      if (harm.some((count, kind) => count > usual[kind])) return { command, seed, max, harm }
     }
   return null
 }
