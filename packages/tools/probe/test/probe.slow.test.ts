@@ -6,6 +6,7 @@ import { main } from 'fourtwelve/commands'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:https'
 import { join } from 'node:path'
 import { describe, expect, test, type TestContext } from 'vitest'
@@ -277,6 +278,20 @@ describe.concurrent('probe', () => {
     expect([code, json.key?.removed, await listKeys()]).toEqual([1, false, []])
     await deliver()
     expect(err).toContain(`the key may remain: delete secret/metadata/canary/${(await listKeys())[0]}`)
+  })
+
+  test('notices in KV version 1 that a write without a response was applied', async (context) => {
+    const { cluster, nodes, env } = await start(context, { lag: '0s' })
+    await send(nodes[0], 'sys/mounts/old', { token: cluster.token, body: { type: 'kv' } })
+    let writes = 0
+    const create = (listener) =>
+      createHttpServer((incoming, response) => {
+        if (incoming.method === 'POST' && ++writes === 2) response.writeHead = () => response.destroy()
+        listener(incoming, response)
+      })
+    const { address } = await watchNode(context, nodes[0], { create })
+    const { json, err } = await probe([address, nodes[1], '--write', 'old/canary', ...SHORT, '--json'], env)
+    expect(json.key, err).toMatchObject({ removed: true })
   })
 
   test('survives a failover, and removes its key on the new active node', async (context) => {

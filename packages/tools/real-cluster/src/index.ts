@@ -14,7 +14,13 @@ export {
   type Request,
   type Timed,
 } from './endpoint.ts'
-export { awaitLateWrites, LATE_WRITE_ERROR, mayApplyLater, type LateWriteCheck } from './late-writes.ts'
+export {
+  awaitLateWrites,
+  isUnclearStatus,
+  LATE_WRITE_ERROR,
+  mayApplyLater,
+  type LateWriteCheck,
+} from './late-writes.ts'
 export {
   CAUTIOUS_RATE,
   describeQuotaStop,

@@ -9,14 +9,21 @@ import { describeReply, NOT_SENT, type Failure, type Reply } from './endpoint.ts
 /** The milliseconds for which a late write is awaited, from the moment at which the server answers again. */
 const LATE_WRITE_MS_MAX = 5_000
 const POLL_MS = 500
-/** Matches the failures after which a write is known not to have been executed. */
-const NOT_EXECUTED = /^503\b|^connection refused|^no host has this name|local node not active/
+/**
+ * Matches the failures after which a write is known not to have been executed. A 503 counts only with an error text of
+ * the server, because a gateway also returns one if the connection breaks after it has passed on the request.
+ */
+const NOT_EXECUTED = /^503 \S|^connection refused|^no host has this name|local node not active/
 
 export const LATE_WRITE_ERROR = 'a write got no clear response, and the server may still apply it'
 
+/** Whether an error status can come from a gateway that has passed the request on, such as a 502 or a 408. */
+export const isUnclearStatus = (status: number): boolean => status >= 500 || status === 408
+
 /** Whether a write that ended with this response or failure may still be applied. */
 export const mayApplyLater = (reply: Reply | Failure): boolean =>
-  ('error' in reply ? reply.error !== NOT_SENT : reply.status >= 500) && !NOT_EXECUTED.test(describeReply(reply))
+  ('error' in reply ? reply.error !== NOT_SENT : isUnclearStatus(reply.status)) &&
+  !NOT_EXECUTED.test(describeReply(reply))
 
 /** `over` means that all late writes were seen, or that further reads are refused. */
 export type LateWriteCheck = 'over' | 'pending' | 'silent'

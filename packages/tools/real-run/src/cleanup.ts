@@ -7,7 +7,7 @@ import type { Connection } from './remote/connect.ts'
 import { Inventory, type Remains } from './remote/inventory.ts'
 import { findLeftovers, type Leftovers } from './remote/leftovers.ts'
 import { Operator } from './remote/operator.ts'
-import { removeInRounds, type Ask } from './remote/removal.ts'
+import { QUOTA_WAIT_MS_MAX, removeInRounds, type Ask } from './remote/removal.ts'
 
 /** `cleanup` removes and lists again at most this many times, because a run in progress keeps creating things. */
 const PASSES_MAX = 3
@@ -73,7 +73,7 @@ export async function prepareCleanup(connection: Connection, env: Environment, s
         if (failure !== null) return failure
         // A late write, or a run that is still going, may have created something since the last listing.
         try {
-          chosen = choose(await findLeftovers(operator, signal))
+          chosen = choose(await findLeftovers(operator, signal, QUOTA_WAIT_MS_MAX))
         } catch (error) {
           if (error instanceof UserError) return error.message
           throw error

@@ -1,6 +1,7 @@
 /** A write that got no response may be applied later, so `run --against` and `cleanup` claim only what they checked. */
 
 import { startCluster } from 'fourtwelve'
+import { createServer } from 'node:http'
 import { describe, expect, test, type TestContext } from 'vitest'
 import { send } from '../../../../test/kit/requests.ts'
 import { delayWrite, watchNode, type Seen } from '../../probe/test/probing.ts'
@@ -50,6 +51,28 @@ describe.concurrent('run --against', () => {
     expect(await stock()).toMatchObject(before)
   })
 
+  test.for([
+    [503, 'upstream connect error', false],
+    [408, '', false],
+    [503, '{"errors":["Vault is sealed"]}', true],
+  ] as const)('trusts only an error of the server itself: %s %s', async ([status, body, isRemoved], context) => {
+    const { cluster, env } = await start(context)
+    let writes = 0
+    const create = (listener) =>
+      createServer((incoming, response) => {
+        const isFirst = incoming.method === 'POST' && incoming.url?.includes('sys/mounts/') && ++writes === 1
+        if (isFirst) response.writeHead(status).end(body)
+        else listener(incoming, response)
+      })
+    const { address } = await watchNode(context, cluster.url, { create })
+    const { code, text } = await against(READ, [address, ...FAST], env)
+    expect([code, text.includes(REMOVED), text.includes('perhaps the mount')], text).toEqual([
+      Number(!isRemoved),
+      isRemoved,
+      !isRemoved,
+    ])
+  })
+
   test('removes the entity of a login that arrives just before its auth method is removed', async (context) => {
     const { cluster, stock, before, env } = await start(context)
     let logins = 0
@@ -75,6 +98,16 @@ describe.concurrent('cleanup', () => {
     await expect(send(address, `sys/mounts/${PREFIX}/a`, { token, body: { type: 'kv' } })).rejects.toThrow()
     const { code, text } = await cleanUp([address, ...words], env)
     expect([code, await deliver(), await stock()], text).toEqual([0, 204, before])
+  })
+
+  test('waits for a quota that refuses its last listing', async (context) => {
+    const { cluster, stock, before, env } = await start(context)
+    await send(cluster.url, `sys/policies/acl/${PREFIX}`, { token: cluster.token, body })
+    const { address, requests } = await watchNode(context, cluster.url, {
+      refuse: () => (requests.at(-2)?.method === 'DELETE' ? 429 : null),
+    })
+    const { code, text } = await cleanUp([address, ...words], env)
+    expect([code, await stock()], text).toEqual([0, before])
   })
 
   test.for([

@@ -10,6 +10,7 @@ import {
   describeReply,
   encodePath,
   isQuotaRefusal,
+  isUnclearStatus,
   LATE_WRITE_ERROR,
   mayApplyLater,
   measureQuotaWait,
@@ -189,10 +190,13 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
         return canary.write(target, position)
       }
       if (mayApplyLater(reply)) lateWrites.add(position)
-      if ('error' in reply || reply.status >= 500) isDoubted = true
+      if ('error' in reply || isUnclearStatus(reply.status)) isDoubted = true
       else if (failure.error.includes('check-and-set') && isDoubted) isCreated = true
       else if (!isCreated && isRefusal(reply))
         throw new UserError(`cannot write ${paths.key}: ${failure.error}\n${describeNeeds(paths)}`)
+      // KV version 1 has no versions, so the next write would erase the only proof that this one was applied.
+      if (paths.kvVersion === 1 && mayApplyLater(reply))
+        lateWrites.seePosition(readPosition(await send(target, { method: 'GET', path, credentials })))
       if (needsCas && isDoubted)
         noteVersion(asObject(readData(await send(target, { method: 'GET', path, credentials }))['metadata'])['version'])
       return failure

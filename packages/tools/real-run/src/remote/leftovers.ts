@@ -6,8 +6,9 @@
  */
 
 import { asList, asObject, asText, type JsonObject } from '@fourtwelve/protocol'
-import { describeReply } from '@fourtwelve/real-cluster'
+import { describeReply, isQuotaRefusal, measureQuotaWait } from '@fourtwelve/real-cluster'
 import { UserError } from '@fourtwelve/text'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { findMountPrefix, findPrefix, PREFIX_START } from '../sandbox/layout.ts'
 import { writeRule } from '../sandbox/policy-text.ts'
 import { allowMs, bodyOf, isSuccess, readField, readNames, type Answer, type Operator } from './operator.ts'
@@ -68,11 +69,19 @@ export async function listOtherRuns(operator: Operator): Promise<readonly string
 
 /**
  * Returns what runs have left on the cluster, grouped by their prefix. Throws UserError if a listing cannot be read.
+ * If a quota refuses a listing, this function waits for up to `quotaWaitMsMax` in all.
  */
-export async function findLeftovers(operator: Operator, signal: AbortSignal): Promise<readonly Leftovers[]> {
+export async function findLeftovers(
+  operator: Operator,
+  signal: AbortSignal,
+  quotaWaitMsMax: number = 0,
+): Promise<readonly Leftovers[]> {
+  const end = performance.now() + quotaWaitMsMax
   const read = async (path: string): Promise<Answer> => {
     const order = { method: 'GET', path, isRepeatable: true, responseBytesMax: LISTING_BYTES_MAX } as const
     const answer = await operator.send(order, allowMs(LISTING_MS_MAX, signal))
+    const waitMs = 'status' in answer && isQuotaRefusal(answer) ? measureQuotaWait(answer) : Infinity
+    if (performance.now() + waitMs < end && !signal.aborted) return sleep(waitMs).then(() => read(path))
     // A 404 is not an error here. Vault returns it for an empty list, and for `sys/locked-users` if it does not support
     // lockouts.
     if (isSuccess(answer) || ('status' in answer && answer.status === 404)) return answer

@@ -8,6 +8,7 @@ import { isJsonObject, isSuccessStatus, type JsonObject, type JsonValue } from '
 import {
   describeReply,
   isQuotaRefusal,
+  isUnclearStatus,
   NOT_SENT,
   OWN_ANSWER,
   type Credentials,
@@ -32,7 +33,7 @@ export const isSuccess = (answer: Answer): answer is Reply => 'status' in answer
 
 /** Whether the outcome of a failed request is unknown: it may have taken effect, or may still do so. */
 export const isDoubtful = (answer: Answer): boolean =>
-  'error' in answer ? !['connection refused', NOT_SENT].includes(answer.error) : answer.status >= 500
+  'error' in answer ? !['connection refused', NOT_SENT].includes(answer.error) : isUnclearStatus(answer.status)
 
 /**
  * Whether a request should be retried, because it may succeed later. A refusal by a quota is not retried, because that
@@ -62,6 +63,8 @@ export interface Order extends Pick<Request, 'method' | 'path' | 'body' | 'respo
   readonly token?: string
   /** Whether the request is idempotent, so that it may be retried even if it may already have taken effect. */
   readonly isRepeatable?: boolean
+  /** This function gets the response to each attempt, including those that are retried. */
+  readonly onAnswer?: (answer: Answer) => void
 }
 
 export class Operator {
@@ -99,6 +102,7 @@ export class Operator {
     let answer: Answer = { error: NOT_SENT }
     for (const node of nodes.toSorted((a, b) => Number(b.isActive) - Number(a.isActive))) {
       answer = await this.#sendTo(node, order, forwarding)
+      order.onAnswer?.(answer)
       if (isSuccess(answer) && order.method !== 'GET') this.lastIndex = answer.index ?? this.lastIndex
       if (!mayPassLater(answer, order.isRepeatable === true) || !mayGoOn()) break
     }
@@ -131,7 +135,7 @@ export class Operator {
     order: Order,
     headers: Readonly<Record<string, string>>,
   ): Promise<Answer> {
-    const { token = this.user.token, isRepeatable: _, isOfRoot = false, ...request } = order
+    const { token = this.user.token, isRepeatable: _, onAnswer: __, isOfRoot = false, ...request } = order
     return endpoint.send({
       ...request,
       headers: { ...headers, ...(this.lastIndex === null ? {} : { 'X-Vault-Index': this.lastIndex }) },

@@ -17,7 +17,7 @@ export const REMOVAL_MS_MAX = 30_000
  * The milliseconds without any progress after which the removal gives up if a quota blocks it. This is longer than
  * REMOVAL_MS_MAX, because such a block ends by itself.
  */
-const QUOTA_WAIT_MS_MAX = 150_000
+export const QUOTA_WAIT_MS_MAX = 150_000
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 2_000
 

@@ -1,7 +1,7 @@
 /** Creates the run's own tokens and the `given` data, and waits until every node has them. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { describeReply, encodePath, isQuotaRefusal, LOOKS } from '@fourtwelve/real-cluster'
+import { describeReply, encodePath, isQuotaRefusal, LOOKS, mayApplyLater } from '@fourtwelve/real-cluster'
 import { givenRequests } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -44,11 +44,17 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
   ): Promise<Answer> => {
     signal.throwIfAborted()
     const settle = note()
-    const answer = await operator.send({ ...order, method: 'POST' }, allowMs(SETUP_REQUEST_MS_MAX, signal))
+    const attempts: Answer[] = []
+    const onAnswer = (attempt: Answer): void => void attempts.push(attempt)
+    const answer = await operator.send({ ...order, method: 'POST', onAnswer }, allowMs(SETUP_REQUEST_MS_MAX, signal))
     settle(answer)
+    // An attempt that was retried is a write of its own if the server may still apply it.
+    for (const attempt of attempts.slice(0, -1).filter(mayApplyLater)) note()(attempt)
     signal.throwIfAborted()
     if (isSuccess(answer)) return answer
-    throw new UserError(`${what}: the cluster answered ${state.credentials.hide(describeReply(answer))}`)
+    throw new UserError(
+      `${what}: ${'error' in answer ? 'the request failed:' : 'the cluster answered'} ${state.credentials.hide(describeReply(answer))}`,
+    )
   }
   const writeMoved = (what: string, moved: SandboxedRequest, token: string = operator.user.token): Promise<Answer> =>
     write(what, { path: encodePath(moved.path), body: moved.body, token }, () => inventory.note(moved))

@@ -75,8 +75,10 @@ export const describeRemains = (
   cleanupCommand: string | null = null,
 ): string =>
   [
-    `fourtwelve: these things ${cleanupCommand === null ? '' : 'may '}remain on the cluster${why === null ? '' : ` (${why})`}.`,
-    'Remove them in this order, with the same token and namespace:',
+    `fourtwelve: these things ${remains.some(({ what }) => what.startsWith('perhaps ')) || cleanupCommand !== null ? 'may ' : ''}remain on the cluster${why === null ? '' : ` (${why})`}.`,
+    ...(remains.some(({ command }) => command !== null)
+      ? ['Remove them in this order, with the same token and namespace:']
+      : []),
     '',
     ...remains.flatMap(({ what, command }) => [`# ${what}`, ...(command === null ? [] : [command])]),
     ...(cleanupCommand === null
