@@ -120,7 +120,7 @@ test('a repeated list adds up', async () => {
 
 test.each(['60', '80'])('help keeps its columns and its YAML in %s columns', async (COLUMNS) => {
   const help = async (name: string) => (await command([name, '--help'], { env: { COLUMNS } })).out
-  expect(await help('run')).toMatch(/read-your-writes-retry-5 {2,}The/)
+  expect(await help('compare')).toMatch(/read-your-writes-retry-5 {2,}send/)
   expect(await help('ctl')).toMatch(/hold \[options\] \[link\] {2,}make/)
   const [, example = ''] = /are optional\):\n([^]*?)\n\n/.exec(await help('serve')) ?? []
   expect(parse(example)).toMatchObject({ election_timeout: '5s', given: { requests: [{}, {}, {}] } })

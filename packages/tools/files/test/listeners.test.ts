@@ -24,9 +24,7 @@ test.each([
   for (const files of [listeners, listeners.toReversed()].flatMap((texts) => [texts, [texts.join('')]])) {
     const { server, warnings, ignored } = read(...files)
     expect(server).toEqual({ listener: { [name]: weakest } })
-    expect(warnings).toEqual([
-      expect.stringContaining(`differ in ${name}, so the weakest value, ${JSON.stringify(weakest)},`),
-    ])
+    expect(warnings).toEqual([expect.stringContaining(`the weakest values: ${name} = ${JSON.stringify(weakest)}.`)])
     expect(warnings[0]).not.toContain('10.1.2.3')
     expect(ignored).toEqual([])
   }

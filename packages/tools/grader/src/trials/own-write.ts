@@ -26,8 +26,8 @@ const STALE_MS = 1_000
 const UNGUARDED_MAX = 1_000
 const UNGUARDED_RUNS_MAX = 4
 /**
- * After this many wrong responses to the requests beyond `--positions`, a run leaves out the rest of them. A client that
- * polls until it sees its write needs `STALE_MS` for each.
+ * After this many wrong responses to the requests beyond `--positions`, a run leaves out the rest of them. A client
+ * that polls until it sees its write needs `STALE_MS` for each.
  */
 const EXTRA_WRONG_MAX = 5
 
