@@ -39,6 +39,7 @@ import {
 import type { TimesRow } from '../../bench/dist/costs/cluster-costs.js'
 import { formatLoadCheck } from '../../bench/dist/costs/load-table.js'
 import { readResult } from '../../bench/dist/result.js'
+import { README_COMMAND } from '../../bench/dist/speed/readme-command.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../../bench/dist/accuracy/twin-table.js'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
@@ -130,6 +131,7 @@ const scenarioList = (numbers: readonly number[]): string =>
 const results = (name: string): ReturnType<typeof readResult<{ sections: readonly Section[] }>> => readResult(name)
 
 const FORWARDING = readResult<Required<Forwarding>>('forwarding')
+const README_RUN = readResult<Pick<Required<Forwarding>, 'firstRead'>>('readme')
 
 function describeOrigin(name: string): string {
   const { version, date, machine } = results(name)
@@ -158,7 +160,7 @@ const HEADLINE_ROWS = {
 
 /** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
 function writeHeadlineFigures(): string {
-  const { firstRead, capacity } = FORWARDING
+  const [{ firstRead }, { capacity }] = [README_RUN, FORWARDING]
   const formats = Object.values(MEASURED_COLUMNS)
   const rows = Object.entries(HEADLINE_ROWS).map(([name, words]) => [
     code(name) + words,
@@ -233,13 +235,14 @@ const resultText = (name: string): string =>
 /** Removes the second table of `formatOneRequest`, which only checks two figures of the first against their targets. */
 const removeTargetTable = (text: string): string => text.replace(/^\n +rival +ratio +target\n[^]*/m, '')
 
-const FIRST_READ_ORIGIN = `\`npm run bench -- --part forwarding\` measured the chart and the live tables of this benchmark ${describeOrigin('forwarding')}:`
-const FIRST_READ_TABLE = `${tabulateRetryOrForward(FORWARDING.firstRead, chooseMainLag(), PLAIN).join('\n')}\n`
+const CHART_ORIGIN = `\`npm run bench -- --part forwarding\` measured the chart and the other live tables ${describeOrigin('forwarding')}.`
+const FIRST_READ_ORIGIN = `\`fourtwelve ${README_COMMAND}\` measured this table ${describeOrigin('readme')}:`
+const FIRST_READ_TABLE = `${tabulateRetryOrForward(README_RUN.firstRead, chooseMainLag(), PLAIN).join('\n')}\n`
 
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
   'headline figures': writeHeadlineFigures(),
-  'first read': `${wrapLines(FIRST_READ_ORIGIN, COLUMNS)}\n\n${fence(FIRST_READ_TABLE)}`,
+  'first read': `${wrapLines(FIRST_READ_ORIGIN, COLUMNS)}\n\n${fence(FIRST_READ_TABLE)}\n${wrapLines(CHART_ORIGIN, COLUMNS)}\n`,
   'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
   'token types': fence(formatTokenTypes(FORWARDING.tokenTypes)),
   capacity: fence(formatCapacity(FORWARDING.capacity)),
@@ -406,6 +409,11 @@ test.each(PAGES.filter((file) => readPage(file).includes('<!-- generated: ')))(
 
 test('the published figures of the forwarding benchmark come from a valid measurement', () => {
   expect(explainInvalid(FORWARDING)).toBeUndefined()
+  expect(explainInvalid(README_RUN)).toBeUndefined()
+})
+
+test('README.md shows the command that measured its table', () => {
+  expect(readPage('README.md')).toContain(`\`npx fourtwelve ${README_COMMAND}\``)
 })
 
 test('the chart of the forwarding benchmark shows the stored result', async () => {

@@ -23,6 +23,7 @@ import { BIN } from '../clone-cluster.ts'
 import { origin, run } from '../command.ts'
 import { measureLive, measureServer } from './live.ts'
 import { measureManyTokens } from './many-tokens.ts'
+import { runReadmeCommand } from './readme-command.ts'
 import { checkRelease } from './release-check.ts'
 import { findWidth, printRows, showProgress, VERSION, writeResult } from '../result.ts'
 import { measureStartUp } from './start-up.ts'
@@ -76,6 +77,7 @@ const PARTS: Readonly<Record<string, (flags: Flags) => Promise<Measured>>> = {
   live: async (flags) => showSections(await measureLive(flags), ...listOnly(flags), `--rounds ${flags.rounds}`),
   tokens: async ({ tokens, rounds }) =>
     showSections([await measureManyTokens([getOwn()], tokens, rounds)], `--tokens ${tokens}`, `--rounds ${rounds}`),
+  readme: async () => ({ ...runReadmeCommand(getOwn()), usedFlags: [] }),
 }
 
 function writeOut({ out }: Flags, name: string, text: string): string {
