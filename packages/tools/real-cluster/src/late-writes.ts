@@ -25,7 +25,7 @@ export const mayApplyLater = (reply: Reply | Failure): boolean =>
   ('error' in reply ? reply.error !== NOT_SENT : isUnclearStatus(reply.status)) &&
   !NOT_EXECUTED.test(describeReply(reply))
 
-/** `over` means that all late writes were seen, or that further reads are refused. */
+/** A check gives `over` if waiting cannot help, `pending` if a write is still missing, and `silent` for no answer. */
 export type LateWriteCheck = 'over' | 'pending' | 'silent'
 
 /**

@@ -93,7 +93,7 @@ export interface RecommendOptions {
    * former can take a sample of every mitigation.
    */
   readonly isBrief?: boolean
-  /** A draft seeks no alternative that changes these parts of the setup, and leaves their places in `main` empty. */
+  /** A draft (a quick first recommendation) leaves out the alternatives that change these parts of the user's setup. */
   readonly deferredParts?: readonly Part[]
 }
 

@@ -6,9 +6,9 @@ import type { Path } from '../problems/problem.ts'
 import { isImported, PARSE_OPTIONS } from './strict-object.ts'
 import { unionMembers } from './union.ts'
 
-/** A path has this placeholder instead of the position in a list, as in `clients.N.flow`. */
+/** This placeholder stands for any position in a list, as in the key path `clients.N.flow`. */
 const ANY_ITEM = 'N'
-/** A path has this placeholder instead of a name that the user chooses, as in `given.users.NAME.password`. */
+/** This placeholder stands for a name that the user chooses, as in the key path `given.users.NAME.password`. */
 const ANY_NAME = 'NAME'
 
 interface KeyPlace {

@@ -1,4 +1,4 @@
-/** Shortens the cost of a mitigation for the playground, whose reader has no command line. */
+/** Shortens the paragraph "Cost" of a recommendation for the playground, and removes its command-line flags. */
 
 const SENTENCES_SHOWN_MAX = 3
 /** Matches a remark that leads to a flag, as in `(for an ALB: --balancing request)`. Its sentence holds without it. */

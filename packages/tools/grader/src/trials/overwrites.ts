@@ -17,11 +17,11 @@ const nameTopic = (path: string, segment: string = ''): string => `${findMount(p
 
 export class Overwrites {
   readonly #byStorageKey = new Map<string, Position[]>()
-  /** A topic is a mount, a name within a mount, or access in general. */
+  /** Lists the writes to each mount, to each path segment within a mount, and to all policies and identities. */
   readonly #byTopic = new Map<string, Position[]>()
   readonly #overwritten = new Map<Position, Position>()
 
-  /** Adds the client's next write. */
+  /** Records a write of the client. Call it for each write, in the order in which they were sent. */
   add(write: Position): void {
     const { at, path, grant, served } = write.usual
     for (const key of (served.keys ?? []).map(String)) {

@@ -32,7 +32,7 @@ const UNGUARDED_RUNS_MAX = 4
 const EXTRA_WRONG_MAX = 5
 
 interface Problem {
-  /** `text` ends a sentence that begins with the name of the request. */
+  /** Says what was wrong with a response, such as `returned a stale value`. */
   readonly text: string
   readonly revocation: Exchange | undefined
 }

@@ -194,7 +194,7 @@ function createCanary(paths: CanaryPaths, { credentials, server }: CanaryOptions
       else if (failure.error.includes('check-and-set') && isDoubted) isCreated = true
       else if (!isCreated && isRefusal(reply))
         throw new UserError(`cannot write ${paths.key}: ${failure.error}\n${describeNeeds(paths)}`)
-      // KV version 1 has no versions, so the next write would erase the only proof that this one was applied.
+      // KV version 1 keeps no versions, so only a read before the next write can show that this write was applied.
       if (paths.kvVersion === 1 && mayApplyLater(reply))
         lateWrites.seePosition(readPosition(await send(target, { method: 'GET', path, credentials })))
       if (needsCas && isDoubted)

@@ -20,15 +20,15 @@ import { REMOVAL_MS_MAX } from './removal.ts'
 
 export type Created = NonNullable<SandboxedRequest['creates']>
 
-/** A creation stands for all writes with the same path and the same policy text, which no read can distinguish. */
+/** Counts the writes that create one mount, or one policy with one text. A read cannot tell these writes apart. */
 interface Creation {
   readonly created: Created
   readonly path: string
   /** The text of the policy, or null for a mount. */
   readonly text: string | null
-  /** The number of these writes that were applied or may be applied. */
+  /** The number of writes to `path` that were applied or may be applied. */
   writes: number
-  /** The number of these writes that are in flight, or that ended with an unknown outcome. */
+  /** The number of writes to `path` that are in flight, or that ended with an unknown outcome. */
   unsettled: number
 }
 

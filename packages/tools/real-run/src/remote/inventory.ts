@@ -33,7 +33,7 @@ interface Alias {
   /** The number of logins with this alias that may have created an entity whose ID was not in the response. */
   doubts: number
   hasEntity: boolean
-  /** Whether a login got no clear response, so that it can create an entity for as long as its mount exists. */
+  /** Whether the server may still apply an unanswered login with this alias, which would create an entity. */
   mayLogInLater: boolean
   /**
    * Whether a login may have failed and counted toward a lockout. Vault stores lockouts outside the auth mount, so they

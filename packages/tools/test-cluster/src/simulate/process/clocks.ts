@@ -22,7 +22,7 @@ interface TemporalGlobal {
 
 type ZonedDateTime = Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => unknown>
 
-/** Derives the result of each function of `Temporal.Now` that takes a time zone. */
+/** Maps each function of `Temporal.Now` that takes a time zone to a function that computes its result. */
 const FROM_ZONED = {
   zonedDateTimeISO: (time: ZonedDateTime): unknown => time,
   plainDateTimeISO: (time: ZonedDateTime): unknown => time.toPlainDateTime(),
