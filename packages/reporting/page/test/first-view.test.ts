@@ -25,13 +25,18 @@ it('ends a caption at its limit, or starts it at the left edge if it has no room
 it('gives the cost of the recommendation in three sentences without flags', () => {
   const [, cost = ''] = /<b>Cost:<\/b> ([^<]*)/.exec(HTML) ?? []
   expect(cost.split('. ')).toHaveLength(3)
-  expect(cost).toContain('If the active node crashes')
+  expect(cost).toContain('With 2 cores, the active node is full')
+  expect(HTML).toContain('<summary>More caveats</summary><p>If the active node crashes')
   expect(cost).not.toContain('--')
 })
 
 it.each([
   ['', '', ''],
   ['It takes 4.5 s. Two. Three. Four. Five.', 'It takes 4.5 s. Two. Three.', 'Four. Five.'],
-  ['With 2 cores (--cores), it is full. Or use --platform. Reads stop (today: 2 s).', 'Reads stop (today: 2 s).', ''],
+  [
+    'With 2 cores (--cores), it is full. Or use --platform. Reads stop (today: 2 s).',
+    'With 2 cores, it is full. Reads stop (today: 2 s).',
+    '',
+  ],
   ['An NLB keeps them (for an ALB: --balancing request). Close them.', 'An NLB keeps them. Close them.', ''],
 ])('shortens the cost "%s"', (cost, shown, folded) => expect(shortenCost(cost)).toEqual({ shown, folded }))

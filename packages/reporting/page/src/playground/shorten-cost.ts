@@ -2,7 +2,7 @@
 
 const SENTENCES_SHOWN_MAX = 3
 /** Matches a remark that leads to a flag, as in `(for an ALB: --balancing request)`. Its sentence holds without it. */
-const REMARK_WITH_FLAG = / \([^()]+ --[a-z][^()]*\)/g
+const REMARK_WITH_FLAG = / \((?:[^()]+ )?--[a-z][^()]*\)/g
 const FLAG = /[ (]--[a-z]/
 
 /** Leaves out what refers to flags, and divides the remaining sentences into the first few and the others. */
