@@ -62,6 +62,8 @@ export interface Reply extends Timed {
 
 export interface Failure {
   readonly error: string
+  /** If this is false, the request failed before its connection was established, so the server cannot have it. */
+  readonly hasConnected?: boolean
 }
 
 export interface Endpoint {
@@ -93,10 +95,12 @@ export function createEndpoint(address: string, tls: TlsSettings, firstRate: num
       await waitForTurn(request)
       if (request.isObsolete?.() === true) return { error: NOT_SENT }
       requests += 1
+      const agent = request.isNewConnection === true ? fresh : kept
+      let hasConnected = false
       try {
-        return await exchange(address, request.isNewConnection === true ? fresh : kept, request)
+        return await exchange(address, agent, request, () => (hasConnected = true))
       } catch (error) {
-        return { error: describeError(error) }
+        return { error: describeError(error), hasConnected }
       }
     },
     countRequests: () => requests,
@@ -127,7 +131,7 @@ function limitRate(readRate: () => number): (request: Request) => Promise<void> 
   }
 }
 
-async function exchange(address: string, agent: Agent, request: Request): Promise<Reply> {
+async function exchange(address: string, agent: Agent, request: Request, onConnect: () => void): Promise<Reply> {
   const {
     method,
     path,
@@ -150,8 +154,11 @@ async function exchange(address: string, agent: Agent, request: Request): Promis
   const outgoing = (isTls ? requestHttps : requestHttp)(`${address}/v1/${path}`, { method, agent, headers, signal })
   // `sentAt` leaves out the handshake, because the server reads its state only after that.
   outgoing.once('socket', (socket) => {
-    if (socket.connecting)
-      socket.prependOnceListener(isTls ? 'secureConnect' : 'connect', () => (sentAt = performance.now()))
+    if (!socket.connecting) return onConnect()
+    socket.prependOnceListener(isTls ? 'secureConnect' : 'connect', () => {
+      sentAt = performance.now()
+      onConnect()
+    })
   })
   const timer = setTimeout(() => outgoing.destroy(new Error(`no response in ${timeoutMs / 1000}s`)), timeoutMs)
   try {

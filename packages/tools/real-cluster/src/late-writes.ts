@@ -10,10 +10,11 @@ import { describeReply, NOT_SENT, type Failure, type Reply } from './endpoint.ts
 const LATE_WRITE_MS_MAX = 5_000
 const POLL_MS = 500
 /**
- * Matches the failures after which a write is known not to have been executed. A 503 counts only with an error text of
- * the server, because a gateway also returns one if the connection breaks after it has passed on the request.
+ * Matches the errors with which Vault refuses a write. Any other 503 proves nothing, because a gateway also returns one
+ * if the connection breaks after it has passed on the request.
  */
-const NOT_EXECUTED = /^503 \S|^connection refused|^no host has this name|local node not active/
+const NOT_EXECUTED =
+  /^503 .*(?:Vault is sealed|no active Vault instance found|overloaded, try again later)|local node not active/
 
 export const LATE_WRITE_ERROR = 'a write got no clear response, and the server may still apply it'
 
@@ -22,10 +23,14 @@ export const isUnclearStatus = (status: number): boolean => status >= 500 || sta
 
 /** Whether a write that ended with this response or failure may still be applied. */
 export const mayApplyLater = (reply: Reply | Failure): boolean =>
-  ('error' in reply ? reply.error !== NOT_SENT : isUnclearStatus(reply.status)) &&
-  !NOT_EXECUTED.test(describeReply(reply))
+  'error' in reply
+    ? reply.error !== NOT_SENT && reply.hasConnected !== false
+    : isUnclearStatus(reply.status) && !NOT_EXECUTED.test(describeReply(reply))
 
-/** A check gives `over` if waiting cannot help, `pending` if a write is still missing, and `silent` for no answer. */
+/**
+ * A check gives `over` if all writes have appeared or waiting cannot help, `pending` if a write is still missing, and
+ * `silent` if the server did not answer.
+ */
 export type LateWriteCheck = 'over' | 'pending' | 'silent'
 
 /**

@@ -1,4 +1,10 @@
-import { createEndpoint, describeReply, readConnectionSettings, readCredentials } from '@fourtwelve/real-cluster'
+import {
+  createEndpoint,
+  describeReply,
+  mayApplyLater,
+  readConnectionSettings,
+  readCredentials,
+} from '@fourtwelve/real-cluster'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
@@ -85,7 +91,7 @@ test.each([
 
 test('a response that is too large or cut off is a failure', async () => {
   const large = await listen((_, response) => response.end(Buffer.alloc(2 ** 21)))
-  expect(await large.send(READ)).toEqual({ error: 'the response is too large for a Vault' })
+  expect(await large.send(READ)).toEqual({ error: 'the response is too large for a Vault', hasConnected: true })
   const cut = await listen((_, response) => response.writeHead(200).write('{', () => response.destroy()))
   expect(await cut.send(READ)).toHaveProperty('error')
 })
@@ -97,4 +103,30 @@ test('requests beyond the rate wait for the next second', async () => {
   await Promise.all(Array.from({ length: 15 }, () => endpoint.send(READ)))
   expect(arrivals).toHaveLength(15)
   expect(arrivals.filter((at) => at < began + 1000).length).toBeLessThanOrEqual(10)
+})
+
+const WRITE = { method: 'POST', path: 'a', body: {} } as const
+
+test.each([
+  [503, 'error performing token check: Vault is sealed', false],
+  [503, 'no active Vault instance found', false],
+  [503, '1 error occurred:\n\t* overloaded, try again later\n\n', false],
+  [500, 'local node not active but active cluster node not found', false],
+  [403, 'permission denied', false],
+  [503, 'upstream reset', true],
+  [503, { message: 'upstream reset' }, true],
+  [500, 'leadership lost while committing log', true],
+])('a write that gets %i %j may be applied later: %s', async (status, error, isLate) => {
+  const endpoint = await listen((_, response) => response.writeHead(status).end(JSON.stringify({ errors: [error] })))
+  expect(mayApplyLater(await endpoint.send(WRITE))).toBe(isLate)
+})
+
+test('a write without a response may be applied later only if it had a connection', async () => {
+  const endpoint = await listen(({ method }, response) => (method === 'GET' ? response.end() : response.destroy()))
+  expect(mayApplyLater(await endpoint.send(WRITE)), 'a new connection').toBe(true)
+  await endpoint.send(READ)
+  expect(mayApplyLater(await endpoint.send(WRITE)), 'a reused connection').toBe(true)
+  const address = endpoint.address.replace('http:', 'https:')
+  const secure = createEndpoint(address, readConnectionSettings([address], {}).tls, 50)
+  expect(mayApplyLater(await secure.send(WRITE)), 'a failed handshake').toBe(false)
 })

@@ -53,6 +53,7 @@ describe.concurrent('run --against', () => {
 
   test.for([
     [503, 'upstream connect error', false],
+    [503, '{"errors":[{"message":"upstream reset"}]}', false],
     [408, '', false],
     [503, '{"errors":["Vault is sealed"]}', true],
   ] as const)('trusts only an error of the server itself: %s %s', async ([status, body, isRemoved], context) => {
