@@ -138,7 +138,8 @@ const IDLE_MERGE = '`<<` merges only mappings, so it is an ordinary key here: wr
 class PlainReader {
   readonly errors: Mistake[] = []
   /**
-   * The offsets of the `<<` keys whose value cannot be merged. A request body may have such a field, so it is valid.
+   * The offsets of the `<<` keys whose value cannot be merged. Such a key is not an error, because a request body may
+   * have a field named `<<`.
    */
   readonly idleMerges: Set<number> = new Set()
   /** The node that each alias refers to. */

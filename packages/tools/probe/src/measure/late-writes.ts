@@ -42,7 +42,10 @@ export class LateWrites {
     if (this.#unseenPositions.delete(position)) this.#seenByPosition += 1
   }
 
-  /** Records a version of the key. Call it only while no write is in flight, which would pass for a late one. */
+  /**
+   * Records a version of the key. Call it only while no write is in flight, because the version of such a write would
+   * be taken for that of a late write.
+   */
   seeVersion(version: number): void {
     this.#version = Math.max(this.#version, version)
   }

@@ -26,9 +26,9 @@ interface Creation {
   readonly path: string
   /** The text of the policy, or null for a mount. */
   readonly text: string | null
-  /** The number of writes to `path` that were applied or may be applied. */
+  /** The number of writes of this mount or text that were applied or may be applied. */
   writes: number
-  /** The number of writes to `path` that are in flight, or that ended with an unknown outcome. */
+  /** The number of writes of this mount or text that are in flight, or that ended with an unknown outcome. */
   unsettled: number
 }
 

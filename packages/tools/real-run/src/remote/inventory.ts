@@ -71,7 +71,7 @@ export class Inventory {
   /** The API paths that unlock the users who may have been locked out by failed logins. */
   readonly #lockouts = new Set<string>()
   readonly #lookups = new Set<Lookup>()
-  /** Maps each lookup that must be repeated after the removal of an auth mount to that mount. */
+  /** These lookups are repeated once their auth mount is gone, because a late login can create an entity until then. */
   readonly #laterLookups = new Map<Lookup, NotedMount>()
   /**
    * The accessors of the run's first tokens. Revoking such a token also revokes its descendants, so those need no
@@ -284,8 +284,8 @@ export class Inventory {
       ask({ method: 'DELETE', path: `sys/policies/acl/${name}` })
     await drop(this.#policies, (name) => (isFirstPolicy(name) ? null : deletePolicy(name)))
     const others = [this.#accessors, this.#lockouts, this.#lookups, this.#entities, this.#mounts]
-    // `cleanup` needs the record to remove what a late write creates. A late write of the first policy brings its own
-    // record.
+    // The first policy holds the run's record, which `cleanup` needs, so that policy stays while a late write may
+    // create anything else.
     const needsRecord = this.#creations.listUnsettled().some((late) => 'mount' in late || !isFirstPolicy(late.policy))
     if (!needsRecord && others.every(({ size }) => size === 0) && [...this.#policies].every(isFirstPolicy))
       await drop(this.#policies, deletePolicy)

@@ -13,7 +13,7 @@ const PAUSE_MS = 100
 /** The status that stands for a request that got no response. */
 const NO_STATUS = 0
 
-/** A second election can follow the first, and a stored rate limit quota can reject the request for a while. */
+/** These statuses are retried, because a second election or a stored rate limit quota can cause them for a while. */
 const isTemporary = (status: number): boolean => [NO_STATUS, 307, 412, 429].includes(status) || status >= 500
 
 /**
