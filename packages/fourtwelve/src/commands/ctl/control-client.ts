@@ -67,12 +67,13 @@ export async function readControl(
   }
   const method = body === null ? 'GET' : 'POST'
   const reply = await requestLocally(`${address}/${path}`, { method }, body ?? undefined).catch(fail)
-  if (reply.statusCode !== 200) throw new UserError(formatError(await readAll(reply).catch(fail), reply.statusCode))
+  if (reply.statusCode !== 200)
+    throw new UserError(formatError(address, await readAll(reply).catch(fail), reply.statusCode))
   await finished(reply.setEncoding('utf8').on('data', onChunk)).catch(fail)
 }
 
-function formatError(text: string, status: number | undefined): string {
+function formatError(address: string, text: string, status: number | undefined): string {
   const errors = textsOf(asObject(tryJson(text))['errors'])
   if (errors.length > 0) return errors.join('; ')
-  return `unexpected response with status ${status ?? 'unknown'}: is this the control API?`
+  return `${address} returned the status ${status ?? 'unknown'}: is this the control API?`
 }

@@ -85,6 +85,11 @@ describe('fourtwelve ctl', () => {
     )
   })
 
+  test('names an address from the environment that is not the control API', async () => {
+    const { code, err } = await command(['ctl', 'status'], { env: { FOURTWELVE_CONTROL: cluster.url } })
+    expect([code, err]).toEqual([4, expect.stringContaining(`${cluster.url} returned the status`)])
+  })
+
   test('uses FOURTWELVE_CONTROL only without --address and without a ready file', async () => {
     const files = { 'ready.json': JSON.stringify({ control: cluster.controlAddress }) }
     const status = (env: Record<string, string>, ...words: string[]) =>
