@@ -21,10 +21,7 @@ export interface LeftRun {
   readonly endsBy: Date | null
   /** Whether the run's record shows that the run has ended, so that its leftovers are safe to remove. */
   readonly hasEnded: boolean
-  /**
-   * The reason why the token in the run's record will not be revoked and is left to expire, or null if there is no such
-   * reason.
-   */
+  /** The reason why the run's token is left to expire instead of being revoked, or null if there is no such reason. */
   readonly tokenDoubt: string | null
   /** The tokens, mounts, policies and other objects of the run that were found on the cluster. */
   readonly found: readonly Remains[]

@@ -5,6 +5,7 @@ import { createServer } from 'node:http'
 import { describe, expect, test, type TestContext } from 'vitest'
 import { send } from '../../../../test/kit/requests.ts'
 import { delayWrite, watchNode, type Seen } from '../../probe/test/probing.ts'
+import { writeRunRecord } from '../dist/remote/run-record.js'
 import { against, cleanUp, takeStock } from './against.ts'
 
 const FAST = ['--rate', '1000', '--yes']
@@ -99,6 +100,16 @@ describe.concurrent('cleanup', () => {
     await expect(send(address, `sys/mounts/${PREFIX}/a`, { token, body: { type: 'kv' } })).rejects.toThrow()
     const { code, text } = await cleanUp([address, ...words], env)
     expect([code, await deliver(), await stock()], text).toEqual([0, 204, before])
+  })
+
+  test('does not claim to have removed a token that no record names', async (context) => {
+    const { cluster, env } = await start(context)
+    const { token } = cluster
+    const record = writeRunRecord({ endsBy: new Date(Date.now() + 3_600_000), accessor: null })
+    await send(cluster.url, `sys/policies/acl/${PREFIX}`, { token, body: { policy: record + body.policy } })
+    await send(cluster.url, 'auth/token/create', { token, body: { display_name: PREFIX, policies: [PREFIX] } })
+    for (const doubt of [/except\swhat\sis\sleft\sto\sexpire/, /Tokens were not searched/])
+      expect(await cleanUp([cluster.url, ...words], env)).toEqual({ code: 0, text: expect.stringMatching(doubt) })
   })
 
   test('waits for a quota that refuses its last listing', async (context) => {

@@ -34,7 +34,8 @@ export async function cleanUp(addresses: readonly string[], flags: CleanupFlags,
     const cleanup = await prepareCleanup(connection, io.env, NEVER)
     const runs = cleanup.runs.filter(({ prefix }) => prefix === (flags.run ?? prefix))
     if (runs.length === 0) {
-      print(flags.run === undefined ? 'No run has left anything here.' : `${flags.run} has left nothing here.`)
+      print(`No mount, policy, entity or lockout of ${flags.run ?? 'a run'} is here.`)
+      print("Tokens were not searched. A run's tokens expire by themselves.")
       return EXIT.pass
     }
     for (const run of runs) print(`${describeRun(run)}\n`)
@@ -66,7 +67,7 @@ const describeRun = (run: LeftRun): string =>
     ...run.found.map(({ what }) => `  - ${oneLine(what)}`),
     ...(run.tokenDoubt === null
       ? []
-      : [`The token in its record is not revoked, and is left to expire, because ${oneLine(run.tokenDoubt)}.`]),
+      : [`If the run still has a token, that token is left to expire, because ${oneLine(run.tokenDoubt)}.`]),
   ].join('\n')
 
 async function remove(

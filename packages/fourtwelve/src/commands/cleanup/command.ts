@@ -15,7 +15,9 @@ It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. Without a 
 
 Without --run, it removes the data of a run only if the run's record on the cluster shows that the run has ended. It lists all other runs as kept, and leaves their data in place.
 
-It exits with 0 if nothing is left, with 1 if something remains or may remain, and with 2 if only such kept runs remain.
+It finds a token only through the run's record. Any other token of a run expires by itself.
+
+It exits with 0 if it finds nothing or removes all that it finds, with 1 if something remains or may remain, and with 2 if only such kept runs remain.
 `
 
 export function addCleanupCommand(program: Command, { io, finish }: CommandContext): void {

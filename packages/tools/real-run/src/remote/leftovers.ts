@@ -35,7 +35,7 @@ const CLEANUP_POLICY = [
 export interface Leftovers extends RunRecord {
   readonly prefix: string
   /**
-   * The reason why the token in the run's record will not be revoked, or null if there is no such reason. If it is set,
+   * The reason why the run's token will not be revoked, or null if there is no such reason. If it is set,
    * `accessor` is null.
    */
   readonly tokenDoubt: string | null
@@ -108,11 +108,11 @@ export async function findLeftovers(
     const pick = (things: readonly Owned[]): readonly string[] =>
       things.flatMap((one) => (one.prefix === prefix ? one.name : []))
     const policy = readField(await read(`sys/policies/acl/${prefix}`), 'data', 'policy')
-    const { endsBy, accessor } = readRunRecord(asText(policy))
+    const record = readRunRecord(asText(policy))
     found.push({
       prefix,
-      endsBy,
-      ...(await findToken(operator, prefix, accessor, signal)),
+      endsBy: record.endsBy,
+      ...(await findToken(operator, prefix, record, signal)),
       lockouts: pick(lockouts),
       entities: pick(entities),
       mounts: pick(mounts).map((path) => path.replace(/\/$/, '')),
@@ -129,14 +129,17 @@ export async function findLeftovers(
 async function findToken(
   operator: Operator,
   prefix: string,
-  accessor: string | null,
+  { accessor, endsBy }: RunRecord,
   signal: AbortSignal,
 ): Promise<Pick<Leftovers, 'accessor' | 'tokenDoubt'>> {
-  if (accessor === null) return { accessor, tokenDoubt: null }
+  // A run can end after it has created its token, and before it has recorded the accessor.
+  const mayHaveToken = endsBy !== null && endsBy > new Date()
+  if (accessor === null) return { accessor, tokenDoubt: mayHaveToken ? 'the record does not name it' : null }
   const order = { method: 'POST', path: LOOKUP, body: { accessor }, isRepeatable: true } as const
   const answer = await operator.send(order, allowMs(LISTING_MS_MAX, signal))
   if (readField(answer, 'data', 'display_name') === `token-${prefix}`) return { accessor, tokenDoubt: null }
-  if (isSuccess(answer)) return { accessor: null, tokenDoubt: 'its display name is not that of the run' }
+  if (isSuccess(answer))
+    return { accessor: null, tokenDoubt: "the recorded token's display name is not that of the run" }
   const reply = describeReply(answer)
   const isGone = /invalid accessor|bad token/.test(reply)
   return { accessor: null, tokenDoubt: isGone ? null : `${LOOKUP} answered ${reply}` }
