@@ -187,35 +187,18 @@ function writeFile({
 
 const simulator = createSimulator()
 
-/** Each command simulates one seed with a lag of up to `max`, and returns a count for each kind of harm. */
-const COUNT_HARM = {
-  async run(written, scenario) {
-    const { failed, oldValue, missedHandOver } = await run(simulator.mitigate(scenario))
-    return [failed, oldValue, missedHandOver]
-  },
-  fuzz(written, scenario, max) {
+/** Returns the first run that has a failed or stale job at up to this lag, or null if there is none. */
+async function refute(written, max) {
+  for (let seed = 1; seed <= runs(1, 2); seed += 1) {
+    const scenario = parsePrepared({ ...written, seed, lag: `${max}us` }, simulator)
+    const { failed, oldValue, missedHandOver, rejections } = await run(simulator.mitigate(scenario))
+    if (failed + oldValue + missedHandOver > 0) return { command: 'run', seed, max, rejections }
     const file = prepareFile(written, scenario)
     const bounds = { lag: { min: 0, max }, faults: [], outage: { min: 0, max: 0 } }
     const subject = { file, scenario: parsePrepared(file, simulator), bounds, simulator }
-    return [
-      simulateSeed(subject, scenario.seed, (name) => createRandomStreams(scenario.seed).stream(name)).last.broken
-        .length,
-    ]
-  },
-}
-
-/**
- * Returns the first run that this lag harms, or null if there is none. A run that fails as often without lag refutes
- * nothing, as when ten random writes remove the version that a job is about to read.
- */
-async function refute(written, max) {
-  for (let seed = 1; seed <= runs(1, 2); seed += 1)
-    for (const [command, countHarm] of Object.entries(COUNT_HARM)) {
-      const countAt = (lag) => countHarm(written, parsePrepared({ ...written, seed, lag: `${lag}us` }, simulator), lag)
-      const harm = await countAt(max)
-      const usual = harm.some(Boolean) ? await countAt(0) : harm
-      if (harm.some((count, kind) => count > usual[kind])) return { command, seed, max, harm }
-    }
+    const { last } = simulateSeed(subject, seed, (name) => createRandomStreams(seed).stream(name))
+    if (last.broken.length > 0) return { command: 'fuzz', seed, ...last.conditions }
+  }
   return null
 }
 

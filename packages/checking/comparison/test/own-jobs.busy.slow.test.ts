@@ -130,6 +130,46 @@ it('finds that retries exceed a quota, but not if the quota has room for them', 
   expect(confirmed).toBe(unchanged)
 })
 
+/** The jobs learn the current version of a secret that another client writes, and read that version after `pause`. */
+function readVersion({ pause, rate = '1/s', executor = 'poisson', max_versions = 10, others = [], ...client }) {
+  const flow = [
+    { ...READ, save: { v: 'data.metadata.version' } },
+    { ...READ, query: { version: '${v}' }, pause },
+  ]
+  const file = jobs(flow, {
+    lag: '1ms',
+    requests: [{ put: 'secret/config', body: { max_versions } }],
+    client: { arrival: { rate: '2/s', executor: 'poisson' }, mitigation: 'go', ...client },
+  })
+  const write = { put: READ.get, body: { data: { a: 'b' } } }
+  const writer = { name: 'writer', arrival: { rate, executor }, routing: 'active-only', flow: [write] }
+  return load({ ...file, clients: [...file.clients, writer, ...others] })
+}
+
+const SLOW_JOB = { name: 'slow', arrival: { rate: '1/s' }, flow: [{ get: 'sys/mounts', pause: '60s' }] }
+
+it.each([
+  [{ pause: '5s' }, true],
+  [{ pause: '5s', routing: 'active-only' }, true],
+  [{ pause: '5s', routing: 'active-only', others: [SLOW_JOB] }, true],
+  [{ pause: '5s', max_versions: 100 }, false],
+  [{ pause: '5s', rate: '1/min' }, false],
+  [{ pause: '5s', executor: 'constant-rate' }, false],
+  [{ pause: '300ms', routing: 'active-only' }, false],
+])('a peak of writes leaves the limit of %j unknown: %s', async (options, isUnknown) => {
+  const workload = readVersion(options)
+  const found = await findLagLimit(workload, { jobTime: dryRun(workload).time, run })
+  expect([found.isLimitUnknown, found.doubt]).toEqual(isUnknown ? [true, 'write-peak'] : [undefined, undefined])
+})
+
+it('lowers a limit at which a peak of writes removes a version, but not if enough versions are kept', async () => {
+  const [found, tested] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min' }))
+  expect([found.limit, found.isLimitUnknown]).toEqual([seconds(2), undefined])
+  expect(tested.limit).toBeLessThan(found.limit)
+  const [unchanged, confirmed] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min', max_versions: 100 }))
+  expect(confirmed).toBe(unchanged)
+})
+
 it('ignores jobs that also fail without lag', async () => {
   const file = jobs([READ], { client: { mitigation: 'go' } })
   const broken = { name: 'broken', arrival: { rate: '2/s' }, flow: [{ get: 'secret/data/missing' }] }

@@ -6,16 +6,20 @@ import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { usesReplicatedValue } from './interrupted-jobs.ts'
 import { mayOutliveToken, mayRenewTooLate, planJobs } from './jobs-together.ts'
 import type { LimitSearch } from './limit-test.ts'
+import { removeLag } from '../measuring/dry-run.ts'
+import { selectClients } from '../measuring/results.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { mayRetryOnStoppedNode } from './outage-jobs.ts'
+import { limitJobs, restoreRates } from './own-rates.ts'
 import { planQuickest, type Variant } from './pauses.ts'
 import { preferStandby } from './routes.ts'
 import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
+import { listWritePeaks } from './write-peaks.ts'
 
-export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight'
+export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak'
 
 interface Findings {
   readonly workload: Workload
@@ -39,6 +43,7 @@ const RULES: readonly (readonly [Rule, Doubt])[] = [
   [isHiddenByExpiry, 'expiry'],
   [isHiddenByOtherJobs, 'shared-data'],
   [mayMissReplicatedValue, 'shared-data'],
+  [mayLoseVersion, 'write-peak'],
 ]
 
 /** Returns why the limit is unknown, or null if it is known. */
@@ -97,4 +102,13 @@ async function mayMissReplicatedValue({ workload, limit, search }: Findings): Pr
     planJobs(workload, listLinkedClients(workload, readers), preferStandby, 1, micros(0)),
   )
   return onActive < operations
+}
+
+/** Returns whether a peak of random writes fails a job that reads a saved version, even without lag. */
+async function mayLoseVersion({ workload, limit, search }: Findings): Promise<boolean> {
+  for (const { reader, plan } of limit === 0 ? [] : listWritePeaks(restoreRates(workload))) {
+    const totals = await search.run(removeLag(limitJobs(plan(micros(0)))))
+    if (selectClients(totals, [reader.name]).failed > 0) return true
+  }
+  return false
 }

@@ -3,20 +3,19 @@
  * most three jobs of a client, so they miss a failure that takes many, such as an exceeded quota.
  */
 
-import { micros, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
+import { micros, type Micros } from '@fourtwelve/protocol'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
-import { findFirstWriter, findJobRate, type ClientLoad, type Scenario, type Step } from '@fourtwelve/scenario'
+import type { ClientLoad, Scenario, Step } from '@fourtwelve/scenario'
 import { lagBetweenClusters, lagEverywhere, lagOnOneStandby, raiseLag } from './hostile-lags.ts'
 import type { FoundLimit } from './lag-limit.ts'
 import type { LimitSearch } from './limit-test.ts'
 import { removeFaults } from '../measuring/dry-run.ts'
 import { countOutdated, selectClients, type JobTotals } from '../measuring/results.ts'
+import { limitJobs, restoreRates } from './own-rates.ts'
 import { chooseLag, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './search-lags.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
-import { rateOf, type Workload } from '../workloads/workload.ts'
-
-/** A run is cut short after about this many jobs, or twice as many if its clients have very different rates. */
-const OWN_JOBS_MAX = 2_000
+import type { Workload } from '../workloads/workload.ts'
+import { listWritePeaks } from './write-peaks.ts'
 
 /** One way to run the file's jobs at a lag. */
 interface Trial {
@@ -28,7 +27,10 @@ type Check = (lag: Micros) => Promise<boolean>
 
 /** Returns `found` itself if the jobs work at its limit, and otherwise the lower limit at which they work. */
 export async function testOwnJobs(workload: Workload, found: FoundLimit, search: LimitSearch): Promise<FoundLimit> {
-  const checks = listTrials(workload).map((trial) => createCheck(trial, search))
+  const checks = [
+    ...listTrials(workload).map((trial) => createCheck(trial, search)),
+    ...listPeakChecks(workload, search),
+  ]
   const limit = await lowerUntilAllHold(found.limit, checks)
   return limit === found.limit ? found : { ...found, limit, weakness: 'own-jobs' }
 }
@@ -54,6 +56,14 @@ function listTrials(workload: Workload): readonly Trial[] {
     ...(jobs.topology.length > 1 ? [{ jobs: unlucky, planLag: (lag: Micros) => lagBetweenClusters(jobs, lag) }] : []),
   ]
   return trials.map((trial, nth) => ({ ...trial, jobs: { ...trial.jobs, seed: jobs.seed + nth } }))
+}
+
+function listPeakChecks(workload: Workload, search: LimitSearch): readonly Check[] {
+  return listWritePeaks(restoreRates(applyStepDown(workload))).map(({ plan }) => (lag) => {
+    const jobs = limitJobs(plan(lag))
+    const unlucky = { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }
+    return createCheck({ jobs: unlucky, planLag: lagEverywhere }, search)(lag)
+  })
 }
 
 /** A lag is refuted if it harms more jobs of some client than the same run without lag does. */
@@ -84,45 +94,6 @@ const waitOutLag = (step: Step, lag: Micros): Step =>
 function chooseUnluckyRoutes(client: ClientLoad): ClientLoad {
   const choosesNodes = client.routing.kind === 'random' || client.routing.kind === 'round-robin'
   return choosesNodes ? { ...client, routing: { kind: 'random' }, retriesOnSameNode: true } : client
-}
-
-/** Undoes the change of rate with which `fitJobs` or `thinJobs` has sized the sample. */
-function restoreRates({ stated, ...scenario }: Workload): Scenario {
-  const sampled = rateOf(scenario)
-  if (stated === undefined || sampled === null) return scenario
-  const restore = (client: ClientLoad): ClientLoad => {
-    const { arrival } = client
-    if (!('per' in arrival)) return client
-    return { ...client, arrival: { ...arrival, per: micros(Math.round((arrival.per * sampled) / stated.rate)) } }
-  }
-  return { ...scenario, clients: scenario.clients.map(restore) }
-}
-
-/**
- * Lets all clients run together until they have started `OWN_JOBS_MAX` jobs. A slow client then goes on until it has
- * had an equal share of that number, so that a busy one does not hide its failures. A closed loop has no rate, so only
- * its jobs are counted.
- */
-function limitJobs(scenario: Scenario): Scenario {
-  const { clients, duration } = scenario
-  const secondsTogether = OWN_JOBS_MAX / (rateOf(scenario) ?? 0)
-  const findSeconds = (first: ClientLoad): number => {
-    const chain = clients.filter((client) => findFirstWriter(client, clients) === first)
-    const share = (OWN_JOBS_MAX * chain.length) / clients.length
-    return Math.max(secondsTogether, share / sumBy(chain, (client) => findJobRate(client, clients)))
-  }
-  const limit = (client: ClientLoad): ClientLoad => {
-    const { arrival, flowsMax } = client
-    if (arrival.kind !== 'closed' && !('per' in arrival)) return client
-    const jobs = 'per' in arrival ? Math.ceil(findSeconds(client) * findJobRate(client, clients)) : OWN_JOBS_MAX
-    return { ...client, flowsMax: Math.min(flowsMax ?? Infinity, jobs) }
-  }
-  const seconds = Math.max(secondsTogether, ...clients.filter(({ arrival }) => 'per' in arrival).map(findSeconds))
-  return {
-    ...scenario,
-    clients: clients.map(limit),
-    duration: duration === null ? null : micros(Math.min(duration, Math.ceil(seconds * MICROS_PER_SECOND))),
-  }
 }
 
 /**
