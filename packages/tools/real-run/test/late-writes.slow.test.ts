@@ -108,7 +108,7 @@ describe.concurrent('cleanup', () => {
     const record = writeRunRecord({ endsBy: new Date(Date.now() + 3_600_000), accessor: null })
     await send(cluster.url, `sys/policies/acl/${PREFIX}`, { token, body: { policy: record + body.policy } })
     await send(cluster.url, 'auth/token/create', { token, body: { display_name: PREFIX, policies: [PREFIX] } })
-    for (const doubt of [/except\swhat\sis\sleft\sto\sexpire/, /Tokens were not searched/])
+    for (const doubt of [/except\swhat\sis\sleft\sto\sexpire/, /does not search for tokens/])
       expect(await cleanUp([cluster.url, ...words], env)).toEqual({ code: 0, text: expect.stringMatching(doubt) })
   })
 

@@ -35,7 +35,7 @@ export async function cleanUp(addresses: readonly string[], flags: CleanupFlags,
     const runs = cleanup.runs.filter(({ prefix }) => prefix === (flags.run ?? prefix))
     if (runs.length === 0) {
       print(`No mount, policy, entity or lockout of ${flags.run ?? 'a run'} is here.`)
-      print("Tokens were not searched. A run's tokens expire by themselves.")
+      print("cleanup does not search for tokens. A run's tokens expire by themselves.")
       return EXIT.pass
     }
     for (const run of runs) print(`${describeRun(run)}\n`)

@@ -17,7 +17,7 @@ Without --run, it removes the data of a run only if the run's record on the clus
 
 It finds a token only through the run's record. Any other token of a run expires by itself.
 
-It exits with 0 if it finds nothing or removes all that it finds, with 1 if something remains or may remain, and with 2 if only such kept runs remain.
+It exits with 0 if it finds nothing or removes all that it finds, with 1 if a removal is declined, fails or cannot be checked, and with 2 if only the kept runs remain.
 `
 
 export function addCleanupCommand(program: Command, { io, finish }: CommandContext): void {

@@ -19,7 +19,7 @@ export const Cost = ({ text }: { readonly text: string }): JSX.Element | null =>
     </p>
   )
 
-/** Shows the first sentences of a cost without flags, and folds the rest, which may warn of harm from a snippet. */
+/** Shows the first sentences that `shortenCost` keeps, and folds the rest, which may warn of harm from a snippet. */
 export function BriefCost({ text }: { readonly text: string }): JSX.Element {
   const { shown, folded } = shortenCost(text)
   return (
