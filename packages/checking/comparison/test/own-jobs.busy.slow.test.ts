@@ -18,7 +18,8 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import { expect, it } from 'vitest'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { testOwnJobs } from '../dist/lag-limits/own-jobs.js'
-import { jobs, load, READ, run } from './run-comparison.ts'
+import { findPeak, losesVersion } from '../dist/lag-limits/write-peaks.js'
+import { jobs, load, READ, run, WRITE } from './run-comparison.ts'
 
 const GO = { client: 'go', routing: 'random' }
 /** Vault keeps ten versions, so the rollout fails if it waits for a standby while ten more are published. */
@@ -152,6 +153,9 @@ it.each([
   [{ pause: '5s' }, true],
   [{ pause: '5s', routing: 'active-only' }, true],
   [{ pause: '5s', routing: 'active-only', others: [SLOW_JOB] }, true],
+  [{ pause: '5s', arrival: { rate: '1/h', executor: 'poisson' } }, true],
+  [{ pause: '30s', rate: '1/min', max_versions: 3 }, true],
+  [{ pause: '4s', rate: '1/h', max_versions: 2 }, false],
   [{ pause: '5s', max_versions: 100 }, false],
   [{ pause: '5s', rate: '1/min' }, false],
   [{ pause: '5s', executor: 'constant-rate' }, false],
@@ -161,6 +165,31 @@ it.each([
   const found = await findLagLimit(workload, { jobTime: dryRun(workload).time, run })
   expect([found.isLimitUnknown, found.doubt]).toEqual(isUnknown ? [true, 'write-peak'] : [undefined, undefined])
 })
+
+it('does not blame max_versions for a peak that exceeds a quota', async () => {
+  const flow = [
+    { ...WRITE, save: { v: 'data.version' } },
+    { ...READ, query: { version: '${v}' } },
+  ]
+  const requests = [{ put: 'sys/quotas/rate-limit/all', body: { rate: 50, interval: '60s' } }]
+  const client = { arrival: { rate: '2/min', executor: 'poisson' }, routing: 'active-only' }
+  const failures = []
+  const record = async (planned) => {
+    const totals = await run(planned)
+    failures.push(totals.failed)
+    return totals
+  }
+  expect(await losesVersion(load(jobs(flow, { requests, client })), 0, record)).toBe(false)
+  expect(failures[0]).toBeGreaterThan(0)
+})
+
+it.each([
+  [1e-5, 0],
+  [0.001, 1],
+  [1, 6],
+  [5, 15],
+  [500, 585],
+])('the peak for a mean of %d writes is %i', (mean, peak) => expect(findPeak(mean)).toBe(peak))
 
 it('lowers a limit at which a peak of writes removes a version, but not if enough versions are kept', async () => {
   const [found, tested] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min' }))

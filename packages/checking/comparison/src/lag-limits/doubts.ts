@@ -7,17 +7,16 @@ import { usesReplicatedValue } from './interrupted-jobs.ts'
 import { mayOutliveToken, mayRenewTooLate, planJobs } from './jobs-together.ts'
 import type { LimitSearch } from './limit-test.ts'
 import { removeLag } from '../measuring/dry-run.ts'
-import { selectClients } from '../measuring/results.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { mayRetryOnStoppedNode } from './outage-jobs.ts'
-import { limitJobs, restoreRates } from './own-rates.ts'
+import { restoreRates } from './own-rates.ts'
 import { planQuickest, type Variant } from './pauses.ts'
 import { preferStandby } from './routes.ts'
 import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { listWritePeaks } from './write-peaks.ts'
+import { losesVersion } from './write-peaks.ts'
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak'
 
@@ -106,9 +105,5 @@ async function mayMissReplicatedValue({ workload, limit, search }: Findings): Pr
 
 /** Returns whether a peak of random writes fails a job that reads a saved version, even without lag. */
 async function mayLoseVersion({ workload, limit, search }: Findings): Promise<boolean> {
-  for (const { reader, plan } of limit === 0 ? [] : listWritePeaks(restoreRates(workload))) {
-    const totals = await search.run(removeLag(limitJobs(plan(micros(0)))))
-    if (selectClients(totals, [reader.name]).failed > 0) return true
-  }
-  return false
+  return limit !== 0 && (await losesVersion(restoreRates(workload), micros(0), (jobs) => search.run(removeLag(jobs))))
 }

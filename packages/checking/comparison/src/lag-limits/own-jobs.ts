@@ -15,7 +15,7 @@ import { limitJobs, restoreRates } from './own-rates.ts'
 import { chooseLag, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './search-lags.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import type { Workload } from '../workloads/workload.ts'
-import { listWritePeaks } from './write-peaks.ts'
+import { losesVersion } from './write-peaks.ts'
 
 /** One way to run the file's jobs at a lag. */
 interface Trial {
@@ -29,7 +29,7 @@ type Check = (lag: Micros) => Promise<boolean>
 export async function testOwnJobs(workload: Workload, found: FoundLimit, search: LimitSearch): Promise<FoundLimit> {
   const checks = [
     ...listTrials(workload).map((trial) => createCheck(trial, search)),
-    ...listPeakChecks(workload, search),
+    ...(found.isLimitUnknown === true ? [] : [createPeakCheck(workload, search)]),
   ]
   const limit = await lowerUntilAllHold(found.limit, checks)
   return limit === found.limit ? found : { ...found, limit, weakness: 'own-jobs' }
@@ -58,18 +58,22 @@ function listTrials(workload: Workload): readonly Trial[] {
   return trials.map((trial, nth) => ({ ...trial, jobs: { ...trial.jobs, seed: jobs.seed + nth } }))
 }
 
-function listPeakChecks(workload: Workload, search: LimitSearch): readonly Check[] {
-  return listWritePeaks(restoreRates(applyStepDown(workload))).map(({ plan }) => (lag) => {
-    const jobs = limitJobs(plan(lag))
-    const unlucky = { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }
-    return createCheck({ jobs: unlucky, planLag: lagEverywhere }, search)(lag)
-  })
+function createPeakCheck(workload: Workload, { run }: LimitSearch): Check {
+  const jobs = restoreRates(applyStepDown(workload))
+  const unlucky = { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }
+  return async (lag) =>
+    !(await losesVersion(unlucky, lag, (peak) => run(applyLag({ jobs: peak, planLag: lagEverywhere }, lag))))
 }
 
+const applyLag = ({ jobs, planLag }: Trial, lag: Micros): Scenario => ({
+  ...removeFaults({ ...jobs, steps: jobs.steps.map((step) => waitOutLag(step, lag)) }),
+  lag: planLag(lag),
+})
+
 /** A lag is refuted if it harms more jobs of some client than the same run without lag does. */
-function createCheck({ jobs, planLag }: Trial, { run, allowsStale }: LimitSearch): Check {
-  const runAt = (lag: Micros): Promise<JobTotals> =>
-    run({ ...removeFaults({ ...jobs, steps: jobs.steps.map((step) => waitOutLag(step, lag)) }), lag: planLag(lag) })
+function createCheck(trial: Trial, { run, allowsStale }: LimitSearch): Check {
+  const { jobs } = trial
+  const runAt = (lag: Micros): Promise<JobTotals> => run(applyLag(trial, lag))
   const countHarmed = (totals: JobTotals, { name }: ClientLoad): number => {
     const ofClient = selectClients(totals, [name])
     return ofClient.failed + (allowsStale === true ? 0 : countOutdated(ofClient))

@@ -37,7 +37,7 @@ const DOUBTS = {
   outage: 'lag and an outage together may still fail a job',
   expiry: 'a token may expire before its job ends',
   preflight: 'a standby may answer the request for the KV version with a 403, which is not retried',
-  'write-peak': 'a peak of writes can fail a job that reads a version (check max_versions)',
+  'write-peak': 'a peak of writes can remove the version that a job reads (raise max_versions)',
 } as const
 
 /** Returns why the row's limit is unknown. */
