@@ -163,6 +163,17 @@ describe('compare', () => {
     expect(out).toMatch(/\nNo recommendation\n +Why +100 of 100 jobs fail even without lag. Most get 403/)
   })
 
+  it('tells how to keep the rate of rare jobs that fail only in its denser sample', async () => {
+    const quota = { put: 'sys/quotas/rate-limit/all', body: { rate: 5, interval: '60s' } }
+    const job = { name: 'job', arrival: { rate: '2/min' }, routing: 'active-only', flow: [{ get: 'sys/mounts' }] }
+    const files = { 'ci.yaml': JSON.stringify({ duration: '10s', given: { requests: [quota] }, clients: [job] }) }
+    const argv = ['compare', 'ci.yaml', '--jobs', '1', '--runs', '1', '--only', 'none']
+    const { code, out } = await command(argv, { files })
+    expect(code).toBe(2)
+    expect(out).not.toContain('Correct the workload')
+    expect((await command([...argv, '--set', /duration=\w+/.exec(out)[0]], { files })).code).toBe(0)
+  })
+
   it('reads the situation from a file, and adds up repeated flags', async () => {
     const files = {
       'ci.yaml': `${WORKLOAD}client: [go]\ncan_change: role, jobs\nactive_busy: 60%\nbalancing: request\n`,

@@ -33,7 +33,7 @@ import { explainChoice, listAlternatives } from './advice-reasons.ts'
 import { listWarnings } from './advice-warnings.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
-import { describeCapacity } from './load-text.ts'
+import { describeCapacity, describeRaisedRate } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
 import { describeCondition, explainUnknownLimit } from './row-reasons.ts'
 import { needsRepair } from './unhealthy-lag.ts'
@@ -211,14 +211,15 @@ function listReasons(
   return rows.filter(([, text = '']) => text !== '')
 }
 
-function explainRefusal({ failsWithoutLag: totals }: ComparisonReport): string {
+function explainRefusal({ failsWithoutLag: totals, scenario }: ComparisonReport): string {
   if (totals === null)
     return 'Each of these mitigations needs a part that must not change, or another platform or version. Widen --can-change, or remove --only.'
   const cause =
     totals.unsupported.length > 0
       ? `They need ${totals.unsupported.join(', ')}, which is not simulated.`
       : [`Most get ${findMainError(totals)}.`, ...explainJwtDate(Object.keys(totals.rejections))].join(' ')
-  return `${totals.failed} of ${count(totals.jobs, 'job')} fail even without lag. ${cause} Correct the workload first: \`run --verbose\` shows each request.`
+  const advice = describeRaisedRate(scenario) ?? 'Correct the workload first: `run --verbose` shows each request.'
+  return `${totals.failed} of ${count(totals.jobs, 'job')} fail even without lag. ${cause} ${advice}`
 }
 
 function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload): string {

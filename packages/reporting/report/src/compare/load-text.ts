@@ -1,6 +1,7 @@
 /** Says how many jobs a mitigation allows, and why an overloaded one is not safe. */
 
 import {
+  dryRun,
   estimateBusy,
   estimateCapacity,
   getSituation,
@@ -10,6 +11,7 @@ import {
   type MitigationResult,
   type Workload,
 } from '@fourtwelve/comparison'
+import { formatDuration, seconds } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { getCores, hasOwnServiceTimes } from '@fourtwelve/scenario'
 import type { ComparisonReport } from './comparison-report.ts'
@@ -35,6 +37,17 @@ const BUSY_WITH_QUEUE = 0.5
 const BUSY_WITH_GROWING_QUEUE = 0.9
 /** A simulated rate of at least this share of the stated rate counts as equal, because job intervals are rounded. */
 const SAME_RATE = 0.99
+/** The suggested duration has time for this many jobs, so that a random sample still has enough for a verdict. */
+const JOBS_AT_OWN_RATE = 200
+
+/** Returns advice if each job works alone, and the sample has moved rare jobs closer together. Otherwise it is null. */
+export function describeRaisedRate(workload: Workload): string | null {
+  const rate = rateOf(workload) ?? 0
+  const isRaised = SAME_RATE * (rateOf({ clients: workload.clients }) ?? 0) > rate
+  if (!isRaised || dryRun(workload).error !== null) return null
+  const duration = formatDuration(seconds(60 * Math.round(JOBS_AT_OWN_RATE / rate / 60)))
+  return `These jobs are rare, so compare ran them at a higher rate, which may be the cause. To keep their rate, add \`--set duration=${duration}\`.`
+}
 
 /** Returns the load up to which the simulated jobs wait at a node about as long as real ones would. */
 function findSimulatedLoad(workload: Workload): number {
