@@ -18,8 +18,7 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import { expect, it } from 'vitest'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { testOwnJobs } from '../dist/lag-limits/own-jobs.js'
-import { findPeak, losesVersion } from '../dist/lag-limits/write-peaks.js'
-import { jobs, load, READ, run, WRITE } from './run-comparison.ts'
+import { jobs, load, READ, run } from './run-comparison.ts'
 
 const GO = { client: 'go', routing: 'random' }
 /** Vault keeps ten versions, so the rollout fails if it waits for a standby while ten more are published. */
@@ -165,31 +164,6 @@ it.each([
   const found = await findLagLimit(workload, { jobTime: dryRun(workload).time, run })
   expect([found.isLimitUnknown, found.doubt]).toEqual(isUnknown ? [true, 'write-peak'] : [undefined, undefined])
 })
-
-it('does not blame max_versions for a peak that exceeds a quota', async () => {
-  const flow = [
-    { ...WRITE, save: { v: 'data.version' } },
-    { ...READ, query: { version: '${v}' } },
-  ]
-  const requests = [{ put: 'sys/quotas/rate-limit/all', body: { rate: 50, interval: '60s' } }]
-  const client = { arrival: { rate: '2/min', executor: 'poisson' }, routing: 'active-only' }
-  const failures = []
-  const record = async (planned) => {
-    const totals = await run(planned)
-    failures.push(totals.failed)
-    return totals
-  }
-  expect(await losesVersion(load(jobs(flow, { requests, client })), 0, record)).toBe(false)
-  expect(failures[0]).toBeGreaterThan(0)
-})
-
-it.each([
-  [1e-5, 0],
-  [0.001, 1],
-  [1, 6],
-  [5, 15],
-  [500, 585],
-])('the peak for a mean of %d writes is %i', (mean, peak) => expect(findPeak(mean)).toBe(peak))
 
 it('lowers a limit at which a peak of writes removes a version, but not if enough versions are kept', async () => {
   const [found, tested] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min' }))

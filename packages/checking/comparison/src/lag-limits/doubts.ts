@@ -16,7 +16,7 @@ import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { losesVersion } from './write-peaks.ts'
+import { losesVersion } from './lost-versions/write-peaks.ts'
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak'
 
@@ -103,7 +103,7 @@ async function mayMissReplicatedValue({ workload, limit, search }: Findings): Pr
   return onActive < operations
 }
 
-/** Returns whether a peak of random writes fails a job that reads a saved version, even without lag. */
-async function mayLoseVersion({ workload, limit, search }: Findings): Promise<boolean> {
-  return limit !== 0 && (await losesVersion(restoreRates(workload), micros(0), (jobs) => search.run(removeLag(jobs))))
+/** Returns whether a peak of writes fails a job that reads a saved version, even without lag. */
+function mayLoseVersion({ workload, limit }: Findings): boolean {
+  return limit !== 0 && losesVersion(removeLag(restoreRates(workload)), micros(0))
 }

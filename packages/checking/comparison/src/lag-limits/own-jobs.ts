@@ -15,7 +15,7 @@ import { limitJobs, restoreRates } from './own-rates.ts'
 import { chooseLag, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './search-lags.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import type { Workload } from '../workloads/workload.ts'
-import { losesVersion } from './write-peaks.ts'
+import { losesVersion } from './lost-versions/write-peaks.ts'
 
 /** One way to run the file's jobs at a lag. */
 interface Trial {
@@ -29,7 +29,7 @@ type Check = (lag: Micros) => Promise<boolean>
 export async function testOwnJobs(workload: Workload, found: FoundLimit, search: LimitSearch): Promise<FoundLimit> {
   const checks = [
     ...listTrials(workload).map((trial) => createCheck(trial, search)),
-    ...(found.isLimitUnknown === true ? [] : [createPeakCheck(workload, search)]),
+    ...(found.isLimitUnknown === true ? [] : [createPeakCheck(workload)]),
   ]
   const limit = await lowerUntilAllHold(found.limit, checks)
   return limit === found.limit ? found : { ...found, limit, weakness: 'own-jobs' }
@@ -58,11 +58,10 @@ function listTrials(workload: Workload): readonly Trial[] {
   return trials.map((trial, nth) => ({ ...trial, jobs: { ...trial.jobs, seed: jobs.seed + nth } }))
 }
 
-function createPeakCheck(workload: Workload, { run }: LimitSearch): Check {
+function createPeakCheck(workload: Workload): Check {
   const jobs = restoreRates(applyStepDown(workload))
   const unlucky = { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }
-  return async (lag) =>
-    !(await losesVersion(unlucky, lag, (peak) => run(applyLag({ jobs: peak, planLag: lagEverywhere }, lag))))
+  return (lag) => Promise.resolve(!losesVersion(applyLag({ jobs: unlucky, planLag: lagEverywhere }, lag), lag))
 }
 
 const applyLag = ({ jobs, planLag }: Trial, lag: Micros): Scenario => ({

@@ -1,0 +1,123 @@
+/** Finds the requests that read a saved version of a secret, and measures how long each needs KV to keep it. */
+
+import { asObject, isReadMethod, micros, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
+import {
+  findAwaited,
+  listChain,
+  namesUsedBy,
+  type ClientLoad,
+  type FlowRequest,
+  type Scenario,
+} from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { planDryRun } from '../../measuring/dry-run.ts'
+import { eachClient } from '../../workloads/workload-changes.ts'
+
+/** KV keeps this many versions if neither the mount nor the secret sets `max_versions`. */
+const DEFAULT_MAX_VERSIONS = 10
+/** Each client runs this many jobs with lag, one a second, so that some of them take the slowest route. */
+const JOBS_WITH_LAG = 60
+const VERSIONED_PATH = /\/(?:data|subkeys)\/(.*)/
+
+/** A place is the request `client.flow[at]`. */
+interface Place {
+  readonly client: ClientLoad
+  readonly at: number
+}
+
+export interface VersionRead extends Place {
+  readonly request: FlowRequest
+  /** The request that saves the version. It belongs to the same job, or to the job that hands the version over. */
+  readonly source: Place
+}
+
+export const listVersionReads = ({ clients }: Scenario): readonly VersionRead[] =>
+  clients.flatMap((client) =>
+    client.flow.flatMap((request, at) => {
+      if (request.query['version'] === undefined || !VERSIONED_PATH.test(request.path)) return []
+      const used = namesUsedBy(request).flatMap(({ name, where }) => (where === 'query' ? [name] : []))
+      const savedAt = client.flow.slice(0, at).findLastIndex(({ save }) => save.some(({ name }) => used.includes(name)))
+      const source = savedAt === -1 ? findHandOver(client, clients) : { client, at: savedAt }
+      return used.length === 0 || source === null ? [] : [{ client, at, request, source }]
+    }),
+  )
+
+export function findHandOver(reader: ClientLoad, clients: readonly ClientLoad[]): Place | null {
+  const [client] = listChain(reader, clients)
+  if (client === undefined) return null
+  return { client, at: client.flow.findIndex(({ handOver }) => handOver === findAwaited(reader)) }
+}
+
+/** Asks the simulated cluster how many versions of the secret it keeps, after the file's steps. */
+export function countKeptVersions(scenario: Scenario, { client, at, request }: VersionRead): number {
+  const pause = micros(seconds(1) + sumBy(scenario.steps, (step) => (step.kind === 'wait' ? step.for : 0)))
+  const questions = ['/config', '/metadata/$1'].map((ending): FlowRequest => {
+    const path = request.path.replace(VERSIONED_PATH, ending)
+    return { ...request, path, pause, token: { kind: 'root' }, query: {}, save: [], expect: null }
+  })
+  const asking = replaceFlow(scenario, client, [...client.flow.slice(0, at), ...questions])
+  const { flowSteps } = runWorkload(planDryRun(asking)).measurements
+  const answers = questions.map((_, nth) =>
+    asObject(flowSteps.find(client.name, at + nth).example?.reply.body?.['data']),
+  )
+  return Math.max(...answers.map((data) => Number(data['max_versions'] ?? 0))) || DEFAULT_MAX_VERSIONS
+}
+
+/**
+ * Estimates the longest time from the last moment at which the version was certainly current until its read. The
+ * estimate includes the retries of the job's earlier requests. `scenario` must have `lag` on every link.
+ */
+export function measureTimeToRead(scenario: Scenario, read: VersionRead, lag: Micros): number {
+  const { client, source } = read
+  let longest = 0
+  const { flowSteps } = runWorkload(planLatestReads(scenario, read, lag === 0 ? 1 : JOBS_WITH_LAG), {
+    onJob: (job) => {
+      if (job.client === client.name) longest = Math.max(longest, job.ended - job.began)
+    },
+  }).measurements
+  const { onStandby, onActive, example } = flowSteps.find(source.client.name, source.at)
+  const laggingLinks =
+    Number([...onStandby.values()].some(({ handled }) => handled > 0)) +
+    Number([...onActive.keys()].some((cluster) => cluster !== scenario.topology[0].name))
+  const staleness = example !== null && isReadMethod(example.request.method) ? laggingLinks * lag : 0
+  const savedAfter = (source.client === client ? 0 : findLeastAhead(client)) + sumWaits(source, scenario.clients)
+  return Math.max(0, longest - savedAfter) + staleness
+}
+
+/** Plans jobs that save the version as early as their pauses allow, read it as late, and end with that read. */
+function planLatestReads(scenario: Scenario, { client, at, source }: VersionRead, jobs: number): Scenario {
+  const flow = client.flow.slice(0, at + 1).map((request, nth) => {
+    const { pause, longerPauses = [] } = request
+    const isEarlier = source.client === client && nth <= source.at
+    return isEarlier ? request : { ...request, pause: micros(pause + Math.max(0, ...longerPauses)) }
+  })
+  return eachClient({ ...replaceFlow(scenario, client, flow), duration: seconds(jobs) }, (one) => ({
+    ...one,
+    flowsMax: one.arrival.kind === 'once' ? 1 : jobs,
+    arrival:
+      one.arrival.kind === 'per-hand-over'
+        ? { kind: 'per-hand-over', count: 1, ahead: [findLeastAhead(one)] }
+        : { kind: 'constant-rate', count: 1, per: seconds(1) },
+    flow: one.flow.map((request) => ({ ...request, longerPauses: [] })),
+  }))
+}
+
+/** Gives a client another flow, and removes the clients that wait for it, because that flow may lack their hand-over. */
+const replaceFlow = (scenario: Scenario, client: ClientLoad, flow: readonly FlowRequest[]): Scenario => ({
+  ...scenario,
+  clients: scenario.clients
+    .filter((one) => !listChain(one, scenario.clients).includes(client))
+    .map((one) => (one === client ? { ...one, flow } : one)),
+})
+
+const findLeastAhead = ({ arrival }: ClientLoad): Micros =>
+  micros('ahead' in arrival && arrival.ahead.length > 0 ? Math.min(...arrival.ahead) : 0)
+
+/** Returns the shortest time for which a job pauses or waits for a hand-over before it sends this request. */
+function sumWaits({ client, at }: Place, clients: readonly ClientLoad[]): number {
+  const handOver = findHandOver(client, clients)
+  const handedAfter = handOver === null ? 0 : findLeastAhead(client) + sumWaits(handOver, clients)
+  return client.flow
+    .slice(0, at + 1)
+    .reduce((time, { after, pause }) => Math.max(time, after === undefined ? 0 : handedAfter) + pause, 0)
+}
