@@ -37,9 +37,9 @@ const writeFile = (clients, requests, rest = {}) => ({
   ...rest,
 })
 
-async function findDoubt(clients, requests) {
+function findLimit(clients, requests) {
   const workload = load(writeFile(clients, requests))
-  return (await findLagLimit(workload, { jobTime: dryRun(workload).time, run })).doubt
+  return findLagLimit(workload, { jobTime: dryRun(workload).time, run })
 }
 
 const READER = job([LEARN, READ])
@@ -52,11 +52,18 @@ it.each([
   ['a long pause before the version is saved', [job([{ ...LEARN, pause: '2m' }, READ]), BUSY], []],
   ['a long pause before the write', [READER, { ...BUSY, flow: [{ ...WRITE, pause: '2m' }] }], []],
   ['a rare burst', [READER, writer(random('10/min')), writer(random('12/h', 12))], []],
+  [
+    'a loop with a list of pauses',
+    [READER, writer({ closed: true, think: '100ms' }, { flow: [{ ...WRITE, pause: ['100ms', '5s'] }] })],
+    [],
+  ],
+  ['a loop that hands over', handOver({ closed: true, think: '100ms' }), []],
+  ['a wrapped read', [job([LEARN, { ...READ, wrap_ttl: '1m' }]), writer(random('1/min'))], keep(2)],
   ['an hourly burst', [READER, writer({ rate: '12/h', burst: 12 })], []],
   ['a version that the job has written', [job([PUBLISH, READ], random('1/min'))], keep(2)],
   ["the secret's own max_versions", [READER, writer(random('1/min'))], keep(2, 'secret/metadata/app')],
 ])('leaves the limit unknown for %s', async (_, clients, requests) => {
-  expect(await findDoubt(clients, requests)).toBe('write-peak')
+  expect((await findLimit(clients, requests)).doubt).toBe('write-peak')
 })
 
 it.each([
@@ -82,14 +89,33 @@ it.each([
     [READER, { ...BUSY, flow: [{ put: 'secret/metadata/app', body: { cas_required: false } }] }],
     [],
   ],
+  [
+    'a loop with a secret for each session',
+    [job(OWN_SECRET, { closed: true, think: '1ms' }, { sessions: 4 })],
+    keep(1),
+  ],
+  [
+    'a write that only creates',
+    [READER, { ...BUSY, flow: [{ ...WRITE, body: { ...WRITE.body, options: { cas: 0 } }, expect: 400 }] }],
+    [],
+  ],
+  [
+    'a write after one hand-over in 100',
+    [
+      READER,
+      { ...BUSY, flow: [{ ...WRITE, put: 'secret/data/other', hand_over: 'other' }] },
+      writer({ per_hand_over: 0.01 }, { flow: [{ ...WRITE, after: 'other' }] }),
+    ],
+    [],
+  ],
   ['the highest max_versions', [READER, BUSY], keep(2 ** 31 - 1)],
   [
     'a peak that would only exceed a quota',
-    [job([PUBLISH, { ...READ, pause: '1ms' }], random('2/min'))],
-    [{ put: 'sys/quotas/rate-limit/all', body: { rate: 50, interval: '60s' } }],
+    [job([PUBLISH, { ...READ, pause: '1ms' }], random('2/min'), { mitigation: 'go' })],
+    [...keep(2), { put: 'sys/quotas/rate-limit/all', body: { rate: 50, interval: '60s' } }],
   ],
 ])('has no doubt about %s', async (_, clients, requests) => {
-  expect(await findDoubt(clients, requests)).toBeUndefined()
+  expect(await findLimit(clients, requests)).toEqual({ limit: 'any' })
 })
 
 it.each([

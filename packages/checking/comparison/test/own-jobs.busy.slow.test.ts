@@ -41,6 +41,20 @@ const ROLLOUT = jobs([], {
   ],
 })
 
+/** The publisher takes ten secrets in turn, so a rollout that waits too long finds its secret overwritten. */
+const SLOT = 'secret/data/${session}'
+const [PUBLISHER, READER] = ROLLOUT.clients
+const TEN_SLOTS = {
+  ...ROLLOUT,
+  clients: [
+    { ...PUBLISHER, sessions: 10, flow: [{ ...PUBLISHER.flow[0], put: SLOT }] },
+    {
+      ...READER,
+      flow: [{ get: SLOT, after: 'config', pause: '500ms', expect: { body: { 'data.metadata.version': '${v}' } } }],
+    },
+  ],
+}
+
 const createOptions = (names, rest) => ({
   mitigations: names.map(parseMitigation),
   runs: 1,
@@ -56,18 +70,21 @@ async function findBothLimits(workload) {
   return [found, await testOwnJobs(workload, found, search)]
 }
 
-it('lowers the limit of the recommended row, and then recommends another row', async () => {
-  const workload = load(ROLLOUT)
+it.each([
+  ['own-jobs', TEN_SLOTS],
+  ['write-peak', ROLLOUT],
+])('lowers the limit of each row that could be recommended: %s', async (cause, file) => {
+  const workload = load(file)
   const comparison = await compareMitigations(
     workload,
     createOptions(['writers-index', 'read-your-writes-retry-5+writers-index']),
   )
   const { limit, weakness, mitigation } = findRow(comparison, 'writers-index')
-  expect([limit < seconds(12), weakness]).toEqual([true, 'own-jobs'])
+  expect([limit < seconds(12), weakness]).toEqual([true, cause])
   const changed = applyMitigation(mitigation, workload)
   expect((await runAt(changed, 0.99 * limit)).failed).toBe(0)
   expect((await runAt(changed, seconds(12))).failed).toBeGreaterThan(0)
-  expect(comparison.results.map((row) => row.weakness)).toEqual(['own-jobs', 'own-jobs'])
+  expect(comparison.results.map((row) => row.weakness)).toEqual([cause, cause])
 })
 
 it('finds the failures of slow clients beside a busy one', async () => {
@@ -99,7 +116,10 @@ it('raises the lag for a busy client as fast as if no slow one ran beside it', a
 it('tests a row that is not recommended only on request', async () => {
   const shared = shareRuns(run)
   const compare = (testsEveryLimit) =>
-    compareMitigations(load(ROLLOUT), createOptions(['active-only', 'writers-index'], { run: shared, testsEveryLimit }))
+    compareMitigations(
+      load(TEN_SLOTS),
+      createOptions(['active-only', 'writers-index'], { run: shared, testsEveryLimit }),
+    )
   const [usual, named] = [await compare(false), await compare(true)]
   expect(findRow(usual, 'writers-index').limit).toBeGreaterThan(findRow(named, 'writers-index').limit)
   for (const { recommendation } of [usual, named])
@@ -166,10 +186,11 @@ it.each([
 })
 
 it('lowers a limit at which a peak of writes removes a version, but not if enough versions are kept', async () => {
-  const [found, tested] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min' }))
-  expect([found.limit, found.isLimitUnknown]).toEqual([seconds(2), undefined])
-  expect(tested.limit).toBeLessThan(found.limit)
+  const [found] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min' }))
+  expect([found.weakness, found.isLimitUnknown]).toEqual(['write-peak', undefined])
+  expect(found.limit).toBeLessThan(seconds(2))
   const [unchanged, confirmed] = await findBothLimits(readVersion({ pause: '2s', rate: '50/min', max_versions: 100 }))
+  expect(unchanged.limit).toBe(seconds(2))
   expect(confirmed).toBe(unchanged)
 })
 

@@ -6,17 +6,15 @@ import { findSharedReads, listLinkedClients } from './dependencies.ts'
 import { usesReplicatedValue } from './interrupted-jobs.ts'
 import { mayOutliveToken, mayRenewTooLate, planJobs } from './jobs-together.ts'
 import type { LimitSearch } from './limit-test.ts'
-import { removeLag } from '../measuring/dry-run.ts'
 import { createOneJobCheck } from './one-job.ts'
 import { mayRetryOnStoppedNode } from './outage-jobs.ts'
-import { restoreRates } from './own-rates.ts'
 import { planQuickest, type Variant } from './pauses.ts'
 import { preferStandby } from './routes.ts'
 import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { losesVersion } from './lost-versions/write-peaks.ts'
+import { losesVersionWithoutLag } from './lost-versions/write-peaks.ts'
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak'
 
@@ -105,5 +103,5 @@ async function mayMissReplicatedValue({ workload, limit, search }: Findings): Pr
 
 /** Returns whether a peak of writes fails a job that reads a saved version, even without lag. */
 function mayLoseVersion({ workload, limit }: Findings): boolean {
-  return limit !== 0 && losesVersion(removeLag(restoreRates(workload)), micros(0))
+  return limit !== 0 && losesVersionWithoutLag(workload)
 }

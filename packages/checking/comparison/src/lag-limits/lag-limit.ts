@@ -19,6 +19,7 @@ import { listOutageTests } from './outage-jobs.ts'
 import { listLearnedIndexes } from './learned-index.ts'
 import { listNeededWrites } from './needed-writes.ts'
 import { createOneJobCheck } from './one-job.ts'
+import { testWritePeaks } from './own-jobs.ts'
 import { listSlowerVariants, planQuickest, type Variant } from './pauses.ts'
 import { chooseLag, findRefuted, passesTest, searchBelow, type IsEnough, type LagLimit } from './search-lags.ts'
 import { listSecondaryLogins } from './secondary-logins.ts'
@@ -47,11 +48,8 @@ export async function findLagLimit(workload: Workload, search: LimitSearch): Pro
   const doubt = await findDoubt(findings)
   const isStranded =
     found.limit !== 'any' && !harmsActiveNode(found) && !failsHypothetically && strandsClients(scenario)
-  return {
-    ...found,
-    ...(doubt !== null && { isLimitUnknown: true, doubt }),
-    ...(isStranded && { weakness: 'step-down' }),
-  }
+  const explained: FoundLimit = isStranded ? { ...found, weakness: 'step-down' } : found
+  return doubt === null ? testWritePeaks(scenario, explained) : { ...explained, isLimitUnknown: true, doubt }
 }
 
 /** Returns whether the jobs would fail above the limit even if no connection stayed on a former active node. */

@@ -15,6 +15,7 @@ import type { RunWorkload } from '../measuring/sample.ts'
  * - `shared-data`: the standby lacks what another job has written.
  * - `outage`: a fault of the file disturbs the node that the job uses.
  * - `own-jobs`: the file's jobs fail when they run together, at their own rates.
+ * - `write-peak`: a peak of writes removes the version that the job has saved.
  */
 export type Weakness =
   | 'timing'
@@ -24,6 +25,7 @@ export type Weakness =
   | 'shared-data'
   | 'outage'
   | 'own-jobs'
+  | 'write-peak'
 
 /** A test refutes a lag if more jobs are harmed in its `plan` than in its `control`. */
 export interface LimitTest {

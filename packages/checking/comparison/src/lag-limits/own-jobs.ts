@@ -27,12 +27,18 @@ type Check = (lag: Micros) => Promise<boolean>
 
 /** Returns `found` itself if the jobs work at its limit, and otherwise the lower limit at which they work. */
 export async function testOwnJobs(workload: Workload, found: FoundLimit, search: LimitSearch): Promise<FoundLimit> {
-  const checks = [
-    ...listTrials(workload).map((trial) => createCheck(trial, search)),
-    ...(found.isLimitUnknown === true ? [] : [createPeakCheck(workload)]),
-  ]
+  const checks = listTrials(workload).map((trial) => createCheck(trial, search))
   const limit = await lowerUntilAllHold(found.limit, checks)
   return limit === found.limit ? found : { ...found, limit, weakness: 'own-jobs' }
+}
+
+/** Lowers a limit at which a peak of writes can remove the version that a job reads. */
+export async function testWritePeaks(workload: Workload, found: FoundLimit): Promise<FoundLimit> {
+  const jobs = restoreRates(applyStepDown(workload))
+  const trial = { jobs: { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }, planLag: lagEverywhere }
+  const holdsAt: Check = (lag) => Promise.resolve(!losesVersion(applyLag(trial, lag), lag))
+  const limit = await lowerUntilAllHold(found.limit, [holdsAt])
+  return limit === found.limit ? found : { ...found, limit, weakness: 'write-peak' }
 }
 
 /**
@@ -56,12 +62,6 @@ function listTrials(workload: Workload): readonly Trial[] {
     ...(jobs.topology.length > 1 ? [{ jobs: unlucky, planLag: (lag: Micros) => lagBetweenClusters(jobs, lag) }] : []),
   ]
   return trials.map((trial, nth) => ({ ...trial, jobs: { ...trial.jobs, seed: jobs.seed + nth } }))
-}
-
-function createPeakCheck(workload: Workload): Check {
-  const jobs = restoreRates(applyStepDown(workload))
-  const unlucky = { ...jobs, clients: jobs.clients.map(chooseUnluckyRoutes) }
-  return (lag) => Promise.resolve(!losesVersion(applyLag({ jobs: unlucky, planLag: lagEverywhere }, lag), lag))
 }
 
 const applyLag = ({ jobs, planLag }: Trial, lag: Micros): Scenario => ({

@@ -163,6 +163,19 @@ describe('compare', () => {
     expect(out).toMatch(/\nNo recommendation\n +Why +100 of 100 jobs fail even without lag. Most get 403/)
   })
 
+  it('names max_versions if jobs lose their version without lag', async () => {
+    const flow = [
+      { put: 'secret/data/app', body: { data: { a: 'b' } }, save: { v: 'data.version' } },
+      { get: 'secret/data/app', query: { version: '${v}' }, pause: '30s' },
+    ]
+    const files = {
+      'ci.yaml': JSON.stringify({ duration: '10s', clients: [{ name: 'job', arrival: { rate: '1/s' }, flow }] }),
+    }
+    const { code, out } = await command(['compare', 'ci.yaml', '--jobs', '1', '--only', 'none'], { files })
+    expect(code).toBe(2)
+    expect(out).toMatch(/fail even without lag.*raise\s+max_versions/s)
+  })
+
   it('tells how to keep the rate of rare jobs that fail only in its denser sample', async () => {
     const quota = { put: 'sys/quotas/rate-limit/all', body: { rate: 5, interval: '60s' } }
     const job = { name: 'job', arrival: { rate: '2/min' }, routing: 'active-only', flow: [{ get: 'sys/mounts' }] }

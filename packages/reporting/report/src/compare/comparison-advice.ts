@@ -10,6 +10,7 @@ import {
   isOverloaded,
   jobTime,
   judge,
+  losesVersionWithoutLag,
   missedHandOverShare,
   oldValueShare,
   SEARCHED_LAG_MAX,
@@ -218,7 +219,10 @@ function explainRefusal({ failsWithoutLag: totals, scenario }: ComparisonReport)
     totals.unsupported.length > 0
       ? `They need ${totals.unsupported.join(', ')}, which is not simulated.`
       : [`Most get ${findMainError(totals)}.`, ...explainJwtDate(Object.keys(totals.rejections))].join(' ')
-  const advice = describeRaisedRate(scenario) ?? 'Correct the workload first: `run --verbose` shows each request.'
+  const advice =
+    findMainError(totals).startsWith('404') && losesVersionWithoutLag(scenario)
+      ? 'Later writes can remove the version that a job reads: raise max_versions.'
+      : (describeRaisedRate(scenario) ?? 'Correct the workload first: `run --verbose` shows each request.')
   return `${totals.failed} of ${count(totals.jobs, 'job')} fail even without lag. ${cause} ${advice}`
 }
 

@@ -30,6 +30,10 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
     reason: "the file's jobs can fail or read a stale value when they run together",
     condition: "among the file's other jobs",
   },
+  'write-peak': {
+    reason: 'a peak of writes can remove the version that a job reads (raise max_versions)',
+    condition: 'during a peak of writes (raise max_versions)',
+  },
 }
 
 const DOUBTS = {
@@ -37,7 +41,7 @@ const DOUBTS = {
   outage: 'lag and an outage together may still fail a job',
   expiry: 'a token may expire before its job ends',
   preflight: 'a standby may answer the request for the KV version with a 403, which is not retried',
-  'write-peak': 'a peak of writes can remove the version that a job reads (raise max_versions)',
+  'write-peak': WEAKNESSES['write-peak'].reason,
 } as const
 
 /** Returns why the row's limit is unknown. */

@@ -2,7 +2,7 @@
 
 import { sum } from '@fourtwelve/protocol'
 
-/** A higher mean gets the relative spread of this one, which overestimates its peaks. */
+/** The distribution for a higher mean is scaled up from that for MEAN_MAX, which overestimates its peaks. */
 const MEAN_MAX = 500
 /** Counts are rounded up so that a sum has at most about this many different values. */
 const VALUES_MAX = 1_000

@@ -3,6 +3,7 @@
 import { asObject, isReadMethod, micros, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import {
   findAwaited,
+  findFirstWriter,
   listChain,
   namesUsedBy,
   type ClientLoad,
@@ -15,8 +16,10 @@ import { eachClient } from '../../workloads/workload-changes.ts'
 
 /** KV keeps this many versions if neither the mount nor the secret sets `max_versions`. */
 const DEFAULT_MAX_VERSIONS = 10
-/** Each client runs this many jobs with lag, one a second, so that some of them take the slowest route. */
+/** Each client runs this many jobs with lag, so that some of them take the slowest route. */
 const JOBS_WITH_LAG = 60
+/** Within these bounds, the jobs keep the client's own gaps, because denser jobs could exceed a quota. */
+const GAP = { min: seconds(1), max: seconds(600) }
 const VERSIONED_PATH = /\/(?:data|subkeys)\/(.*)/
 
 /** A place is the request `client.flow[at]`. */
@@ -51,9 +54,10 @@ export function findHandOver(reader: ClientLoad, clients: readonly ClientLoad[])
 /** Asks the simulated cluster how many versions of the secret it keeps, after the file's steps. */
 export function countKeptVersions(scenario: Scenario, { client, at, request }: VersionRead): number {
   const pause = micros(seconds(1) + sumBy(scenario.steps, (step) => (step.kind === 'wait' ? step.for : 0)))
+  const { wrapTtl: _wrapTtl, ...unwrapped } = request
   const questions = ['/config', '/metadata/$1'].map((ending): FlowRequest => {
     const path = request.path.replace(VERSIONED_PATH, ending)
-    return { ...request, path, pause, token: { kind: 'root' }, query: {}, save: [], expect: null }
+    return { ...unwrapped, path, pause, token: { kind: 'root' }, query: {}, save: [], expect: null }
   })
   const asking = replaceFlow(scenario, client, [...client.flow.slice(0, at), ...questions])
   const { flowSteps } = runWorkload(planDryRun(asking)).measurements
@@ -91,16 +95,27 @@ function planLatestReads(scenario: Scenario, { client, at, source }: VersionRead
     const isEarlier = source.client === client && nth <= source.at
     return isEarlier ? request : { ...request, pause: micros(pause + Math.max(0, ...longerPauses)) }
   })
-  return eachClient({ ...replaceFlow(scenario, client, flow), duration: seconds(jobs) }, (one) => ({
-    ...one,
+  const duration = micros(jobs * chooseGap(findFirstWriter(client, scenario.clients)))
+  return eachClient({ ...replaceFlow(scenario, client, flow), duration }, (one) => ({
+    ...takeShortestPauses(one),
     flowsMax: one.arrival.kind === 'once' ? 1 : jobs,
     arrival:
       one.arrival.kind === 'per-hand-over'
         ? { kind: 'per-hand-over', count: 1, ahead: [findLeastAhead(one)] }
-        : { kind: 'constant-rate', count: 1, per: seconds(1) },
-    flow: one.flow.map((request) => ({ ...request, longerPauses: [] })),
+        : { kind: 'constant-rate', count: 1, per: chooseGap(one) },
   }))
 }
+
+function chooseGap({ arrival }: ClientLoad): Micros {
+  const think = arrival.kind === 'closed' ? arrival.think : 0
+  const gap = 'per' in arrival ? Math.ceil(arrival.per / arrival.count) : think
+  return micros(Math.min(GAP.max, Math.max(GAP.min, gap)))
+}
+
+export const takeShortestPauses = (client: ClientLoad): ClientLoad => ({
+  ...client,
+  flow: client.flow.map((request) => ({ ...request, longerPauses: [] })),
+})
 
 /** Gives a client another flow, and removes the clients that wait for it, because that flow may lack their hand-over. */
 const replaceFlow = (scenario: Scenario, client: ClientLoad, flow: readonly FlowRequest[]): Scenario => ({

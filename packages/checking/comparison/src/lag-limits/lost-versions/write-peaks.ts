@@ -3,16 +3,19 @@
  * so the job fails if that many writes happen to come before its read. A random sample rarely has such a peak.
  */
 
-import { sumBy, type Micros } from '@fourtwelve/protocol'
+import { asObject, micros, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { countEvenEvents, countRandomEvents, findChanceOfSum, type Chances } from './chances.ts'
 import { findSharedReads, type SharedRead } from '../dependencies.ts'
-import { dryRun } from '../../measuring/dry-run.ts'
+import { dryRun, removeLag } from '../../measuring/dry-run.ts'
+import { restoreRates } from '../own-rates.ts'
+import type { Workload } from '../../workloads/workload.ts'
 import {
   countKeptVersions,
   findHandOver,
   listVersionReads,
   measureTimeToRead,
+  takeShortestPauses,
   type VersionRead,
 } from './version-reads.ts'
 
@@ -20,6 +23,9 @@ import {
 const RISK_MAX = 1e-4
 
 export const losesVersion = (scenario: Scenario, lag: Micros): boolean => findRiskOfLoss(scenario, lag) > RISK_MAX
+
+export const losesVersionWithoutLag = (workload: Workload): boolean =>
+  losesVersion(removeLag(restoreRates(workload)), micros(0))
 
 /** Returns the highest probability that a read finds its version removed. `scenario` must have `lag` on every link. */
 export const findRiskOfLoss = (scenario: Scenario, lag: Micros): number =>
@@ -34,29 +40,35 @@ function findRiskOfRead(scenario: Scenario, read: VersionRead, lag: Micros): num
     const caused = writes.filter(({ writer }) => findFirstWriter(writer, clients) === first)
     if (caused.length === 0) return []
     const isOwn = first === findFirstWriter(read.client, clients)
-    const perJob = sumBy(caused, ({ writer }) => countJobsPerFirst(writer, clients))
     const harmless = isOwn ? caused.filter((write) => isOutsideWait(write, read, clients)).length : 0
     // Jobs take the sessions in turn, so only some of them write the secret of the reader's session.
     const secrets = caused.every(isPerSession) ? (first.sessions ?? 1) : 1
-    const countWrites = (jobs: number): number =>
-      Math.ceil(Math.min(jobs, findJobsMax(first, clients)) / secrets) * perJob - harmless
-    return [countJobs(scenario, first, time, isOwn).map(([jobs, chance]) => [countWrites(jobs), chance])]
+    const countWrites = (jobs: number): number => {
+      const forSecret = Math.ceil(Math.min(jobs, findJobsMax(first, clients)) / secrets)
+      return sumBy(caused, ({ writer }) => Math.ceil(forSecret * countJobsPerFirst(writer, clients))) - harmless
+    }
+    // A session of a closed loop starts no job while it waits for its own read.
+    const isAlone = first === read.client && first.arrival.kind === 'closed' && secrets === (first.sessions ?? 1)
+    if (isAlone) return [[[countWrites(1), 1]]]
+    return [countJobs(scenario, first, time, read.client).map(([jobs, chance]) => [countWrites(jobs), chance])]
   })
   return findChanceOfSum(counts, countKeptVersions(scenario, read))
 }
 
+/** A check-and-set with a fixed number succeeds only once, so it causes no peak. */
 function addsVersion({ writer, write }: SharedRead): boolean {
   const request = writer.flow[write]
-  return request !== undefined && request.method !== 'DELETE' && request.path.includes('/data/')
+  if (request === undefined || typeof asObject(request.body?.['options'])['cas'] === 'number') return false
+  return request.method !== 'DELETE' && request.path.includes('/data/')
 }
 
 const isPerSession = ({ writer, write }: SharedRead): boolean =>
   writer.flow[write]?.path.includes('${session}') === true
 
-/** Returns the most jobs of `client` that one job at the start of its chain of hand-overs causes. */
+/** Returns how many jobs of `client` one job at the start of its chain of hand-overs causes on average. */
 const countJobsPerFirst = (client: ClientLoad, clients: readonly ClientLoad[]): number =>
   [client, ...listChain(client, clients)].reduce(
-    (jobs, { arrival }) => (arrival.kind === 'per-hand-over' ? jobs * Math.ceil(arrival.count) : jobs),
+    (jobs, { arrival }) => (arrival.kind === 'per-hand-over' ? jobs * arrival.count : jobs),
     1,
   )
 
@@ -74,13 +86,15 @@ const findJobsMax = (client: ClientLoad, clients: readonly ClientLoad[]): number
     ? (client.flowsMax ?? Infinity)
     : Infinity
 
-/** Returns how many jobs a client starts within `time`. With `isOwn`, that time begins with one of them. */
-function countJobs(scenario: Scenario, client: ClientLoad, time: number, isOwn: boolean): Chances {
+/** Returns how many jobs a client starts within `time`. A job that has led to the read counts too. */
+function countJobs(scenario: Scenario, client: ClientLoad, time: number, reader: ClientLoad): Chances {
+  const isOwn = client === findFirstWriter(reader, scenario.clients)
   const { arrival, sessions } = client
   const own = Number(isOwn)
   if (arrival.kind === 'closed') {
-    const gap = arrival.think + dryRun({ ...scenario, clients: [client] }).time
-    return countEvenEvents(time / gap).map(([rounds, chance]) => [own + rounds * ((sessions ?? 1) - own), chance])
+    const gap = arrival.think + dryRun({ ...scenario, clients: [takeShortestPauses(client)] }).time
+    const running = (sessions ?? 1) - Number(client === reader)
+    return countEvenEvents(time / gap).map(([rounds, chance]) => [own + rounds * running, chance])
   }
   if (!('per' in arrival)) return [[own, 1]]
   const { kind, count, per, burst = 1 } = arrival
