@@ -6,7 +6,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
 import { countRandomEvents, findChanceOfSum } from '../dist/lag-limits/lost-versions/chances.js'
-import { findRiskOfLoss } from '../dist/lag-limits/lost-versions/write-peaks.js'
+import { findRiskOfLoss } from '../dist/lag-limits/write-peaks.js'
 import { load, run } from './run-comparison.ts'
 
 const PATH = 'secret/data/app'

@@ -14,7 +14,7 @@ import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
-import { losesVersionWithoutLag } from './lost-versions/write-peaks.ts'
+import { losesVersionWithoutLag } from './write-peaks.ts'
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak'
 

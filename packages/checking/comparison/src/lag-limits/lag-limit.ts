@@ -7,14 +7,15 @@
 import type { Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { listAddedWaits, listLongWaits } from './added-waits.ts'
-import { findDoubt, type Doubt } from './doubts.ts'
+import { findDoubt } from './doubts.ts'
 import { listFirstWrites } from './first-writes.ts'
+import type { FoundLimit } from './found-limit.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
 import { listTestsTogether } from './jobs-together.ts'
 import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
 import { strandsClients } from '../workloads/kept-connections.ts'
 import type { Workload } from '../workloads/workload.ts'
-import type { LimitSearch, LimitTest, Weakness } from './limit-test.ts'
+import type { LimitSearch, LimitTest } from './limit-test.ts'
 import { listOutageTests } from './outage-jobs.ts'
 import { listLearnedIndexes } from './learned-index.ts'
 import { listNeededWrites } from './needed-writes.ts'
@@ -24,16 +25,6 @@ import { listSlowerVariants, planQuickest, type Variant } from './pauses.ts'
 import { chooseLag, findRefuted, passesTest, searchBelow, type IsEnough, type LagLimit } from './search-lags.ts'
 import { listSecondaryLogins } from './secondary-logins.ts'
 import { listUndoneWrites } from './undone-writes.ts'
-
-export interface FoundLimit {
-  readonly limit: LagLimit
-  /** What makes a job fail above the limit. The field is absent if the limit is `any`. */
-  readonly weakness?: Weakness
-  /** Whether jobs may fail in a way that no limit test settles, so that the true limit may be lower. */
-  readonly isLimitUnknown?: true
-  /** What may fail a job below a limit that is unknown. */
-  readonly doubt?: Doubt
-}
 
 /** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
 export async function findLagLimit(workload: Workload, search: LimitSearch): Promise<FoundLimit> {

@@ -7,7 +7,7 @@ import { micros, type Micros } from '@fourtwelve/protocol'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import type { ClientLoad, Scenario, Step } from '@fourtwelve/scenario'
 import { lagBetweenClusters, lagEverywhere, lagOnOneStandby, raiseLag } from './hostile-lags.ts'
-import type { FoundLimit } from './lag-limit.ts'
+import type { FoundLimit } from './found-limit.ts'
 import type { LimitSearch } from './limit-test.ts'
 import { removeFaults } from '../measuring/dry-run.ts'
 import { countOutdated, selectClients, type JobTotals } from '../measuring/results.ts'
@@ -15,7 +15,7 @@ import { limitJobs, restoreRates } from './own-rates.ts'
 import { chooseLag, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './search-lags.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import type { Workload } from '../workloads/workload.ts'
-import { losesVersion } from './lost-versions/write-peaks.ts'
+import { losesVersion } from './write-peaks.ts'
 
 /** One way to run the file's jobs at a lag. */
 interface Trial {

@@ -117,7 +117,7 @@ export const takeShortestPauses = (client: ClientLoad): ClientLoad => ({
   flow: client.flow.map((request) => ({ ...request, longerPauses: [] })),
 })
 
-/** Gives a client another flow, and removes the clients that wait for it, because that flow may lack their hand-over. */
+/** Gives a client another flow, and removes the clients that wait for it, whose hand-over that flow may lack. */
 const replaceFlow = (scenario: Scenario, client: ClientLoad, flow: readonly FlowRequest[]): Scenario => ({
   ...scenario,
   clients: scenario.clients

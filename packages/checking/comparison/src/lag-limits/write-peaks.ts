@@ -5,11 +5,11 @@
 
 import { asObject, micros, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
-import { countEvenEvents, countRandomEvents, findChanceOfSum, type Chances } from './chances.ts'
-import { findSharedReads, type SharedRead } from '../dependencies.ts'
-import { dryRun, removeLag } from '../../measuring/dry-run.ts'
-import { restoreRates } from '../own-rates.ts'
-import type { Workload } from '../../workloads/workload.ts'
+import { countEvenEvents, countRandomEvents, findChanceOfSum, type Chances } from './lost-versions/chances.ts'
+import { findSharedReads, type SharedRead } from './dependencies.ts'
+import { dryRun, removeLag } from '../measuring/dry-run.ts'
+import { restoreRates } from './own-rates.ts'
+import type { Workload } from '../workloads/workload.ts'
 import {
   countKeptVersions,
   findHandOver,
@@ -17,7 +17,7 @@ import {
   measureTimeToRead,
   takeShortestPauses,
   type VersionRead,
-} from './version-reads.ts'
+} from './lost-versions/version-reads.ts'
 
 /** A lag is safe only if at most this share of a client's jobs lose their version. */
 const RISK_MAX = 1e-4
