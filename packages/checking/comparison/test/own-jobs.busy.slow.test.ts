@@ -41,7 +41,10 @@ const ROLLOUT = jobs([], {
   ],
 })
 
-/** The publisher takes ten secrets in turn, so a rollout that waits too long finds its secret overwritten. */
+/**
+ * In TEN_SLOTS, the client `publisher` writes ten secrets in turn. A job of `rollout` expects the version that it was
+ * handed, so it fails if lag delays it until its secret is written again.
+ */
 const SLOT = 'secret/data/${session}'
 const [PUBLISHER, READER] = ROLLOUT.clients
 const TEN_SLOTS = {

@@ -55,7 +55,7 @@ function findRiskOfRead(scenario: Scenario, read: VersionRead, lag: Micros): num
   return findChanceOfSum(counts, countKeptVersions(scenario, read))
 }
 
-/** A check-and-set with a fixed number succeeds only once, so it causes no peak. */
+/** Returns whether a write adds a version each time that it is sent. A write with a fixed `cas` succeeds only once. */
 function addsVersion({ writer, write }: SharedRead): boolean {
   const request = writer.flow[write]
   if (request === undefined || typeof asObject(request.body?.['options'])['cas'] === 'number') return false
@@ -65,14 +65,19 @@ function addsVersion({ writer, write }: SharedRead): boolean {
 const isPerSession = ({ writer, write }: SharedRead): boolean =>
   writer.flow[write]?.path.includes('${session}') === true
 
-/** Returns how many jobs of `client` one job at the start of its chain of hand-overs causes on average. */
+/**
+ * Returns the average number of jobs that `client` runs for each job of the first client in its chain of hand-overs.
+ */
 const countJobsPerFirst = (client: ClientLoad, clients: readonly ClientLoad[]): number =>
   [client, ...listChain(client, clients)].reduce(
     (jobs, { arrival }) => (arrival.kind === 'per-hand-over' ? jobs * arrival.count : jobs),
     1,
   )
 
-/** Returns whether the reading job, or one that it waits for, makes this write too early or too late to harm it. */
+/**
+ * Returns whether a write of the reading job, or of a job that it waits for, cannot remove the saved version, because
+ * it comes no later than the request that saves that version, or after the read.
+ */
 function isOutsideWait({ writer, write }: SharedRead, read: VersionRead, clients: readonly ClientLoad[]): boolean {
   const { client, at, source } = read
   const handOvers = [source.client, ...listChain(source.client, clients)].map((one) => findHandOver(one, clients))
@@ -80,13 +85,19 @@ function isOutsideWait({ writer, write }: SharedRead, read: VersionRead, clients
   return isEarly || (writer === client && write > at)
 }
 
-/** If every client has a `flows_max`, those numbers only size the sample, and the real jobs go on. */
+/**
+ * Returns the most jobs that a client can start. `compare` sizes its sample by giving every client a `flows_max`, so
+ * that limit counts as the user's only if some client has none.
+ */
 const findJobsMax = (client: ClientLoad, clients: readonly ClientLoad[]): number =>
   clients.some(({ arrival, flowsMax }) => flowsMax === null && arrival.kind !== 'per-hand-over')
     ? (client.flowsMax ?? Infinity)
     : Infinity
 
-/** Returns how many jobs a client starts within `time`. A job that has led to the read counts too. */
+/**
+ * Returns how many jobs a client starts within `time`. If the reading job belongs to that client, or waits for one of
+ * its jobs, the count includes that job.
+ */
 function countJobs(scenario: Scenario, client: ClientLoad, time: number, reader: ClientLoad): Chances {
   const isOwn = client === findFirstWriter(reader, scenario.clients)
   const { arrival, sessions } = client

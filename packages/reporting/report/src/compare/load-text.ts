@@ -37,10 +37,13 @@ const BUSY_WITH_QUEUE = 0.5
 const BUSY_WITH_GROWING_QUEUE = 0.9
 /** A simulated rate of at least this share of the stated rate counts as equal, because job intervals are rounded. */
 const SAME_RATE = 0.99
-/** The suggested duration has time for this many jobs, so that a random sample still has enough for a verdict. */
+/** `describeRaisedRate` suggests a duration in which about this many jobs arrive, which is enough for a verdict. */
 const JOBS_AT_OWN_RATE = 200
 
-/** Returns advice if each job works alone, and the sample has moved rare jobs closer together. Otherwise it is null. */
+/**
+ * Tells the user how to keep the file's rate, if `compare` has raised it to get enough jobs. Returns null if the rate
+ * was not raised, or if a job also fails alone.
+ */
 export function describeRaisedRate(workload: Workload): string | null {
   const rate = rateOf(workload) ?? 0
   const isRaised = SAME_RATE * (rateOf({ clients: workload.clients }) ?? 0) > rate

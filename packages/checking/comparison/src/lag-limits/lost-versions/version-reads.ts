@@ -16,13 +16,16 @@ import { eachClient } from '../../workloads/workload-changes.ts'
 
 /** KV keeps this many versions if neither the mount nor the secret sets `max_versions`. */
 const DEFAULT_MAX_VERSIONS = 10
-/** Each client runs this many jobs with lag, so that some of them take the slowest route. */
+/** To measure the time to a read under lag, each client runs this many jobs, so that some reach a lagging node. */
 const JOBS_WITH_LAG = 60
-/** Within these bounds, the jobs keep the client's own gaps, because denser jobs could exceed a quota. */
+/**
+ * The run that measures the time to a read starts jobs at each client's own interval, limited to this range. A shorter
+ * interval could exceed a rate limit quota, and the retries would then count as time to the read.
+ */
 const GAP = { min: seconds(1), max: seconds(600) }
 const VERSIONED_PATH = /\/(?:data|subkeys)\/(.*)/
 
-/** A place is the request `client.flow[at]`. */
+/** Identifies a request by its client and its index in that client's flow. */
 interface Place {
   readonly client: ClientLoad
   readonly at: number
@@ -88,7 +91,10 @@ export function measureTimeToRead(scenario: Scenario, read: VersionRead, lag: Mi
   return Math.max(0, longest - savedAfter) + staleness
 }
 
-/** Plans jobs that save the version as early as their pauses allow, read it as late, and end with that read. */
+/**
+ * Plans jobs with their shortest pauses before they save the version, and their longest pauses from there until they
+ * read it. The jobs end with that read.
+ */
 function planLatestReads(scenario: Scenario, { client, at, source }: VersionRead, jobs: number): Scenario {
   const flow = client.flow.slice(0, at + 1).map((request, nth) => {
     const { pause, longerPauses = [] } = request
