@@ -13,6 +13,7 @@ export {
 } from './parse/parse-serve-config.ts'
 export { SERVE_CLUSTERS_MAX, serveTopology, type ServeConfig } from './schema/serve-config.ts'
 export { LAG_ERRORS_MAX } from './schema/lag-errors.ts'
+export { DEFAULT_DELAYS } from './schema/scenario-file.ts'
 export { STANDBYS_MAX } from './schema/topology.ts'
 export { formatProblem } from './problems/problem.ts'
 export {

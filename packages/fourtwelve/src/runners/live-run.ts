@@ -1,16 +1,20 @@
 /**
  * Runs a scenario on a live cluster: worker threads, real time, and clients over HTTP. Steps, clients, faults and
- * checks are those of a simulated run. Service times do not apply, and there is no fingerprint.
+ * checks are those of a simulated run. There is no fingerprint, and `live-delays.ts` says which delays apply.
  */
 
+import { OVERLOAD_WARNING } from '@fourtwelve/benchmark/overload'
 import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
 import { DataDirError } from '@fourtwelve/live'
 import { HISTORY_VERSION, micros, runSettings, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
-import type { RunReport } from '@fourtwelve/report'
+import type { LiveReport } from '@fourtwelve/report'
 import type { Listeners } from '@fourtwelve/scenario/simulated'
 import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
 import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
+import { delayClients, isAppliedLive, listNotApplied } from './live-delays.ts'
+import { addSchedule, BACKLOG_MAX } from './live-schedule.ts'
+import { watchQueues } from './node-queues.ts'
 
 /** A live run keeps all its records in memory, at 100 bytes or more each. */
 const RECORDS_MAX = 5_000_000
@@ -25,7 +29,7 @@ export async function runLive(
   scenario: Scenario,
   { observe, onJob, onExchange, onProgress, warn = () => undefined }: Omit<Listeners, 'realCrypto'> = {},
   signal?: AbortSignal,
-): Promise<RunReport> {
+): Promise<LiveReport> {
   signal?.throwIfAborted()
   if (sumPlannedTime(scenario) > LIVE_DAYS_MAX * 86_400e6)
     throw new UserError(
@@ -38,34 +42,38 @@ export async function runLive(
     if (records.length > RECORDS_MAX)
       abort(new UserError(`more than ${RECORDS_MAX} records: reduce the duration or the rates`))
   }
-  const { topology, server: config, lag, given } = scenario
+  const { topology, server: config, lag, given, network, clients } = scenario
   const serving = await startScenarioCluster({ topology, config, lag, given }, addRecords, {
     seed: scenario.seed,
+    forwardingDelay: isAppliedLive(network.forwarding) ? network.forwarding : undefined,
     onWarning: warn,
   }).catch((error: unknown) => {
     throw error instanceof DataDirError ? new UserError(error.message) : error
   })
-  const began = serving.cluster.clock()
-  const progress = setInterval(() => onProgress?.(micros(serving.cluster.clock() - began)), PROGRESS_MS)
+  // Every request of the backlog can have its own connection, so that none waits behind a held response.
+  const adapter = adaptLiveCluster(serving, scenario.seed, serving.cluster.clock(), records, {
+    connectionsMax: BACKLOG_MAX,
+  })
+  const cluster = addSchedule(adapter.contract)
+  const progress = setInterval(() => onProgress?.(cluster.now()), PROGRESS_MS)
   const interrupt = (): void => abort(signal?.reason as Error)
   signal?.addEventListener('abort', interrupt)
   try {
+    const began = await adapter.connect()
     signal?.throwIfAborted()
     // The bootstrap records are read before the run, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
     const prepared = prepareRun(scenario, onJob, onExchange)
-    const cluster = adaptLiveCluster(serving, scenario.seed, began, records)
+    const judgeQueues = watchQueues(cluster, clients.length === 0 ? [] : Object.values(serving.addresses))
     const run = await new Promise<ScenarioRun>((resolve, reject) => {
       abort = reject
-      prepared.start(cluster.contract, resolve)
-    }).catch(async (error: unknown) => {
-      await cluster.close()
-      throw error
+      prepared.start(delayClients(cluster, network.client), resolve)
     })
     await new Promise((resolve) => setTimeout(resolve, LAST_RECORDS_MS))
     // On a busy machine, a node's thread may not have sent its last records yet.
     await serving.cluster.collectRecords()
-    await cluster.close()
+    await adapter.close()
+    const loads = [cluster.judgeStarts(), ...judgeQueues(run.measurements.lastJobEnd())]
     const first: HistoryRecord = {
       kind: 'run',
       t: micros(0),
@@ -94,10 +102,17 @@ export async function runLive(
       events: records.length,
       run,
       evaluation: evaluateRun(scenario, run, checks.verdicts(), true),
+      live: {
+        overload: loads.some(({ isOverloaded }) => isOverloaded) ? OVERLOAD_WARNING : null,
+        isP99Disturbed: loads.some(({ isP99Disturbed }) => isP99Disturbed),
+        hasStoppedArrivals: cluster.schedule.isStopped(),
+        notApplied: listNotApplied(scenario),
+      },
     }
   } finally {
     signal?.removeEventListener('abort', interrupt)
     clearInterval(progress)
+    await adapter.close()
     await serving.stop()
   }
 }

@@ -1,4 +1,4 @@
-/** Keeps users' text from becoming markup in Markdown, or a formula in a spreadsheet. */
+/** Keeps users' text from becoming markup in Markdown or XML, or a formula in a spreadsheet. */
 
 import { showControlCharacters } from '@fourtwelve/text'
 import { stringify } from 'csv-stringify/sync'
@@ -38,3 +38,16 @@ export const formatCsv = (rows: readonly (readonly CsvValue[])[]): string =>
     escape_formulas: true,
     cast: { boolean: String, number: (value) => ({ value: String(value), escape_formulas: false }) },
   })
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  '\n': '&#10;',
+}
+/** Characters that XML 1.0 cannot hold, not even escaped: most controls, and halves of surrogate pairs. */
+const NOT_XML = /[^\t\n\r\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu
+
+export const escapeXml = (text: string): string =>
+  text.replace(NOT_XML, '?').replaceAll(/[&<>"\n]/g, (character) => ENTITIES[character] ?? '')

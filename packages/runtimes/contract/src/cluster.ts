@@ -33,6 +33,11 @@ export interface Cluster {
   random(stream: string): Random
   /** Calls `then` once, after a delay. */
   after(delay: Micros, then: () => void): void
+  /**
+   * With a schedule, overdue jobs catch up, and their time counts from when they were due. A simulation is never late,
+   * and a real cluster must not get a burst of overdue jobs, so neither has one.
+   */
+  readonly schedule?: Schedule
   /** Sends a request to a node. `id` numbers the attempts of the whole run, from 1; log entries name it. */
   send(node: NodeId, id: number, request: VaultRequest, onResult: (result: SendResult) => void): void
   /**
@@ -51,6 +56,15 @@ export interface Cluster {
   record(record: HistoryRecord): void
   /** If true, clients need not add `call` and `reply` records to the history. */
   readonly isLean?: boolean
+}
+
+/** Starts jobs in real time, and stops for good if their backlog reaches a limit. */
+export interface Schedule {
+  isStopped(): boolean
+  /** Calls `then` at this time of the run, or as soon as the schedule has stopped. The call can be synchronous. */
+  waitUntil(time: Micros, then: () => void): void
+  /** Returns whether a job that is due may start. `overdue` is the number of its client's jobs that wait behind it. */
+  admit(due: Micros, overdue: number): boolean
 }
 
 /** A result of `lost` means that there was no response, so the request may or may not have been executed. */

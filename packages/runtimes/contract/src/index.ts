@@ -3,7 +3,14 @@
  * node.
  */
 
-export { activeNode, explainLostMajority, type SendResult, type Cluster, type NodeStatus } from './cluster.ts'
+export {
+  activeNode,
+  explainLostMajority,
+  type SendResult,
+  type Cluster,
+  type NodeStatus,
+  type Schedule,
+} from './cluster.ts'
 export {
   CONTROL_HOST,
   type ClusterControl,

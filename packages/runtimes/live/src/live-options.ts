@@ -13,6 +13,7 @@ export interface LiveOptions {
   /** The address of each node, for responses that contain one. The default is the node's name. */
   readonly addresses?: NodeSetup['addresses']
   readonly lag: NodeSetup['lag']
+  readonly forwardingDelay?: NodeSetup['forwardingDelay']
   /** The same seed makes random lags vary in the same way. */
   readonly seed: number
   readonly storage: StorageMode

@@ -127,6 +127,7 @@ export function groupSetup(
     folder: options.folder === null ? null : nodeDir(options.folder, id),
     storage: options.storage,
     lag: options.lag,
+    forwardingDelay: options.forwardingDelay,
     seed: options.seed,
     auditDirectory: options.auditDirectory,
     allowsRemoteKeys: options.allowsRemoteKeys,

@@ -8,9 +8,11 @@ import {
   isBehind,
   isSuccessStatus,
   micros,
+  MICROS_PER_SECOND,
   missesWrite,
   ONLY_CLUSTER,
   StaleReads,
+  sumBy,
   textsOf,
   type ClusterName,
   type HistoryRecord,
@@ -81,8 +83,11 @@ export class Measurements {
   readonly #outages: WriteOutages
   readonly replicationLag: ReplicationLag = new ReplicationLag()
   readonly flowSteps: FlowSteps = new FlowSteps()
+  /** Maps each client that repeats its flow to the number of jobs that it has started, and the time that this took. */
+  readonly arrivals: Map<string, { readonly jobs: number; readonly time: number }> = new Map()
   readonly #staleReads = new StaleReads()
   #missedWrites = 0
+  #forwardedJobs = 0
   #lastJobEnd = micros(0)
   readonly #unsupported = new Set<string>()
   /** The active node of each cluster. */
@@ -110,6 +115,7 @@ export class Measurements {
       this.#explain(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
+        job.isForwarded ||= served.forwarded !== null
         this.flowSteps.record(client, position, { request, reply, served }, (node) => this.#isActive(node))
         if (isStale)
           this.flowSteps.recordStale(
@@ -156,7 +162,8 @@ export class Measurements {
     }
   }
 
-  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
+  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites, isForwarded }: JobRecord): void {
+    this.#forwardedJobs += Number(isForwarded)
     this.#missedWrites += missedWrites
     this.#lastJobEnd = ended
     for (const { counts, jobTimes } of this.#tallies(client)) {
@@ -201,6 +208,16 @@ export class Measurements {
   /** Why attempts of a client were rejected, other than for lag. The most frequent reason is first. */
   rejections(client: string): readonly Rejection[] {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
+  }
+
+  forwardedJobs(): number {
+    return this.#forwardedJobs
+  }
+
+  /** Returns the jobs a second that the clients have started together, or null if no client repeats its flow. */
+  jobRate(): number | null {
+    const timed = [...this.arrivals.values()].filter(({ time }) => time > 0)
+    return timed.length === 0 ? null : sumBy(timed, ({ jobs, time }) => (jobs * MICROS_PER_SECOND) / time)
   }
 
   lastJobEnd(): Micros {

@@ -16,6 +16,7 @@ import { initialValues } from '../requests/request.ts'
 import { HandOver, type Reader } from './hand-overs.ts'
 import { pickTime, runJob, type JobDeps } from './job.ts'
 import { createSessions, usesProxy, type Sessions } from './sessions.ts'
+import { waitUntil } from './wait-until.ts'
 
 /**
  * The minimum pause between two jobs of a closed loop. With no `think` time and no network delay, the loop would
@@ -61,6 +62,12 @@ interface RunnerDeps extends ClientDeps, JobDeps {
   readonly readers: ReadonlyMap<ClientLoad, Reader>
 }
 
+interface FlowOptions {
+  readonly lateBy?: number
+  readonly ended?: () => void
+  readonly paired?: { readonly takes: HandOver; readonly writerBeginsIn: number }
+}
+
 function createRunner(
   cluster: Cluster,
   scenario: ClientScenario,
@@ -71,6 +78,7 @@ function createRunner(
   const { clients } = scenario
   const { sessions, readers, measurements, onJob } = deps
   const { arrival, flow } = load
+  const { schedule } = cluster
   const duration = scenario.duration ?? micros(0)
   const flowsMax = load.flowsMax ?? Infinity
   const { at: first, of: copies } = arrival.share ?? WHOLE
@@ -94,12 +102,13 @@ function createRunner(
     for (const reader of ownReaders) readers.get(reader)?.loseWriter()
     done()
   }
-  const stop = (): void => {
+  const stop = (time: number = cluster.now()): void => {
     isStopped = true
+    if (arrival.kind !== 'once') measurements.arrivals.set(load.name, { jobs: started, time })
     finishIfIdle()
   }
 
-  const runFlow = (nth: number, ended: () => void, paired?: { takes: HandOver; writerBeginsIn: number }): void => {
+  const runFlow = (nth: number, { lateBy = 0, ended, paired }: FlowOptions = {}): void => {
     // New sessions are numbered within the copy, so that the sessions of each program start on all nodes in turn.
     const routed = sessions.forFlow(load.sessions === null ? nth : numberInWhole(nth))
     const suffix = load.sessions === null ? `-${numberInWhole(nth) + 1}` : routed.session.name.slice(load.name.length)
@@ -116,6 +125,7 @@ function createRunner(
       route: routed.route,
       load,
       nth,
+      lateBy,
       draw,
       gives,
       takes: paired?.takes ?? null,
@@ -134,7 +144,7 @@ function createRunner(
           measurements.job(finished, job)
           onJob(finished)
         }
-        ended()
+        ended?.()
         running -= 1
         finishIfIdle()
       }),
@@ -144,19 +154,24 @@ function createRunner(
   /**
    * Schedules a job now and at each time that `nextTime` returns, whether or not earlier jobs have ended. It stops at
    * the scenario's duration or the client's `flows_max`. Of the copies of a split client, only the first starts now.
+   * `nextTime` gets the time at which the last job was due.
    */
-  const arrive = (nextTime: () => Micros): void => {
-    const schedule = (): void => {
-      const at = nextTime()
-      if (at < duration && started < flowsMax) cluster.after(micros(at - cluster.now()), next)
-      else stop()
+  const arrive = (jobsPerMicro: number, nextTime: (last: Micros) => Micros): void => {
+    const planAfter = (last: Micros): void => {
+      const at = nextTime(last)
+      if (at < duration && started < flowsMax) waitUntil(cluster, at, () => begin(at))
+      else stop(Math.max(cluster.now(), Math.min(at, duration)))
     }
-    const next = (): void => {
-      runFlow(started, () => undefined)
-      schedule()
+    const begin = (at: Micros): void => {
+      const now = cluster.now()
+      const due = schedule === undefined ? now : at
+      const overdue = Math.min(flowsMax - started, (Math.min(now, duration) - due) * jobsPerMicro)
+      if (schedule?.admit(due, overdue) === false) return stop()
+      runFlow(started, { lateBy: now - due })
+      planAfter(due)
     }
-    if (first === 0) next()
-    else schedule()
+    if (first === 0) begin(micros(0))
+    else planAfter(micros(0))
   }
 
   const start = (): void => {
@@ -164,23 +179,24 @@ function createRunner(
       case 'per-hand-over':
         return
       case 'once':
-        for (let nth = 0; numberInWhole(nth) < sessions.count && nth < flowsMax; nth += 1) runFlow(nth, () => undefined)
+        for (let nth = 0; numberInWhole(nth) < sessions.count && nth < flowsMax; nth += 1) runFlow(nth)
         return stop()
       case 'closed': {
         const loop = (nth: number): void => {
-          if (cluster.now() >= duration || started >= flowsMax) return
-          runFlow(nth, () => {
+          if (isStopped || cluster.now() >= duration || started >= flowsMax) return
+          const ended = (): void => {
             if (cluster.now() < duration) cluster.after(micros(Math.max(arrival.think, THINK_MIN)), () => loop(nth))
-          })
+          }
+          runFlow(nth, { ended })
         }
         for (let nth = 0; numberInWhole(nth) < sessions.count; nth += 1) loop(nth)
-        return cluster.after(duration, stop)
+        return waitUntil(cluster, duration, () => stop())
       }
       case 'constant-rate': {
         const { count, per, burst = 1 } = arrival
         const whole = countInWhole(count)
         const findTime = (nth: number): Micros => micros(Math.round(((nth - (nth % burst)) * per) / whole))
-        return arrive(() => findTime(numberInWhole(started)))
+        return arrive(count / per, () => findTime(numberInWhole(started)))
       }
       case 'poisson': {
         const { count, per, burst = 1 } = arrival
@@ -188,7 +204,7 @@ function createRunner(
           { dist: 'exponential', mean: micros(Math.round((burst * per) / count)), min: micros(0) },
           cluster.random(`arrivals ${load.name}`),
         )
-        return arrive(() => micros(cluster.now() + (started % burst === 0 ? gap() : 0)))
+        return arrive(count / per, (last) => micros(last + (started % burst === 0 ? gap() : 0)))
       }
     }
   }
@@ -199,7 +215,7 @@ function createRunner(
       handOvers += 1
       const due = arrival.kind === 'per-hand-over' ? handOvers * countInWhole(arrival.count) : 0
       for (let nth = started; numberInWhole(nth) < due && nth < flowsMax; nth += 1)
-        runFlow(nth, () => undefined, { takes, writerBeginsIn })
+        runFlow(nth, { paired: { takes, writerBeginsIn } })
     },
     loseWriter() {
       writers -= 1

@@ -16,6 +16,8 @@ import type { RoutedSession } from './sessions.ts'
 export interface JobPlan extends RoutedSession {
   readonly load: ClientLoad
   readonly nth: number
+  /** The job starts this much later than it was due, and the delay counts as part of its time. */
+  readonly lateBy: number
   readonly saved: SavedValues
   /**
    * A random number from 0 to 1 that selects the job's pauses. It picks the same relative position in every list of
@@ -45,11 +47,11 @@ export const pickTime = (times: readonly Micros[] | undefined, draw: number): nu
  */
 export function runJob(
   cluster: Cluster,
-  { load, nth, saved, draw, gives, takes, session, route }: JobPlan,
+  { load, nth, lateBy, saved, draw, gives, takes, session, route }: JobPlan,
   { counters, measurements, interruption }: JobDeps,
   done: (job: JobRecord | null) => void,
 ): void {
-  const job = new JobRecord(load.name, nth, cluster.now())
+  const job = new JobRecord(load.name, nth, micros(cluster.now() - lateBy))
   let handedNames: readonly string[] = []
   const submitsHanded = ({ body }: FlowRequest): boolean =>
     handedNames.length > 0 && placeholdersIn(body).some((name) => handedNames.includes(name))

@@ -22,7 +22,7 @@ import { createFaultRunner, type FaultRunner } from './faults.ts'
 import type { RunCounters } from '../requests/operation.ts'
 import { runSteps, type StepResult } from './steps.ts'
 import type { Scenario } from '../model/scenario.ts'
-import { pollUntil } from './wait-until.ts'
+import { pollUntil, waitUntil } from './wait-until.ts'
 
 export interface ScenarioRun {
   readonly steps: readonly StepResult[]
@@ -91,7 +91,8 @@ function start(
   let steps: readonly StepResult[] = []
   let running = 1 + clients.length
   let isCooling = false
-  const untilDuration = (): number => Math.max(0, (scenario.duration ?? 0) - cluster.now())
+  const duration = scenario.duration ?? micros(0)
+  const untilDuration = (): number => (cluster.schedule?.isStopped() ? 0 : Math.max(0, duration - cluster.now()))
 
   const coolDown = (): void => {
     if (isCooling) return
@@ -114,9 +115,8 @@ function start(
     // Without clients or a check of the final state, faults are not ended, so the run ends with the state after its
     // last step.
     if (hasFaults(scenario) && (clients.length > 0 || checksFinalState)) {
-      const rest = untilDuration()
-      if (rest === 0) faults.endAll()
-      else cluster.after(micros(rest), faults.endAll)
+      if (untilDuration() === 0) faults.endAll()
+      else waitUntil(cluster, duration, faults.endAll)
     }
     if (checksFinalState && running > 1) cluster.after(micros(untilDuration() + CLIENTS_TIMEOUT), coolDown)
     ended()

@@ -12,6 +12,12 @@ const POLL_SHARE = 1_000
 /** If the machine stalls or sleeps, a poll runs late. At most this much of that delay counts toward a timeout. */
 const POLL_LATENESS_MAX: Micros = micros(100 * MICROS_PER_MS)
 
+/** Calls `then` at this time of the run, or earlier if the arrivals of a live run have stopped. */
+export function waitUntil(cluster: Cluster, time: Micros, then: () => void): void {
+  if (cluster.schedule === undefined) cluster.after(micros(Math.max(0, time - cluster.now())), then)
+  else cluster.schedule.waitUntil(time, then)
+}
+
 /** Polls `isTrue`, and calls `done(true)` as soon as it holds, or `done(false)` after the timeout. */
 export function pollUntil(
   cluster: Cluster,

@@ -30,9 +30,12 @@ const NO_LAG: LagPlan = {
   default: constantLag(micros(0)),
   links: [],
 }
-const DEFAULT_REPLICATION = micros(MICROS_PER_MS / 5)
-const DEFAULT_FORWARDING = micros(MICROS_PER_MS / 2)
-const DEFAULT_FLUSH = micros(MICROS_PER_MS / 10)
+export const DEFAULT_DELAYS: NetworkDelays & Scenario['disk'] = {
+  client: constant(micros(0)),
+  replication: constant(micros(MICROS_PER_MS / 5)),
+  forwarding: constant(micros(MICROS_PER_MS / 2)),
+  flush: constant(micros(MICROS_PER_MS / 10)),
+}
 
 export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
   const faultSchemas = faultFields(context)
@@ -153,11 +156,11 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       topology: raw.topology ?? DEFAULT_TOPOLOGY,
       lag: raw.lag ?? NO_LAG,
       network: {
-        client: raw.network?.client ?? constant(micros(0)),
-        replication: raw.network?.replication ?? constant(DEFAULT_REPLICATION),
-        forwarding: raw.network?.forwarding ?? constant(DEFAULT_FORWARDING),
+        client: raw.network?.client ?? DEFAULT_DELAYS.client,
+        replication: raw.network?.replication ?? DEFAULT_DELAYS.replication,
+        forwarding: raw.network?.forwarding ?? DEFAULT_DELAYS.forwarding,
       },
-      disk: { flush: raw.disk?.flush ?? constant(DEFAULT_FLUSH) },
+      disk: { flush: raw.disk?.flush ?? DEFAULT_DELAYS.flush },
       server: serverConfig(server),
       ...(server.switches === undefined ? {} : { statedSwitches: Object.keys(server.switches) }),
       serviceTime: settings.serviceTime,

@@ -1,6 +1,5 @@
 /** `fourtwelve compare [FILE]` */
 
-import { OVERLOAD_WARNING, watchOverload } from '@fourtwelve/benchmark/overload'
 import {
   compareAcrossClusters,
   findReadOnlyFix,
@@ -117,8 +116,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const isInThisThread = isShort && isTooShortForThreads(scenario, wanted ?? 1)
   const signal = isLive === true || !isInThisThread ? io.watchSignals?.() : undefined
   const pool = isInThisThread ? runInThisThread() : createWorkloadPool(jobs)
-  const live = isLive === true ? createLiveRunner() : null
-  const overload = isLive === true ? watchOverload() : null
+  const live = isLive === true ? createLiveRunner((warning) => fileWarnings.push(`warning: ${warning}`)) : null
   const simulate = shareRuns(pool.run)
   const showsClusters = (options.json ?? options.csv) !== undefined || (!isShort && scenario.topology.length > 1)
   const isBrief = isShort && options.verbose !== true
@@ -175,7 +173,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     }
     const report: ComparisonReport = {
       ...measured,
-      machineWarning: overload?.stop() === true ? OVERLOAD_WARNING : null,
+      machineWarning: live?.findOverload() ?? null,
     }
     print(report, options, io)
     if (report.machineWarning && (options.json ?? options.csv) === true)
@@ -191,7 +189,6 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     line.end()
     // The warnings follow the report, because a report is long enough to scroll them off the screen.
     for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)
-    overload?.stop()
     await Promise.all([pool.stop(), live?.stop()])
   }
 }

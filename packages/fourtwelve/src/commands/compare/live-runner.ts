@@ -1,6 +1,7 @@
 /** Runs workloads on live clusters: worker threads, HTTP and real time. */
 
 import { listMitigations, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
+import { describeNotApplied, type LiveReport } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { WorkloadRunner } from '../../runners/pool.ts'
 
@@ -30,10 +31,11 @@ export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =
 const CLUSTERS_MAX = 4
 
 /** `stop` ends the runs that are left after a signal or an error, and resolves when their clusters are gone. */
-export function createLiveRunner(): WorkloadRunner {
+export function createLiveRunner(warn: (warning: string) => void): WorkloadRunner & { findOverload(): string | null } {
   const ending = new AbortController()
   const waiting: (() => void)[] = []
   const runs: Promise<JobTotals>[] = []
+  const conditions: LiveReport['live'][] = []
   let running = 0
 
   const runOnce = async (scenario: Scenario): Promise<JobTotals> => {
@@ -42,13 +44,17 @@ export function createLiveRunner(): WorkloadRunner {
     try {
       // The live runtime is imported on demand, so that a simulated comparison does not wait for it to load.
       const { runLive } = await import('../../runners/live-run.ts')
-      return totalsOf((await runLive(scenario, {}, ending.signal)).run, scenario)
+      const { run, live } = await runLive(scenario, {}, ending.signal)
+      if (conditions.length === 0) for (const warning of describeNotApplied(live.notApplied)) warn(warning)
+      conditions.push(live)
+      return totalsOf(run, scenario)
     } finally {
       running -= 1
       waiting.shift()?.()
     }
   }
   return {
+    findOverload: () => conditions.find(({ overload }) => overload !== null)?.overload ?? null,
     run(scenario) {
       const run = runOnce(scenario)
       runs.push(run)

@@ -9,6 +9,7 @@ import {
   findRangeWarning,
   fuzzCommand,
   isUnchecked,
+  listLiveWarnings,
   needsLagFlag,
   reproCommand,
   runJsonLine,
@@ -205,8 +206,8 @@ function print(
 ): void {
   const { stdout, env } = io
   if (options.json === true) {
-    const warning = findRangeWarning(report)
-    if (warning !== null) io.stderr.write(`${file}: warning: ${warning}\n`)
+    for (const warning of [...listLiveWarnings(report), findRangeWarning(report)])
+      if (warning !== null) io.stderr.write(`${file}: warning: ${warning}\n`)
     return stdout.write(`${runJsonLine(report, repro)}\n`)
   }
   const { set, mitigation } = options

@@ -7,6 +7,7 @@ import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import type { ConditionResult } from '@fourtwelve/scenario'
 import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
+import { escapeXml } from '../escape.ts'
 import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
 import type { RunReport } from './run-report.ts'
 
@@ -136,7 +137,7 @@ function rangeCases(report: RunReport): Case[] {
 
 function suiteLines({ name, seconds, simulatedSeconds, cases, hint }: Suite): string[] {
   return [
-    `  <testsuite name="${escaped(name)}" ${tallies(cases)} time="${secondsText(seconds)}">`,
+    `  <testsuite name="${escapeXml(name)}" ${tallies(cases)} time="${secondsText(seconds)}">`,
     ...(simulatedSeconds === undefined
       ? []
       : [
@@ -152,14 +153,14 @@ function suiteLines({ name, seconds, simulatedSeconds, cases, hint }: Suite): st
 const ELEMENTS = { failed: 'failure', error: 'error', skipped: 'skipped' } as const
 
 function caseLines({ name, outcome, seconds, message }: Case, suite: string, hint: string): string[] {
-  const open = `    <testcase classname="${escaped(suite)}" name="${escaped(name)}" time="${secondsText(seconds)}"`
+  const open = `    <testcase classname="${escapeXml(suite)}" name="${escapeXml(name)}" time="${secondsText(seconds)}"`
   if (outcome === 'passed') return [`${open}/>`]
   const element = ELEMENTS[outcome]
-  const first = escaped(message.split('\n')[0] ?? '')
+  const first = escapeXml(message.split('\n')[0] ?? '')
   const inside =
     outcome === 'skipped'
       ? `<skipped message="${first}"/>`
-      : `<${element} message="${first}">${escaped([message, hint].filter((text) => text !== '').join('\n'))}</${element}>`
+      : `<${element} message="${first}">${escapeXml([message, hint].filter((text) => text !== '').join('\n'))}</${element}>`
   return [`${open}>`, `      ${inside}`, '    </testcase>']
 }
 
@@ -169,16 +170,3 @@ function tallies(cases: readonly Case[]): string {
 }
 
 const secondsText = (seconds: number): string => seconds.toFixed(6)
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  '\n': '&#10;',
-}
-/** Characters that XML 1.0 cannot hold, not even escaped: most controls, and halves of surrogate pairs. */
-const NOT_XML = /[^\t\n\r\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu
-
-const escaped = (text: string): string =>
-  text.replace(NOT_XML, '?').replaceAll(/[&<>"\n]/g, (character) => ENTITIES[character] ?? '')

@@ -42,6 +42,12 @@ export interface RunJson {
   readonly must_happen: readonly ConditionJson[]
   /** `lag_range` is present if the run has passed its thresholds with only a part of its range of lags. */
   readonly lag_range?: LagRangeJson
+  /** `live` is present in a live run. */
+  readonly live?: PaceJson & {
+    readonly overloaded: boolean
+    readonly arrivals_stopped: boolean
+    readonly not_applied: readonly string[]
+  }
   /** METRICS describes each counter. */
   readonly counters: Readonly<Record<CountName, number>>
   /** The results of the scenario's `clients`, without the clients that only send steps. */
@@ -58,6 +64,18 @@ export interface RunJson {
   /** The command that repeats the run. */
   readonly repro: string
 }
+
+export interface PaceJson {
+  /** The run has really taken this long, with its last jobs and its cooldown. */
+  readonly duration_ms: number
+  /** The clients have started jobs at this rate. It is null if no client repeats its flow. */
+  readonly jobs_per_second: number | null
+}
+
+export const paceJson = ({ ended, measurements }: RunReport['run']): PaceJson => ({
+  duration_ms: inMs(ended),
+  jobs_per_second: measurements.jobRate(),
+})
 
 /** The fields of the response are null or empty in steps without a request, and after a timeout. */
 interface StepJson {
@@ -112,7 +130,7 @@ interface ConditionJson {
 }
 
 export function runJson(report: RunReport, repro: string): RunJson {
-  const { scenario, seed, runtime, fingerprint, events, run, evaluation } = report
+  const { scenario, seed, runtime, fingerprint, events, run, evaluation, live } = report
   const conditionJson = (item: ConditionResult): ConditionJson => ({
     text: item.text,
     value: conditionValue(scenario, item),
@@ -133,6 +151,14 @@ export function runJson(report: RunReport, repro: string): RunJson {
     thresholds: evaluation.thresholds.map(conditionJson),
     must_happen: evaluation.mustHappen.map(conditionJson),
     ...(report.range === undefined ? {} : { lag_range: lagRangeJson(report, report.range) }),
+    ...(live && {
+      live: {
+        ...paceJson(run),
+        overloaded: live.overload !== null,
+        arrivals_stopped: live.hasStoppedArrivals,
+        not_applied: live.notApplied,
+      },
+    }),
     counters: { ...run.measurements.counts() },
     clients: scenario.clients.map(({ name, mitigation }) => clientJson(report, name, mitigation)),
     latency_ms: latencies(report),

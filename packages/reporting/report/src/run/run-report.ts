@@ -15,6 +15,20 @@ export interface RunReport {
   readonly evaluation: RunEvaluation
   /** `range` says what is known about the other lags, if the run has passed with only a part of its range of lags. */
   readonly range?: ReportedRange
+  readonly live?: LiveConditions
+}
+
+export type LiveReport = RunReport & { readonly live: LiveConditions }
+
+/** Says in which ways a live run has differed from what its scenario states. */
+interface LiveConditions {
+  /** `overload` is the message that the machine did not keep up with the jobs, or null if it did. */
+  readonly overload: string | null
+  readonly isP99Disturbed: boolean
+  /** This flag is true if the backlog reached its limit, so that the remaining jobs were never started. */
+  readonly hasStoppedArrivals: boolean
+  /** These keys of the scenario differ from their defaults, but had no effect. */
+  readonly notApplied: readonly string[]
 }
 
 export interface ReportedRange extends RangeCheck {

@@ -4,7 +4,7 @@
  */
 
 import { dialectOf, formatDuration, sumBy } from '@fourtwelve/protocol'
-import { describeLag } from '@fourtwelve/runtime-contract'
+import { describeLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import { findVersion, nameServers, type CountName, type MetricName } from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
@@ -14,18 +14,23 @@ import { fitItems } from './fit-screen.ts'
 import type { RunReport } from './run-report.ts'
 import { createCountReader } from './unchecked-jobs.ts'
 
-/** Returns a text such as `lag 5s, 2 standbys, 10s simulated, seed 1`. */
-export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: string | undefined): string {
-  const { lag, topology, server, duration, clients } = scenario
-  const standbys = sumBy(topology, (cluster) => cluster.standbys)
+/** Returns a text such as `20ms (400ms on n0->n1)`. */
+export function describeLagPlan(lag: LagPlan): string {
   const links = lag.links
     .filter((row) => row.lag !== lag.default)
     .map((row) => `${describeLag(row.lag)} on ${row.link}`)
   const others = links.length > 1 ? ` (other on ${links.length} links)` : links.map((text) => ` (${text})`).join('')
+  return `${describeLag(lag.default)}${others}`
+}
+
+/** Returns a text such as `lag 5s, 2 standbys, 10s simulated, seed 1`. */
+export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: string | undefined): string {
+  const { lag, topology, server, duration, clients } = scenario
+  const standbys = sumBy(topology, (cluster) => cluster.standbys)
   return [
     ...(mitigation === undefined ? [] : [`with ${mitigation}`]),
     ...(dialectOf(server).name === 'vault' && findVersion(scenario) === null ? [] : [nameServers(scenario)]),
-    `lag ${describeLag(lag.default)}${others}`,
+    `lag ${describeLagPlan(lag)}`,
     `${count(standbys, 'standby')}${topology.length > 1 ? ` in ${topology.length} clusters` : ''}`,
     `${duration === null || clients.length === 0 ? '' : `${formatDuration(duration)} `}${runtime === 'live' ? 'live' : 'simulated'}`,
     `seed ${seed}`,

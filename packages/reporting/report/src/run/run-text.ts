@@ -21,6 +21,7 @@ import { clientsTable } from './clients-table.ts'
 import { faultSummary } from './fault-summary.ts'
 import { cutLines, fitScreen } from './fit-screen.ts'
 import { lagTable } from './lag-table.ts'
+import { describePace } from './live-text.ts'
 import { listRejectionHints, rejectionLines } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
@@ -80,7 +81,8 @@ export function runText(report: RunReport, options: RunTextOptions): string {
     ),
   }
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  const setup = wrap(describeRun(report, options.mitigation)).map(style.dim)
+  const pace = report.runtime === 'live' && scenario.clients.length > 0 ? [describePace(run)] : []
+  const setup = [describeRun(report, options.mitigation), ...pace].flatMap(wrap).map(style.dim)
   if (options.isVerbose === true) {
     const subject = [
       style.bold(scenario.name),

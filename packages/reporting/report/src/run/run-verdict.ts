@@ -4,6 +4,7 @@ import { strandsClients } from '@fourtwelve/comparison'
 import { sumBy } from '@fourtwelve/protocol'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
+import { describeNotApplied, listLiveWarnings } from './live-text.ts'
 import { describeCheckedRange, describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { explainRejectedJwts } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
@@ -120,7 +121,7 @@ export function describeChecks(report: RunReport): string {
 export function listRunWarnings(report: RunReport): readonly string[] {
   const { scenario, run, evaluation } = report
   const notes = [...evaluation.invariants.flatMap((invariant) => invariant.notes ?? []), ...explainRejectedJwts(report)]
-  if (evaluation.verdict !== 'pass') return notes
+  if (evaluation.verdict !== 'pass') return [...listLiveWarnings(report), ...notes]
   const finalChecks = evaluation.invariants.filter(({ name }) => name === 'majority-progress' || name === 'convergence')
   const isLivenessUnknown = killsForever(scenario) && finalChecks.every(({ verdict }) => verdict !== 'held')
   const logged = sumBy(scenario.clients, ({ observed }) =>
@@ -128,6 +129,7 @@ export function listRunWarnings(report: RunReport): readonly string[] {
   )
   const rangeWarning = findRangeWarning(report)
   return [
+    ...describeNotApplied(report.live?.notApplied),
     ...notes,
     ...describeSkippedChecks(scenario, report.runtime === 'live'),
     ...(rangeWarning === null ? [] : [rangeWarning]),

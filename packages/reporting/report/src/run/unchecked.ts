@@ -3,6 +3,7 @@
 import { formatDuration, sumBy } from '@fourtwelve/protocol'
 import { isUncheckedStep, type ConditionResult, type MissedLimit, type Scenario } from '@fourtwelve/scenario'
 import { count } from '@fourtwelve/text'
+import { describeOverload } from './live-text.ts'
 import type { RunReport } from './run-report.ts'
 import {
   createCountReader,
@@ -13,7 +14,7 @@ import {
 } from './unchecked-jobs.ts'
 
 export interface Unchecked {
-  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations'
+  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations' | 'rate'
   readonly text: string
 }
 
@@ -96,6 +97,7 @@ export function listUnchecked(report: RunReport): readonly Unchecked[] {
   const conditions = [...evaluation.thresholds, ...evaluation.mustHappen]
   const results = { steps: run.steps, jobs: listUncheckedJobs(report), conditions }
   return [
+    ...listAs('rate', describeOverload(report)),
     ...describeUnchecked(results, scenario, createCountReader(report)),
     ...listAs('durations', describeMissedLimits(report)),
   ]
@@ -119,6 +121,8 @@ export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
       return isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict or ${CHECK_ALL_JOBS}`
     case 'conditions':
       return 'let a client run jobs within `duration`, or remove the condition'
+    case 'rate':
+      return 'a simulation keeps any rate: run it without --live'
     case 'durations':
       return 'to check `within` with exact times, run it without --live'
   }

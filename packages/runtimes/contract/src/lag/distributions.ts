@@ -171,7 +171,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
 }
 
 /** Returns a random number strictly between 0 and 1, where the quantiles of unbounded distributions are finite. */
-const openUnit = (random: Random): number => random.unit() || SMALLEST_UNIT
+const openUnit = (random: Pick<Random, 'unit'>): number => random.unit() || SMALLEST_UNIT
 /** The value is 2^-53, which is just large enough that `1 - SMALLEST_UNIT` is below 1. */
 const SMALLEST_UNIT: number = Number.EPSILON / 2
 
@@ -180,7 +180,10 @@ const SMALLEST_UNIT: number = Number.EPSILON / 2
  * take none.
  * @throws Error when the distribution is invalid. Call `validateDistribution` first if it comes from a user.
  */
-export function sampler<D extends DistributionName>(distribution: DistributionOf<D>, random: Random): () => Micros {
+export function sampler<D extends DistributionName>(
+  distribution: DistributionOf<D>,
+  random: Pick<Random, 'unit'>,
+): () => Micros {
   const quantile = quantileOf(distribution)
   return DISTRIBUTIONS[distribution.dist].sequence?.(distribution) ?? (() => micros(quantile(openUnit(random))))
 }

@@ -4,7 +4,7 @@
  */
 
 import type { MessagePort } from 'node:worker_threads'
-import type { SendResult, Subscriber } from '@fourtwelve/runtime-contract'
+import { sampler, type SendResult, type Subscriber } from '@fourtwelve/runtime-contract'
 import type { VaultRequest, WalIndex } from '@fourtwelve/protocol'
 import {
   committedState,
@@ -76,7 +76,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
     setup.folder === null || setup.storage === 'memory'
       ? createMemoryStorage(flushed)
       : openLmdbStorage(setup.folder, setup.storage, flushed, exitGuard)
-  const links = createNodeLinks(current)
+  const links = createNodeLinks(current, setup.forwardingDelay && sampler(setup.forwardingDelay, { unit: Math.random }))
   const publisher =
     setup.sharedState && createStatePublisher(setup.sharedState, setup.config, current, stalls.readMoment)
   // The thread reports its own end, because its parent may be the blocked thread of a test.

@@ -2,14 +2,14 @@
  * The links of a node to the others: message ports, with one batch for each turn of the event loop.
  *
  * Invariants:
- * - Requests (forwarded requests and RPCs) arrive in order, and so does everything else. Only requests can be delayed
- *   or fail.
+ * - A fault can delay or fail only requests (forwarded requests and RPCs). A network delay applies to the whole lane
+ *   `calls`, which also has their replies. The delayed messages arrive in order, and so does everything else.
  * - What was on its way when a link was cut or closed never arrives, not even on a later link.
  */
 
 import type { MessagePort } from 'node:worker_threads'
-import type { NodeId } from '@fourtwelve/protocol'
-import type { PeerMessage, Snapshot } from '@fourtwelve/vault-node'
+import { MICROS_PER_MS, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { laneOf, type PeerMessage, type Snapshot } from '@fourtwelve/vault-node'
 import { unpackReceived, type RowCache } from '../storage/row-cache.ts'
 import { packPairs, unpackPairs } from '../storage/rows.ts'
 
@@ -22,7 +22,7 @@ type Notice = { readonly kind: 'drops' | 'accepts' }
 /** A message on a port: log entries and snapshots are encoded. */
 type WireMessage =
   | Notice
-  | Exclude<PeerMessage, { kind: 'append' } | { kind: 'snapshot' }>
+  | PlainMessage
   | (Omit<Extract<PeerMessage, { kind: 'append' }>, 'entries'> & { readonly rows: readonly Uint8Array[] })
   | (Omit<Extract<PeerMessage, { kind: 'snapshot' }>, 'snapshot'> & {
       readonly snapshot: Omit<Snapshot, 'values'> & { readonly pairs: Uint8Array }
@@ -58,20 +58,23 @@ export interface LinkEvents {
   disconnected(peer: NodeId): void
 }
 
-type PeerRequest = Extract<PeerMessage, { kind: 'forward' | 'call' | 'handle' }>
+type PlainMessage = Exclude<PeerMessage, { kind: 'append' | 'snapshot' }>
+
+const isInCallsLane = (message: PeerMessage): message is PlainMessage => laneOf(message) === 'calls'
 
 interface Link {
   readonly port: MessagePort
   outbox: PeerMessage[]
   /**
-   * The delayed requests, in order. The node's limit on pending calls bounds their number. `due` is in milliseconds.
+   * The delayed messages, in order. The node's limit on pending calls bounds their number. The times are in
+   * milliseconds, and `earliest` is the arrival without a fault.
    */
-  delayed: { readonly message: PeerRequest; due: number }[]
+  delayed: { readonly message: PlainMessage; readonly earliest: number; due: number }[]
   timer: NodeJS.Timeout | null
   dropsIncoming: boolean
 }
 
-export function createNodeLinks(events: () => LinkEvents): NodeLinks {
+export function createNodeLinks(events: () => LinkEvents, drawNetworkDelay?: () => Micros): NodeLinks {
   const links = new Map<NodeId, Link>()
   const cuts = new Set<NodeId>()
   const dropped = new Set<NodeId>()
@@ -79,7 +82,7 @@ export function createNodeLinks(events: () => LinkEvents): NodeLinks {
   let delayMs = 0
   let fails = false
 
-  /** Sends the requests whose delay is over, and sets a timer for the next. */
+  /** Sends the messages whose delay is over, and sets a timer for the next. */
   const sendDelayed = (to: NodeId, link: Link): void => {
     if (link.timer !== null) clearTimeout(link.timer)
     link.timer = null
@@ -132,8 +135,10 @@ export function createNodeLinks(events: () => LinkEvents): NodeLinks {
       }
       const link = links.get(to)
       if (link === undefined) return
-      if (!isCall || (delayMs === 0 && link.delayed.length === 0)) return void link.outbox.push(message)
-      link.delayed.push({ message, due: performance.now() + delayMs })
+      const isDelayed = drawNetworkDelay !== undefined || (isCall && (delayMs > 0 || link.delayed.length > 0))
+      if (!isDelayed || !isInCallsLane(message)) return void link.outbox.push(message)
+      const earliest = performance.now() + (drawNetworkDelay?.() ?? 0) / MICROS_PER_MS
+      link.delayed.push({ message, earliest, due: earliest + (isCall ? delayMs : 0) })
       if (link.timer === null) sendDelayed(to, link)
     },
     flush(rows) {
@@ -174,7 +179,7 @@ export function createNodeLinks(events: () => LinkEvents): NodeLinks {
       // Shorten the wait of queued requests to at most the new delay, so that the due times stay in order.
       const latest = performance.now() + delay
       for (const [to, link] of links) {
-        for (const one of link.delayed) one.due = Math.min(one.due, latest)
+        for (const one of link.delayed) one.due = Math.min(one.due, Math.max(one.earliest, latest))
         sendDelayed(to, link)
       }
     },

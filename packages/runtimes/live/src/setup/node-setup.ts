@@ -1,6 +1,6 @@
 /** What the thread of a node starts with. */
 
-import type { LagPlan } from '@fourtwelve/runtime-contract'
+import type { Distribution, LagPlan } from '@fourtwelve/runtime-contract'
 import type { ClusterId, DialectName, Micros, NodeId, ServerConfig, Term } from '@fourtwelve/protocol'
 import type { NodeOptions, OtherCluster } from '@fourtwelve/vault-node'
 import type { StorageMode } from '../storage/node-storage.ts'
@@ -29,6 +29,8 @@ export interface NodeSetup {
   readonly isClusterStart: boolean
   /** The lags of the links between nodes and between clusters. */
   readonly lag: LagPlan
+  /** Forwarded requests, RPCs and their replies take this long to reach another node. The default is no delay. */
+  readonly forwardingDelay?: Distribution | undefined
   /** The seed of the random replication lags. */
   readonly seed: number
   readonly startedAt: Micros

@@ -3,7 +3,7 @@
 import { sum } from '@fourtwelve/protocol'
 import { combineCpu, divideCpu } from '../measuring/cpu-time.ts'
 import { Latencies } from '../measuring/latencies.ts'
-import { DELAY_MS_MAX, isOverloaded, isStall } from '../measuring/overload.ts'
+import { isOverloaded, isStall, P99_DELAY_MS_MAX } from '../measuring/overload.ts'
 import type { LiveFigures } from './result.ts'
 
 /** The times of a job are in milliseconds, and count from its scheduled start. */
@@ -16,8 +16,6 @@ export interface Job {
   readonly isForwarded: boolean
 }
 
-/** The p99 may be delayed twice as much as the median, because even a quiet machine delays some jobs. */
-const P99_DELAY_MS_MAX = 2 * DELAY_MS_MAX
 /** This share of a job's waits does not count as a delay, because each retry also takes a timer and a request. */
 const WAIT_OVERHEAD = 0.1
 

@@ -1,19 +1,23 @@
 /** Detects whether the machine is too busy for the timings of a live cluster to be valid. */
 
-import { Latencies } from './latencies.ts'
+import type { Latencies } from './latencies.ts'
 
 /**
  * The delay in milliseconds above which the machine counts as overloaded. On a quiet machine, work that does not wait
  * for lag finishes a few milliseconds after it was scheduled.
  */
 export const DELAY_MS_MAX = 20
-const TICK_MS = 10
 /**
- * The percentile of the timer delays that is checked for overload. It is higher than the median that is used for
- * requests, because a request wakes about five threads in turn and a timer only one. A load that delays many requests
- * therefore delays only a few timers.
+ * At most this share of the work in a `DelayTally` may be late. It is lower than the half that is allowed for whole
+ * jobs, because a job wakes several threads in turn, and is late if any of them is.
  */
-const TICK_PERCENTILE = 90
+const LATE_SHARE_MAX = 0.1
+/** One stall of up to this many milliseconds is no overload, unless it delays most of the work. */
+const SHORT_STALL_MS_MAX = 1000
+/** A short stall may always delay this much work, because in a short run, even that can be most of it. */
+const EXCUSED_MIN = 10
+/** The p99 may be delayed twice as much as the median, because even a quiet machine delays some jobs. */
+export const P99_DELAY_MS_MAX: number = 2 * DELAY_MS_MAX
 /** A server counts as stalled if it sends no response for this many milliseconds. */
 const SILENCE_MS_MAX = 2000
 
@@ -22,42 +26,38 @@ export const isStall = (silenceMs: number): boolean => silenceMs > SILENCE_MS_MA
 export const STALL_WARNING: string = `A server sent no response for over ${SILENCE_MS_MAX / 1000} s, so the figures are not valid. Measure on a quiet machine.`
 
 export const OVERLOAD_WARNING: string =
-  'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower --rate.'
+  'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower the rate.'
 
 /**
- * Whether the delays at the given percentile show an overloaded machine. Each delay is the time from the scheduled
- * start of some work to its end, and must not include any wait for lag.
+ * Whether the delays of whole jobs show an overloaded machine. Each delay is the time from the scheduled start of a job
+ * to its end, and must not include any wait for lag.
  */
-export const isOverloaded = (delays: Latencies, percentile: number = 50): boolean =>
-  (delays.percentile(percentile) ?? 0) > DELAY_MS_MAX
+export const isOverloaded = (delays: Latencies): boolean => (delays.percentile(50) ?? 0) > DELAY_MS_MAX
 
-export interface OverloadWatch {
-  /** Ends the watch, and returns whether the machine was overloaded. */
-  stop(): boolean
+export interface MachineLoad {
+  readonly isOverloaded: boolean
+  readonly isP99Disturbed: boolean
 }
 
-/**
- * Starts to detect overload by measuring how late this thread's timers fire. It is for callers that cannot time their
- * own requests.
- */
-export function watchOverload(): OverloadWatch {
-  const delays = new Latencies()
-  let due = performance.now() + TICK_MS
-  // Record a delay for every tick that was missed during a stall, just as a stall would delay every job scheduled in
-  // it.
-  const record = (): void => {
-    for (const now = performance.now(); due <= now; due += TICK_MS) delays.add(now - due)
+/** Collects how long one thread has let work wait. It is for jobs whose waits for lag are not known. */
+export class DelayTally {
+  readonly #late: { readonly dueMs: number; readonly delayMs: number }[] = []
+
+  add(dueMs: number, delayMs: number): void {
+    if (delayMs > DELAY_MS_MAX) this.#late.push({ dueMs, delayMs })
   }
-  const tick = (): void => {
-    record()
-    timer = setTimeout(tick, Math.ceil(due - performance.now())).unref()
-  }
-  let timer = setTimeout(tick, TICK_MS).unref()
-  return {
-    stop() {
-      clearTimeout(timer)
-      record()
-      return isOverloaded(delays, TICK_PERCENTILE)
-    },
+
+  /** Judges the work that was due by `endMs`. `count` is the amount of that work, whether it was late or not. */
+  judge(count: number, endMs: number = Infinity): MachineLoad {
+    const late = this.#late.filter(({ dueMs }) => dueMs <= endMs).toSorted((a, b) => a.dueMs - b.dueMs)
+    const longestMs = late.reduce((longest, { delayMs }) => Math.max(longest, delayMs), 0)
+    let inOneStall = 0
+    for (const [at, { dueMs }] of late.entries())
+      if (dueMs - (late[at - inOneStall]?.dueMs ?? dueMs) <= SHORT_STALL_MS_MAX) inOneStall += 1
+    const excused = longestMs > SHORT_STALL_MS_MAX ? 0 : Math.min(inOneStall, Math.max(EXCUSED_MIN, count / 2))
+    return {
+      isOverloaded: isStall(longestMs) || late.length - excused > LATE_SHARE_MAX * count,
+      isP99Disturbed: late.filter(({ delayMs }) => delayMs > P99_DELAY_MS_MAX).length > count / 100,
+    }
   }
 }

@@ -1,13 +1,17 @@
 /** The result of a run on a real cluster. Invariant: `real` has only what responses have shown. */
 
 import type { LagErrorCheck } from '@fourtwelve/comparison'
-import { DIALECTS, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { DIALECTS, MICROS_PER_MS, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { nameServer } from '@fourtwelve/real-cluster'
 import {
   lagErrorsJson,
   type LagErrorJson,
   conditionValue,
+  describePace,
   describeSkippedChecks,
+  formatJobRate,
+  paceJson,
+  type PaceJson,
   formatCondition,
   runJson,
   verdictReason,
@@ -36,6 +40,8 @@ import { findCaveat } from './caveat.ts'
 
 /** A passing run is inconclusive if the rate limit delayed more than this share of its requests, as delays hide lag. */
 const DELAYED_SHARE_MAX = 0.05
+/** A passing run is inconclusive if a client fell short of its rate by more than both this share and this many jobs. */
+const SHORTFALL_MAX = { share: 0.2, jobs: 10 }
 
 export interface RealStep {
   readonly step: number
@@ -57,7 +63,7 @@ interface RealCondition extends ConditionResult {
   readonly shown: string
 }
 
-export interface RealRun {
+export interface RealRun extends PaceJson {
   readonly verdict: Verdict
   readonly reason: string
   readonly steps: readonly RealStep[]
@@ -166,7 +172,10 @@ function describeRun({ simulated, observable, plan }: Outcome, remoteRun: Remote
   const unchecked = listUnseenConditions(expect)
   const skipsChecks = describeMissingChecks(simulated.scenario).length > 0
   const report = { ...simulated, scenario: observable, run, evaluation }
-  const doubt = findDoubt(report, remoteRun, unchecked.length > 0) ?? findEmptyPass(report, plan)
+  const doubt =
+    findDoubt(report, remoteRun, unchecked.length > 0) ??
+    findEmptyPass(report, plan) ??
+    findShortfall(report, simulated)
   return {
     verdict: doubt === null ? evaluation.verdict : 'inconclusive',
     reason: doubt ?? explainVerdict(report, skipsChecks),
@@ -189,6 +198,7 @@ function describeRun({ simulated, observable, plan }: Outcome, remoteRun: Remote
     thresholds: evaluation.thresholds.map(describe),
     must_happen: evaluation.mustHappen.map(describe),
     unchecked,
+    ...paceJson(run),
     behind: remoteRun.behind,
     counters: Object.fromEntries(Object.entries(measurements.counts()).filter(([name]) => isSeen(name as CountName))),
     clients: simulated.scenario.clients.map(({ name: client, flow }) => {
@@ -223,6 +233,20 @@ function findDoubt(report: RunReport, { delayed }: RemoteRun, hasUnchecked: bool
       : `nothing is expected, and ${failed} of ${count(jobs, 'job')} failed: add expect: {thresholds: {failed_jobs: [count==0]}}`
   if (report.evaluation.verdict === 'pass' && delayed > DELAYED_SHARE_MAX * requests)
     return `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less`
+  return null
+}
+
+/** Names a client of a passing run that started its jobs much more slowly than in the simulation, or returns null. */
+function findShortfall({ scenario, run, evaluation }: RunReport, simulated: RunReport): string | null {
+  if (evaluation.verdict !== 'pass') return null
+  for (const { name, arrival } of scenario.clients) {
+    const [real, planned] = [run, simulated.run].map(({ measurements }) => measurements.arrivals.get(name))
+    if (!('per' in arrival) || real === undefined || planned === undefined) continue
+    const due = (planned.jobs * real.time) / planned.time
+    const format = (jobs: number): string => formatJobRate((jobs * MICROS_PER_SECOND) / real.time)
+    if (due - real.jobs > Math.max(SHORTFALL_MAX.jobs, SHORTFALL_MAX.share * due))
+      return `${name} started jobs at ${format(real.jobs)} instead of ${format(due)}: lower its rate, or use a quiet machine`
+  }
   return null
 }
 
@@ -297,6 +321,7 @@ function listNotes(outcome: Outcome, remoteRun: RemoteRun, real: RealRun): reado
       remoteRun.behind > 0,
       `${count(remoteRun.behind, 'response')} said that the real node was behind (status ${DIALECTS[connection.server.product].behind.status}).`,
     ],
+    [jobs > 0, `The real run ${describePace(remoteRun.run)}.`],
     [remoteRun.delayed > 0, `--rate delayed ${count(remoteRun.delayed, 'request')}.`],
     [
       remoteRun.foreignRedirects > 0,

@@ -43,6 +43,7 @@ export interface ServeOptions extends Listening {
   readonly served: ServeConfig
   /** The seed of random lags. The default is 1, as in scenarios. */
   readonly seed?: number
+  readonly forwardingDelay?: Parameters<typeof startLiveCluster>[0]['forwardingDelay']
   readonly tls: TlsFiles | null
   /** The root token that the cluster must have, even if it comes from a data directory. Null allows any token. */
   readonly rootToken: string | null
@@ -316,6 +317,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
     ),
     lag: served.lag,
     seed: options.seed ?? 1,
+    forwardingDelay: options.forwardingDelay,
     storage,
     folder,
     auditDirectory: options.auditDirectory,

@@ -14,12 +14,13 @@ import {
   type Fault,
   type NodeStatus,
 } from '@fourtwelve/runtime-contract'
-import { createTransport } from '@fourtwelve/http/transport'
+import { createTransport, type TransportOptions } from '@fourtwelve/http/transport'
 import {
   clusterOf,
   micros,
   NO_INDEX,
   term,
+  vaultRequest,
   walIndex,
   type ClusterName,
   type HistoryRecord,
@@ -32,21 +33,25 @@ import type { RunningCluster } from './cluster.ts'
 
 export interface LiveAdapter {
   readonly contract: Cluster
+  /** Opens a connection to each node, so that the first job need not wait for that. Returns the new start of the run. */
+  connect(): Promise<Micros>
   /** Closes the connections of the clients. */
   close(): Promise<void>
 }
 
 const STATE_EVERY_MS = 20
 
-/** `began` is the start of the run on the cluster's clock. Records of faults and clients are added to `records`. */
+/** `start` is the start of the run on the cluster's clock. Records of faults and clients are added to `records`. */
 export function adaptLiveCluster(
   { cluster, active, addresses, control, rootToken }: RunningCluster,
   seed: number,
-  began: Micros,
+  start: Micros,
   records: HistoryRecord[],
+  options?: TransportOptions,
 ): LiveAdapter {
-  const transport = createTransport((node) => addresses[node] ?? null)
+  const transport = createTransport((node) => addresses[node] ?? null, options)
   const randomStreams = createRandomStreams(seed)
+  let began = start
   const now = (): Micros => micros(cluster.clock() - began)
   // Until the first status arrives, the nodes are as at the start.
   const statuses = new Map<NodeId, NodeStatus>(
@@ -110,24 +115,32 @@ export function adaptLiveCluster(
     inject,
     random: (stream): Random => randomStreams.stream(`scenario ${stream}`),
     // Pending timers do not keep the process running: the threads of the nodes do.
-    after: (delay, then) => void setTimeout(then, Math.ceil(delay / 1000)).unref(),
+    after: (delay, then) => void setTimeout(() => isClosed || then(), Math.ceil(delay / 1000)).unref(),
     send(node, _id, request, done) {
-      void injected.then(() =>
-        transport.send(node, request, (result) => {
-          // After an internal error, the write may be rolled back.
-          if (result.kind === 'reply' && result.value.reply.status < 500) {
-            const { servedBy, lastWritten: written } = result.value.served
-            const writer = clusterOf(servedBy)
-            if (written > writtenIn(writer)) lastWritten.set(writer, written)
-          }
-          done(result)
-        }),
+      void injected.then(
+        () =>
+          isClosed ||
+          transport.send(node, request, (result) => {
+            // After an internal error, the write may be rolled back.
+            if (result.kind === 'reply' && result.value.reply.status < 500) {
+              const { servedBy, lastWritten: written } = result.value.served
+              const writer = clusterOf(servedBy)
+              if (written > writtenIn(writer)) lastWritten.set(writer, written)
+            }
+            done(result)
+          }),
       )
     },
     record: (record) => records.push({ ...record, t: micros(record.t + began) }),
   }
   return {
     contract,
+    async connect() {
+      const request = vaultRequest('GET', 'sys/seal-status')
+      await Promise.all(cluster.nodes.map((node) => new Promise((resolve) => transport.send(node, request, resolve))))
+      began = cluster.clock()
+      return began
+    },
     async close() {
       isClosed = true
       clearInterval(timer)

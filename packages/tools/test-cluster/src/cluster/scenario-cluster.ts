@@ -8,7 +8,9 @@ import { serveCluster, type ServeOptions, type RunningCluster } from './cluster.
 export const startScenarioCluster = (
   served: ServeConfig,
   onRecords: (records: readonly HistoryRecord[]) => void,
-  options: Partial<Pick<ServeOptions, 'seed' | 'data' | 'checkpointEvery' | 'onNodeExit' | 'onWarning'>> = {},
+  options: Partial<
+    Pick<ServeOptions, 'seed' | 'forwardingDelay' | 'data' | 'checkpointEvery' | 'onNodeExit' | 'onWarning'>
+  > = {},
 ): Promise<RunningCluster> =>
   serveCluster({
     served,
