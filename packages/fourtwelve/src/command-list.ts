@@ -73,7 +73,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, ListedCommand>>>> 
   },
   'Benchmark latency and forwarding:': {
     bench: {
-      summary: 'time retries and forwarding for a fixed job, on live nodes',
+      summary: 'time retries and forwarding for your jobs, on live nodes',
       load: async () => (await import('./commands/bench/command.ts')).addBenchCommand,
     },
   },

@@ -5,7 +5,15 @@
 
 export { findGroup, formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
-export { listUsedFlags, measureForwarding, TABLE_NAMES, type ForwardingOptions } from './forwarding/measure.ts'
+export { drawFileJobs, explainInvalidFile, summarizeFileJobs, type FileRow } from './forwarding/file-jobs.ts'
+export { formatRowsAsCsv, listFileRows, listFixedRows, type JsonRow } from './forwarding/json-rows.ts'
+export {
+  chooseTables,
+  listUsedFlags,
+  measureForwarding,
+  TABLE_NAMES,
+  type ForwardingOptions,
+} from './forwarding/measure.ts'
 export { addForwardingOptions, chooseMainLag, DEFAULT_ROUNDS } from './forwarding/options.ts'
 export type { Forwarding } from './forwarding/result.ts'
 export { findMeasuredRow, MEASURED_COLUMNS, tabulateRetryOrForward } from './forwarding/retry-or-forward.ts'

@@ -5,7 +5,7 @@
 
 import { sumBy } from '@fourtwelve/protocol'
 import { drawCapacity } from './capacity-chart.ts'
-import { drawFirstRead } from './first-read-chart.ts'
+import { drawFirstRead } from './jobs-chart.ts'
 import type { Forwarding } from './result.ts'
 import { CHART_WIDTH, type ChartPart } from './svg.ts'
 
@@ -38,7 +38,10 @@ const addHeights = (parts: readonly ChartPart[]): number => sumBy(parts, ({ heig
 /** Returns null if the result has no table that the chart shows. */
 export function drawChart({ capacity, firstRead }: Forwarding): string | null {
   const parts = [...(firstRead ? [drawFirstRead(firstRead)] : []), ...(capacity ? [drawCapacity(capacity)] : [])]
-  if (parts.length === 0) return null
+  return parts.length === 0 ? null : joinParts(parts)
+}
+
+export function joinParts(parts: readonly ChartPart[]): string {
   const height = addHeights(parts)
   const svg = [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" height="${height}" viewBox="0 0 ${CHART_WIDTH} ${height}" role="img">`,

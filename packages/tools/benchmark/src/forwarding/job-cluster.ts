@@ -20,6 +20,7 @@ import { startClusterProcess, type ClusterProcess } from '../servers/cluster-pro
 import { CONNECTIONS, type Server } from '../measuring/load.ts'
 import { DELAY_MS_MAX } from '../measuring/overload.ts'
 import { newFolder } from '../servers/processes.ts'
+import { watchFailover, type FailoverWatch } from './failovers.ts'
 import type { Job } from './job-tally.ts'
 import {
   CREATE_PATH,
@@ -55,6 +56,7 @@ export interface JobCluster {
   readonly active: Server
   readonly creations: Transport
   readonly reads: Transport
+  readonly hasFailedOver: FailoverWatch
   lagMs: number
 }
 
@@ -75,6 +77,7 @@ export async function startJobCluster(bin: string, standbys: number, forwardsNew
     active: await findThread(process.active),
     creations: createTransport(addressOf, { connectionsMax: CREATIONS_MAX }),
     reads: createTransport(addressOf, { connectionsMax: READ_CONNECTIONS_MAX }),
+    hasFailedOver: await watchFailover(process.active),
     lagMs: 0,
   }
 }
@@ -105,8 +108,17 @@ const send = (transport: Transport, node: NodeId, request: VaultRequest): Promis
     }),
   )
 
-/** Runs one job. `due` is its scheduled start, in the time of `performance.now()`. */
-export async function runLiveJob(
+/**
+ * Runs one job. `due` is its scheduled start, in the time of `performance.now()`. After a failover, an unexpected
+ * response only fails the job, because the table is then marked as not valid.
+ */
+export const runLiveJob: typeof createAndRead = (cluster, mitigation, policy, due) =>
+  createAndRead(cluster, mitigation, policy, due).catch(async (error: unknown) => {
+    if (!(await cluster.hasFailedOver().catch(() => false))) throw error
+    return { totalMs: performance.now() - due, waitedMs: 0, isDone: false, rejections: 0, isForwarded: false }
+  })
+
+async function createAndRead(
   cluster: JobCluster,
   mitigation: Mitigation,
   policy: ClientPolicy,

@@ -4,6 +4,7 @@ import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { watchCpu } from '../measuring/cpu-time.ts'
 import { takeTurns } from '../measuring/turns.ts'
+import { hasAnyFailedOver } from './failovers.ts'
 import { runLiveJob, setLag, type JobCluster } from './job-cluster.ts'
 import { JobTally } from './job-tally.ts'
 import { MITIGATIONS, type Mitigation } from './mitigations.ts'
@@ -62,7 +63,8 @@ async function sleepUntil(time: number): Promise<void> {
  * The active node's CPU time is attributed to the current turn, which is correct because the retries of earlier turns
  * reach only the standby.
  *
- * With `givesUp`, the function returns null as soon as a row shows that the machine does not keep up.
+ * With `givesUp`, the function returns null as soon as a row shows that the machine does not keep up. It does
+ * not give up after a failover, because a lower rate would not make the table valid.
  */
 export async function runLiveJobs(
   clusters: JobClusters,
@@ -73,11 +75,13 @@ export async function runLiveJobs(
   const jobsEachTurn = Math.ceil((rate * TURN_MS) / 1000)
   const running: Promise<unknown>[] = []
   const errors: unknown[] = []
+  const checkFailover = (): Promise<boolean> =>
+    hasAnyFailedOver(Object.values(clusters).map(({ hasFailedOver }) => hasFailedOver))
   let isGivenUp = false
   let next = performance.now()
   await takeTurns(Math.ceil(jobs / jobsEachTurn), rows, async (row) => {
     const { mitigation, tally } = row
-    isGivenUp ||= givesUp && row.started >= TURNS_MIN * jobsEachTurn && tally.isOverloaded
+    isGivenUp ||= givesUp && row.started >= TURNS_MIN * jobsEachTurn && tally.isOverloaded && !(await checkFailover())
     if (isGivenUp) return
     const cluster = chooseCluster(clusters, mitigation)
     const readCpu = watchCpu(cluster.active)
@@ -96,6 +100,7 @@ export async function runLiveJobs(
   })
   await Promise.all(running)
   if (errors.length > 0) throw errors[0]
-  isGivenUp ||= givesUp && rows.some(({ tally }) => tally.isOverloaded)
-  return isGivenUp ? null : rows.map(({ mitigation, tally }) => [mitigation, tally.summarize()])
+  const hasFailedOver = await checkFailover()
+  isGivenUp ||= givesUp && !hasFailedOver && rows.some(({ tally }) => tally.isOverloaded)
+  return isGivenUp ? null : rows.map(({ mitigation, tally }) => [mitigation, { ...tally.summarize(), hasFailedOver }])
 }

@@ -12,6 +12,7 @@ import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../s
 import { LOOKUP, SERVICE, withNewToken } from '../measuring/requests.ts'
 import { median } from '../measuring/result.ts'
 import { takeTurns } from '../measuring/turns.ts'
+import { markFailover } from './failovers.ts'
 import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { RequestRow } from './result.ts'
@@ -87,6 +88,11 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
     ])
   ).flat()
   onStage('one request: measuring')
+  const actives = contestants.map(({ active }) => active)
+  return markFailover(actives, () => measureRounds(rounds, contestants))
+}
+
+async function measureRounds(rounds: number, contestants: readonly Contestant[]): Promise<readonly RequestRow[]> {
   const results = await takeTurns(rounds, contestants, async ({ node, active }) => {
     const one = await runRound(node, LOOKUP, forMs(ONE_CONNECTION_MS), 1)
     const readCpu = watchCpu(active)

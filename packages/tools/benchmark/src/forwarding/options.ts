@@ -25,8 +25,8 @@ export const addForwardingOptions = (command: Command): Command =>
     )
     .option(
       '--rate <n>',
-      `jobs per second in first-read; a job creates a token and reads with it (default: what this machine keeps up with, from ${CHOSEN_RATE_MIN} to ${CHOSEN_RATE_MAX})`,
-      between(1, RATE_MAX),
+      `jobs a second in first-read, as 100 or 100/s (default: what this machine keeps up with, from ${CHOSEN_RATE_MIN} to ${CHOSEN_RATE_MAX})`,
+      (text) => between(1, RATE_MAX)(text.replace(/\/s$/, '')),
     )
     .option(
       '--jobs <n>',

@@ -9,7 +9,12 @@ export interface JobFigures {
   readonly rejections: number
 }
 
-export interface LiveFigures extends JobFigures {
+export interface FailoverMark {
+  /** This flag is true if the active node has changed. No figure of the table is valid then. */
+  readonly hasFailedOver?: boolean
+}
+
+export interface LiveFigures extends JobFigures, FailoverMark {
   readonly p99Ms: number | null
   /** This flag is true if most jobs waited for the machine, or if it stalled for seconds. No figure is valid then. */
   readonly isOverloaded: boolean
@@ -21,6 +26,14 @@ export interface LiveFigures extends JobFigures {
   readonly forwarded: number
   /** The active node's average CPU time per job, in microseconds. */
   readonly activeCpuMicros: number | null
+}
+
+/** The tables and charts show this row for the fixed job and for the jobs of a file. */
+export interface JobsRow extends LiveFigures {
+  /** `--mitigation` takes this name. */
+  readonly name: string
+  /** `stale` is the share of the jobs that read a stale value. The fixed job has none, because it writes no secret. */
+  readonly stale?: number
 }
 
 export interface FirstReadRow extends LiveFigures {
@@ -44,7 +57,7 @@ export interface FirstRead {
   readonly rows: readonly FirstReadRow[]
 }
 
-export interface LoadRow {
+export interface LoadRow extends FailoverMark {
   /** This flag is true if a server stopped responding during the measurement. The row's figures are then not valid. */
   readonly hasStalled: boolean
 }

@@ -5,17 +5,19 @@ import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
 import { FORWARDED_WAIT_MS_MAX, listCaptions, nameMitigation } from './mitigations.ts'
-import type { FirstRead, FirstReadRow } from './result.ts'
+import type { FirstRead, FirstReadRow, JobsRow, LiveFigures } from './result.ts'
 import { formatJobTime } from './tables.ts'
-import { formatP99, markHeading, warnOfOverload } from './validity.ts'
+import { formatP99, markHeading, warnOfInvalid } from './validity.ts'
 
 export const FORWARDING_WAIT: string = `A standby holds a forwarded response until it has caught up, for at most ${formatLag(FORWARDED_WAIT_MS_MAX)}.`
 const FORWARDING_RULE = 'The rule and its source: docs/vault/replication.md#forwarded-reply-wait'
 
-const formatPercentile = (ms: number | null): string => (ms === null ? 'never' : `${formatJobTime(ms)} ms`)
+export const formatPercentile = (ms: number | null): string => (ms === null ? 'never' : `${formatJobTime(ms)} ms`)
+
+export type Columns<Row> = Readonly<Record<string, (row: Row) => string>>
 
 /** Maps the title of each column to the function that formats its cells, for the terminal and the README. */
-export const MEASURED_COLUMNS: Readonly<Record<string, (row: FirstReadRow) => string>> = {
+export const MEASURED_COLUMNS: Columns<LiveFigures> = {
   p50: ({ p50Ms }) => formatPercentile(p50Ms),
   p99: (row) => formatP99(row, formatPercentile),
   failed: ({ failed }) => formatShare(failed),
@@ -29,31 +31,39 @@ export function findMeasuredRow({ rows }: FirstRead, lagMs: number, name: string
   return found
 }
 
+export const tabulateJobs = <Row extends JobsRow>(
+  rows: readonly Row[],
+  columns: Columns<Row>,
+  style: TextStyle,
+): Section =>
+  textTable(
+    [
+      { title: 'mitigation', align: 'left' },
+      ...Object.keys(columns).map((title): Column => ({ title, align: 'right' })),
+    ],
+    rows.map((row) => ({
+      cells: [row.name, ...Object.values(columns).map((format) => format(row))].map((text) => ({
+        text,
+        ...(row.failed + (row.stale ?? 0) > 0 && { paint: style.red }),
+      })),
+      below: listCaptions(row.name),
+    })),
+    { style },
+  )
+
 export function tabulateRetryOrForward(
   { rows, jobs, rate, standbys }: FirstRead,
   lagMs: number,
   style: TextStyle,
 ): Section {
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  const columns: readonly Column[] = [
-    { title: 'mitigation', align: 'left' },
-    ...Object.keys(MEASURED_COLUMNS).map((title): Column => ({ title, align: 'right' })),
-  ]
-  const lines = rows
-    .filter((row) => row.lagMs === lagMs)
-    .map((row) => ({
-      cells: [nameMitigation, ...Object.values(MEASURED_COLUMNS)].map((format) => ({
-        text: format(row),
-        ...(row.failed > 0 && { paint: style.red }),
-      })),
-      below: listCaptions(nameMitigation(row)),
-    }))
+  const shown = rows.filter((row) => row.lagMs === lagMs).map((row) => ({ ...row, name: nameMitigation(row) }))
   return [
-    ...wrap(markHeading('Retry or forward? A job creates a token, and reads with it.', warnOfOverload(rows))),
+    ...wrap(markHeading('Retry or forward? A job creates a token, and reads with it.', warnOfInvalid(rows))),
     ...wrap(
       `Measured at a lag of ${formatLag(lagMs)}: ${count(standbys, 'standby')}, ${count(jobs, 'job')} a row, ${rounded(rate)} a second`,
     ),
-    ...textTable(columns, lines, { style }),
+    ...tabulateJobs(shown, MEASURED_COLUMNS, style),
     ...[FORWARDING_WAIT, FORWARDING_RULE].flatMap(wrap),
   ]
 }

@@ -19,7 +19,7 @@ import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, To
 import { concludeFromMeasurement, tabulateRetryOrForward } from './retry-or-forward.ts'
 import { formatJobTime, formatMs, formatTables, formatWholeMicros } from './tables.ts'
 import { stateTradeOff } from './trade-off.ts'
-import { explainInvalid, markHeading, warnOfOverload, warnOfStall, warnOfTail } from './validity.ts'
+import { explainInvalid, markHeading, warnOfInvalid, warnOfTail } from './validity.ts'
 
 interface SummaryOptions {
   /** `bench` ends its output with the results for this lag, so it must be one of the measured lags. */
@@ -96,7 +96,7 @@ function tabulateLags({ rows }: FirstRead, style: TextStyle): Section {
   const hasCpu = rows.some(({ activeCpuMicros }) => activeCpuMicros !== null)
   const title = `Median time of a job (create a token, read with it)${hasCpu ? ", and the active node's CPU" : ''}`
   return [
-    ...wrapText(markHeading(title, warnOfOverload(rows)), textWidth(style)),
+    ...wrapText(markHeading(title, warnOfInvalid(rows)), textWidth(style)),
     ...textTable(columns, lines, { style }),
   ]
 }
@@ -113,7 +113,7 @@ type Labeled = readonly (readonly [string, string])[]
 function summarizeRequests(rows: readonly RequestRow[]): Labeled {
   const own = rows.filter(({ server }) => server === OWN_NAME)
   const times = own.map(({ way, p50Ms }) => `${way} ${formatMs(p50Ms)}`)
-  return own.length === 0 ? [] : [['one read', markHeading(times.join(', '), warnOfStall(own))]]
+  return own.length === 0 ? [] : [['one read', markHeading(times.join(', '), warnOfInvalid(own))]]
 }
 
 function summarizeTokens(rows: readonly TokenRow[]): Labeled {

@@ -11,7 +11,7 @@ import { explainGap } from './gaps.ts'
 import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
-import { formatP99, markHeading, warnOfOverload, warnOfStall, warnOfTail } from './validity.ts'
+import { formatP99, markHeading, warnOfInvalid, warnOfTail } from './validity.ts'
 
 /**
  * Formats a job's time in milliseconds, with one decimal below 10 ms and none above, or as `never` for null. More
@@ -87,7 +87,7 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
     },
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
     below: (row) => listCaptions(nameMitigation(row)),
-    whyInvalid: warnOfOverload(rows),
+    whyInvalid: warnOfInvalid(rows),
     notes: [...warnOfTail(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
   }
   return formatTable(rows, table, width)
@@ -106,7 +106,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
       'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
     },
     groupOf: ({ server }) => server,
-    whyInvalid: warnOfStall(rows),
+    whyInvalid: warnOfInvalid(rows),
   }
   const findForwarded = (name: string): RequestRow | undefined =>
     rows.find(({ server, way }) => server.startsWith(name) && way === 'forwarded')
@@ -143,7 +143,7 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
       measured: ({ perSecond }) => `${rounded(perSecond)}/s`,
     },
     groupOf: ({ type }) => (type === 'service' ? 'Service tokens' : 'Batch tokens'),
-    whyInvalid: warnOfStall(rows),
+    whyInvalid: warnOfInvalid(rows),
     notes: footnotes,
   }
   return formatTable(rows, table, width)

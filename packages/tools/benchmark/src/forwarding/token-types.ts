@@ -8,6 +8,7 @@ import { startClusterProcess, type ClusterProcess } from '../servers/cluster-pro
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { forRequests, runRound, type Server } from '../measuring/load.ts'
 import { BATCH, SERVICE } from '../measuring/requests.ts'
+import { markFailover } from './failovers.ts'
 import type { Host } from './host.ts'
 import { findThread } from './node-threads.ts'
 import type { TokenRow } from './result.ts'
@@ -36,8 +37,11 @@ export async function measureTokenTypes(
       // Each node gets fewer requests for service tokens, because it must also apply the service tokens of all other
       // nodes.
       const each = Math.ceil((rounds * TOKENS_EACH_ROUND) / (type === 'service' ? nodes.length : 1))
-      await createTokens(cluster, nodes, type, WARM_UP[type] * each)
-      rows.push(await createTokens(cluster, nodes, type, each))
+      const measure = async (): Promise<readonly TokenRow[]> => {
+        await createTokens(cluster, nodes, type, WARM_UP[type] * each)
+        return [await createTokens(cluster, nodes, type, each)]
+      }
+      rows.push(...(await markFailover([cluster.active], measure)))
     }
     await cluster.stop()
   }

@@ -1,0 +1,63 @@
+/** Turns a file and the flags of `bench` into one scenario for each row. */
+
+import { tryMitigation } from '@fourtwelve/comparison'
+import { milliseconds } from '@fourtwelve/protocol'
+import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
+import type { Scenario, Setting } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/text'
+import { loadRun } from '../../inputs/load-run.ts'
+import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
+import { checkGiven, nameFlag } from '../../inputs/workload.ts'
+import type { Io } from '../../terminal/io.ts'
+import type { BenchFlags } from './outcome.ts'
+
+export const DEFAULT_ROWS: readonly string[] = ['none', 'go', 'fast-retry', 'new-token-forwarding', 'batch']
+
+export interface PlannedRow {
+  readonly name: string
+  readonly scenario: Scenario
+}
+
+interface Plan {
+  /** This scenario has the flags applied, except for the lags and the mitigations. */
+  readonly scenario: Scenario
+  readonly set: readonly Setting[]
+  readonly rows: readonly PlannedRow[]
+  readonly notApplicable: Readonly<Record<string, string>>
+  readonly warnings: readonly string[]
+}
+
+export const lagAllLinks = (ms: number): LagPlan => ({ default: constantLag(milliseconds(ms)), links: [] })
+
+export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
+  const { standbys, rate, lags, mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
+  const set: Setting[] = [...(flags.set ?? [])]
+  if (standbys !== undefined) set.push(['standbys', String(standbys)])
+  if (rate !== undefined) set.push(['rate', `${rate}/s`])
+  const loaded = loadRun(file, { set }, io.readText, (warning) => io.stderr.write(`${warning}\n`))
+  if ('problems' in loaded) throw new UserError(loaded.problems.map(nameFlag).join('\n'))
+  const { scenario } = loaded
+  if (scenario.clients.length === 0)
+    throw new UserError(`${file} has no \`clients\`, and bench times only their jobs: add some, or omit the file`)
+  if (scenario.runtime === 'simulation')
+    throw new UserError(
+      `${file} has \`runtime: simulation\`, but bench runs live: add --set runtime=any, or use compare`,
+    )
+  checkGiven(scenario)
+  const rows: PlannedRow[] = []
+  const notApplicable: Record<string, string> = {}
+  const warnings: string[] = []
+  for (const lag of lags?.map(lagAllLinks) ?? [scenario.lag])
+    for (const one of mitigation) {
+      const changed = tryMitigation(one, { ...scenario, lag })
+      if ('reason' in changed) {
+        notApplicable[one.name] = changed.reason
+        warnings.push(`${one.name} does not apply: ${changed.reason}`)
+      } else {
+        rows.push({ name: one.name, scenario: changed })
+        warnings.push(...listMitigationWarnings(one, scenario))
+      }
+    }
+  if (rows.length === 0) throw new UserError(`${file}: ${[...new Set(warnings)].join('; ')}`)
+  return { scenario, set, rows, notApplicable, warnings }
+}

@@ -1,0 +1,103 @@
+/** Defines the rows that `bench --json` and `bench --csv` print. Their names follow those of `compare`. */
+
+import { formatDuration, milliseconds } from '@fourtwelve/protocol'
+import { formatCsv } from '@fourtwelve/report'
+import type { FileJobs } from './file-jobs.ts'
+import { nameMitigation } from './mitigations.ts'
+import type { Forwarding, LiveFigures } from './result.ts'
+import { warnOfInvalid } from './validity.ts'
+
+type Value = string | number | boolean | null
+
+export type JsonRow = Readonly<Record<string, Value | Readonly<Record<`p${number}`, number | null>>>>
+
+const describeJobs = (row: LiveFigures, valid: boolean): JsonRow => ({
+  job_time_ms: { p50: row.p50Ms, p99: row.p99Ms },
+  failed_share: row.failed,
+  http_412_per_job: row.rejections,
+  forwarded_share: row.forwarded,
+  valid,
+  p99_valid: valid && !row.isP99Disturbed,
+})
+
+export const listFileRows = ({ standbys, rows }: FileJobs): readonly JsonRow[] =>
+  rows.map((row) => ({
+    table: 'jobs',
+    mitigation: row.name,
+    lag: row.lag,
+    lag_ms: row.lagMs,
+    standbys,
+    jobs: row.jobs,
+    jobs_per_second: row.rate,
+    ...describeJobs(row, row.whyInvalid === undefined),
+    stale_share: row.stale,
+    duration_ms: row.durationMs,
+  }))
+
+const describeLag = (ms: number): JsonRow => ({ lag: formatDuration(milliseconds(ms)), lag_ms: ms })
+
+export const listFixedRows = ({
+  firstRead,
+  oneRequest = [],
+  tokenTypes = [],
+  capacity,
+}: Forwarding): readonly JsonRow[] => [
+  ...(firstRead?.rows.map((row) => ({
+    table: 'first-read',
+    mitigation: nameMitigation(row),
+    ...describeLag(row.lagMs),
+    standbys: firstRead.standbys,
+    jobs: firstRead.jobs,
+    jobs_per_second: firstRead.rate,
+    ...describeJobs(row, warnOfInvalid(firstRead.rows).length === 0),
+    active_cpu_us: row.activeCpuMicros,
+  })) ?? []),
+  ...oneRequest.map((row) => ({
+    table: 'one-request',
+    server: row.server,
+    way: row.way,
+    latency_ms: { p50: row.p50Ms, p99: row.p99Ms },
+    requests_per_second: row.perSecond,
+    active_cpu_us: row.activeCpuMicros,
+    valid: warnOfInvalid(oneRequest).length === 0,
+  })),
+  ...tokenTypes.map((row) => ({
+    table: 'token-types',
+    token_type: row.type,
+    standbys: row.standbys,
+    entries_per_token: row.entries,
+    bytes_per_token: row.bytes,
+    requests_per_second: row.perSecond,
+    active_cpu_us: row.activeCpuMicros,
+    busiest_cpu_us: row.busiestCpuMicros,
+    valid: warnOfInvalid(tokenTypes).length === 0,
+  })),
+  ...(capacity?.rows.map((row) => ({
+    table: 'capacity',
+    mitigation: row.mitigation,
+    ...describeLag(capacity.lagMs),
+    standbys: row.standbys,
+    job_time_ms: { p95: row.p95Ms },
+    failed_share: 'failed' in row ? row.failed : 0,
+    max_jobs_per_second: row.jobsPerSecond,
+    full_first: row.fullFirst,
+    valid: true,
+  })) ?? []),
+]
+
+/** Gives each percentile a column of its own, so that `job_time_ms.p50` becomes `job_time_p50_ms`. */
+const flatten = (row: JsonRow): ReadonlyMap<string, Value> =>
+  new Map(
+    Object.entries(row).flatMap(([name, value]): (readonly [string, Value])[] =>
+      typeof value === 'object' && value !== null
+        ? Object.entries(value).map(([percentile, ms]) => [name.replace(/ms$/, `${percentile}_ms`), ms])
+        : [[name, value]],
+    ),
+  )
+
+/** The header has the columns of all tables among the rows, and a row leaves those of other tables empty. */
+export function formatRowsAsCsv(rows: readonly JsonRow[]): string {
+  const flat = rows.map(flatten)
+  const header = [...new Set(flat.flatMap((row) => [...row.keys()]))]
+  return formatCsv([header, ...flat.map((row) => header.map((name) => row.get(name) ?? null))])
+}
