@@ -46,6 +46,7 @@ export {
   isAbsolute,
   isUpperLimit,
   isWithinLimit,
+  limitsShare,
   parseMetricReference,
   parseThreshold,
   parseCountCondition,
@@ -64,7 +65,7 @@ export { CORES_MAX } from './schema/situation.ts'
 export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
 export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
-export { assessRange, type RangeCheck, type RangeFailure } from './run/range-check.ts'
+export { assessRange, isOfJobs, type RangeCheck, type RangeFailure } from './run/range-check.ts'
 export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
 export { joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'

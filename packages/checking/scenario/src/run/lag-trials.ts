@@ -45,9 +45,11 @@ export const listVaryingLags = ({ topology, lag }: Scenario): readonly VaryingLa
 const TAIL = 0.025
 const LAG_DIGITS = 3
 
+export const isRange = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist === 'uniform'
+
 /** Returns the lag at a level, which goes from 0 for the lowest lag that is tried to 1 for the highest. */
 function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Micros {
-  if (model.kind === 'sampled' && model.distribution.dist === 'uniform') return quantile(level)
+  if (isRange(model)) return quantile(level)
   const exact = quantile(TAIL + level * (1 - 2 * TAIL))
   // The lag is rounded down, so that it is short to print and still within the distribution.
   const digits = String(exact)

@@ -12,14 +12,18 @@ import type { ScenarioRun } from './scenario.ts'
 export interface RangeCheck {
   /** `needed` is how long jobs must run until the lag has taken all its values. */
   readonly needed: Micros
+  /** This flag is true if every client stops after a number of jobs, so that a longer duration alone adds none. */
+  readonly mayEndEarly: boolean
   /** The `unchecked` thresholds have been judged only at the lags of the first run. */
   readonly unchecked: readonly Threshold[]
   /**
-   * The highest lag at which further runs have confirmed the thresholds that a single job can violate. It is null if
-   * there were no such runs, or if one of them failed or was cut short.
+   * The highest lag at which further runs have confirmed the pass. It is null if there were no such runs, or if one of
+   * them failed or was cut short. With a `doubt`, it covers only the thresholds that a single job can violate.
    */
   readonly checkedUpTo: Micros | null
   readonly failure: RangeFailure | null
+  /** A doubt is a bad result at a constant lag. Only a longer run can show whether the whole range has it too. */
+  readonly doubt: { readonly trial: LagTrial; readonly text: string } | null
 }
 
 export interface RangeFailure {
@@ -29,9 +33,12 @@ export interface RangeFailure {
   readonly job: Pick<FinishedJob, 'client' | 'outcome'> | null
 }
 
+export const isOfJobs = ({ metric }: Threshold, { clients }: Scenario): boolean =>
+  METRICS[metric.name].perClient && clients.some((client) => [null, getWrittenName(client)].includes(metric.client))
+
 /**
  * Returns what a passing run leaves unchecked before any further run. Returns null if its lag has taken all its values,
- * or if no threshold is a share or can be violated by a single job.
+ * or if it has no jobs.
  */
 export function assessRange(scenario: Scenario, { measurements }: ScenarioRun, isLive: boolean): RangeCheck | null {
   const { clients, expect } = scenario
@@ -42,10 +49,10 @@ export function assessRange(scenario: Scenario, { measurements }: ScenarioRun, i
     ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
   )
   const time = Math.min(scenario.duration ?? 0, mayEndEarly ? measurements.lastJobEnd() : Infinity)
-  const isOfJobs = ({ metric }: Threshold): boolean =>
-    METRICS[metric.name].perClient && clients.some((client) => [null, getWrittenName(client)].includes(metric.client))
   const unchecked = ((isLive ? expect.liveThresholds : null) ?? expect.thresholds).filter(
-    (threshold) => isOfJobs(threshold) && (isAbsolute(threshold) || limitsShare(threshold)),
+    (threshold) => isOfJobs(threshold, scenario) && (isAbsolute(threshold) || limitsShare(threshold)),
   )
-  return time >= needed || unchecked.length === 0 ? null : { needed, unchecked, checkedUpTo: null, failure: null }
+  return time >= needed || clients.length === 0
+    ? null
+    : { needed, mayEndEarly, unchecked, checkedUpTo: null, failure: null, doubt: null }
 }

@@ -1,6 +1,6 @@
 /**
  * Repeats a passing run at constant lags from all over its range, and judges the thresholds that a single job can
- * violate.
+ * violate. The caller can also look for doubts in each trial.
  *
  * Invariants:
  * - A trial counts as passed only if its jobs have ended.
@@ -11,10 +11,11 @@
 import { micros, sum } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
 import type { FinishedJob } from '../evaluate/jobs.ts'
+import type { Measurements } from '../evaluate/measurements.ts'
 import { isAbsolute, isWithinLimit, type Threshold } from '../model/metric-expression.ts'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
-import { applyTrial, listLagTrials, type LagTrial } from '../run/lag-trials.ts'
+import { applyTrial, isRange, listLagTrials, listVaryingLags, type LagTrial } from '../run/lag-trials.ts'
 import type { RangeCheck, RangeFailure } from '../run/range-check.ts'
 import { startRun } from './start-run.ts'
 
@@ -35,17 +36,28 @@ const JOBS_MIN = 100
 const SEEDS_MAX = 20
 /** The further seeds run as many of their jobs as are expected to need this share of the remaining events. */
 const PLANNED_SHARE = 0.6
+/** A few jobs can miss a share by chance, so up to this many trials with a doubt are repeated with all their jobs. */
+const CONFIRMATIONS_MAX = 3
+
+/** Describes a result of a trial that puts the pass in doubt, or returns null. */
+type FindDoubt = (measurements: Measurements, isComplete: boolean) => string | null
 
 /** `firstEvents` is the number of events of the first run, and `open` is what that run has left unchecked. */
-export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
+export function checkRange(
+  scenario: Scenario,
+  firstEvents: number,
+  open: RangeCheck,
+  findDoubt?: FindDoubt,
+): RangeCheck {
   const thresholds = open.unchecked.filter(isAbsolute)
-  if (thresholds.length === 0) return open
-  const subject: Subject = { scenario, thresholds, bootstrapCache: new Map() }
+  if (thresholds.length === 0 && findDoubt === undefined) return open
+  const subject: Subject = { scenario, thresholds, findDoubt, bootstrapCache: new Map() }
   const [highest, ...others] = listLagTrials(scenario)
   const eventsMax = EVENTS_FACTORS.highest * firstEvents + SPARE_EVENTS
   const first = simulateTrial(subject, highest, eventsMax)
   if (first.failure !== null) return { ...open, failure: first.failure }
-  if (!first.isComplete) return open
+  let { doubt } = first
+  if (!first.isComplete) return { ...open, doubt }
   const seeds = Math.min(SEEDS_MAX, Math.ceil(JOBS_MIN / Math.max(1, sum([...first.jobs.values()]))))
   const reseeded = Array.from({ length: seeds - 1 }, (_, nth) => ({
     ...highest,
@@ -53,17 +65,30 @@ export function checkRange(scenario: Scenario, firstEvents: number, open: RangeC
   }))
   const rest = [...others, ...reseeded]
   let left = EVENTS_FACTORS.others * firstEvents + SPARE_EVENTS
+  let confirmations = 0
+  let hasJudgedAll = findDoubt !== undefined
   for (const [at, trial] of rest.entries()) {
+    if (doubt !== null && thresholds.length === 0) break
     const affordable = at < others.length ? 0 : (PLANNED_SHARE * left) / (first.events * (rest.length - at))
     const jobsMax = limitJobs(first.jobs, Math.max(affordable, JOBS_SHARE / rest.length))
-    const { failure, isComplete, events } = simulateTrial(subject, trial, left, jobsMax)
-    if (failure !== null) return { ...open, failure: simulateTrial(subject, trial, eventsMax).failure }
-    if (!isComplete) return open
+    const { failure, isComplete, events, doubt: suspected } = simulateTrial(subject, trial, left, jobsMax)
+    if (failure !== null) return { ...open, doubt, failure: simulateTrial(subject, trial, eventsMax).failure }
+    if (doubt === null && suspected !== null) {
+      const whole = ++confirmations > CONFIRMATIONS_MAX ? null : simulateTrial(subject, trial, eventsMax)
+      doubt = whole?.doubt ?? null
+      hasJudgedAll &&= whole?.isComplete === true
+    }
+    if (!isComplete) return { ...open, doubt }
     left -= events
   }
+  const isConfirmed = hasJudgedAll && doubt === null
+  if (!isConfirmed && thresholds.length === 0) return { ...open, doubt }
+  // The trials leave out the tails of a distribution, which can decide a share or a percentile.
+  const coversShares = isConfirmed && listVaryingLags(scenario).every(({ model }) => isRange(model))
   return {
     ...open,
-    unchecked: open.unchecked.filter((threshold) => !thresholds.includes(threshold)),
+    doubt,
+    unchecked: coversShares ? [] : open.unchecked.filter((threshold) => !thresholds.includes(threshold)),
     checkedUpTo: micros(Math.max(...highest.links.values())),
   }
 }
@@ -76,11 +101,13 @@ function limitJobs(jobsByClient: ReadonlyMap<string, number>, share: number): Re
 interface Subject {
   readonly scenario: Scenario
   readonly thresholds: readonly Threshold[]
+  readonly findDoubt: FindDoubt | undefined
   readonly bootstrapCache: BootstrapCache
 }
 
 interface TrialResult {
   readonly failure: RangeFailure | null
+  readonly doubt: RangeCheck['doubt']
   /** A trial is complete if its jobs have ended, and needed nothing that is not simulated. */
   readonly isComplete: boolean
   readonly events: number
@@ -90,7 +117,7 @@ interface TrialResult {
 
 /** With `jobsMax`, each client runs only its first jobs, and the trial stops when they have ended. */
 function simulateTrial(
-  { scenario, thresholds, bootstrapCache }: Subject,
+  { scenario, thresholds, findDoubt, bootstrapCache }: Subject,
   trial: LagTrial,
   events: number,
   jobsMax?: ReadonlyMap<string, number>,
@@ -121,9 +148,12 @@ function simulateTrial(
   const [job = null] = scenario.clients.flatMap((client) =>
     missed.some((threshold) => violates(client, threshold)) ? (wrongJobs.get(client.name) ?? []) : [],
   )
+  const isComplete = isSimulated && (run !== null || hasAllJobs)
+  const text = isSimulated ? findDoubt?.(measurements, isComplete) : null
   return {
+    doubt: text == null ? null : { trial, text },
     failure: isSimulated && missed.length > 0 ? { trial, thresholds: missed, job } : null,
-    isComplete: isSimulated && (run !== null || hasAllJobs),
+    isComplete,
     events: started.simulation.events(),
     jobs,
   }

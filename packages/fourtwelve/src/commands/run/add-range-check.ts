@@ -1,6 +1,6 @@
 /** Keeps a run that has seen only a part of its range of lags from passing by luck. */
 
-import type { RunReport } from '@fourtwelve/report'
+import { findRangeDoubt, isUnchecked, type RunReport } from '@fourtwelve/report'
 import { assessRange, writeLagSettings, type LagTrial, type Scenario, type Setting } from '@fourtwelve/scenario'
 import { checkRange } from '@fourtwelve/scenario/simulated'
 
@@ -15,12 +15,14 @@ export function addRangeCheck(
 ): RunReport {
   const { scenario, run, runtime, events, evaluation } = report
   const open = evaluation.verdict === 'pass' ? assessRange(scenario, run, runtime === 'live') : null
-  if (open === null) return report
-  const checked = runtime === 'live' ? open : checkRange(scenario, events, open)
-  if (checked.failure === null) return { ...report, range: { ...checked, repro: null } }
-  const { trial } = checked.failure
-  const repro = writeCommand(listSettings(scenario, trial, set), trial.seed)
-  return { ...report, evaluation: { ...evaluation, verdict: 'threshold-missed' }, range: { ...checked, repro } }
+  // A run that is already unchecked needs no further doubt, but its thresholds can still fail.
+  const findDoubt = isUnchecked(report) ? undefined : findRangeDoubt.bind(null, scenario)
+  if (open === null || (findDoubt === undefined && open.unchecked.length === 0)) return report
+  const checked = runtime === 'live' ? open : checkRange(scenario, events, open, findDoubt)
+  const trial = (checked.failure ?? checked.doubt)?.trial
+  const repro = trial === undefined ? null : writeCommand(listSettings(scenario, trial, set), trial.seed)
+  const verdict = checked.failure === null ? evaluation.verdict : 'threshold-missed'
+  return { ...report, evaluation: { ...evaluation, verdict }, range: { ...checked, repro } }
 }
 
 function listSettings(scenario: Scenario, trial: LagTrial, set: readonly Setting[]): readonly Setting[] {

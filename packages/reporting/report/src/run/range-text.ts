@@ -1,7 +1,7 @@
 /** Describes what is known about the lags that a passing run has not seen. */
 
 import { formatDuration, micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { listVaryingLags, type LagTrial, type RangeFailure } from '@fourtwelve/scenario'
+import { listVaryingLags, type LagTrial, type RangeCheck, type RangeFailure } from '@fourtwelve/scenario'
 import { joinWords } from '@fourtwelve/text'
 import { lagsOf, shortTime } from './lag-table.ts'
 import type { RunReport } from './run-report.ts'
@@ -29,19 +29,34 @@ export const describeCheckedRange = ({ range }: RunReport): readonly string[] =>
     ? []
     : [`Further runs found no violation at lags up to ${formatDuration(range.checkedUpTo)}.`]
 
-/** Returns a warning if a threshold has passed only at the lags that the run happened to have, or else null. */
+export function describeRangeDoubt(report: RunReport): string | null {
+  const { range } = report
+  if (range?.doubt == null || range.failure !== null) return null
+  const { trial, text } = range.doubt
+  return `This run ${describeSeenLags(report)}, but at a lag of ${describeTrialLag(trial)}, ${text}. To decide, ${adviseDuration(range)}`
+}
+
+/** Returns a warning if the jobs have passed only at the lags that the run happened to have, or else null. */
 export function findRangeWarning(report: RunReport): string | null {
-  const { range, scenario } = report
-  if (range === undefined || range.failure !== null || range.unchecked.length === 0) return null
-  const varying = listVaryingLags(scenario)
+  const { range } = report
+  if (range === undefined || range.failure !== null) return null
+  if (range.unchecked.length === 0 && range.checkedUpTo !== null) return null
+  const subject = range.unchecked.length === 0 ? 'the jobs' : joinWords(range.unchecked.map(({ text }) => text))
+  return `This run ${describeSeenLags(report)}, and was too short to cover the stated lag. To judge ${subject} at all lags, ${adviseDuration(range)}`
+}
+
+function adviseDuration({ needed, mayEndEarly }: RangeCheck): string {
+  const duration = formatDuration(micros(Math.ceil(needed / MICROS_PER_SECOND) * MICROS_PER_SECOND))
+  return `let jobs run for longer${mayEndEarly ? ', at a rate and without flows_max' : ''}: --set duration=${duration}`
+}
+
+function describeSeenLags(report: RunReport): string {
+  const varying = listVaryingLags(report.scenario)
   const samples = lagsOf(report).flatMap(({ model, measured }) =>
     varying.some((one) => one.model === model) ? [measured.lags] : [],
   )
   const ends = samples.flatMap((lags) => [lags.value({ kind: 'min' }), lags.value({ kind: 'max' })])
-  const seen =
-    ends.length === 0
-      ? 'measured no lag'
-      : `saw lags of ${shortTime(Math.min(...ends))} to ${shortTime(Math.max(...ends))}`
-  const needed = micros(Math.ceil(range.needed / MICROS_PER_SECOND) * MICROS_PER_SECOND)
-  return `This run ${seen}, and was too short to cover the stated lag. To judge ${joinWords(range.unchecked.map(({ text }) => text))} at all lags, let jobs run for longer: --set duration=${formatDuration(needed)}`
+  return ends.length === 0
+    ? 'measured no lag'
+    : `saw lags of ${shortTime(Math.min(...ends))} to ${shortTime(Math.max(...ends))}`
 }

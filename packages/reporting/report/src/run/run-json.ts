@@ -40,7 +40,7 @@ export interface RunJson {
   readonly invariants: readonly InvariantJson[]
   readonly thresholds: readonly ConditionJson[]
   readonly must_happen: readonly ConditionJson[]
-  /** `lag_range` is present if the run has passed its thresholds with only a part of its range of lags. */
+  /** `lag_range` is present if the run has passed with only a part of its range of lags. */
   readonly lag_range?: LagRangeJson
   /** `live` is present in a live run. */
   readonly live?: PaceJson & {
@@ -236,16 +236,19 @@ interface LagRangeJson {
     readonly thresholds: readonly string[]
     readonly repro: string | null
   } | null
+  /** `doubt` describes the further run that makes the pass unchecked, and is null if there is none. */
+  readonly doubt: { readonly lag: string; readonly text: string; readonly repro: string | null } | null
   /** The warning says which lags the run has seen, if a threshold was judged at no others. */
   readonly warning: string | null
 }
 
-const lagRangeJson = (report: RunReport, { checkedUpTo, failure, repro }: ReportedRange): LagRangeJson => ({
+const lagRangeJson = (report: RunReport, { checkedUpTo, failure, doubt, repro }: ReportedRange): LagRangeJson => ({
   checked_up_to_ms: checkedUpTo === null ? null : inMs(checkedUpTo),
   failure:
     failure === null
       ? null
       : { lag: describeTrialLag(failure.trial), thresholds: failure.thresholds.map(({ text }) => text), repro },
+  doubt: doubt === null || failure !== null ? null : { lag: describeTrialLag(doubt.trial), text: doubt.text, repro },
   warning: findRangeWarning(report),
 })
 

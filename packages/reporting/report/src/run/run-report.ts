@@ -32,6 +32,6 @@ interface LiveConditions {
 }
 
 export interface ReportedRange extends RangeCheck {
-  /** `repro` is the command that shows the failure, or null if no further run has failed. */
+  /** `repro` is the command that shows the failure or the doubt, or null if there is neither. */
   readonly repro: string | null
 }

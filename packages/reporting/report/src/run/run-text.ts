@@ -168,6 +168,7 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   const needsFix = evaluation.verdict === 'threshold-missed' || (status === 'unchecked' && jobs.length > 0)
   const hints: readonly (readonly [applies: boolean, text: string])[] = [
     ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
+    [status === 'unchecked' && report.range?.repro != null, `see it at that lag: ${report.range?.repro}`],
     ...listUnchecked(report).map(
       (one) => [status === 'unchecked', suggestCheck(one, options.isStrict === true)] as const,
     ),

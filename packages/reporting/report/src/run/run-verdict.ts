@@ -127,7 +127,7 @@ export function listRunWarnings(report: RunReport): readonly string[] {
   const logged = sumBy(scenario.clients, ({ observed }) =>
     observed === undefined ? 0 : observed.oldReads + observed.missingReads,
   )
-  const rangeWarning = findRangeWarning(report)
+  const rangeWarning = report.range?.doubt == null ? findRangeWarning(report) : null
   return [
     ...describeNotApplied(report.live?.notApplied),
     ...notes,

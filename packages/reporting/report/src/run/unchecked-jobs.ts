@@ -65,7 +65,7 @@ export const listWrongJobs = ({ clients }: Scenario, read: ReadCount): readonly 
  * the group. The conditions are identified by their text.
  */
 export function isCountedBy(
-  conditions: readonly ConditionResult[],
+  conditions: readonly Pick<ConditionResult, 'text' | 'unchecked'>[],
   { client, outcome, jobs }: JobGroup,
   { expect, clients }: Scenario,
   read: ReadCount,

@@ -4,6 +4,7 @@ import { formatDuration, sumBy } from '@fourtwelve/protocol'
 import { isUncheckedStep, type ConditionResult, type MissedLimit, type Scenario } from '@fourtwelve/scenario'
 import { count } from '@fourtwelve/text'
 import { describeOverload } from './live-text.ts'
+import { describeRangeDoubt } from './range-text.ts'
 import type { RunReport } from './run-report.ts'
 import {
   createCountReader,
@@ -14,7 +15,7 @@ import {
 } from './unchecked-jobs.ts'
 
 export interface Unchecked {
-  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations' | 'rate'
+  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations' | 'rate' | 'lags'
   readonly text: string
 }
 
@@ -100,6 +101,7 @@ export function listUnchecked(report: RunReport): readonly Unchecked[] {
     ...listAs('rate', describeOverload(report)),
     ...describeUnchecked(results, scenario, createCountReader(report)),
     ...listAs('durations', describeMissedLimits(report)),
+    ...listAs('lags', describeRangeDoubt(report)),
   ]
 }
 
@@ -117,6 +119,8 @@ export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
   switch (kind) {
     case 'steps':
       return 'correct the step, or put its status into `expect` (0 for no response)'
+    case 'lags':
+      return isStrict ? 'a longer run takes all lags in turn' : 'with --strict, such a run exits with 3'
     case 'jobs':
       return isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict or ${CHECK_ALL_JOBS}`
     case 'conditions':
