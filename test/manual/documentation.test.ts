@@ -191,7 +191,7 @@ const COMMAND_GUIDES: Readonly<Record<string, string>> = {
   init: '../guides/scenarios.md',
   run: '../guides/scenarios.md',
   fuzz: '../guides/fuzzing.md',
-  bench: 'performance.md',
+  bench: '../guides/benchmarks.md',
   token: '../guides/explain.md',
   index: '../guides/explain.md',
   schema: 'scenario-format.md',

@@ -3,10 +3,17 @@
  * checks are those of a simulated run. There is no fingerprint, and `live-delays.ts` says which delays apply.
  */
 
-import { OVERLOAD_WARNING } from '@fourtwelve/benchmark/overload'
+import { disturbsP99, OVERLOAD_WARNING } from '@fourtwelve/benchmark/overload'
 import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
 import { DataDirError } from '@fourtwelve/live'
-import { HISTORY_VERSION, micros, runSettings, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
+import {
+  HISTORY_VERSION,
+  micros,
+  MICROS_PER_MS,
+  runSettings,
+  type HistoryRecord,
+  type Micros,
+} from '@fourtwelve/protocol'
 import type { LiveReport } from '@fourtwelve/report'
 import type { Listeners } from '@fourtwelve/scenario/simulated'
 import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
@@ -74,6 +81,7 @@ export async function runLive(
     await serving.cluster.collectRecords()
     await adapter.close()
     const loads = [cluster.judgeStarts(), ...judgeQueues(run.measurements.lastJobEnd())]
+    const p99Ms = run.measurements.jobTimes().value({ kind: 'percentile', percent: 99 }) / MICROS_PER_MS
     const first: HistoryRecord = {
       kind: 'run',
       t: micros(0),
@@ -104,7 +112,7 @@ export async function runLive(
       evaluation: evaluateRun(scenario, run, checks.verdicts(), true),
       live: {
         overload: loads.some(({ isOverloaded }) => isOverloaded) ? OVERLOAD_WARNING : null,
-        isP99Disturbed: loads.some(({ isP99Disturbed }) => isP99Disturbed),
+        isP99Disturbed: loads.some(({ p99DelayMs }) => disturbsP99(p99Ms, Math.max(0, p99Ms - p99DelayMs))),
         hasStoppedArrivals: cluster.schedule.isStopped(),
         notApplied: listNotApplied(scenario),
       },

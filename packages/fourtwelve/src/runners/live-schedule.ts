@@ -52,7 +52,7 @@ export function addSchedule(cluster: Cluster): ScheduledCluster {
   return {
     ...cluster,
     schedule: { isStopped: () => isStopped, waitUntil, admit },
-    judgeStarts: () => (isStopped ? { isOverloaded: true, isP99Disturbed: true } : delays.judge(jobs)),
+    judgeStarts: () => (isStopped ? { isOverloaded: true, p99DelayMs: Infinity } : delays.judge(jobs)),
     send(node, id, request, onResult) {
       if (++openRequests > BACKLOG_MAX) stop()
       cluster.send(node, id, request, (result) => {

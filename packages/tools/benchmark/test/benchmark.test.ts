@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { drawChart } from '../dist/forwarding/chart.js'
 import { explainGap } from '../dist/forwarding/gaps.js'
+import { formatRowsAsCsv, listFixedRows } from '../dist/forwarding/json-rows.js'
 import { chooseTables, TABLE_NAMES } from '../dist/forwarding/measure.js'
 import { CAPACITY_MITIGATIONS, MITIGATIONS } from '../dist/forwarding/mitigations.js'
 import type { Forwarding, JobFigures } from '../dist/forwarding/result.js'
@@ -13,7 +14,7 @@ import { simulateJobs } from '../dist/forwarding/simulated-jobs.js'
 import { summarizeForwarding } from '../dist/forwarding/summary.js'
 import { watchCpu } from '../dist/measuring/cpu-time.js'
 import { Latencies } from '../dist/measuring/latencies.js'
-import { isOverloaded as showsOverload, watchOverload } from '../dist/measuring/overload.js'
+import { DelayTally, isOverloaded as showsOverload } from '../dist/measuring/overload.js'
 import { figuresOf, tableText } from '../dist/measuring/row.js'
 
 test('a ratio is the quotient of the two figures as they are printed', () => {
@@ -68,7 +69,7 @@ test.each([false, true])('the chart says how it was measured, and warns if isOve
   const rows = [{ ...figures, mitigation: 'batch tokens', lagMs: 0, isOverloaded }]
   const chart = drawChart({ firstRead: { standbys: 1, rate: 300, jobs: 2, rows } })
   expect(chart).toContain('2 jobs, at 300 a second, with 1 standby.')
-  expect(chart?.includes('overloaded')).toBe(isOverloaded)
+  expect(chart?.includes('not valid')).toBe(isOverloaded)
 })
 
 const STORED = readFileSync(new URL('../../../../bench/results/forwarding.json', import.meta.url), 'utf8')
@@ -127,7 +128,7 @@ test('a conclusion from the model says so, in three sentences', () => {
 
 test('the verdict quotes no figure of an overloaded machine', () => {
   expect(show(changeStored(/^isOverloaded$/, false))).toMatch(/\n\nAt a lag of 100 ms, the median job took [^]*\.\n$/)
-  expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*--rate\.\n$/)
+  expect(show(changeStored(/^isOverloaded$/, true))).toMatch(/\n\nUNKNOWN  This machine did not keep up[^]*rate\.\n$/)
 })
 
 test('the heading of each table that is not valid says so', () => {
@@ -245,13 +246,54 @@ test('without CPU times, the tables and the chart leave out their columns', () =
   expect(show(result)).toContain('warning: CPU times are left out')
 })
 
-test('a machine is overloaded if most work is late, or if its timers stall', () => {
+test('a machine is overloaded if most work is late', () => {
   const delays = new Latencies()
   for (const ms of [3, 3, 500]) delays.add(ms)
   expect(showsOverload(delays)).toBe(false)
   for (const ms of [500, 500]) delays.add(ms)
   expect(showsOverload(delays)).toBe(true)
-  const watch = watchOverload()
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)
-  expect(watch.stop()).toBe(true)
+})
+
+/** Returns the delay of work that is due at `ms`, if the machine stands still in these periods. */
+const stall =
+  (...periods) =>
+  (ms) =>
+    (periods.find(([from, to]) => from <= ms && ms < to)?.[1] ?? ms) - ms
+
+test.each([
+  ['a quiet machine', 10_000, () => 19, false],
+  ['a lasting queue', 10_000, () => 21, true],
+  ['a lasting queue in a short run', 500, () => 21, true],
+  ['a cold start in a tiny run', 80, stall([0, 80]), false],
+  ['one short stall', 2000, stall([500, 1300]), false],
+  ['two short stalls', 4000, stall([0, 800], [2000, 2800]), true],
+  ['a stall for a fifth of the run', 10_000, stall([3000, 4990]), true],
+  ['a stall of seconds in a long run', 100_000, stall([3000, 5100]), true],
+  ['a stall after the last job', 2000, stall([2010, 7000]), false],
+])('%s is judged by the work that it delays', (_, endMs, findDelay, isOverloaded) => {
+  const tally = new DelayTally()
+  for (let ms = 0; ms < endMs + 5000; ms += 10) tally.add(ms, findDelay(ms))
+  expect(tally.judge(endMs / 10, endMs).isOverloaded).toBe(isOverloaded)
+})
+
+test.each(['firstRead', 'oneRequest', 'tokenTypes'])('a failover invalidates %s, and is named as the cause', (name) => {
+  const result = JSON.parse(STORED)
+  const rows = result[name].rows ?? result[name]
+  Object.assign(rows[0], { hasFailedOver: true, isOverloaded: true })
+  expect(show(result, true)).toMatch(/NOT VALID[^]*UNKNOWN  The active node changed/)
+  expect(listFixedRows(result).filter(({ valid }) => !valid)).toHaveLength(rows.length)
+  expect(drawChart(result).includes('The active node changed')).toBe(name === 'firstRead')
+})
+
+test('the CSV has a row for each of the four tables, with the names that --mitigation takes', () => {
+  const result = JSON.parse(STORED)
+  const [header, ...lines] = formatRowsAsCsv(listFixedRows(result))
+    .trimEnd()
+    .split('\r\n')
+    .map((line) => line.split(','))
+  const rows = lines.map((cells) => Object.fromEntries(cells.map((cell, at) => [header[at], cell])))
+  expect([...new Set(rows.map(({ table }) => table))]).toEqual(TABLE_NAMES)
+  expect(rows[1]).toMatchObject({ mitigation: 'go', job_time_p50_ms: String(result.firstRead.rows[1].p50Ms), way: '' })
+  for (const { mitigation } of rows.filter((row) => row.mitigation !== ''))
+    expect(parseMitigation(mitigation).name).toBe(mitigation)
 })

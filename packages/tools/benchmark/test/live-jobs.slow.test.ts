@@ -1,6 +1,8 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
+import { eventually } from '../../../../test/kit/waiting.ts'
+import { markFailover } from '../dist/forwarding/failovers.js'
 import { measureLags } from '../dist/forwarding/first-read.js'
 import { runLiveJob, setLag, startJobCluster, stopJobCluster } from '../dist/forwarding/job-cluster.js'
 import { runLiveJobs, warmUp } from '../dist/forwarding/live-jobs.js'
@@ -29,7 +31,7 @@ function watchCreations() {
 test('jobs that start faster than the cluster serves them create their tokens over at most 64 connections', async () => {
   const sockets = watchCreations()
   const rows = await runLiveJobs(clusters, { rate: 1e9, jobs: 20 }, { givesUp: false })
-  expect(rows.at(-1)).toMatchObject([{ name: 'active-only' }, { failed: 0 }])
+  expect(rows.at(-1)).toMatchObject([{ name: 'active-only' }, { failed: 0, hasFailedOver: false }])
   expect(new Set(sockets).size).toBe(64)
 })
 
@@ -74,4 +76,18 @@ test('a job reports the waits that its mitigation has caused', async () => {
   expect(retried.waitedMs).toBeLessThanOrEqual(1500)
   await setLag(usual, 3_600_000)
   expect((await run('go')).waitedMs).toBeGreaterThanOrEqual(3000)
+})
+
+test('a step-down marks the rows, is no reason for a lower rate, and explains a failed request', async () => {
+  const cluster = await startJobCluster(BIN, 2, true)
+  onTestFinished(() => stopJobCluster(cluster))
+  expect(await markFailover([cluster.active], async () => [{}])).toEqual([{ hasFailedOver: false }])
+  const failing = markFailover([cluster.active], async () => {
+    await cluster.process.inject('step-down', { node: 'n0' })
+    await eventually(async () => expect(await cluster.hasFailedOver()).toBe(true))
+    throw new Error('503')
+  })
+  await expect(failing).rejects.toThrow('The active node changed')
+  const rows = await runLiveJobs({ usual: cluster, forwarding: cluster }, { rate: 1e9, jobs: 20 }, { givesUp: true })
+  expect(rows.map(([, { hasFailedOver }]) => hasFailedOver)).toEqual(Array(8).fill(true))
 })

@@ -282,6 +282,21 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
     expect(json?.reason, text).toContain('--rate delayed 20 of 60')
   })
 
+  test('sends no burst of overdue jobs, and is inconclusive if it falls far short of their rate', async () => {
+    await using cluster = await startCluster({ standbys: 0 })
+    const file = `
+duration: 200ms
+clients: [{ name: a, arrival: { rate: 500/s }, flow: [{ get: secret/config }] }]
+expect: { thresholds: { failed_jobs: [count==0] } }`
+    // Each turn of the event loop takes at least 10 ms, and starts one job.
+    const slowing = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10))
+    const { code, json, text } = await against(file, [cluster.url, ...FAST, '--json'], {
+      VAULT_TOKEN: cluster.token,
+    }).finally(() => clearInterval(slowing))
+    expect([code, json?.reason], text).toEqual([2, expect.stringMatching(/^a started jobs at \S+ instead of 500\/s/)])
+    expect(json.real.jobs_per_second).toBeLessThan(250)
+  })
+
   test('prints what remains when a third Ctrl-C ends the removal', async (context) => {
     await using cluster = await startCluster({ standbys: 0 })
     const { address, logins } = await loseLogins(context, cluster.url, () => 503)

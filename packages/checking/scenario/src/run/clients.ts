@@ -63,7 +63,7 @@ interface RunnerDeps extends ClientDeps, JobDeps {
 }
 
 interface FlowOptions {
-  readonly lateBy?: number
+  readonly due?: Micros
   readonly ended?: () => void
   readonly paired?: { readonly takes: HandOver; readonly writerBeginsIn: number }
 }
@@ -108,7 +108,7 @@ function createRunner(
     finishIfIdle()
   }
 
-  const runFlow = (nth: number, { lateBy = 0, ended, paired }: FlowOptions = {}): void => {
+  const runFlow = (nth: number, { due, ended, paired }: FlowOptions = {}): void => {
     // New sessions are numbered within the copy, so that the sessions of each program start on all nodes in turn.
     const routed = sessions.forFlow(load.sessions === null ? nth : numberInWhole(nth))
     const suffix = load.sessions === null ? `-${numberInWhole(nth) + 1}` : routed.session.name.slice(load.name.length)
@@ -125,7 +125,7 @@ function createRunner(
       route: routed.route,
       load,
       nth,
-      lateBy,
+      due: due === undefined ? undefined : micros(due + Math.max(0, beginsIn)),
       draw,
       gives,
       takes: paired?.takes ?? null,
@@ -167,7 +167,7 @@ function createRunner(
       const due = schedule === undefined ? now : at
       const overdue = Math.min(flowsMax - started, (Math.min(now, duration) - due) * jobsPerMicro)
       if (schedule?.admit(due, overdue) === false) return stop()
-      runFlow(started, { lateBy: now - due })
+      runFlow(started, { due })
       planAfter(due)
     }
     if (first === 0) begin(micros(0))
@@ -213,8 +213,8 @@ function createRunner(
     start,
     pair(takes, writerBeginsIn) {
       handOvers += 1
-      const due = arrival.kind === 'per-hand-over' ? handOvers * countInWhole(arrival.count) : 0
-      for (let nth = started; numberInWhole(nth) < due && nth < flowsMax; nth += 1)
+      const owed = arrival.kind === 'per-hand-over' ? handOvers * countInWhole(arrival.count) : 0
+      for (let nth = started; numberInWhole(nth) < owed && nth < flowsMax; nth += 1)
         runFlow(nth, { paired: { takes, writerBeginsIn } })
     },
     loseWriter() {

@@ -16,8 +16,8 @@ import type { RoutedSession } from './sessions.ts'
 export interface JobPlan extends RoutedSession {
   readonly load: ClientLoad
   readonly nth: number
-  /** The job starts this much later than it was due, and the delay counts as part of its time. */
-  readonly lateBy: number
+  /** The job's time counts from `due`, even if the job starts later. The default is its start. */
+  readonly due: Micros | undefined
   readonly saved: SavedValues
   /**
    * A random number from 0 to 1 that selects the job's pauses. It picks the same relative position in every list of
@@ -47,11 +47,11 @@ export const pickTime = (times: readonly Micros[] | undefined, draw: number): nu
  */
 export function runJob(
   cluster: Cluster,
-  { load, nth, lateBy, saved, draw, gives, takes, session, route }: JobPlan,
+  { load, nth, due, saved, draw, gives, takes, session, route }: JobPlan,
   { counters, measurements, interruption }: JobDeps,
   done: (job: JobRecord | null) => void,
 ): void {
-  const job = new JobRecord(load.name, nth, micros(cluster.now() - lateBy))
+  const job = new JobRecord(load.name, nth, due ?? cluster.now())
   let handedNames: readonly string[] = []
   const submitsHanded = ({ body }: FlowRequest): boolean =>
     handedNames.length > 0 && placeholdersIn(body).some((name) => handedNames.includes(name))

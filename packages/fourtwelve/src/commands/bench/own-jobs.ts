@@ -19,19 +19,17 @@ import {
   judgeRun,
   type LiveReport,
 } from '@fourtwelve/report'
-import { assessRange, DEFAULT_DELAYS, sumPlannedTime, type CountName, type Scenario } from '@fourtwelve/scenario'
+import { assessRange, sumPlannedTime, type CountName } from '@fourtwelve/scenario'
 import { count, formatScreen, PLAIN, shellQuote } from '@fourtwelve/text'
 import { runLive } from '../../runners/live-run.ts'
+import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
-import { lagAllLinks, planRows } from './plan-rows.ts'
+import { planRows } from './plan-rows.ts'
 
-/** The mitigations share this time for the warm-up, in which V8 optimizes the threads that all rows then reuse. */
+/** The mitigations share this time for the warm-up. */
 const WARM_UP_TIME = seconds(5)
-/** The warm-up has a lag, so that it also runs the code for 412s and for forwarding. */
-const WARM_UP_LAG_MS = 10
-const WARM_UP_SESSIONS = 8
 /** A row takes about this long beyond its duration, to start its cluster, end its last jobs and check its history. */
 const ROW_OVERHEAD = seconds(1.5)
 
@@ -52,7 +50,7 @@ export async function benchOwnJobs(
   const signal = io.watchSignals?.()
   onStage(`1 of ${plan.rows.length + 1}, warming up`)
   const mitigated = new Map(plan.rows.map((row) => [row.name, row.scenario]))
-  for (const one of mitigated.values()) await runLive(planWarmUp(one, WARM_UP_TIME / mitigated.size), {}, signal)
+  for (const one of mitigated.values()) await warmUp(one, WARM_UP_TIME / mitigated.size, signal)
 
   const rows: FileRow[] = []
   const warnings = [...plan.warnings]
@@ -90,26 +88,6 @@ export async function benchOwnJobs(
     command,
   }
 }
-
-/** Returns a scenario that sends the same requests as fast as it can, and waits for nothing. */
-const planWarmUp = (scenario: Scenario, time: number): Scenario => ({
-  ...scenario,
-  duration: micros(Math.round(time)),
-  cooldown: micros(0),
-  lag: lagAllLinks(WARM_UP_LAG_MS),
-  network: DEFAULT_DELAYS,
-  steps: [],
-  faults: [],
-  clients: scenario.clients.map((client) => ({
-    ...client,
-    arrival:
-      'ahead' in client.arrival ? { ...client.arrival, ahead: [micros(0)] } : { kind: 'closed', think: micros(0) },
-    sessions: Math.ceil(WARM_UP_SESSIONS / scenario.clients.length),
-    flowsMax: null,
-    retry: { ...client.retry, max: 0 },
-    flow: client.flow.map((request) => ({ ...request, pause: micros(0), longerPauses: [] })),
-  })),
-})
 
 function warnOfRange(report: LiveReport): readonly string[] {
   const range = assessRange(report.scenario, report.run, true)

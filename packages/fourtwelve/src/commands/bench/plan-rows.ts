@@ -27,7 +27,7 @@ interface Plan {
   readonly warnings: readonly string[]
 }
 
-export const lagAllLinks = (ms: number): LagPlan => ({ default: constantLag(milliseconds(ms)), links: [] })
+const lagAllLinks = (ms: number): LagPlan => ({ default: constantLag(milliseconds(ms)), links: [] })
 
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const { standbys, rate, lags, mitigation = DEFAULT_ROWS.map(readMitigation) } = flags

@@ -152,11 +152,13 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
     for (const listener of listeners) listener.observe(record)
   }
   const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
+  const signal = options.live === true ? io.watchSignals?.() : undefined
+  if (options.live === true) await (await import('../../runners/warm-up.ts')).warmUpForHighRate(scenario, signal)
   const report = await showRunProgress(scenario, io, async (onProgress) => {
     // The lines of --trace would run into the progress line.
     const all = { observe, onJob, onExchange, warn, ...(options.trace === true ? {} : { onProgress }) }
     return options.live === true
-      ? (await import('../../runners/live-run.ts')).runLive(scenario, all, io.watchSignals?.())
+      ? (await import('../../runners/live-run.ts')).runLive(scenario, all, signal)
       : simulateScenario(scenario, { ...all, realCrypto: await realCryptoFor(scenario) })
   })
   for (const listener of listeners) listener.end(report.fingerprint)

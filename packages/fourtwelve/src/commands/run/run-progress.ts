@@ -16,12 +16,15 @@ export async function showRunProgress<T>(
 ): Promise<T> {
   const began = io.now()
   const planned = micros(sumPlannedTime(scenario))
+  /** The speed is measured from the first progress, because the start of a live cluster takes time too. */
+  let first: { readonly elapsed: number; readonly time: Micros } | undefined
   let line: ProgressLine | undefined
   try {
     return await run((time) => {
       const elapsed = io.now() - began
-      if (elapsed < QUIET_MS || time === 0) return
-      const rest = (elapsed * (planned - time)) / time
+      first ??= { elapsed, time }
+      if (elapsed < QUIET_MS || time <= first.time) return
+      const rest = ((elapsed - first.elapsed) * (planned - time)) / (time - first.time)
       if (!io.stderr.isTerminal && Math.max(rest, elapsed) < LOGGED_REST_MS) return
       const goal = rest > 0 ? ` of ${formatDuration(planned)}` : ''
       const text = `${scenario.name}: at ${formatDuration(seconds(wholeSeconds(time)))}${goal}. Ctrl-C stops the run.`

@@ -8,7 +8,9 @@ const rows = async (...argv: readonly string[]): Promise<readonly ComparisonRow[
   const { code, out, err } = await command(['compare', '--lag', '1500ms', '--json', ...argv])
   expect({ code, err }).toEqual({
     code: 0,
-    err: expect.stringMatching(/^comparing .+\n(warning: This machine .+\n)?$/),
+    err: expect.stringMatching(
+      /^comparing .+\n(warning: This machine .+\n)?(warning: A live run does not apply .+\n)?$/,
+    ),
   })
   return (JSON.parse(out) as ComparisonJson).rows
 }

@@ -76,8 +76,9 @@ expect: { thresholds: { http_412: [count==0] }, must_happen: [unexpected == 0] }
 })
 
 test.each([
-  [LUCKY, 'wrong_jobs: [rate<0.1]', true],
-  [LUCKY, 'latency: [p(99)<1s]', true],
+  ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'wrong_jobs: [rate<0.1]', true],
+  ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'latency: [p(99)<1s]', true],
+  ['lag: 50ms..300ms\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   [LUCKY, 'jobs: [count>=1], wrong_jobs: [rate<=1]', false],
   ['lag: raft\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   ['lag: { default: 1ms, spikes: { every: 1m, add: 1s, for: 1s } }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
@@ -95,4 +96,39 @@ test('a lucky run writes no golden file', async () => {
   const files = { 'a.yaml': writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`) }
   const { err } = await command(['run', 'a.yaml', '--update-expected'], { files })
   expect(err).toContain('not written, because the verdict is threshold-missed')
+})
+
+const MISSED = "8 of 8 jobs of billing missed another job's write"
+
+test.each([
+  ['{}', MISSED],
+  ['{ thresholds: { failed_jobs: [count==0] } }', MISSED],
+  ['{ thresholds: { "wrong_jobs{client:rotator}": [rate<=1] } }', MISSED],
+  ['{ must_happen: [wrong_jobs == 0] }', MISSED],
+  ['{ thresholds: { wrong_jobs: [rate<0.1] } }', 'the jobs missed wrong_jobs rate<0.1'],
+  ['{ thresholds: { wrong_jobs: [count<3] } }', 'the jobs missed wrong_jobs count<3'],
+  ['{ thresholds: { wrong_jobs: [rate<=0.5] } }', undefined],
+  ['{ must_happen: [wrong_jobs >= 0] }', undefined],
+])('a lucky run that expects %s is unchecked if a repeat shows: %s', async (expected, doubt) => {
+  const text = writeRotation(`${LUCKY}\nexpect: ${expected}`)
+  const { code, verdict, unchecked, lag_range } = await runJson(text)
+  expect([code, verdict, unchecked, lag_range.doubt?.text]).toEqual([0, 'pass', doubt !== undefined, doubt])
+  expect((await runJson(text, '--strict')).code).toBe(unchecked ? 3 : 0)
+})
+
+test('a repeat judges a percentile', async () => {
+  const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { latency: [p(90)<350ms] } }`, 'n1')
+  const { lag_range } = await runJson(text)
+  expect(lag_range.doubt.text).toBe('the jobs missed latency p(90)<350ms')
+  expect((await repeat(text, lag_range.doubt.repro)).code).toBe(3)
+})
+
+// The lag is above the pause for a fifth of the time, so a tenth of the writers and readers together are stale.
+test.each([
+  [0.05, 3],
+  [0.15, 0],
+])('the printed duration decides a share of %d', async (share, code) => {
+  const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { wrong_jobs: [rate<${share}] } }`)
+  const [, setting] = /UNCHECKED[^]*--set\s+(duration=\S+)/.exec((await runOn(text, 'run')).out)
+  expect(await runJson(text, '--set', setting, '--strict')).toMatchObject({ code, unchecked: false })
 })

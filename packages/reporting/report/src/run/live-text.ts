@@ -24,5 +24,10 @@ export function describeNotApplied(keys: readonly string[] = []): readonly strin
   return keys.length === 0 ? [] : [`A live run does not apply ${joinWords(names)}.`]
 }
 
+const describeDelayedJobs = ({ live, evaluation }: RunReport): readonly string[] =>
+  live?.isP99Disturbed === true && evaluation.verdict === 'threshold-missed'
+    ? ['This machine delayed the slowest jobs, which can make them miss a limit on time.']
+    : []
+
 export const listLiveWarnings = (report: RunReport): readonly string[] =>
-  [describeOverload(report) ?? [], describeNotApplied(report.live?.notApplied)].flat()
+  [describeOverload(report) ?? describeDelayedJobs(report), describeNotApplied(report.live?.notApplied)].flat()

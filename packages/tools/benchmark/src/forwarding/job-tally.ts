@@ -3,7 +3,7 @@
 import { sum } from '@fourtwelve/protocol'
 import { combineCpu, divideCpu } from '../measuring/cpu-time.ts'
 import { Latencies } from '../measuring/latencies.ts'
-import { isOverloaded, isStall, P99_DELAY_MS_MAX } from '../measuring/overload.ts'
+import { disturbsP99, findDelay, isOverloaded, isStall } from '../measuring/overload.ts'
 import type { LiveFigures } from './result.ts'
 
 /** The times of a job are in milliseconds, and count from its scheduled start. */
@@ -15,12 +15,6 @@ export interface Job {
   readonly rejections: number
   readonly isForwarded: boolean
 }
-
-/** This share of a job's waits does not count as a delay, because each retry also takes a timer and a request. */
-const WAIT_OVERHEAD = 0.1
-
-/** Returns the time that the machine has added to the waits of a mitigation. */
-const findDelay = (totalMs: number, waitedMs: number): number => totalMs - (1 + WAIT_OVERHEAD) * waitedMs
 
 export class JobTally {
   readonly #totals = new Latencies()
@@ -56,12 +50,11 @@ export class JobTally {
   summarize(): LiveFigures {
     const jobs = this.#totals.count
     const p99Ms = this.#totals.percentile(99)
-    const p99DelayMs = findDelay(p99Ms ?? 0, this.#waits.percentile(99) ?? 0)
     return {
       p50Ms: this.#totals.percentile(50),
       p99Ms,
       isOverloaded: this.isOverloaded,
-      isP99Disturbed: this.isOverloaded || p99DelayMs > P99_DELAY_MS_MAX,
+      isP99Disturbed: this.isOverloaded || disturbsP99(p99Ms ?? 0, this.#waits.percentile(99) ?? 0),
       failed: this.#failed / jobs,
       rejections: this.#rejections / jobs,
       forwarded: this.#forwarded / jobs,

@@ -17,9 +17,17 @@ const SHORT_STALL_MS_MAX = 1000
 /** A short stall may always delay this much work, because in a short run, even that can be most of it. */
 const EXCUSED_MIN = 10
 /** The p99 may be delayed twice as much as the median, because even a quiet machine delays some jobs. */
-export const P99_DELAY_MS_MAX: number = 2 * DELAY_MS_MAX
+const P99_DELAY_MS_MAX = 2 * DELAY_MS_MAX
+/** This share of a job's waits does not count as a delay, because each retry also takes a timer and a request. */
+const WAIT_OVERHEAD = 0.1
 /** A server counts as stalled if it sends no response for this many milliseconds. */
 const SILENCE_MS_MAX = 2000
+
+/** Returns the time that the machine has added to the waits of a mitigation. */
+export const findDelay = (totalMs: number, waitedMs: number): number => totalMs - (1 + WAIT_OVERHEAD) * waitedMs
+
+export const disturbsP99 = (totalMs: number, waitedMs: number): boolean =>
+  findDelay(totalMs, waitedMs) > P99_DELAY_MS_MAX
 
 export const isStall = (silenceMs: number): boolean => silenceMs > SILENCE_MS_MAX
 
@@ -36,7 +44,8 @@ export const isOverloaded = (delays: Latencies): boolean => (delays.percentile(5
 
 export interface MachineLoad {
   readonly isOverloaded: boolean
-  readonly isP99Disturbed: boolean
+  /** The p99 of the delays is 0 unless it is above `DELAY_MS_MAX`. */
+  readonly p99DelayMs: number
 }
 
 /** Collects how long one thread has let work wait. It is for jobs whose waits for lag are not known. */
@@ -50,14 +59,15 @@ export class DelayTally {
   /** Judges the work that was due by `endMs`. `count` is the amount of that work, whether it was late or not. */
   judge(count: number, endMs: number = Infinity): MachineLoad {
     const late = this.#late.filter(({ dueMs }) => dueMs <= endMs).toSorted((a, b) => a.dueMs - b.dueMs)
-    const longestMs = late.reduce((longest, { delayMs }) => Math.max(longest, delayMs), 0)
+    const longestFirst = late.map(({ delayMs }) => delayMs).toSorted((a, b) => b - a)
+    const [longestMs = 0] = longestFirst
     let inOneStall = 0
     for (const [at, { dueMs }] of late.entries())
       if (dueMs - (late[at - inOneStall]?.dueMs ?? dueMs) <= SHORT_STALL_MS_MAX) inOneStall += 1
     const excused = longestMs > SHORT_STALL_MS_MAX ? 0 : Math.min(inOneStall, Math.max(EXCUSED_MIN, count / 2))
     return {
       isOverloaded: isStall(longestMs) || late.length - excused > LATE_SHARE_MAX * count,
-      isP99Disturbed: late.filter(({ delayMs }) => delayMs > P99_DELAY_MS_MAX).length > count / 100,
+      p99DelayMs: longestFirst[Math.floor(count / 100)] ?? 0,
     }
   }
 }

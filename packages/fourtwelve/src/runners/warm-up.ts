@@ -1,0 +1,49 @@
+/**
+ * Lets V8 optimize the code for a scenario's jobs before a live run. The warm-up has a cluster of its own, so that the
+ * run inherits its threads, but none of its data.
+ */
+
+import { micros, milliseconds, seconds, sumBy } from '@fourtwelve/protocol'
+import { constantLag } from '@fourtwelve/runtime-contract'
+import { DEFAULT_DELAYS, findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { runLive } from './live-run.ts'
+
+/** The warm-up has a lag, so that it also runs the code for 412s and for forwarding. */
+const LAG = milliseconds(10)
+const SESSIONS = 8
+/** Code that is not yet optimized keeps up with this many requests a second. */
+const COLD_RATE_MAX = 200
+const HIGH_RATE_TIME = seconds(3)
+const NO_TIME = micros(0)
+
+/** Sends the scenario's requests for `time` microseconds, as fast as the machine can. */
+export async function warmUp(scenario: Scenario, time: number, signal?: AbortSignal): Promise<void> {
+  const { given, clients } = scenario
+  const hurry = (client: ClientLoad): ClientLoad => ({
+    ...client,
+    arrival: 'ahead' in client.arrival ? { ...client.arrival, ahead: [NO_TIME] } : { kind: 'closed', think: NO_TIME },
+    sessions: Math.ceil(SESSIONS / clients.length),
+    flowsMax: null,
+    retry: { ...client.retry, max: 0 },
+    flow: client.flow.map((request) => ({ ...request, pause: NO_TIME, longerPauses: [] })),
+  })
+  const hurried: Scenario = {
+    ...scenario,
+    duration: micros(Math.round(time)),
+    cooldown: NO_TIME,
+    lag: { default: constantLag(LAG), links: [] },
+    network: DEFAULT_DELAYS,
+    // An audit device would write the warm-up's requests into the user's file.
+    given: { ...given, requests: given.requests.filter(({ path }) => !path.includes('sys/audit')) },
+    steps: [],
+    faults: [],
+    clients: clients.map(hurry),
+  }
+  await runLive(hurried, {}, signal)
+}
+
+export async function warmUpForHighRate(scenario: Scenario, signal?: AbortSignal): Promise<void> {
+  const { clients } = scenario
+  const rate = sumBy(clients, (client) => client.flow.length * findJobRate(client, clients))
+  if (rate > COLD_RATE_MAX) await warmUp(scenario, HIGH_RATE_TIME, signal)
+}

@@ -1,0 +1,128 @@
+/** A live run keeps the schedule and the delays of its file. Times have only lower bounds, which any machine keeps. */
+
+import { judgeRun, runJson as toJson } from '@fourtwelve/report'
+import { parseScenario } from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { expect, onTestFinished, test } from 'vitest'
+import { runLive } from '../../dist/runners/live-run.js'
+import { watchQueues } from '../../dist/runners/node-queues.js'
+import { runJson, runOn } from '../commands/run/files.ts'
+
+const READ = '{ get: auth/token/lookup-self, node: n1 }'
+const writeReads = (arrival, keys = 'duration: 1s', request = READ) =>
+  `${keys}\nclients: [{ name: app, arrival: { ${arrival} }, flow: [${request}] }]`
+
+function parse(text) {
+  const { scenario, problems } = parseScenario(text, { file: 'a.yaml' })
+  expect(problems).toBeUndefined()
+  return scenario
+}
+
+/** Returns a function that blocks this thread for 2.2 s when it is first called. */
+function stallOnce() {
+  let ms = 2200
+  return () => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+    ms = 0
+  }
+}
+
+test.each(['rate: 2000/s', 'executor: poisson, rate: 500/s', 'executor: poisson, rate: 100/s, burst: 20'])(
+  'with %s, jobs are due at the same times as in the simulation',
+  async (arrival) => {
+    const scenario = parse(writeReads(arrival))
+    const [live, simulated] = [[], []]
+    await runLive(scenario, { onJob: ({ nth, began }) => (live[nth] = began) })
+    runWorkload(scenario, { onJob: ({ nth, began }) => (simulated[nth] = began) })
+    expect(simulated.length).toBeGreaterThan(20)
+    expect(live).toEqual(simulated)
+  },
+)
+
+test.each([
+  ['wrong_jobs: [count==0]', 'unchecked'],
+  ['job_time: [p(95)<1s]', 'fail'],
+])('a stall counts for the jobs that it delays, and a run with %s is %s', async (threshold, status) => {
+  const scenario = parse(writeReads('rate: 50/s', `duration: 3s\nexpect: { thresholds: { ${threshold} } }`))
+  const report = await runLive(scenario, { onJob: stallOnce() })
+  const { counters, job_time_ms, live } = toJson(report, '')
+  expect([judgeRun(report).status, counters.jobs]).toEqual([status, 150])
+  expect(live).toMatchObject({ overloaded: true, arrivals_stopped: false })
+  expect(job_time_ms.p95).toBeGreaterThan(1500)
+})
+
+test('a file with only steps is never overloaded', async () => {
+  const scenario = parse('steps: [{ get: sys/leader, node: n0, expect: 200 }, { wait: 100ms }]')
+  expect(judgeRun(await runLive(scenario, { onExchange: stallOnce() })).status).toBe('pass')
+})
+
+test('a queue at a node is an overload, even if the client is on time', async () => {
+  let now = 0
+  const server = createServer(() => (now = 3e6)).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  let judge
+  await new Promise(
+    (after) => (judge = watchQueues({ now: () => now, after }, [`http://127.0.0.1:${server.address().port}`])),
+  )
+  expect(judge(now)).toMatchObject([{ isOverloaded: true }])
+})
+
+test('a full backlog ends all clients of a run, which keeps its report and its history', async () => {
+  const text = `duration: 50s
+faults: [{ at: 0s, do: hold, target: n0->n1 }]
+clients:
+  - { name: rare, arrival: { rate: 2/m }, flow: [${READ}] }
+  - { name: loop, arrival: { closed: true }, sessions: 1, flow: [${READ}] }
+  - { name: flood, arrival: { rate: 100000/s }, flow: [${READ}] }`
+  const { code, out, files } = await runOn(
+    text,
+    'run',
+    '--live',
+    '--strict',
+    '--history',
+    'h.ndjson',
+    '--report',
+    'r.html',
+  )
+  expect([code, out.replaceAll(/\s+/g, ' ')]).toEqual([
+    3,
+    expect.stringMatching(/took .* not keep up.* backlog reached its limit/),
+  ])
+  expect(files.get('h.ndjson')).toContain('"kind":"reply"')
+  expect(out).toMatch(/^ +rare +none +1 /m)
+  expect(files.get('r.html')).toContain('did not keep up')
+})
+
+test('held responses leave a connection for other requests to the same node', async () => {
+  const text = `duration: 1s
+lag: 1h
+server: { replication: { best_effort_wal_wait_duration: 60s } }
+clients: [{ name: app, sessions: 300, arrival: once, flow: [{ put: secret/data/a, node: n1, body: { data: { a: b } } }] }]
+steps:
+  - { get: sys/leader, node: n1, expect: 200 }
+  - { kill: n1 }`
+  const paths = []
+  await runLive(parse(text), { onExchange: (_, { path }) => paths.push(path) })
+  expect([paths[0], paths.length]).toEqual(['sys/leader', 301])
+})
+
+test.each([
+  ['client: 150ms', 300],
+  ['forwarding: 150ms', 300],
+  ['client: 50ms, forwarding: { dist: uniform, min: 100ms, max: 120ms }', 300],
+])('a forwarded request travels both ways over a network with %s', async (network, ms) => {
+  const keys = `duration: 1s\nnetwork: { ${network} }\nserver: { disable_performance_standby: true }`
+  const { latency_ms, counters, live } = await runJson(writeReads('rate: 5/s', keys), '--live')
+  expect([counters.forwarded, live.not_applied]).toEqual([5, []])
+  expect(latency_ms.min).toBeGreaterThanOrEqual(ms)
+})
+
+test('a warning names the values that differ from their defaults and are not applied', async () => {
+  const keys = 'duration: 100ms\nnetwork: { client: 900us, replication: 200us, forwarding: 1ms }\ndisk: { flush: 1s }'
+  const { err, live } = await runJson(writeReads('rate: 5/s', keys), '--live')
+  expect(live.not_applied).toEqual(['network.client', 'disk.flush'])
+  expect(err).toContain('A live run does not apply network.client (below 1ms) and disk.flush.')
+})
