@@ -62,8 +62,7 @@ export class ReferenceGate {
 
   learn(through: number, commit: number, now: number): void {
     for (let index = this.#known + 1; index <= through; index++) {
-      const due =
-        this.#model.kind === 'raft' ? this.#fires(now) : Math.max(now, Math.round(commit + this.#lagAt(commit)))
+      const due = this.#model.kind === 'raft' ? this.#fires(now) : Math.round(commit + this.#lagAt(commit))
       this.#entries.push({ index, commit, due })
     }
     this.#known = Math.max(this.#known, through)
@@ -102,7 +101,8 @@ export class ReferenceGate {
 
   due(now: number): number {
     if (this.#applied >= this.#limit) return this.#applied
-    for (const { index, due } of this.#dueTimes()) if (due <= now) this.#ready = Math.max(this.#ready, index)
+    for (const { index, due } of this.#dueTimes())
+      if (due <= now && index <= this.#limit) this.#ready = Math.max(this.#ready, index)
     return (this.#applied = Math.min(this.#ready, this.#limit))
   }
 

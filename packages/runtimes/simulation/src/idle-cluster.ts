@@ -75,16 +75,10 @@ export function createIdleCluster(
       const reportedAt = micros(Math.min(end, ...echoes) - transit)
       const standbys = nodes.filter(({ state }) => state.role !== 'active')
       const copiedAt = micros(
-        Math.min(reportedAt, ...standbys.map(({ applying }) => applying.gate().findDueCommitTime(reportedAt))),
+        Math.min(reportedAt, ...standbys.map(({ applying }) => applying.gate.findDueCommitTime(reportedAt))),
       )
       const writtenAt = Math.min(
-        ...nodes.map(
-          (node) =>
-            node
-              .copying()
-              ?.timer.gate()
-              .findDueCommitTime(micros(copiedAt - transit)) ?? copiedAt,
-        ),
+        ...nodes.map((node) => node.copying()?.timer.gate.findDueCommitTime(micros(copiedAt - transit)) ?? copiedAt),
       )
       const states = nodes.map(({ state }) => state)
       for (const state of states) if (skipCanaries(state, onNodeClock(writtenAt))) onSkippedCanaries()

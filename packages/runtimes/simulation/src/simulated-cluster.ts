@@ -9,11 +9,9 @@ import {
   ActiveFaults,
   isOwnRejection,
   releaseRecord,
-  createApplyGate,
-  lagOfLink,
-  linkSeed,
+  createLinkGate,
   sampler,
-  type ApplyGate,
+  type LinkGate,
   type Cluster,
   type Distribution,
 } from '@fourtwelve/runtime-contract'
@@ -21,7 +19,6 @@ import {
   clusterLink,
   clusterOf,
   HISTORY_VERSION,
-  nodeLinkEnds,
   linkId,
   micros,
   NO_INDEX,
@@ -172,10 +169,6 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       },
       rejectRequest: (request) => requests.end(request, { kind: 'lost', reason: `${id} is overloaded` }),
       rejectCall: (from, call) => links.send(id, from, { kind: 'decline', call }),
-      onFollow(active) {
-        node.applying.replace(gateOf(linkId(active, id), state.raft.log.released))
-        node.applying.poll()
-      },
     })
     nodes.set(id, node)
     killed.delete(id)
@@ -189,7 +182,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     for (const link of faults.countRejection(isFollowed)) {
       observe(releaseRecord(kernel.now(), link))
       const timer = gateTimerOf(link)
-      timer?.gate().catchUp()
+      timer?.gate.catchUp()
       timer?.poll()
     }
   }
@@ -198,11 +191,9 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
    * Creates a link's apply gate with the faults that are in effect. Entries up to `released` have already passed the
    * gate.
    */
-  function gateOf(link: LinkId, released: WalIndex): ApplyGate {
-    const lag = faults.get('lag', link)?.lag ?? lagOfLink(options.lag, link)
-    const gate = createApplyGate(lag, linkSeed(seed, link), released)
-    if (faults.get('hold', link) !== undefined) gate.hold()
-    gate.delay(faults.get('spike', link)?.add ?? micros(0))
+  function gateOf(link: LinkId, released: WalIndex): LinkGate {
+    const gate = createLinkGate(options.lag, seed, faults)
+    gate.follow(link, released, kernel.now())
     return gate
   }
 
@@ -245,14 +236,10 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
   /** Returns the gate timer of the node that replicates over this link, or null if no node does. */
   function gateTimerOf(link: LinkId): GateTimer | null {
     for (const [id, node] of nodes) {
-      const copying = node.copying()
-      if (copying === null || killed.has(id)) continue
-      if (clusterLink(copying.from, clusterOf(id)) === link) return copying.timer
+      const timer = node.state.role === 'active' ? node.copying()?.timer : node.applying
+      if (!killed.has(id) && timer?.gate.follows(link) === true) return timer
     }
-    if (!ids.some((id) => link.endsWith(`->${id}`))) return null
-    const [from, to] = nodeLinkEnds(link)
-    const { state, applying } = nodeOf(to)
-    return killed.has(to) || state.role === 'active' || (state.active ?? from) !== from ? null : applying
+    return null
   }
 
   return {
@@ -297,7 +284,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       }
       requests.send(request, node.state.id, arrive, onResult)
     },
-    findLag: (id) => nodeOf(id).applying.findLag(),
+    findLag: (id) => nodeOf(id).applying.gate.findLag(kernel.now()),
     state() {
       kernel.catchUp()
       return Array.from(nodes.values(), ({ state }) => statusOf(state, !killed.has(state.id)))

@@ -115,7 +115,7 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
   const changeGate = (link: LinkId, change: (gate: ApplyGate) => void): void => {
     const timer = deps.gateTimerOf(link)
     if (timer === null) return
-    change(timer.gate())
+    change(timer.gate)
     timer.poll()
   }
 
@@ -137,7 +137,11 @@ export function createFaultInjector(deps: FaultDeps): (fault: Fault) => void {
     // There is nothing to do, because the links look up this fault for every forwarded request.
     forwarding: () => undefined,
     'slow-disk': ({ node, by }) => running(node)?.disk.slow(by),
-    'slow-apply': ({ node, by }) => running(node)?.applying.delay(by),
+    'slow-apply'({ node, by }) {
+      const timer = running(node)?.applying
+      timer?.gate.slow(by)
+      timer?.restart()
+    },
     'clock-skew': ({ node, by }) => running(node)?.setSkew(by),
     'shipper-buffer': ({ node, entries }) => running(node)?.handle({ kind: 'shipper-buffer', entries }),
     'step-down': ({ node }) => running(node)?.handle({ kind: 'step-down' }),

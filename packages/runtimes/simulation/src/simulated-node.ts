@@ -3,8 +3,9 @@
  * itself. Events of a paused node wait until it resumes, in order.
  */
 
-import type { ApplyGate } from '@fourtwelve/runtime-contract'
+import type { LinkGate } from '@fourtwelve/runtime-contract'
 import {
+  linkId,
   micros,
   NO_INDEX,
   walIndex,
@@ -65,9 +66,9 @@ export interface NodeDeps {
   readonly ordinal: number
   readonly kernel: Kernel
   readonly crypto: CryptoPort
-  readonly gate: ApplyGate
+  readonly gate: LinkGate
   /** Creates the gate of the link from another cluster, whose log this node has already copied up to `copied`. */
-  readonly clusterGate: (from: ClusterName, copied: WalIndex) => ApplyGate
+  readonly clusterGate: (from: ClusterName, copied: WalIndex) => LinkGate
   readonly serviceTime: ServiceTimes
   readonly flushTime: () => Micros
   readonly recorder: SimulationRecorder
@@ -77,8 +78,6 @@ export interface NodeDeps {
   readonly rejectRequest: (id: RequestId) => void
   /** Rejects a standby's forwarded request or RPC, because this node's queue is full. */
   readonly rejectCall: (from: NodeId, call: number) => void
-  /** Is called when the node starts to follow a new active node. */
-  readonly onFollow: (active: NodeId) => void
 }
 
 /** The maximum number of events that may wait for a paused node. */
@@ -149,7 +148,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
       case 'committed':
         return recorder.committed(state.id, effect.through)
       case 'commit-known':
-        applying.gate().learn(effect.through, micros(effect.commitTime - RUN_START), kernel.now())
+        applying.gate.learn(effect.through, micros(effect.commitTime - RUN_START), kernel.now())
         return applying.poll()
       case 'applied':
         return recorder.applied(state.id, effect.from, effect.through, effect.chain)
@@ -161,7 +160,8 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
         copying = null
         return recorder.resigned(state.id, effect.term, effect.index, effect.chain)
       case 'follow':
-        return deps.onFollow(effect.leader)
+        applying.gate.follow(linkId(effect.leader, state.id), state.raft.log.released, kernel.now())
+        return applying.restart()
       case 'audit':
         // A simulation writes no files.
         return
@@ -184,7 +184,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
   function learnFromPrimary({ from, startsAt, commits }: Extract<Effect, { readonly kind: 'primary-log' }>): void {
     if (copying?.from !== from || startsAt !== null) copying = { from, timer: copyFrom(from, startsAt ?? NO_INDEX) }
     const { timer: waiting } = copying
-    for (const { through, at } of commits) waiting.gate().learn(through, micros(at - RUN_START), kernel.now())
+    for (const { through, at } of commits) waiting.gate.learn(through, micros(at - RUN_START), kernel.now())
     waiting.poll()
   }
 
@@ -245,7 +245,7 @@ export function createSimulatedNode(state: NodeState, deps: NodeDeps): Simulated
       }
       case 'append':
         deliver()
-        applying.gate().appended(kernel.now())
+        applying.gate.appended(kernel.now())
         return applying.poll()
       default:
         return deliver()

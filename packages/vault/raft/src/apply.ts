@@ -8,7 +8,7 @@
 
 import { walIndex, type Micros, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
 import { assert } from './assert.ts'
-import { compact, entriesBetween, extendChain, knownCommitted, termAt } from './log.ts'
+import { compact, entriesBetween, estimateCommitTimes, extendChain, knownCommitted, termAt } from './log.ts'
 import type { RaftTurn } from './turn.ts'
 
 /** A follower learns the leader's commit index. */
@@ -17,6 +17,7 @@ export function learnCommit(turn: RaftTurn, through: WalIndex, commitTime: Micro
   if (through <= log.committed) return
   log.committed = through
   log.committedAt = commitTime
+  log.commitTimes.add({ through, at: commitTime })
   catchUp(turn)
   applyReleased(turn)
   turn.effects.push({ kind: 'commit-known', through, commitTime })
@@ -63,6 +64,7 @@ export function applyAll(turn: RaftTurn): void {
 /** Applies entries that were committed before this node was started. */
 export function applyCommitted(turn: RaftTurn, through: WalIndex): void {
   const { log } = turn.raft
+  estimateCommitTimes(log, through, turn.monotonicNow)
   log.committed = through
   log.committedAt = turn.monotonicNow
   log.matched = through

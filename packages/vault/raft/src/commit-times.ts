@@ -1,60 +1,49 @@
 /**
- * Records when a leader committed its entries. A follower that reconnects measures its lag from each of these times,
- * instead of from the latest one.
+ * Records when entries were committed, so that a follower that reconnects measures the lag of each entry from its own
+ * commit. Followers keep the times too, because any of them can become the leader.
  *
- * Invariants:
- * - Indexes rise, and times never fall.
- * - At most COMMIT_TIMES_MAX are kept. Beyond that, commits close in time are merged into the latest of them. Their
- * times are then too late by less than 2 / MERGE_RESOLUTION of the period, and never too early.
+ * Invariant: indexes rise, and at most COMMIT_TIMES_MAX times are kept.
  */
 
-import type { Micros, WalIndex } from '@fourtwelve/protocol'
+import { micros, type Micros, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
 import { assert } from './assert.ts'
+import { Queue } from './queue.ts'
 
 interface CommitTime {
   readonly through: WalIndex
-  /** When everything up to `through` was committed, in the leader's monotonic time. */
+  /** Everything up to `through` was committed at this monotonic time. */
   readonly at: Micros
-  /** The last entry sent before this commit was announced. A follower that has a later one knows of the commit. */
-  readonly sentIndex: WalIndex
 }
 
-/** Limits the commit times that a leader keeps, and thus the messages that it sends to a follower that reconnects. */
-export const COMMIT_TIMES_MAX = 1_024
-const MERGE_RESOLUTION: number = COMMIT_TIMES_MAX / 2
+/**
+ * Limits the commit times that a node keeps, and thus the messages to a follower that reconnects. With the default
+ * length of the log, a follower that has missed more commits needs a snapshot anyway.
+ */
+export const COMMIT_TIMES_MAX = 16_384
 
 export class CommitTimes {
-  #times: CommitTime[] = []
+  readonly #times = new Queue<CommitTime>()
 
   add(time: CommitTime): void {
-    assert(time.through > (this.#times.at(-1)?.through ?? 0), 'the commit index only rises')
+    assert(time.through > (this.#times.peekLast()?.through ?? 0), 'the commit index only rises')
     this.#times.push(time)
-    if (this.#times.length > COMMIT_TIMES_MAX) this.#merge()
+    if (this.#times.length > COMMIT_TIMES_MAX) this.#times.take()
   }
 
-  /** Removes the commits that all followers know of, given that each has the log up to `matchIndex`. */
-  compact(matchIndex: WalIndex): void {
-    let received = 0
-    while ((this.#times[received]?.sentIndex ?? matchIndex) < matchIndex) received += 1
-    if (received > 0) this.#times.splice(0, received)
+  /**
+   * Adds entries whose commit time was lost in a failover or a restart, and uses the time of their write instead. The
+   * writer's clock may have been skewed, so that time is kept between the previous commit and `now`.
+   */
+  estimate(entries: readonly WalEntry[], now: Micros): void {
+    for (const [position, { index, time }] of entries.entries()) {
+      if (entries[position + 1]?.time === time) continue
+      const earliest = this.#times.peekLast()?.at ?? 0
+      this.add({ through: index, at: micros(Math.min(now, Math.max(earliest, time))) })
+    }
   }
 
-  /** Returns the commits that a follower with the log up to `matchIndex` may have missed, oldest first. */
-  missedBy(matchIndex: WalIndex): readonly CommitTime[] {
-    return this.#times.filter(({ sentIndex }) => sentIndex >= matchIndex)
-  }
-
-  clear(): void {
-    this.#times = []
-  }
-
-  /** Keeps the last commit of each slice of time. */
-  #merge(): void {
-    const period = (this.#times.at(-1)?.at ?? 0) - (this.#times[0]?.at ?? 0)
-    // The length of a slice is a power of two, so that a slice of an earlier merge never spans two later slices.
-    let slice = 1
-    while (slice * MERGE_RESOLUTION < period) slice *= 2
-    const sliceOf = (time: CommitTime | undefined): number => (time === undefined ? -1 : Math.floor(time.at / slice))
-    this.#times = this.#times.filter((time, at, all) => sliceOf(time) !== sliceOf(all[at + 1]))
+  /** Returns the commits beyond an index, oldest first. */
+  listAfter(index: WalIndex): readonly CommitTime[] {
+    return this.#times.listLastWhile(({ through }) => through > index)
   }
 }

@@ -69,8 +69,6 @@ function follow(turn: RaftTurn, leader: NodeId): void {
   if (raft.matchedInTerm !== raft.term) log.matched = knownCommitted(log)
   machine.onLeaderFound(turn)
   effects.push({ kind: 'follow', leader })
-  if (log.committed > log.released)
-    effects.push({ kind: 'commit-known', through: log.committed, commitTime: log.committedAt })
   // The leader's probe may have been sent before this end was connected.
   if (raft.peers.get(leader)?.isConnected !== true) return
   effects.push({ kind: 'send', to: leader, message: probeResponse(turn) })

@@ -92,7 +92,6 @@ export function stepDown(turn: RaftTurn): void {
   raft.leader = null
   machine.onSteppedDown(turn)
   rollBack(turn)
-  log.commitTimes.clear()
   for (const peer of raft.peers.values()) peer.pendingSnapshot = null
   raft.isCatchingUp = true
   raft.catchUpIndex = null

@@ -54,7 +54,6 @@ export interface Log {
   committed: WalIndex
   /** When `committed` was reached, on the leader. */
   committedAt: Micros
-  /** A leader keeps the times of earlier commits for followers that have missed them. */
   readonly commitTimes: CommitTimes
   /** A leader keeps the values that its uncommitted entries have replaced. */
   readonly undoLog: UndoLog
@@ -131,6 +130,12 @@ export const appliedPosition = ({ applied, appliedTerm, chain }: Log): LogPositi
 
 /** Returns the last committed index up to which this node's log is known to match the leader's. */
 export const knownCommitted = (log: Log): WalIndex => walIndex(Math.min(log.committed, log.matched))
+
+/** Records commit times for the entries between the commit index and `through`, whose real times are unknown. */
+export function estimateCommitTimes(log: Log, through: WalIndex, now: Micros): void {
+  const after = walIndex(Math.max(log.committed, log.firstIndex - 1))
+  if (through > after) log.commitTimes.estimate(entriesBetween(log, after, through) ?? [], now)
+}
 
 /** Removes the entries after `after`. Throws when one of them is known to be committed, because that is final. */
 export function truncate(log: Log, after: WalIndex): void {

@@ -19,6 +19,15 @@ export class Queue<T> {
     return this.#items[this.#taken]
   }
 
+  peekLast(): T | undefined {
+    return this.#items.at(-1)
+  }
+
+  /** Returns the newest items that match, oldest first. Reads only those items. */
+  listLastWhile(matches: (item: T) => boolean): T[] {
+    return this.#items.slice(this.#items.findLastIndex((item) => item === undefined || !matches(item)) + 1) as T[]
+  }
+
   toArray(): T[] {
     return this.#items.slice(this.#taken) as T[]
   }

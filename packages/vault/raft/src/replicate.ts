@@ -9,7 +9,7 @@
 
 import { walIndex, type NodeId, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
 import { assert } from './assert.ts'
-import { compact, entriesBetween, termAt, type Log } from './log.ts'
+import { compact, entriesBetween, estimateCommitTimes, termAt, type Log } from './log.ts'
 import type { MessageOf } from './messages.ts'
 import { committedState } from './snapshot.ts'
 import { nthHighest, quorum, type Progress, type RaftState } from './state.ts'
@@ -42,28 +42,28 @@ export function receiveProbeResponse(turn: RaftTurn, from: NodeId, response: Mes
   peer.pendingSnapshot = null
   peer.sentIndex = matchIndex
   peer.matchIndex = matchIndex
-  sendMissedCommits(turn, from, matchIndex)
+  sendCommitsAfter(turn, from, response.commit)
   // The follower must learn where both logs match, even if there is nothing to add.
   if (!replicateTo(turn, peer)) sendEntries(turn, peer, [])
   advanceCommit(turn)
   compactLog(raft)
 }
 
-/** Returns the last index before the terms of the two logs first differ (thesis, 3.5). */
+/**
+ * Returns the last index that has the same term in both logs, which are equal up to there (thesis, 3.5). The search
+ * runs backward, because the leader may have compacted entries that the follower does not know to be committed.
+ */
 function findMatchIndex(log: Log, { lastIndex, commit, terms }: MessageOf<'probe-response'>): WalIndex {
-  let match: number = commit
-  for (const [at, run] of terms.entries()) {
-    const end = Math.min(lastIndex, (terms[at + 1]?.from ?? lastIndex + 1) - 1)
-    while (match < end && termAt(log, walIndex(match + 1)) === run.term) match += 1
-    if (match < end) break
-  }
-  return walIndex(match)
+  let index = lastIndex
+  for (const { term, from } of terms.toReversed())
+    for (; index >= from; index = walIndex(index - 1)) if (termAt(log, index) === term) return index
+  return commit
 }
 
 /** Sends each commit with its own time: a follower's replication lag runs from then. */
-function sendMissedCommits({ raft, effects }: RaftTurn, to: NodeId, matchIndex: WalIndex): void {
+function sendCommitsAfter({ raft, effects }: RaftTurn, to: NodeId, known: WalIndex): void {
   const { term, log } = raft
-  const missed = log.commitTimes.missedBy(matchIndex)
+  const missed = log.commitTimes.listAfter(known)
   for (const { through, at } of missed)
     effects.push({ kind: 'send', to, message: { kind: 'commit', term, commit: through, commitTime: at } })
   if (missed.at(-1)?.through === log.committed) return
@@ -113,22 +113,25 @@ function advanceCommit(turn: RaftTurn): void {
   const commit = nthHighest(quorum(raft), persisted) ?? log.committed
   if (commit <= log.committed || commit < raft.firstIndexOfTerm) return
   assert(termAt(log, commit) === term, 'only an entry of its own term lets a leader commit')
+  const announced = log.committed
+  // A former leader may have committed its last entries, and acknowledged them, long before this commit.
+  if (announced < raft.firstIndexOfTerm) estimateCommitTimes(log, walIndex(raft.firstIndexOfTerm - 1), commitTime)
   log.committed = commit
   log.committedAt = commitTime
   log.undoLog.commit(commit)
-  log.commitTimes.add({ through: commit, at: commitTime, sentIndex: log.persisted })
+  log.commitTimes.add({ through: commit, at: commitTime })
   effects.push({ kind: 'committed', through: commit })
   machine.onCommitted(turn, commit)
-  const message = { kind: 'commit', term, commit, commitTime } as const
-  for (const { id, isConnected } of peers.values()) if (isConnected) effects.push({ kind: 'send', to: id, message })
+  // A follower that is not probed yet must first get the commits that it has missed.
+  for (const { id, isConnected, isProbed } of peers.values())
+    if (isConnected && isProbed) sendCommitsAfter(turn, id, announced)
   compactLog(raft)
 }
 
-/** Removes committed entries that all followers and other clusters have, and those beyond `trailingLogs`. */
-function compactLog({ log, peers, trailingLogs, copiedIndex }: RaftState): void {
+/** Removes committed entries that nobody needs any more, and those beyond `trailingLogs`. */
+function compactLog({ log, peers, trailingLogs, isLogCopied }: RaftState): void {
   let everywhere: number = log.committed
   for (const { matchIndex } of peers.values()) everywhere = Math.min(everywhere, matchIndex)
-  log.commitTimes.compact(walIndex(everywhere))
-  const unneeded = Math.min(everywhere, copiedIndex ?? everywhere)
+  const unneeded = isLogCopied ? 0 : everywhere
   compact(log, walIndex(Math.min(log.committed, Math.max(unneeded, log.lastIndex - trailingLogs))))
 }

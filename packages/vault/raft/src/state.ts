@@ -43,8 +43,11 @@ export interface RaftState {
    * snapshot.
    */
   trailingLogs: number
-  /** The index up to which all secondary clusters have copied the log, or null if no cluster copies it. */
-  copiedIndex: WalIndex | null
+  /**
+   * If other clusters copy the log, the leader keeps all `trailingLogs`. After its own failover, such a cluster asks
+   * again for entries that it has already received.
+   */
+  isLogCopied: boolean
 
   /** When this node last heard from the leader, or reset its election timer. */
   lastContactAt: Micros
@@ -135,7 +138,7 @@ export function createRaft({ id, voters, leader, term, config, trailingLogs, see
     log: createLog(),
     peers: new Map(voters.filter((voter) => voter !== id).map((peer) => [peer, createProgress(peer)])),
     trailingLogs,
-    copiedIndex: null,
+    isLogCopied: false,
     lastContactAt: never,
     electionTimeout: never,
     electionDeadline: never,

@@ -4,6 +4,7 @@
  */
 
 import { micros, nodeId, seconds, walIndex, type WalIndex } from '@fourtwelve/protocol'
+import { committedState } from '@fourtwelve/raft'
 import { describe, expect, test } from 'vitest'
 import { dataIn, errorsIn, NodeGroup, tokenIn, withConfig } from '../../node/test/node-group.ts'
 
@@ -518,7 +519,12 @@ describe('a follower that lacks compacted entries', () => {
       group.deliver(1, 2)
     }
     expect(group.activeOrdinal).toBe(2)
-    expect(sent).toContain('snapshot')
+    expect(sent).not.toContain('snapshot')
+    const { raft, store } = group.active
+    const snapshot = committedState(raft, store.entries())
+    expect(snapshot.index).toBe(known)
+    group.happen(1, { kind: 'message', from: nodeId(2), message: { kind: 'snapshot', term: raft.term, snapshot } })
+    group.flush(1)
     // The new leader crashes before it has persisted its first entry.
     group.restart(2)
     group.heal(1, 2)

@@ -48,21 +48,27 @@ export interface ApplyGate {
   catchUp(): void
   /**
    * Changes the lag. Commits that wait get a new lag, counted from their commit time.
+   * @param seed replaces the gate's seed, if the lag is that of another link.
    * @throws Error when the model is invalid; the gate is then unchanged.
    */
-  setLag(model: LagModel, now: Micros): void
+  setLag(model: LagModel, now: Micros, seed?: number): void
+  /** Records that the standby has applied the entries up to `through` without the gate, as an active node does. */
+  skip(through: WalIndex): void
   /** Sets an extra delay that is added to the lag of all waiting and future commits. */
   delay(by: Micros): void
+  /** Sets a second such delay, which belongs to the standby instead of its link. */
+  slow(by: Micros): void
 }
 
 /**
  * Creates the gate of one link.
- * @param seed determines how the link's lag varies over time (see `linkSeed`).
- * @param from the index that is already applied, for a standby that restarts or follows a new active node.
+ * @param firstSeed determines how the link's lag varies over time (see `linkSeed`).
+ * @param from the index that is already applied, for a standby that restarts.
  * @throws Error when the model is invalid. Call `validateLag` first if it comes from a user.
  */
-export function createApplyGate(model: LagModel, seed: number, from: WalIndex = NO_INDEX): ApplyGate {
+export function createApplyGate(model: LagModel, firstSeed: number, from: WalIndex = NO_INDEX): ApplyGate {
   const pending = new PendingCommits()
+  let seed = firstSeed
   let rule = dueRule(model, seed)
   let known = from
   /** Everything up to this index has become due. */
@@ -70,32 +76,34 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
   let applicable = from
   /** Nothing beyond this index may be applied while held. */
   let limit: number = Infinity
-  let delay = 0
+  let linkDelay = 0
+  let nodeDelay = 0
+
+  const sumDelays = (): number => linkDelay + nodeDelay
 
   const schedule = (through: WalIndex, commitTime: Micros, now: Micros): void => {
+    if (through <= known) return
     pending.push(through, commitTime, rule.dueTime(commitTime, now))
     known = through
   }
 
-  const findLag = (now: Micros): Micros => micros(Math.ceil(rule.longestLag(now)) + delay)
+  const findLag = (now: Micros): Micros => micros(Math.ceil(rule.longestLag(now)) + sumDelays())
 
   return {
     findLag,
-    learn(through, commitTime, now) {
-      if (through > known) schedule(through, commitTime, now)
-    },
+    learn: schedule,
     appended(now) {
       if (rule.appended(now)) pending.hasten(now)
     },
     due(now) {
       if (applicable >= limit) return applicable
-      ready = walIndex(Math.max(ready, pending.takeDue(micros(now - delay))))
+      ready = walIndex(Math.max(ready, pending.takeDue(micros(now - sumDelays()), limit)))
       applicable = walIndex(Math.min(ready, limit))
       return applicable
     },
     next() {
       const due = applicable >= limit ? null : pending.firstDue()
-      return due === null ? null : micros(due + delay)
+      return due === null ? null : micros(due + sumDelays())
     },
     findDueCommitTime(at) {
       let before = 0
@@ -118,13 +126,24 @@ export function createApplyGate(model: LagModel, seed: number, from: WalIndex = 
       pending.drain()
       ready = known
     },
-    setLag(changed, now) {
-      rule = dueRule(changed, seed)
+    setLag(changed, now, changedSeed = seed) {
+      rule = dueRule(changed, changedSeed)
+      seed = changedSeed
       known = ready
-      for (const waiting of pending.drain()) schedule(waiting.through, waiting.commitTime, now)
+      // The part of a delay that has already passed does not start again.
+      for (const { through, commitTime } of pending.drain())
+        schedule(through, commitTime, micros(Math.max(commitTime, now - sumDelays())))
+    },
+    skip(through) {
+      known = walIndex(Math.max(known, through))
+      ready = walIndex(Math.max(ready, through))
+      applicable = walIndex(Math.max(applicable, through))
     },
     delay(by) {
-      delay = by
+      linkDelay = by
+    },
+    slow(by) {
+      nodeDelay = by
     },
   }
 }
@@ -148,7 +167,7 @@ function dueRule(model: LagModel, seed: number): DueRule {
 function sampledRule(model: SampledLag, seed: number): DueRule {
   const lagAt = lagFunction(model, seed)
   return {
-    dueTime: (commitTime, now) => micros(Math.max(now, commitTime + lagAt(micros(Math.max(0, commitTime))))),
+    dueTime: (commitTime) => micros(commitTime + lagAt(micros(Math.max(0, commitTime)))),
     longestLag: lagAt,
     appended: () => false,
   }

@@ -3,7 +3,7 @@
  * Invariant: indexes increase, commit times and due times never decrease; at most MAX_PENDING_COMMITS wait.
  */
 
-import { micros, NO_INDEX, type Micros, type WalIndex } from '@fourtwelve/protocol'
+import { micros, NO_INDEX, walIndex, type Micros, type WalIndex } from '@fourtwelve/protocol'
 
 export interface PendingCommit {
   /** The last index that this commit covers. Its first index follows the previous commit's `through`. */
@@ -41,10 +41,14 @@ export class PendingCommits {
     if (this.size > MAX_PENDING_COMMITS) this.#merge()
   }
 
-  /** Removes what is due at `now`. Returns its highest index, or NO_INDEX. */
-  takeDue(now: Micros): WalIndex {
+  /**
+   * Removes what is due at `now`, up to the index `limit`. Returns its highest index, or NO_INDEX. A commit that reaches
+   * beyond the limit stays, so that its other entries keep their commit time.
+   */
+  takeDue(now: Micros, limit: number = Infinity): WalIndex {
     let taken = NO_INDEX
     for (let item = this.#items[this.#head]; item !== undefined && item.due <= now; item = this.#items[this.#head]) {
+      if (item.through > limit) return walIndex(limit)
       taken = item.through
       this.#head++
     }

@@ -2,7 +2,7 @@
  * The replication lag of a link to this node or its cluster: an apply gate, and the timer for what is due next.
  */
 
-import { createApplyGate, lagOfLink, linkSeed, type ActiveFaults, type ApplyGate } from '@fourtwelve/runtime-contract'
+import { createLinkGate, type ActiveFaults, type ApplyGate, type LinkGate } from '@fourtwelve/runtime-contract'
 import { micros, type ClusterName, type LinkId, type Micros, type NodeId, type WalIndex } from '@fourtwelve/protocol'
 import type { NodeSetup } from '../setup/node-setup.ts'
 import { timerMs, type Clock } from '../machine/wall-clock.ts'
@@ -23,7 +23,7 @@ export interface LinkLag {
   findLag(): Micros
   /** Reports the entries that are due now, and sets the timer for the next. */
   poll(): void
-  /** Stops following the log until the next call of `follow`. */
+  /** Forgets the entries that wait, and stops following the log until the next call of `follow`. */
   stop(): void
 }
 
@@ -39,58 +39,47 @@ export interface LinkLagOptions extends Pick<NodeSetup, 'lag' | 'seed' | 'starte
 export function createLinkLag({ to, lag, faults, seed, startedAt, due, ...options }: LinkLagOptions): LinkLag {
   // The lag of a link depends on the time since the start.
   const clock = (): Micros => micros(options.clock() - startedAt)
-  let followed: { readonly link: LinkId; readonly gate: ApplyGate } | null = null
-  let applyDelay = 0
-  /** The time last passed to the gate. It must not go back when `applyDelay` increases. */
-  let gateTime = 0
+  let gate: LinkGate | null = null
   let timer: NodeJS.Timeout | null = null
 
-  function createGate(link: LinkId, applied: WalIndex): ApplyGate {
-    const created = createApplyGate(faults.get('lag', link)?.lag ?? lagOfLink(lag, link), linkSeed(seed, link), applied)
-    if (faults.get('hold', link) !== undefined) created.hold()
-    created.delay(faults.get('spike', link)?.add ?? micros(0))
-    return created
-  }
-
   function poll(): void {
-    if (followed === null) return
-    const { gate } = followed
+    if (gate === null) return
     const now = clock()
-    gateTime = Math.max(gateTime, now - applyDelay)
-    due(gate.due(micros(gateTime)))
+    const through = gate.due(now)
     const next = gate.next()
     if (timer !== null) clearTimeout(timer)
-    timer = next === null ? null : setTimeout(poll, timerMs(micros(next + applyDelay - now)))
+    timer = next === null ? null : setTimeout(poll, timerMs(micros(next - now)))
+    due(through)
   }
 
   return {
     follow(from, applied) {
-      const link: LinkId = `${from}->${to}`
-      followed = { link, gate: createGate(link, applied) }
+      gate ??= createLinkGate(lag, seed, faults)
+      gate.follow(`${from}->${to}`, applied, clock())
       poll()
     },
     learn(through, commitTime) {
-      followed?.gate.learn(through, micros(commitTime - startedAt), clock())
+      gate?.learn(through, micros(commitTime - startedAt), clock())
       poll()
     },
     appended() {
-      followed?.gate.appended(clock())
+      gate?.appended(clock())
       poll()
     },
     changeGate(link, change) {
-      if (followed?.link !== link) return
-      change(followed.gate, clock())
+      if (gate?.follows(link) !== true) return
+      change(gate, clock())
       poll()
     },
-    follows: (link) => followed?.link === link,
-    findLag: () => micros((followed?.gate.findLag(micros(Math.max(0, clock()))) ?? 0) + applyDelay),
+    follows: (link) => gate?.follows(link) === true,
+    findLag: () => gate?.findLag(micros(Math.max(0, clock()))) ?? micros(0),
     slow(by) {
-      applyDelay = by
+      gate?.slow(by)
       poll()
     },
     poll,
     stop() {
-      followed = null
+      gate = null
       if (timer !== null) clearTimeout(timer)
     },
   }

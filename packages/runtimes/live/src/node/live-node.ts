@@ -164,7 +164,11 @@ export function createLiveNode(deps: LiveNodeDeps): LiveNode {
       case 'follow':
         return lag.follow(effect.leader, state.raft.log.released)
       case 'primary-log':
-        if (effect.startsAt !== null) primaryLag.follow(effect.from, effect.startsAt)
+        if (effect.startsAt !== null) {
+          // The primary's log may have been replaced, so the indexes that wait have lost their meaning.
+          primaryLag.stop()
+          primaryLag.follow(effect.from, effect.startsAt)
+        }
         for (const { through, at } of effect.commits) primaryLag.learn(through, at)
         return
       case 'send':

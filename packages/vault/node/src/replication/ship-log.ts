@@ -10,7 +10,6 @@
 import {
   clusterOf,
   micros,
-  NO_INDEX,
   seconds,
   walIndex,
   type ClusterName,
@@ -59,13 +58,6 @@ export function receiveWalRequest(turn: Turn, from: NodeId, { log, received, roo
   for (const id of node.secondaries.keys()) if (clusterOf(id) === clusterOf(from)) node.secondaries.delete(id)
   node.secondaries.set(from, secondary)
   ship(turn, from, secondary, true)
-  node.raft.copiedIndex = copiedIndex(node)
-}
-
-/** Returns the index that all secondaries have received. The log keeps later entries, as it does for standbys. */
-function copiedIndex({ others, secondaries }: NodeState): WalIndex {
-  if (secondaries.size < others.length) return NO_INDEX
-  return walIndex(Math.min(...Array.from(secondaries.values(), ({ receivedIndex }) => receivedIndex)))
 }
 
 /** Sends newly committed entries to the connected secondaries. */

@@ -137,7 +137,7 @@ export class NodeState {
       trailingLogs: config.replication.logshipper_buffer_length,
       seed: options.electionSeed ?? mixText(DIGEST_START, id),
     })
-    if (this.others.length > 0) this.raft.copiedIndex = NO_INDEX
+    this.raft.isLogCopied = this.others.length > 0
   }
 
   get role(): Role {
