@@ -43,6 +43,7 @@ export function messageDetail(message: PeerMessage): number {
     case 'heartbeat':
     case 'heartbeat-response':
     case 'timeout-now':
+    case 'transfer-declined':
     case 'stale-term':
       return message.term
     case 'vote-request':

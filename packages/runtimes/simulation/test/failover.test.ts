@@ -323,3 +323,58 @@ describe.each(['real', 'quick'] as const)('sys/health of a standby, with the %s 
     expect(askHealth(node)).toEqual([429, undefined, undefined])
   })
 })
+
+describe.each(['real', 'quick'] as const)('with a %s failover', (failover) => {
+  const seal = (node: NodeId): Fault => ({ kind: 'condition', node, condition: 'sealed' })
+
+  test.each(['sealed', 'uninitialized', 'plain-standby'] as const)('a step-down skips a %s node', (condition) => {
+    const cluster = start({ failover })
+    cluster.inject({ kind: 'condition', node: N1, condition })
+    cluster.inject(STEP_DOWN)
+    cluster.pass(600)
+    expect(cluster.active()).toBe(N2)
+  })
+
+  test('a sealed standby is not elected after a crash', () => {
+    for (let seed = 1; seed <= 10; seed++) {
+      const cluster = start({ failover, seed })
+      for (const fault of [seal(N1), CRASH]) cluster.inject(fault)
+      cluster.untilActive()
+      expect(cluster.active()).toBe(N2)
+    }
+  })
+
+  test('a candidate that is sealed before its votes arrive does not win', () => {
+    const cluster = start({ failover })
+    cluster.inject(STEP_DOWN)
+    cluster.pass(failover === 'real' ? 502 : 2)
+    cluster.inject(seal(N1))
+    cluster.untilActive()
+    expect([N0, N2]).toContain(cluster.active())
+  })
+
+  test('the former active node returns if all standbys are sealed', () => {
+    const cluster = start({ failover })
+    for (const fault of [seal(N1), seal(N2), STEP_DOWN]) cluster.inject(fault)
+    cluster.pass(60_000)
+    expect(cluster.active()).toBe(N0)
+  })
+
+  test('a standby is elected once its condition has ended', () => {
+    const cluster = start({ failover })
+    for (const fault of [seal(N1), seal(N2), CRASH]) cluster.inject(fault)
+    cluster.pass(60_000)
+    expect(cluster.active()).toBeNull()
+    cluster.inject({ kind: 'condition', node: N1, condition: 'normal' })
+    cluster.untilActive()
+    expect(cluster.active()).toBe(N1)
+  })
+
+  test('the condition sealed on the active node causes no election', () => {
+    const cluster = start({ failover })
+    cluster.inject(seal(N0))
+    cluster.pass(60_000)
+    expect(cluster.active()).toBe(N0)
+    expect(cluster.read(N0, 'sys/health')?.status).toBe(503)
+  })
+})

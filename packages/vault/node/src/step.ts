@@ -113,7 +113,6 @@ function handle(turn: Turn, event: NodeEvent): void {
       return
     case 'condition':
       node.condition = event.condition
-      node.raft.canCampaign = true
   }
 }
 

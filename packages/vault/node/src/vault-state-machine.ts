@@ -13,6 +13,7 @@ import { shipLog } from './replication/ship-log.ts'
 import { failCommitWaits, releaseApplyWaits, releaseCommitWaits } from './response/respond.ts'
 import { applyChange, rebuildDerived, replaceStore } from './state/apply-change.ts'
 import { createKeyOperations } from './state/key-operations.ts'
+import { canCampaign } from './state/node-condition.ts'
 import type { NodeState } from './state/node-state.ts'
 import { queueRevocation } from './state/revoke-job.ts'
 import type { Turn } from './state/turn.ts'
@@ -27,6 +28,7 @@ export const VAULT_STATE_MACHINE: StateMachine<Turn> = {
   },
   entries: ({ node }) => node.store.entries(),
   restore: ({ node }, values) => replaceStore(node, values),
+  canCampaign: ({ node }) => canCampaign(node),
   onApplied(turn, entries) {
     const { node } = turn
     const { term, log } = node.raft

@@ -52,7 +52,7 @@ export function campaignIfTimedOut(turn: RaftTurn): void {
 /** Starts an election without waiting for a timeout, unless the node has a leader or cannot win. */
 export function campaignAtOnce(turn: RaftTurn): void {
   const { raft } = turn
-  if (raft.leader !== null || !raft.canCampaign || !canReachQuorum(raft)) return
+  if (raft.leader !== null || !turn.machine.canCampaign(turn) || !canReachQuorum(raft)) return
   if (raft.voters.length === 1) return campaign(turn, false)
   becomeCandidate(raft, 'pre-candidate')
   requestVotes(turn, asTerm(raft.term + 1), false)
@@ -132,7 +132,7 @@ export function receiveVoteResponse(
   const isCurrent = preVote
     ? raft.role === 'pre-candidate' && term === raft.term + 1
     : raft.role === 'candidate' && term === raft.term
-  if (!isCurrent) return
+  if (!isCurrent || !turn.machine.canCampaign(turn)) return
   raft.votes.add(from)
   if (raft.votes.size < quorum(raft)) return
   if (preVote) campaign(turn, false)

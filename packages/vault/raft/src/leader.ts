@@ -100,19 +100,26 @@ export function stepDown(turn: RaftTurn): void {
 }
 
 /**
- * Steps down in favor of the connected follower with the longest log, then starts no election of its own for `pause`.
+ * Steps down in favor of the connected follower with the longest log that can campaign. This node then starts no
+ * election of its own for `pause`.
  */
 export function transferLeadership(turn: RaftTurn, pause: Micros): void {
-  const { raft, effects, monotonicNow } = turn
+  const { raft, monotonicNow } = turn
   if (raft.role !== 'leader' || raft.voters.length === 1) return
-  const transferee = [...raft.peers.values()]
+  const successors = [...raft.peers.values()]
     .filter(({ isConnected, isProbed }) => isConnected && isProbed)
-    .toSorted((a, b) => b.matchIndex - a.matchIndex)[0]
+    .toSorted((a, b) => b.matchIndex - a.matchIndex)
+    .map(({ id }) => id)
   stepDown(turn)
-  if (transferee !== undefined)
-    effects.push({ kind: 'send', to: transferee.id, message: { kind: 'timeout-now', term: raft.term } })
+  askToCampaign(turn, successors)
   raft.noCampaignUntil = micros(monotonicNow + pause)
   setElectionDeadline(raft, raft.electionDeadline)
+}
+
+/** Asks the first connected successor to take over from this node, which has stepped down in the current term. */
+export function askToCampaign({ raft, effects }: RaftTurn, successors: readonly NodeId[]): void {
+  const [to, ...fallbacks] = successors.filter((id) => raft.peers.get(id)?.isConnected === true)
+  if (to !== undefined) effects.push({ kind: 'send', to, message: { kind: 'timeout-now', term: raft.term, fallbacks } })
 }
 
 function rollBack(turn: RaftTurn): void {

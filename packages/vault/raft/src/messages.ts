@@ -5,7 +5,7 @@
  * learn of it.
  */
 
-import type { Micros, Term, WalEntry, WalIndex } from '@fourtwelve/protocol'
+import type { Micros, NodeId, Term, WalEntry, WalIndex } from '@fourtwelve/protocol'
 import type { Snapshot } from './log.ts'
 
 export type RaftMessage =
@@ -52,8 +52,10 @@ export type RaftMessage =
       readonly transfer: boolean
     }
   | { readonly kind: 'vote-response'; readonly term: Term; readonly granted: boolean; readonly preVote: boolean }
-  /** The leader asks its successor to campaign at once. */
-  | { readonly kind: 'timeout-now'; readonly term: Term }
+  /** The leader asks its successor to campaign at once. `fallbacks` are its next choices. */
+  | { readonly kind: 'timeout-now'; readonly term: Term; readonly fallbacks: readonly NodeId[] }
+  /** A successor that cannot campaign returns the `fallbacks`, so that the former leader asks the next of them. */
+  | { readonly kind: 'transfer-declined'; readonly term: Term; readonly fallbacks: readonly NodeId[] }
   /** A node answers a leader's message from an old term with the current term. */
   | { readonly kind: 'stale-term'; readonly term: Term }
 
@@ -84,6 +86,7 @@ export function laneOf({ kind }: RaftMessage): 'log' | 'leadership' {
     case 'heartbeat-response':
     case 'vote-request':
     case 'vote-response':
+    case 'transfer-declined':
     case 'stale-term':
       return 'leadership'
   }

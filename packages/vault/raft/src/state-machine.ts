@@ -15,6 +15,8 @@ export interface StateMachine<Turn> {
   entries(turn: Turn): Iterable<readonly [string, StoredValue]>
   /** Replaces all keys and values. */
   restore(turn: Turn, values: Iterable<readonly [string, StoredValue]>): void
+  /** Returns whether this node may become the leader. The node votes and acknowledges entries in any case. */
+  canCampaign(turn: Turn): boolean
 
   /**
    * Called after Raft has tried to apply entries, and after a rollback, so `entries` may be empty. `propose` does not

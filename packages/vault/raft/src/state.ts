@@ -62,8 +62,6 @@ export interface RaftState {
    * restarted.
    */
   noCampaignUntil: Micros
-  /** Whether this node may become the leader. It votes and acknowledges entries in any case. */
-  canCampaign: boolean
   /**
    * Except in a leadership transfer, the node votes in no newer term until this time, because a leader's lease may rely
    * on its last heartbeat response or vote.
@@ -144,7 +142,6 @@ export function createRaft({ id, voters, leader, term, config, trailingLogs, see
     electionDeadline: never,
     isClusterStart: false,
     noCampaignUntil: never,
-    canCampaign: true,
     noVoteUntil: never,
     campaignStartedAt: never,
     postponedBy: micros(0),

@@ -12,7 +12,7 @@ import { acknowledge, receiveEntries, receiveSnapshot } from './append-entries.t
 import { learnCommit } from './apply.ts'
 import { campaign, campaignIfTimedOut, hastenElection, receiveVoteRequest, receiveVoteResponse } from './election.ts'
 import { acceptFromFollower, acceptFromLeader, enterTerm, probeResponse } from './follower.ts'
-import { receiveHeartbeatResponse, sendHeartbeats } from './leader.ts'
+import { askToCampaign, receiveHeartbeatResponse, sendHeartbeats } from './leader.ts'
 import type { MessageOf, RaftMessage } from './messages.ts'
 import { receiveAppendResponse, receiveProbeResponse, replicate } from './replicate.ts'
 import type { RaftTurn } from './turn.ts'
@@ -37,6 +37,8 @@ export function receive(turn: RaftTurn, from: NodeId, message: RaftMessage): voi
       return receiveVoteRequest(turn, from, message)
     case 'vote-response':
       return receiveVoteResponse(turn, from, message)
+    case 'transfer-declined':
+      return term === turn.raft.term ? askToCampaign(turn, message.fallbacks) : undefined
     case 'stale-term':
       return term > turn.raft.term ? enterTerm(turn, term, null) : undefined
   }
@@ -61,7 +63,8 @@ function receiveFromLeader(turn: RaftTurn, from: NodeId, message: FromLeader): v
       return void effects.push({ kind: 'send', to: from, message: { kind: 'heartbeat-response', term, sentAt } })
     }
     case 'timeout-now':
-      return turn.raft.canCampaign ? campaign(turn, true) : undefined
+      if (turn.machine.canCampaign(turn)) return campaign(turn, true)
+      effects.push({ kind: 'send', to: from, message: { ...message, kind: 'transfer-declined' } })
   }
 }
 

@@ -509,7 +509,7 @@ describe('a follower that lacks compacted entries', () => {
     group.happen(2, {
       kind: 'message',
       from: nodeId(0),
-      message: { kind: 'timeout-now', term: group.node(2).raft.term },
+      message: { kind: 'timeout-now', term: group.node(2).raft.term, fallbacks: [] },
     })
     const sent: string[] = []
     for (let round = 0; round < 5; round++) {

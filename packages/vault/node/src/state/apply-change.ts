@@ -44,10 +44,7 @@ function updateDerived(node: NodeState, key: string, item: Item<StoredValue | nu
 
 /** Changes an uninitialized node to sealed, because it joins a cluster that is initialized. */
 export function joinInitialized(node: NodeState): void {
-  if (node.condition !== 'uninitialized') return
-  node.condition = 'sealed'
-  // In a cluster that started initialized, the condition is an injected fault, which does not affect elections.
-  if (node.config.starts_uninitialized) node.raft.canCampaign = false
+  if (node.condition === 'uninitialized') node.condition = 'sealed'
 }
 
 /** Replaces the contents of the store with a snapshot. */

@@ -16,19 +16,24 @@ import type { NodeCondition, NodeState, Role } from './node-state.ts'
 export const firstCondition = ({ config, store }: NodeState): NodeCondition =>
   config.starts_uninitialized && store.get(SEAL_KEY) === undefined ? 'uninitialized' : 'normal'
 
-/** The role as clients see it. */
-export function effectiveRole({ role, condition }: NodeState): Role {
-  switch (condition) {
-    case 'normal':
-    case 'overloaded':
-    case 'dr-secondary':
-      return role
-    case 'sealed':
-    case 'uninitialized':
-    case 'plain-standby':
-      return 'standby'
-  }
+const ACTS_AS_STANDBY: Readonly<Record<NodeCondition, boolean>> = {
+  normal: false,
+  overloaded: false,
+  'dr-secondary': false,
+  sealed: true,
+  uninitialized: true,
+  'plain-standby': true,
 }
+
+/** The role as clients see it. */
+export const effectiveRole = ({ role, condition }: NodeState): Role => (ACTS_AS_STANDBY[condition] ? 'standby' : role)
+
+/**
+ * A node campaigns only if it would act as the active node. A cluster that is not initialized yet is the exception,
+ * because `sys/init` needs a leader.
+ */
+export const canCampaign = (node: NodeState): boolean =>
+  !ACTS_AS_STANDBY[node.condition] || node.condition === firstCondition(node)
 
 /**
  * Returns the node to which clients are redirected, or null. An active node that acts as a standby does not name

@@ -2,7 +2,7 @@
  * Seals, unseals and initializes a node: `sys/init`, `sys/seal`, `sys/unseal` and `sys/seal-status`
  * (docs/vault/system.md#seal-status).
  *
- * Invariant: a node that `sys/seal` has sealed takes part in Raft, but does not campaign.
+ * Invariant: a sealed node takes part in Raft, but does not campaign.
  */
 
 import { randomUuid, type JsonObject } from '@fourtwelve/protocol'
@@ -109,7 +109,7 @@ const DENIED = errorOutcome(403, errorList('permission denied'))
  * check the token.
  */
 function seal({ turn, request, data }: RequestContext): Outcome {
-  const { node, raft } = turn
+  const { node } = turn
   if (isSealed(node)) return { kind: 'done' }
   if (effectiveRole(node) !== 'active')
     return errorOutcome(500, 'vault cannot seal when in standby mode; please restart instead')
@@ -120,7 +120,6 @@ function seal({ turn, request, data }: RequestContext): Outcome {
   if (!allowed || !sudo || checkEntity(node, who.token) !== null) return DENIED
   node.condition = 'sealed'
   node.keyOperations = createKeyOperations()
-  raft.canCampaign = false
   node.stepsDown = true
   return { kind: 'done' }
 }
@@ -129,13 +128,12 @@ function seal({ turn, request, data }: RequestContext): Outcome {
 export function startSealed(node: NodeState): void {
   node.condition = 'sealed'
   node.awaitsFirstUnseal = true
-  node.raft.canCampaign = false
 }
 
 const MISSING_KEY = "'key' must be specified in request body as JSON, or 'reset' set to true"
 
 function unseal({ turn, data }: RequestContext): Outcome {
-  const { node, crypto, raft } = turn
+  const { node, crypto } = turn
   if (fieldsOf(data, UNSEAL_FIELDS).reset === true) {
     if (!isSealed(node)) return errorOutcome(400, 'vault is unsealed')
     node.keyOperations.unseal = NO_SHARES
@@ -153,7 +151,6 @@ function unseal({ turn, data }: RequestContext): Outcome {
   if (state === 'complete') {
     node.condition = 'normal'
     node.keyOperations = createKeyOperations()
-    raft.canCampaign = true
     if (node.awaitsFirstUnseal) campaignAtOnce(turn)
     node.awaitsFirstUnseal = false
   }
