@@ -187,8 +187,22 @@ describe('in a namespace', () => {
     expect(node.ask('GET', 'team/auth/token/lookup-self', undefined, batch).status).toBe(200)
   })
 
+  it('gives a token none of the policies of its parent in the parent namespace', () => {
+    const policy = 'path "team/auth/token/*" { capabilities = ["update", "sudo"] }'
+    node.ask('PUT', 'sys/policies/acl/creator', { policy })
+    for (const parent of [undefined, createToken('auth/token/create', { policies: ['creator'] })])
+      for (const path of ['team/auth/token/create', 'team/auth/token/create-orphan'])
+        expect(node.ask('POST', path, {}, parent).body).toMatchObject({ auth: { policies: ['default'] } })
+  })
+
+  it('lets only a token with sudo create a token from the parent namespace', () => {
+    node.ask('PUT', 'sys/policies/acl/no-sudo', { policy: 'path "team/auth/token/*" { capabilities = ["update"] }' })
+    const parent = createToken('auth/token/create', { policies: ['no-sudo'] })
+    expect(node.ask('POST', 'team/auth/token/create', { policies: ['app'] }, parent).status).toBe(400)
+  })
+
   it('has no root tokens', () => {
-    expect(node.ask('POST', 'team/auth/token/create')).toMatchObject(
+    expect(node.ask('POST', 'team/auth/token/create', { policies: ['root'] })).toMatchObject(
       refusal('root tokens may not be created from a parent namespace'),
     )
     expect(node.ask('POST', 'team/auth/token/create', { policies: ['default'], id: 'mine' })).toMatchObject(

@@ -20,7 +20,9 @@ export function choosePolicies(
   { namespace, sudo, role }: PolicyOptions,
 ): Result<readonly string[]> {
   const wanted =
-    role !== null && hasPolicies(role) ? policiesByRole(parent, request, role) : wantedPolicies(parent, request, sudo)
+    role !== null && hasPolicies(role)
+      ? policiesByRole(parent, request, role)
+      : wantedPolicies(parent, request, namespace, sudo)
   if ('error' in wanted) return wanted
   // `no_default_policy` removes `default` even if the request names it or the parent has it.
   const policies = request.noDefaultPolicy ? wanted.value.filter((name) => name !== 'default') : wanted.value
@@ -35,7 +37,14 @@ export function choosePolicies(
   return { value: policies }
 }
 
-function wantedPolicies(parent: TokenEntry, request: CreateRequest, sudo: boolean): Result<readonly string[]> {
+function wantedPolicies(
+  parent: TokenEntry,
+  request: CreateRequest,
+  namespace: string,
+  sudo: boolean,
+): Result<readonly string[]> {
+  // The names of the parent's policies would refer to other policies in a child namespace.
+  if (namespace !== parent.namespace) return { value: normalizePolicyNames(request.policies, !request.noDefaultPolicy) }
   if (request.policies.length === 0) return { value: normalizePolicyNames(parent.policies, false) }
   if (sudo) return { value: normalizePolicyNames(request.policies, !request.noDefaultPolicy) }
   const held = normalizePolicyNames(parent.policies, false)
