@@ -78,8 +78,9 @@ function receiveForwarded(turn: Turn, from: NodeId, { id, call, request }: Messa
   else respond(turn, forwarded, errorReply(500, NO_ACTIVE_NODE), 'commit')
 }
 
-function receiveCall(turn: Turn, from: NodeId, { id, call, what }: MessageOf<'call'>): void {
+function receiveCall(turn: Turn, from: NodeId, { id, call, what, isAdmitted = false }: MessageOf<'call'>): void {
   const { node } = turn
+  turn.isAdmitted = isAdmitted
   const error = callError(node)
   if (error !== null) return refuse(turn, from, call, error)
   const first = identityCall(node, what)

@@ -133,6 +133,7 @@ export const beginTurn = (
   emitted: 0,
   emittedThrough: 0,
   requestStart: 0,
+  isAdmitted: false,
   changed: [],
   consulted: [],
   prepareAuditFile,

@@ -2,6 +2,7 @@
 
 import type { CryptoPort, JsonObject, Micros } from '@fourtwelve/protocol'
 import type { PublicKey } from './formats/jose/public-key.ts'
+import type { ErrorResult } from './outcome.ts'
 
 /** A key relative to the mount. It is a plain string, whose type also says what is stored there. */
 export type StorageKey<T> = string & { readonly valueType?: T }
@@ -41,6 +42,8 @@ export interface PluginContext {
   readonly mountUuid: string
   readonly limits: TtlLimits
   readonly isActive: boolean
+  /** A login must call this before it writes to storage itself. Returns the error of an overloaded node, or null. */
+  readonly admitLogin: () => ErrorResult | null
   readonly isLockoutEnabled: boolean
   readonly isLocked: (alias: string) => boolean
   /**

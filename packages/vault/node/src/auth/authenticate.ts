@@ -9,6 +9,7 @@ import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import { errorList } from '@fourtwelve/vault-sdk/formats'
 import { invalidToken, reject, rejectAfterLookup, type Decision } from '../messages/outcome.ts'
 import type { ResolvedRequest } from '../messages/resolved-request.ts'
+import { admitWrite, OVERLOADED } from '../peers/overload.ts'
 import { entityOf } from '../records/entity.ts'
 import { isUsableFrom, REVOCATION_PENDING, type PresentedToken } from '../records/token-entry.ts'
 import { UNCOMMITTED_LIMIT_REACHED } from '../state/node-condition.ts'
@@ -86,6 +87,7 @@ function countUse(turn: Turn, { id }: ResolvedRequest, token: PresentedToken): A
   const { entry } = token
   if (entry.numUses <= 0) return { kind: 'accepted', token }
   if (isAtUncommittedLimit(turn.raft)) return reject(UNCOMMITTED_LIMIT_REACHED.status, UNCOMMITTED_LIMIT_REACHED.error)
+  if (!admitWrite(turn)) return rejectAfterLookup(OVERLOADED.status, OVERLOADED.error)
   const used = { ...entry, numUses: entry.numUses === 1 ? REVOCATION_PENDING : entry.numUses - 1 }
   write(turn, id, tokenKey(entry.saltedId), used)
   return { kind: 'accepted', token: { ...token, entry: used } }

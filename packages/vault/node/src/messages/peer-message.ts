@@ -41,7 +41,14 @@ export type CallMessage =
   /** A standby forwards a client's request. */
   | { readonly kind: 'forward'; readonly call: number; readonly id: RequestId; readonly request: VaultRequest }
   /** A standby asks for the part of a request that only the active node can do. */
-  | { readonly kind: 'call'; readonly call: number; readonly id: RequestId; readonly what: ActiveCall }
+  | {
+      readonly kind: 'call'
+      readonly call: number
+      readonly id: RequestId
+      readonly what: ActiveCall
+      /** The overload protection has admitted an earlier call of the same request. */
+      readonly isAdmitted?: boolean
+    }
   /**
    * A secondary sends its primary a request that writes replicated data, after checking the token and its policies. The
    * primary replies with the handler's outcome. The secondary completes it, because tokens and leases are local.

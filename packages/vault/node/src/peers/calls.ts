@@ -110,7 +110,13 @@ function callActive(turn: Turn, request: ResolvedRequest, call: ActiveCall, next
   const { callsActive } = dialectOf(node.config)
   if (!callsActive || (call.kind === 'create-token' && node.config.switches.token_create === 'forward'))
     return forward(turn, request, 'write')
-  send(turn, request, next, (id) => ({ kind: 'call', call: id, id: request.id, what: call }))
+  send(turn, request, next, (id) => ({
+    kind: 'call',
+    call: id,
+    id: request.id,
+    what: call,
+    isAdmitted: turn.isAdmitted,
+  }))
 }
 
 /** Responds to a request on the active node, with the result of its call. */
@@ -217,6 +223,7 @@ function completeCall(
   { lastWritten: wrote, keys = [] }: PeerReply,
 ): void {
   turn.changed = [...keys]
+  turn.isAdmitted = result.kind !== 'error'
   const content = contentAfter(turn, next, result)
   const wrapped = wrapIfWanted(turn, request, content)
   if (wrapped !== content) return complete(turn, request, wrapped)

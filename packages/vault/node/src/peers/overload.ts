@@ -6,8 +6,16 @@
 import { errorOutcome, wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
 import type { Turn } from '../state/turn.ts'
 
-/** Counts a write against the limit, and returns false if the write must be rejected. */
-export function admitWrite({ node, monotonicNow }: Turn): boolean {
+/**
+ * Returns whether the current request may write. Call this before its first write. A request counts against the limit
+ * only once, so it is never rejected halfway, for example after it has used up a secret ID.
+ */
+export function admitWrite(turn: Turn): boolean {
+  turn.isAdmitted ||= takeFromBudget(turn)
+  return turn.isAdmitted
+}
+
+function takeFromBudget({ node, monotonicNow }: Turn): boolean {
   if (node.condition === 'overloaded') return false
   const limit = node.config.max_writes_per_second
   return limit === null || node.writeBudget.take(limit, monotonicNow)

@@ -17,6 +17,7 @@ import { queueEvent } from '../events/publish.ts'
 import { keysPublishedAt } from '../identity/tokens/own-keys.ts'
 import { issueSecret } from '../leases/issue-secret.ts'
 import type { Outcome } from '../messages/outcome.ts'
+import { admitWrite, OVERLOADED_BY_TOKENS } from '../peers/overload.ts'
 import { canRevoke, createCleanupJob, TOO_MANY_REVOCATIONS } from '../state/revoke-job.ts'
 import { mountPrefix } from '../storage/keys.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
@@ -58,6 +59,7 @@ function narrow(context: RequestContext): PluginContext {
     mountUuid: context.mount.uuid,
     limits: limitsOf(node.config, context.mount),
     isActive: node.role === 'active',
+    admitLogin: () => (admitWrite(context.turn) ? null : OVERLOADED_BY_TOKENS),
     isLockoutEnabled: isLockoutEnabled(context),
     isLocked: (alias) => isLocked(context, alias),
     keysPublishedAt: (url) => keysPublishedAt(node, url, now),

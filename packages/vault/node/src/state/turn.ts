@@ -66,6 +66,8 @@ export interface Turn extends RaftTurn {
   readonly effects: Effect[]
   /** The position in `written` at which the entries of the current request begin. */
   requestStart: number
+  /** The overload protection has already admitted the current request. */
+  isAdmitted: boolean
   /** Digests of the keys and listings that this request has changed, and that its handler has consulted. */
   changed: number[]
   readonly consulted: number[]
@@ -144,5 +146,6 @@ export const lastWritten = ({ written, requestStart }: Turn): WalIndex =>
 /** Starts another request within the same turn, so that the earlier writes are not attributed to it. */
 export function beginRequest(turn: Turn): void {
   turn.requestStart = turn.written.length
+  turn.isAdmitted = false
   turn.changed = []
 }

@@ -20,6 +20,7 @@ import type { ActiveCall, ActiveResult } from '../../messages/active-call.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import type { RequestId } from '../../messages/resolved-request.ts'
 import { mountAt, type Mount } from '../../mounts/mount.ts'
+import { admitWrite, OVERLOADED_BY_TOKENS } from '../../peers/overload.ts'
 import { entityOf, findEntityId, type LoginAlias } from '../../records/entity.ts'
 import { isSecondary } from '../../records/replication-role.ts'
 import type { TokenEntry } from '../../records/token-entry.ts'
@@ -79,7 +80,10 @@ function create(context: RequestContext, { orphan = false, role = '' }: Partial<
   const isActive = turn.node.role === 'active'
   // Only the primary stores a new entity, and the token stays in this cluster.
   const needsPrimary = entityId === null && isSecondary(turn.node)
-  if (isActive && !needsPrimary) return grantPlanned(turn, request.id, plan, mount)
+  if (isActive && !needsPrimary) {
+    const writes = plan.token.type === 'service' || entityId === null
+    return writes && !admitWrite(turn) ? OVERLOADED_BY_TOKENS : grantPlanned(turn, request.id, plan, mount)
+  }
   if (isActive || plan.token.type === 'service')
     return { kind: 'call-active', call: { kind: 'create-token', ...checked, alias } }
   return entityId === null ? { kind: 'forward' } : grantTo(turn, request.id, plan, entityId)

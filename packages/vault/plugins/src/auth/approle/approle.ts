@@ -67,6 +67,8 @@ function checkSecretId(context: PluginContext, name: string, role: Role, given: 
   if (findAccessor(context, role, secretId.accessor) === undefined) return INVALID_CREDENTIALS
   if (secretId.numUses > 0) {
     if (!context.isActive) return { kind: 'forward' }
+    const overloaded = context.admitLogin()
+    if (overloaded !== null) return overloaded
     useSecretId(context, role, { saltedId, secretId })
   }
   const outside = outsideError(secretId.cidrList, role.secretIdBoundCidrs ?? [])
