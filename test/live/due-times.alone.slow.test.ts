@@ -29,8 +29,7 @@ test.concurrent.for<[string, (cluster: Cluster) => Promise<unknown>]>([
   ['a step-down', (cluster) => cluster.stepDown()],
   ['a crash of the active node', (cluster) => cluster.kill('n0')],
 ])('%s does not start the lag again', async ([, disturb], { onTestFinished }) => {
-  const server = { election_timeout: '1s', switches: { failover: 'quick' } } as const
-  const cluster = await startCluster({ standbys: 2, lag: `${LAG_MS}ms`, server })
+  const cluster = await startCluster({ standbys: 2, lag: `${LAG_MS}ms` })
   onTestFinished(() => cluster.stop())
   const firstSentAt = performance.now()
   expect(await send(cluster, 'n0', 'POST', 'first')).toBe(200)

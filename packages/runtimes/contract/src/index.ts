@@ -61,7 +61,7 @@ export {
   type ParameterValues,
 } from './fault.ts'
 export { createApplyGate, type ApplyGate } from './lag/apply-gate.ts'
-export { createLinkGate, type LinkGate } from './lag/link-gate.ts'
+export { createLinkGate, type LinkGate } from './link-gate.ts'
 export {
   createDistribution,
   DISTRIBUTIONS,

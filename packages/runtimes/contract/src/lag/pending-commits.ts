@@ -42,8 +42,8 @@ export class PendingCommits {
   }
 
   /**
-   * Removes what is due at `now`, up to the index `limit`. Returns its highest index, or NO_INDEX. A commit that reaches
-   * beyond the limit stays, so that its other entries keep their commit time.
+   * Removes what is due at `now`, up to the index `limit`. Returns its highest index, or NO_INDEX. A commit that
+   * reaches beyond the limit stays, so that its other entries keep their commit time.
    */
   takeDue(now: Micros, limit: number = Infinity): WalIndex {
     let taken = NO_INDEX

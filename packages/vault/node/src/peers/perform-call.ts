@@ -6,9 +6,9 @@ import { createToken } from '../auth/token/create.ts'
 import { storeSecret } from '../leases/issue-secret.ts'
 import type { ActiveCall, ActiveResult } from '../messages/active-call.ts'
 import type { RequestId } from '../messages/resolved-request.ts'
+import { admitWrite, OVERLOADED, OVERLOADED_BY_TOKENS } from '../state/overload.ts'
 import type { Turn } from '../state/turn.ts'
 import { storeWrapped } from '../wrapping/wrap-response.ts'
-import { admitWrite, OVERLOADED, OVERLOADED_BY_TOKENS } from './overload.ts'
 
 /** Runs only on the active node, for its own requests and for those of standbys. */
 export function performCall(turn: Turn, request: RequestId, call: ActiveCall): ActiveResult {

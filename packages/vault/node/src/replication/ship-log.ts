@@ -16,7 +16,6 @@ import {
   type Micros,
   type NodeId,
   type Term,
-  type WalIndex,
 } from '@fourtwelve/protocol'
 import { committedState, entriesBetween } from '@fourtwelve/raft'
 import type { ReplicationMessage } from '../messages/peer-message.ts'

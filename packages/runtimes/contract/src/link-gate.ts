@@ -4,10 +4,10 @@
  */
 
 import { micros, type LinkId, type Micros, type WalIndex } from '@fourtwelve/protocol'
-import type { ActiveFaults } from '../active-faults.ts'
-import { createApplyGate, type ApplyGate } from './apply-gate.ts'
-import { constantLag, linkSeed } from './lag-model.ts'
-import { lagOfLink, type LagPlan } from './lag-plan.ts'
+import type { ActiveFaults } from './active-faults.ts'
+import { createApplyGate, type ApplyGate } from './lag/apply-gate.ts'
+import { constantLag, linkSeed } from './lag/lag-model.ts'
+import { lagOfLink, type LagPlan } from './lag/lag-plan.ts'
 
 export interface LinkGate extends ApplyGate {
   /**

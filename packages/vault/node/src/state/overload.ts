@@ -4,7 +4,7 @@
  */
 
 import { errorOutcome, wrappedErrorOutcome, type ErrorResult } from '@fourtwelve/vault-sdk'
-import type { Turn } from '../state/turn.ts'
+import type { Turn } from './turn.ts'
 
 /**
  * Returns whether the current request may write. Call this before its first write. A request counts against the limit
