@@ -10,18 +10,19 @@ import { createFolder } from '../kit/folders.ts'
 import { runOnFiles } from './releases.ts'
 
 /** Scenario 14 had a wait up to 1.7.0. */
-const CHANGED_IN_ALL = 'fuzz scenarios/14'
+const WITH_WAIT = 'fuzz scenarios/14'
 
 test.each([
   // Scenario 47 has waited for 3s instead of 2s since 1.3.0.
-  ['de84f95', ['fuzz scenarios/47']],
-  ['f4222ad', []],
-  ['e196a85', []],
+  ['de84f95', [WITH_WAIT, 'fuzz scenarios/47']],
+  ['f4222ad', [WITH_WAIT]],
+  ['e196a85', [WITH_WAIT]],
   // Scenarios 54 to 56 have had the default election timeout since 1.6.0.
-  ['f34be13', ['fuzz scenarios/54', 'fuzz scenarios/55', 'fuzz scenarios/56']],
-  ['d63bf17', []],
-  ['6f13d49', []],
-])('the parts of %s continue, except for scenario 14 and %j', async (release, changed) => {
+  ['f34be13', [WITH_WAIT, 'fuzz scenarios/54', 'fuzz scenarios/55', 'fuzz scenarios/56']],
+  ['d63bf17', [WITH_WAIT]],
+  ['6f13d49', [WITH_WAIT]],
+  ['7cb5acf', []],
+])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
   const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
@@ -38,8 +39,5 @@ test.each([
       expect([digest, ...earlier_digests], line).toContain(part.digest)
     }
   }
-  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.json').toEqual([
-    CHANGED_IN_ALL,
-    ...changed,
-  ])
+  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.json').toEqual(changed)
 })

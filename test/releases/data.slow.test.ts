@@ -34,6 +34,7 @@ test.each([
   'f34be13',
   'd63bf17',
   '6f13d49',
+  '7cb5acf',
 ])('the data of %s opens whole, and can be used', async (release) => {
   const dataDir = unpackDataDir(release)
   const cluster = await startCluster({ dataDir, standbys: 2 })

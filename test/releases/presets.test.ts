@@ -13,6 +13,7 @@ test.each([
   ['f34be13', '1.5.0'],
   ['d63bf17', '1.6.0'],
   ['6f13d49', '1.7.0'],
+  ['7cb5acf', '1.8.0'],
 ])('the presets of %s have their names, or those with -%s', (release, version) => {
   for (const [name, policy] of Object.entries<object>(JSON.parse(readReleased(release, 'presets.json'))))
     expect(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name], name).toEqual({

@@ -15,6 +15,7 @@ export const RELEASES = [
   'f34be13',
   'd63bf17',
   '6f13d49',
+  '7cb5acf',
 ]
 
 export const readReleased = (release: string, name: string) =>
