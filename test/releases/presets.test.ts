@@ -1,8 +1,15 @@
 /** Each client preset of a release can still be played as it was (docs/upgrading.md#presets-of-100). */
 
-import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { CLIENT_PRESETS, listWaits, type ClientPolicy } from '@fourtwelve/client'
 import { expect, test } from 'vitest'
 import { readReleased, runOnFiles } from './releases.ts'
+
+/** Up to 1.8.0, a preset without Go's default backoff was stored as the list of its waits. */
+function expandFormula({ retry, ...policy }: ClientPolicy): object {
+  if (retry.kind !== 'exponential') return { ...policy, retry }
+  const { statuses, retryServerErrors, retryAfter } = retry
+  return { ...policy, retry: { kind: 'listed', statuses, retryServerErrors, retryAfter, waits: listWaits(retry) } }
+}
 
 test.each([
   ['d0990ee', '1.0.0'],
@@ -15,9 +22,9 @@ test.each([
   ['6f13d49', '1.7.0'],
   ['7cb5acf', '1.8.0'],
 ])('the presets of %s have their names, or those with -%s', (release, version) => {
-  for (const [name, policy] of Object.entries<object>(JSON.parse(readReleased(release, 'presets.json'))))
-    expect(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name], name).toEqual({
-      ...policy,
+  for (const [name, policy] of Object.entries<ClientPolicy>(JSON.parse(readReleased(release, 'presets.json'))))
+    expect(expandFormula(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name]), name).toEqual({
+      ...expandFormula(policy),
       help: expect.any(String),
     })
 })

@@ -6,8 +6,9 @@
  * reads a line, so that the test decides what happens between two attempts.
  */
 
-import { CLIENT_PRESETS, decide, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
+import { CLIENT_PRESETS, decide, listWaits, type ClientPreset, type Wait } from '@fourtwelve/client'
 import { micros } from '@fourtwelve/protocol'
+import { parseScenario, withRetry } from '@fourtwelve/scenario'
 import type { TestCluster } from 'fourtwelve'
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
@@ -62,20 +63,8 @@ export function checkClient(
   const limits = listWaits(retry)
   const release = () => releaseStandby(getCluster())
 
-  async function run(requests: readonly string[], environment: Environment, onWait = async () => {}) {
-    const { child, ended } = startTool([...writeCommand(), ...requests], {
-      ...pointAtStandby(getCluster()),
-      ...environment,
-    })
-    const waits = []
-    for await (const line of createInterface(child.stderr)) {
-      if (!line.startsWith('wait ')) continue
-      waits.push(Math.round(Number(line.slice('wait '.length)) * 1e6))
-      await onWait()
-      child.stdin.write('\n')
-    }
-    return { ...(await ended), waits }
-  }
+  const run = (requests: readonly string[], environment: Environment, onWait?: () => Promise<unknown>) =>
+    recordWaits([...writeCommand(), ...requests], { ...pointAtStandby(getCluster()), ...environment }, onWait)
 
   async function logInOverTls() {
     const script = `curl -s --cacert "$VAULT_CACERT" -d '{"password":"pw"}' "$VAULT_ADDR/v1/${LOGIN}"`
@@ -101,12 +90,7 @@ export function checkClient(
       const { code, waits } = await run(READ, await logInOverTls())
       expect(code).not.toBe(0)
       expect(await listStatuses(getCluster(), SECRET)).toEqual([412, ...limits.map(() => 412)])
-      // urllib3 does not call sleep for a wait of zero.
-      expect(waits.filter((wait) => wait > 0)).toEqual(
-        limits
-          .filter(({ max }) => max > 0)
-          .map(({ min, max }): unknown => expect.toSatisfy((wait: number) => wait >= min && wait <= max)),
-      )
+      expectWaits(waits, limits)
     })
   }
 
@@ -152,11 +136,42 @@ export function checkClient(
     })
 }
 
-function listWaits(retry: RetryPolicy): readonly { min: number; max: number }[] {
-  if (retry.kind === 'none') return []
-  if (retry.kind === 'listed') return retry.waits
-  return Array.from({ length: retry.max }, (_, at) => ({
-    min: (at + 1) * retry.minWait,
-    max: (at + 1) * retry.maxWait,
-  }))
+/** Checks that a real client with other settings waits as its preset does with the same values in `retry`. */
+export async function expectOwnRetry(preset: ClientPreset, retry: string, command: readonly string[]) {
+  const file = `duration: 1s\nclients: [{ name: app, arrival: once, retry: ${retry}, flow: [get: a] }]`
+  const [client] = parseScenario(file, { file: 'a.yaml' }).scenario.clients
+  const limits = listWaits(withRetry(CLIENT_PRESETS[preset], client.retry).retry)
+  let received = 0
+  const server = createServer((_, response) =>
+    response
+      .writeHead(412, { 'Content-Type': 'application/json' })
+      .end('{"errors":["required index state not present"]}'),
+  ).on('request', () => received++)
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const { waits, errors } = await recordWaits([...command, ...READ], { VAULT_ADDR: address, VAULT_TOKEN: 'any' })
+  expect(received, errors).toBe(limits.length + 1)
+  expectWaits(waits, limits)
+}
+
+async function recordWaits(command: readonly string[], environment: Environment, onWait?: () => Promise<unknown>) {
+  const { child, ended } = startTool(command, environment)
+  const waits = []
+  for await (const line of createInterface(child.stderr)) {
+    if (!line.startsWith('wait ')) continue
+    waits.push(Math.round(Number(line.slice('wait '.length)) * 1e6))
+    await onWait?.()
+    child.stdin.write('\n')
+  }
+  return { ...(await ended), waits }
+}
+
+function expectWaits(waits: readonly number[], limits: readonly Wait[]) {
+  // urllib3 does not call sleep for a wait of zero.
+  expect(waits.filter((wait) => wait > 0)).toEqual(
+    limits
+      .filter(({ max }) => max > 0)
+      .map(({ min, max }): unknown => expect.toSatisfy((wait: number) => wait >= min && wait <= max)),
+  )
 }

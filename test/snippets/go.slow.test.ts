@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
-import { beforeAll, describe } from 'vitest'
+import { beforeAll, describe, test } from 'vitest'
 import { lacks } from '../kit/skip.ts'
-import { checkClient, useTlsCluster } from './client-checks.ts'
+import { checkClient, expectOwnRetry, useTlsCluster } from './client-checks.ts'
 
 const FOLDER = fileURLToPath(new URL('../../tmp/clients/go-lines/', import.meta.url))
 
@@ -27,7 +27,7 @@ const writeCases = (place: string) =>
 
 const PROGRAM = `package main
 
-import ("context"; "fmt"; "log"; "net/http"; "os"; "time")
+import ("context"; "fmt"; "log"; "net/http"; "os"; "strconv"; "time")
 import "github.com/hashicorp/go-retryablehttp"
 import "github.com/hashicorp/vault/api"
 
@@ -36,6 +36,9 @@ func main() {
   switch os.Args[1] {
   ${writeCases('Go, between')}
   }
+  if n, err := strconv.Atoi(os.Getenv("RETRIES")); err == nil { cfg.MaxRetries = n }
+  if wait, err := time.ParseDuration(os.Getenv("MIN_WAIT")); err == nil { cfg.MinRetryWait = wait }
+  if wait, err := time.ParseDuration(os.Getenv("MAX_WAIT")); err == nil { cfg.MaxRetryWait = wait }
   backoff := cfg.Backoff
   cfg.Backoff = func(min, max time.Duration, attempt int, r *http.Response) time.Duration {
     fmt.Fprintln(os.Stderr, "wait", backoff(min, max, attempt, r).Seconds())
@@ -71,6 +74,15 @@ describe.skipIf(lacks('go', 'version'))('the Go client', () => {
   const getCluster = useTlsCluster()
 
   describe.each(CASES)('%s', (preset) => checkClient(getCluster, preset, () => [`${FOLDER}client`, preset]))
+  test.each([
+    ['fast-retry', '{ max: 9, min: 10ms }', 'RETRIES=9 MIN_WAIT=10ms'],
+    ['fast-retry', '{ max: 9, max_wait: 5s }', 'RETRIES=9 MAX_WAIT=5s'],
+    ['fast-read-your-writes', '{ min: 70ms, max_wait: 300ms }', 'MIN_WAIT=70ms MAX_WAIT=300ms'],
+    ['go', '{ max: 4, min: 1400ms }', 'RETRIES=4 MIN_WAIT=1400ms'],
+    ['go', '{ min: 2s }', 'MIN_WAIT=2s'],
+  ] as const)('%s with the retry %s waits as the real client does', (preset, retry, settings) =>
+    expectOwnRetry(preset, retry, ['env', ...settings.split(' '), `${FOLDER}client`, preset]),
+  )
   describe('with the variable for an operator', () =>
     checkClient(getCluster, 'go-retry-5', () => ['env', SNIPPETS.operatorRetry5.text, `${FOLDER}client`, 'unchanged']))
 })

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { build, HVAC, whyNot } from '../clients/clients.ts'
 import { startTool } from '../kit/programs.ts'
 import { shouldSkip } from '../kit/skip.ts'
-import { checkClient, pointAtStandby, useTlsCluster } from './client-checks.ts'
+import { checkClient, expectOwnRetry, pointAtStandby, useTlsCluster } from './client-checks.ts'
 import { holdStandby, releaseStandby, SHORT_WAIT, startSnippetCluster } from './cluster.ts'
 
 // The lines run in a scope that has only `client`, so that a missing import fails.
@@ -29,6 +29,16 @@ describe.skipIf(shouldSkip(await whyNot(HVAC)))('hvac', () => {
     ['hvac-retry-5', SNIPPETS.hvacRetry5.text],
     ['hvac-read-your-writes', SNIPPETS.hvacReadYourWrites.text],
   ] as const)('%s', (preset, lines) => checkClient(getCluster, preset, () => [HVAC.run[0], '-c', writeProgram(lines)]))
+
+  test.each([
+    ['hvac-retry', '{ max: 5 }', 'total=5', SNIPPETS.hvacRetry],
+    ['hvac-retry', '{ max: 6, max_wait: 500ms }', 'total=6, backoff_max=0.5', SNIPPETS.hvacRetry],
+    ['hvac-retry-5', '{ max: 10 }', 'total=10', SNIPPETS.hvacRetry5],
+    ['hvac-read-your-writes', '{ max: 9, max_wait: 5s }', 'total=9, backoff_max=5', SNIPPETS.hvacReadYourWrites],
+  ] as const)('%s with the retry %s waits as urllib3 does with %s', (preset, retry, settings, { text }) => {
+    const change = `for adapter in client.session.adapters.values(): adapter.max_retries = adapter.max_retries.new(${settings})`
+    return expectOwnRetry(preset, retry, [HVAC.run[0], '-c', writeProgram(`${text}\n${change}`)])
+  })
 
   test('keeps the newest index when a thread is late, and gives it to no other client', async () => {
     const program = `

@@ -53,8 +53,21 @@ export type RetryPolicy =
       /** A longer wait is shortened to this time. go-retryablehttp's LinearJitterBackoff has no such limit. */
       readonly waitLimit?: Micros
     })
-  /** The client retries at most once for each item in `waits`, after that wait. */
-  | (RetriedErrors & { readonly kind: 'listed'; readonly waits: readonly Wait[] })
+  | (RetriedErrors & ExponentialBackoff)
+
+/** The n-th wait is `base` times `factor` to the power of n - 1, but at most `cap`, and at least `base`. */
+interface ExponentialBackoff {
+  readonly kind: 'exponential'
+  /** The maximum number of retries. */
+  readonly max: number
+  readonly base: Micros
+  readonly factor: number
+  readonly cap: Micros | null
+  /** If this is true, the client makes its first retry at once, as urllib3 does. */
+  readonly skipsFirstWait?: boolean
+  /** The client waits a random share of the computed time, within this range. */
+  readonly jitter?: { readonly min: number; readonly max: number }
+}
 
 interface RetriedErrors {
   /** Statuses to retry after, in addition to server errors. `lost` is an attempt without a response. */

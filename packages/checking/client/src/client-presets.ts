@@ -6,7 +6,7 @@
 
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 import { NO_TIMEOUT, type ClientPolicy, type IndexPolicy, type RetryPolicy } from './client-policy.ts'
-import { FAST_RETRY, JAVA_RETRY, LATER_FAST_WAITS, retryLikeRuby, wait } from './listed-waits.ts'
+import { FAST_RETRY, JAVA_RETRY, retryLikeRuby, retryLikeUrllib3 } from './library-retries.ts'
 
 export type CurrentPreset = VaultPreset | OpenBaoPreset
 
@@ -179,11 +179,9 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     help: 'hvac configured as in its documentation. It retries three times within 0.6 s, but never retries a POST.',
     ...LIBRARY,
     retry: {
-      kind: 'listed',
+      ...retryLikeUrllib3(3, milliseconds(100)),
       statuses: [412, 500, 502, 503, 'lost'],
-      retryServerErrors: false,
       retryAfter: 'urllib3',
-      waits: [wait(0), wait(200), wait(400)],
     },
     neverRetries: { methods: ['POST', 'LIST', 'PATCH'] },
   },
@@ -192,12 +190,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   'hvac-retry-5': {
     help: 'hvac with five retries for every method, within 15 s.',
     ...LIBRARY,
-    retry: {
-      kind: 'listed',
-      statuses: [412],
-      retryServerErrors: false,
-      waits: [wait(0), wait(1000), wait(2000), wait(4000), wait(8000)],
-    },
+    retry: retryLikeUrllib3(5, milliseconds(500)),
   },
 
   // A hook keeps the highest index, and urllib3 repeats the prepared request, the first time without a wait
@@ -205,7 +198,7 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
   'hvac-read-your-writes': {
     help: 'hvac that sends X-Vault-Index, and retries a 412 at short intervals for up to 36.5 s.',
     ...LIBRARY,
-    retry: { kind: 'listed', statuses: [412], retryServerErrors: false, waits: [wait(0), ...LATER_FAST_WAITS] },
+    retry: retryLikeUrllib3(40, milliseconds(50), seconds(1)),
     index: { kind: 'remember', merge: 'highest-local', sharedBy: 'session-in-cluster' },
   },
 

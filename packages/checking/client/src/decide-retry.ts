@@ -4,6 +4,7 @@
  */
 
 import { micros, seconds, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import { computeWait } from './backoff.ts'
 import { NO_TIMEOUT, type ClientPolicy, type RetryPolicy } from './client-policy.ts'
 
 export interface Attempt {
@@ -72,7 +73,7 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
     retry.statuses.includes(status) ||
     (retry.retryServerErrors && isServerError(status)) ||
     (retry.retryAfter === 'urllib3' && asked !== null && (isThrottled || status === 413))
-  const own = isRetried ? ownWait(retry, number, unit) : null
+  const own = isRetried && number <= retry.max ? computeWait(retry, number, unit) : null
   if (own === null || asked === null) return own
   const obeys = retry.retryAfter === 'go' ? isThrottled : retry.retryAfter === 'urllib3' && asked > 0
   return obeys ? asked : own
@@ -81,21 +82,6 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
 /** Vault sends whole seconds, never a date. */
 const readRetryAfter = (header: string | undefined): Micros | null =>
   header !== undefined && /^\d{1,9}$/.test(header) ? seconds(Number(header)) : null
-
-/** The wait that the client chooses itself after an attempt; null if it has no retries left. */
-function ownWait(retry: Exclude<RetryPolicy, { kind: 'none' }>, number: number, unit: number): Micros | null {
-  switch (retry.kind) {
-    case 'linear-jitter': {
-      if (number > retry.max) return null
-      const spread = Math.max(0, retry.maxWait - retry.minWait)
-      return micros(Math.min(number * (retry.minWait + unit * spread), retry.waitLimit ?? Infinity))
-    }
-    case 'listed': {
-      const wait = retry.waits[number - 1]
-      return wait === undefined ? null : micros(wait.min + unit * (wait.max - wait.min))
-    }
-  }
-}
 
 /** Returns the policy for one request, without the retries that `neverRetries` rules out for it. */
 export function policyFor(

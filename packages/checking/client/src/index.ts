@@ -1,7 +1,8 @@
 /** What a client does about 412: which headers it sends, when it retries, and what it remembers. Pure functions. */
 
 export { decide, policyFor, timeLeft, type Decision } from './decide-retry.ts'
-export { NO_TIMEOUT, type ClientPolicy, type IndexPolicy, type RetryPolicy } from './client-policy.ts'
+export { listWaits } from './backoff.ts'
+export { NO_TIMEOUT, type ClientPolicy, type IndexPolicy, type RetryPolicy, type Wait } from './client-policy.ts'
 export { CLIENT_PRESETS, type ClientPreset } from './accepted-presets.ts'
 export { CURRENT_PRESETS, type OpenBaoPreset } from './client-presets.ts'
 export {

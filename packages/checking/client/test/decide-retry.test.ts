@@ -155,13 +155,14 @@ describe('decide for any policy', () => {
       maxWait: anyWait,
     }),
     fc.record({
-      kind: fc.constant('listed' as const),
+      kind: fc.constant('exponential' as const),
       statuses: fc.subarray([412, 403, 404]),
       retryServerErrors: fc.boolean(),
-      waits: fc.array(
-        anyWait.map((wait) => ({ min: wait, max: wait })),
-        { maxLength: 15 },
-      ),
+      max: fc.nat(15),
+      base: anyWait,
+      factor: fc.constantFrom(1, 2),
+      cap: fc.option(anyWait),
+      skipsFirstWait: fc.boolean(),
     }),
   )
   const anyTimeout: fc.Arbitrary<Micros> = fc.oneof(
@@ -198,7 +199,7 @@ describe('decide for any policy', () => {
           (attempt) => random[attempt - 1] ?? 0,
         )
         const { retry } = policy
-        const max = retry.kind === 'none' ? 0 : retry.kind === 'listed' ? retry.waits.length : retry.max
+        const max = retry.kind === 'none' ? 0 : retry.max
         expect(call.attempts.length).toBeLessThanOrEqual(1 + max)
         if (policy.timeout === NO_TIMEOUT) return
         expect(call.ended).toBeLessThanOrEqual(policy.timeout)

@@ -107,7 +107,7 @@ export {
 } from './model/service-times.ts'
 export { applyStatedSituation, findOwner, getWrittenName, statesClients } from './model/situation.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
-export { withRetry } from './run/sessions.ts'
+export { statesRetry, withRetry } from './model/retry-override.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'
 export {
   findAwaited,

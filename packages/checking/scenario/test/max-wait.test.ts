@@ -31,6 +31,18 @@ test('no preset waits longer than `max_wait`, whatever `max` and `min` say', () 
   )
 })
 
+test('no preset waits less than `min`', () => {
+  const retry = fc.record({ max: fc.option(fc.nat(100)), min: fc.nat(5000).map(milliseconds) })
+  fc.assert(
+    fc.property(retry, ({ max, min }) => {
+      const waits = Object.values(CLIENT_PRESETS).flatMap((preset) =>
+        listWaits(withRetry(preset, { max, min, maxWait: null }), 0),
+      )
+      expect(Math.min(...waits)).toBeGreaterThanOrEqual(min)
+    }),
+  )
+})
+
 test.each([
   ['retry: { max: 3, min: 100ms, max_wait: 100ms }', [100, 100, 100]],
   ['retry: { max: 4, min: 100ms, max_wait: 250ms }', [100, 200, 250, 250]],
@@ -38,6 +50,14 @@ test.each([
   ['mitigation: java-retry, retry: { max: 2, min: 2s, max_wait: 300ms }', [300, 300]],
   ['mitigation: go, retry: { max: 3 }', [1000, 2000, 3000]],
   ['mitigation: go, retry: { min: 2s }', [2000, 4000]],
+  ['mitigation: fast-retry, retry: { max: 5, min: 10ms }', [10, 20, 40, 80, 160]],
+  ['mitigation: fast-retry, retry: { max: 4, min: 400ms }', [400, 800, 1000, 1000]],
+  ['mitigation: fast-retry, retry: { max: 4, min: 400ms, max_wait: 3s }', [400, 800, 1600, 3000]],
+  ['mitigation: fast-retry, retry: { max: 2, min: 2s }', [2000, 2000]],
+  ['mitigation: hvac-retry, retry: { max: 5 }', [0, 200, 400, 800, 1600]],
+  ['mitigation: hvac-retry, retry: { min: 300ms }', [300, 600, 1200]],
+  ['mitigation: vault-ruby-retry, retry: { max: 5 }', [50, 50, 100, 200, 400]],
+  ['mitigation: java-retry, retry: { max: 3, min: 100ms }', [100, 100, 100]],
 ])('the shortest waits with %s are %j ms', (keys, waits) => {
   expect(listWaits(readPolicy(keys), 0)).toEqual(waits.map(milliseconds))
 })

@@ -3,7 +3,7 @@ import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { createDeadlines } from '../dist/requests/deadlines.js'
-import { withRetry } from '../dist/run/sessions.js'
+import { withRetry } from '../dist/model/retry-override.js'
 import { failures, simulateText, type SimulatedText } from './simulate-text.ts'
 
 const countsOf = ({ run }: SimulatedText): ReturnType<SimulatedText['run']['measurements']['counts']> =>

@@ -9,7 +9,7 @@ import {
   tryMitigation,
   type Mitigation,
 } from '@fourtwelve/comparison'
-import { getWrittenName, withRetry, type Scenario } from '@fourtwelve/scenario'
+import { getWrittenName, statesRetry, withRetry, type Scenario } from '@fourtwelve/scenario'
 import { count, joinWords, UserError } from '@fourtwelve/text'
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 
@@ -35,7 +35,23 @@ export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scena
 
 /** Says where the mitigation does less than its name suggests. A warning's further lines are flags to paste. */
 export const listMitigationWarnings = (mitigation: Mitigation, scenario: Scenario): readonly string[] =>
-  isBaseline(mitigation) ? listKeptRetries(scenario) : listUnaffectedClients(mitigation, scenario)
+  isBaseline(mitigation)
+    ? listKeptRetries(scenario)
+    : [...listUnaffectedClients(mitigation, scenario), ...listReplacedRetries(mitigation, scenario)]
+
+/** Warns if the mitigation gives another preset to a client with its own `retry`, which is then dropped. */
+function listReplacedRetries(mitigation: Mitigation, scenario: Scenario): readonly string[] {
+  const stating = new Set(scenario.clients.filter(({ retry }) => statesRetry(retry)).map(getWrittenName))
+  if (stating.size === 0) return []
+  const changed = tryMitigation(mitigation, scenario)
+  if ('reason' in changed) return []
+  const plain = changed.clients.filter(({ retry }) => !statesRetry(retry)).map(getWrittenName)
+  const names = [...stating].filter((name) => plain.includes(name))
+  if (names.length === 0) return []
+  return [
+    `--mitigation ${mitigation.name} replaces the \`retry\` of ${joinWords(names)}. To keep \`retry\`, name the preset in the client's \`mitigation\` instead.`,
+  ]
+}
 
 /**
  * Warns if clients still retry under `--mitigation none`. In that flag and in `compare`, `none` means no change,

@@ -280,7 +280,5 @@ export function pinJob({ topology }: Scenario, client: ClientLoad, movesAt: numb
 
 function shortenWaits(client: ClientLoad): ClientLoad['retry'] {
   const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
-  if (retry.kind === 'linear-jitter') return { ...client.retry, skipsJitter: true }
-  const waits = retry.kind === 'none' ? [] : retry.waits.map(({ min }) => min)
-  return waits.length === 0 ? client.retry : { ...client.retry, maxWait: micros(Math.max(...waits)) }
+  return retry.kind === 'none' ? client.retry : { ...client.retry, skipsJitter: true }
 }

@@ -1,6 +1,6 @@
 /** Tests the routes and the timing of the jobs from which "safe up to" is computed. */
 
-import { CLIENT_PRESETS, decide } from '@fourtwelve/client'
+import { CLIENT_PRESETS, decide, listWaits } from '@fourtwelve/client'
 import { withRetry } from '@fourtwelve/scenario'
 import { sum } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
@@ -61,11 +61,13 @@ describe('a pinned job', () => {
   })
 
   it.each([
-    ['none', null],
-    ['hvac-retry', 400 * MS],
-    ['vault-ruby-retry', 50 * MS],
-  ])('waits no longer between retries than %s must', (mitigation, maxWait) => {
-    expect(pinJob(workload(), client([READ], { mitigation }), 0).retry.maxWait).toBe(maxWait)
+    ['none', []],
+    ['hvac-retry', [0, 200, 400]],
+    ['vault-ruby-retry', [50, 50]],
+    ['vault-ruby-retry-20', [50, 50, 100, 200, 400, 800, ...Array(14).fill(1000)]],
+  ])('waits no longer between retries than %s must', (mitigation, waits) => {
+    const { retry } = withRetry(CLIENT_PRESETS[mitigation], pinJob(workload(), client([READ], { mitigation }), 0).retry)
+    expect(listWaits(retry).map(({ max }) => max / MS)).toEqual(waits)
   })
 
   it.each([

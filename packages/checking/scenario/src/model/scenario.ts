@@ -283,7 +283,7 @@ export interface RetryOverride {
   /** The shortest wait before a retry. */
   readonly min: Micros | null
   readonly maxWait: Micros | null
-  /** If set, a client with Go's backoff always takes its shortest wait. A file cannot set this field. */
+  /** If set, a client with random waits always takes its shortest wait. A file cannot set this field. */
   readonly skipsJitter?: true
 }
 

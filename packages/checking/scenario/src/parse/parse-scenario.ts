@@ -14,6 +14,7 @@ import { topologyIn } from '../schema/topology.ts'
 import { readYaml } from './yaml-source.ts'
 import { applySettings, SCENARIO_SHORT_NAMES, type Setting } from './set-value.ts'
 import { LEGACY_SCENARIO } from './legacy-keys.ts'
+import { findRetryWarnings } from './retry-warnings.ts'
 import { findSavedHeaders } from './saved-headers.ts'
 import { findThresholdWarnings } from './threshold-warnings.ts'
 
@@ -52,9 +53,13 @@ export function parseScenario(
     check: checkReferences,
     adjust: options.hasLagFlag === true ? extendDefaultLag : undefined,
     findWarnings: (scenario, written) =>
-      [findUnusedTokens, findSavedHeaders, findThresholdWarnings, ...(options.findWarnings ?? [])].flatMap((find) =>
-        find(scenario, written),
-      ),
+      [
+        findUnusedTokens,
+        findSavedHeaders,
+        findThresholdWarnings,
+        findRetryWarnings,
+        ...(options.findWarnings ?? []),
+      ].flatMap((find) => find(scenario, written)),
   })
   if ('problems' in read) return read
   // A lag from the command line does not come from the probe whose samples the file counts.

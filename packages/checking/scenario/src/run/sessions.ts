@@ -1,17 +1,10 @@
 /** The sessions of a client: what each remembers, and to which node it sends. */
 
-import { CLIENT_PRESETS, type ClientPolicy, type RetryPolicy } from '@fourtwelve/client'
+import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
-import {
-  clusterOf,
-  DIALECTS,
-  micros,
-  type ClusterName,
-  type Dialect,
-  type Micros,
-  type NodeId,
-} from '@fourtwelve/protocol'
-import type { ClientLoad, RetryOverride } from '../model/scenario.ts'
+import { clusterOf, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
+import { withRetry } from '../model/retry-override.ts'
+import type { ClientLoad } from '../model/scenario.ts'
 import { createMemory, createSession, type Session, type SessionMemory } from '../requests/operation.ts'
 
 export interface RoutedSession {
@@ -61,53 +54,6 @@ export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dial
       return session
     },
   }
-}
-
-/**
- * Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. No
- * wait exceeds `maxWait`, even if `min` does.
- */
-export function withRetry(
-  policy: ClientPolicy,
-  { max, min, maxWait, skipsJitter }: RetryOverride,
-  dialect: Dialect = DIALECTS.vault,
-): ClientPolicy {
-  if (max === null && min === null && maxWait === null && skipsJitter !== true) return policy
-  const base = policy.retry.kind === 'none' ? (max === null ? null : retryWhenBehind(dialect)) : policy.retry
-  if (base === null) return policy
-  if (base.kind === 'listed') {
-    const { waits } = base
-    const limited = (time: Micros): Micros => micros(Math.min(maxWait ?? Infinity, Math.max(min ?? 0, time)))
-    const retries = Array.from({ length: max ?? waits.length }, (_, at) => waits[at] ?? waits.at(-1))
-    return {
-      ...policy,
-      retry: {
-        ...base,
-        waits: retries.flatMap((wait) =>
-          wait === undefined ? [] : [{ min: limited(wait.min), max: limited(wait.max) }],
-        ),
-      },
-    }
-  }
-  const minWait = min ?? base.minWait
-  const retry = {
-    ...base,
-    max: max ?? base.max,
-    minWait,
-    maxWait: skipsJitter === true ? minWait : (maxWait ?? micros(Math.max(minWait, base.maxWait))),
-    ...(maxWait === null ? {} : { waitLimit: maxWait }),
-  }
-  return { ...policy, retry }
-}
-
-/**
- * Returns a retry policy that has the Go client's waits, but retries only the status of a lagging node (412, or
- * OpenBao's 429).
- */
-function retryWhenBehind({ behind }: Dialect): Extract<RetryPolicy, { readonly kind: 'linear-jitter' }> {
-  const { retry } = CLIENT_PRESETS.go
-  if (retry.kind !== 'linear-jitter') throw new Error('the preset `go` must retry')
-  return { ...retry, statuses: [behind.status], retryServerErrors: false }
 }
 
 /**

@@ -36,7 +36,7 @@ import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/s
 import { hasApplied, pollUntil } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
-import { withRetry } from './sessions.ts'
+import { withRetry } from '../model/retry-override.ts'
 import { acceptsErrors } from '../model/request-template.ts'
 
 export interface StepResult {

@@ -93,7 +93,7 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
     mitigation,
     retry: strictObject({
       max: z.int().min(0).max(RETRIES_MAX).optional().describe('Number of retries.'),
-      min: duration.optional().describe('Shortest wait before a retry.'),
+      min: duration.optional().describe('Shortest wait before a retry, from which the later waits grow.'),
       max_wait: duration.optional().describe('Longest wait before any retry, unless the client obeys a Retry-After.'),
     })
       .optional()

@@ -55,8 +55,11 @@ const listFigures = ({ behind }: Dialect): readonly Figure[] => [
   jobTime(95),
 ]
 
-/** Returns no lines if there are no clients. On a narrow terminal, each client has a column instead of a row. */
-export function clientsTable({ scenario, run }: RunReport, style: TextStyle): string[] {
+/**
+ * Returns no lines if there are no clients. On a narrow terminal, each client has a column instead of a row. `added` is
+ * the value of `--mitigation`.
+ */
+export function clientsTable({ scenario, run }: RunReport, style: TextStyle, added = 'none'): string[] {
   if (scenario.clients.length === 0) return []
   const valueOf = (client: string, { metric, aggregate }: Figure): number =>
     run.measurements.value({ name: metric, client }, aggregate)
@@ -71,7 +74,7 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
   const rows = scenario.clients.map(({ name, mitigation }) => ({
     cells: [
       { text: name },
-      { text: mitigation },
+      { text: joinMitigations(mitigation, added) },
       ...figures.map((figure) => {
         const value = valueOf(name, figure)
         return { text: isCountName(figure.metric) ? String(value) : formatLatency(value) }
@@ -80,6 +83,10 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle): st
   }))
   return fits(columns, rows, style) ? textTable(columns, rows, { style }) : transposed(columns, rows, style)
 }
+
+/** Names a client's preset together with the changes of `--mitigation`, as in `batch+go`. */
+const joinMitigations = (preset: string, added: string): string =>
+  [...new Set([...added.split('+'), preset])].filter((name) => name !== 'none').join('+') || 'none'
 
 /** Gives each client a column. Clients that do not fit go into another table, so that none is dropped. */
 function transposed(figures: readonly Column[], clients: readonly Row[], style: TextStyle): string[] {

@@ -17,6 +17,7 @@ import {
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
+import { formatClientWaits } from './client-waits.ts'
 import { clientsTable } from './clients-table.ts'
 import { faultSummary } from './fault-summary.ts'
 import { cutLines, fitScreen } from './fit-screen.ts'
@@ -115,7 +116,8 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
   const { style } = options
   const tables = [
     stepsTable(run.steps, style),
-    clientsTable(report, style),
+    clientsTable(report, style, options.mitigation),
+    formatClientWaits(scenario, style),
     rejectionLines(report, style),
     lagTable(report, style),
     faultSummary(report, style),

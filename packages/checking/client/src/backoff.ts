@@ -1,0 +1,32 @@
+/** Computes the waits between retries from a client's formula. */
+
+import { micros, type Micros } from '@fourtwelve/protocol'
+import type { RetryPolicy, Wait } from './client-policy.ts'
+
+const NO_JITTER = { min: 1, max: 1 }
+
+/** Returns the wait before the retry with this number, counted from 1. `unit` is a random number from 0 to 1. */
+export function computeWait(retry: Exclude<RetryPolicy, { kind: 'none' }>, number: number, unit: number): Micros {
+  switch (retry.kind) {
+    case 'linear-jitter': {
+      const spread = Math.max(0, retry.maxWait - retry.minWait)
+      return micros(Math.min(number * (retry.minWait + unit * spread), retry.waitLimit ?? Number.MAX_SAFE_INTEGER))
+    }
+    case 'exponential': {
+      const { base, factor, cap, skipsFirstWait = false, jitter = NO_JITTER } = retry
+      if (skipsFirstWait && number === 1) return micros(0)
+      const full = Math.min(base * factor ** (number - 1), cap ?? Infinity)
+      const [min, max] = [Math.max(base, full * jitter.min), Math.max(base, full * jitter.max)]
+      return micros(min + unit * (max - min))
+    }
+  }
+}
+
+/** Returns the range of each wait of a client that uses all its retries, without regard to its timeout. */
+export const listWaits = (retry: RetryPolicy): readonly Wait[] =>
+  retry.kind === 'none'
+    ? []
+    : Array.from({ length: retry.max }, (_, at) => ({
+        min: computeWait(retry, at + 1, 0),
+        max: computeWait(retry, at + 1, 1),
+      }))

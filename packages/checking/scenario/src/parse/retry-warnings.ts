@@ -1,0 +1,43 @@
+/** Finds the clients whose `retry` can have no effect. */
+
+import { CLIENT_PRESETS, listWaits, NO_TIMEOUT } from '@fourtwelve/client'
+import { dialectOf, formatDuration, type Dialect } from '@fourtwelve/protocol'
+import { joinWords } from '@fourtwelve/text'
+import { statesRetry, withRetry } from '../model/retry-override.ts'
+import type { ClientLoad, Scenario } from '../model/scenario.ts'
+import { applyStatedSituation, getWrittenName } from '../model/situation.ts'
+import type { Finding } from '../problems/problem.ts'
+
+/** A client that is split among several programs gets a warning only if its `retry` affects none of them. */
+export function findRetryWarnings(scenario: Scenario): readonly Finding[] {
+  return scenario.clients.flatMap(({ name, retry }, at): readonly Finding[] => {
+    if (!statesRetry(retry)) return []
+    const copies = applyStatedSituation(scenario).clients.filter((copy) => getWrittenName(copy) === name)
+    const [message = null, ...others] = copies.map((copy) => explainNoEffect(copy, dialectOf(scenario.server)))
+    if (message === null || others.includes(null)) return []
+    return [{ path: ['clients', at, 'retry'], at: 'value', message, suggestion: null }]
+  })
+}
+
+function explainNoEffect({ mitigation, flow, retry: stated }: ClientLoad, dialect: Dialect): string | null {
+  const { max, min, maxWait } = stated
+  if (max === 0)
+    return min === null && maxWait === null
+      ? null
+      : 'the waits have no effect with `max: 0`: remove them, or raise `max`'
+  const { retry, neverRetries, timeout } = withRetry(CLIENT_PRESETS[mitigation], stated, dialect)
+  const [first] = listWaits(retry)
+  const because = `\`retry\` has no effect, because the preset ${mitigation}`
+  if (retry.kind === 'none' || first === undefined) return `${because} makes no retries: add \`max\`, as in \`max: 3\``
+  const methods = [...new Set(flow.map(({ method }) => method))]
+  if (methods.every((method) => neverRetries?.methods?.includes(method) === true))
+    return `${because} never retries ${joinWords(methods)} requests: choose another \`mitigation\``
+  const { status } = dialect.behind
+  if (!retry.retryServerErrors && retry.statuses.every((retried) => retried === 412 && retried !== status))
+    return `${because} retries only a 412, and these standbys return ${status}: choose another \`mitigation\``
+  if (timeout !== NO_TIMEOUT && first.min >= timeout)
+    return `no retry happens, because the preset ${mitigation} times out after ${formatDuration(timeout)}: lower \`min\``
+  if (min !== null && maxWait !== null && min > maxWait)
+    return `every wait is ${formatDuration(maxWait)}, because \`max_wait\` is below \`min\`: lower \`min\`, or raise \`max_wait\``
+  return null
+}
