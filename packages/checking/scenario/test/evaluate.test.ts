@@ -140,6 +140,12 @@ describe('a read', () => {
     ['old', 'its node lacks the write', { body: { data: { color: 'green' } } }, [write()]],
     ['old', 'it has no data', {}, [write()]],
     ['same-value', 'it returns the written value anyway', RED, [write()]],
+    [
+      'same-value',
+      'only the keys in a list have another order',
+      { body: { data: { hosts: [{ a: 1, b: 2 }] } } },
+      [write({ request: { method: 'PUT', body: { kind: 'json', value: { hosts: [{ b: 2, a: 1 }] } } } })],
+    ],
     ['old', 'it also lacks a write through another path', RED, [ELSEWHERE, write()]],
     ['same-value', 'it finds nothing without the deletion', { status: 404 }, [DELETION]],
     ['old', 'it finds a deleted secret', RED, [DELETION]],

@@ -51,6 +51,10 @@ export function orderKeys(body: JsonObject): JsonObject {
   return ordered
 }
 
+/** Compares two values at every depth. The order of a list matters, but the order of an object's keys does not. */
+export const isEqualJson = (a: JsonValue, b: JsonValue): boolean =>
+  JSON.stringify(sorted(a)) === JSON.stringify(sorted(b))
+
 /** Sorts keys at every depth. */
 export const sortKeys = (value: JsonObject): JsonObject =>
   Object.fromEntries(

@@ -4,6 +4,7 @@ import type { Cluster } from '@fourtwelve/runtime-contract'
 import {
   formatDuration,
   isBehind,
+  isEqualJson,
   isSuccessStatus,
   micros,
   textsOf,
@@ -116,10 +117,8 @@ function checkBody(item: BodyExpectation, body: VaultReply['body'], source: Sour
         return [`${expected}, but that pattern takes too long: avoid nested repetition, as in (a+)+`]
       return isMatch ? [] : [`${expected}, got ${real === textOf(value) ? '' : 'a credential that is shown as '}${got}`]
     }
-    case 'equal': {
-      const expected = JSON.stringify(item.to)
-      return expected === got ? [] : [`expected ${where} to be ${expected}, got ${got}`]
-    }
+    case 'equal':
+      return isEqualJson(item.to, value) ? [] : [`expected ${where} to be ${JSON.stringify(item.to)}, got ${got}`]
   }
 }
 

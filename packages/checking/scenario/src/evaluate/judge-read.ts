@@ -1,6 +1,13 @@
 /** Decides whether a read reflects the writes that its job depends on. */
 
-import { isJsonObject, missesWrite, type JsonValue, type ServedReply, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  isEqualJson,
+  isJsonObject,
+  missesWrite,
+  type JsonValue,
+  type ServedReply,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import { valueAt } from '../requests/request.ts'
 
 export interface Exchange extends ServedReply {
@@ -44,4 +51,4 @@ function showsWrite({ reply }: Exchange, { method, body }: VaultRequest): boolea
 const contains = (whole: JsonValue | undefined, part: JsonValue): boolean =>
   isJsonObject(whole) && isJsonObject(part)
     ? Object.entries(part).every(([key, value]) => contains(whole[key], value))
-    : JSON.stringify(whole) === JSON.stringify(part)
+    : whole !== undefined && isEqualJson(whole, part)

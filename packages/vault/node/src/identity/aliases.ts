@@ -1,5 +1,6 @@
 /** `identity/entity-alias`: under which name an entity logs in on an auth mount (docs/vault/system.md#identity). */
 
+import { isEqualJson } from '@fourtwelve/protocol'
 import { errorOutcome, fieldsOf, readPairs, readString } from '@fourtwelve/vault-sdk'
 import { putAll, type Change, type RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
@@ -147,8 +148,7 @@ function update(
 ): Outcome {
   const moves = canonicalId !== '' && canonicalId !== entity.id
   const isRenamed = wanted.name !== alias.name || wanted.mountAccessor !== alias.mountAccessor
-  if (!moves && !isRenamed && JSON.stringify(customMetadata ?? {}) === JSON.stringify(alias.customMetadata ?? {}))
-    return { kind: 'done' }
+  if (!moves && !isRenamed && isEqualJson(customMetadata ?? {}, alias.customMetadata ?? {})) return { kind: 'done' }
   if (!moves && wanted.mountAccessor !== alias.mountAccessor && isOnMount(entity, wanted.mountAccessor)) {
     const why = "the entity already has an alias for the given 'mount_accessor' "
     return errorOutcome(400, `Alias cannot be updated as ${why}`)

@@ -145,6 +145,12 @@ describe('an alias of an entity', () => {
     expect(read(`entity-alias/id/${annFirst}`)['custom_metadata']).toEqual({ b: '2' })
   })
 
+  test('is unchanged by the same metadata in another order', () => {
+    const { node, annFirst } = createStore()
+    const update = (custom_metadata: JsonObject) => send(node, `${ALIAS}/id/${annFirst}`, { custom_metadata }).status
+    expect([update({ a: '1', b: '2' }), update({ b: '2', a: '1' })]).toEqual([200, 204])
+  })
+
   test('loses its custom metadata in an update that names neither the metadata nor its id', () => {
     const { node, read, first, annFirst } = createStore()
     expect([1, 2].map(() => send(node, ALIAS, { name: 'ann', mount_accessor: first }).status)).toEqual([200, 204])
