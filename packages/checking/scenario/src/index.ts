@@ -34,6 +34,9 @@ export { describeFault, describeFaultRow } from './run/describe-fault.ts'
 export {
   acceptsErrors,
   checksContent,
+  EXPECT_KEYS,
+  listStatedKeys,
+  NOTHING_EXPECTED,
   type FlowRequest,
   type ReplyExpectation,
   type RequestTemplate,

@@ -86,9 +86,50 @@ export type BodyExpectation =
   | { readonly path: BodyPath; readonly is: 'matching'; readonly pattern: string }
   | { readonly path: BodyPath; readonly is: 'present' | 'absent' }
 
+export const NOTHING_EXPECTED: ReplyExpectation = {
+  status: [],
+  error: null,
+  warning: null,
+  body: [],
+  servedBy: null,
+  forwarded: null,
+  after: null,
+  within: null,
+}
+
+interface ExpectKey {
+  /** The key's name in a scenario file. */
+  readonly name: string
+  /**
+   * A key of the kind `content` checks the response itself, which a real server sends too. A key of the kind `serving`
+   * checks which node served the request or how long that took, so `run --against` reports it as unchecked.
+   */
+  readonly kind: 'content' | 'serving'
+}
+
+export const EXPECT_KEYS: Readonly<Record<keyof ReplyExpectation, ExpectKey>> = {
+  status: { name: 'status', kind: 'content' },
+  error: { name: 'error', kind: 'content' },
+  warning: { name: 'warning', kind: 'content' },
+  body: { name: 'body', kind: 'content' },
+  servedBy: { name: 'served_by', kind: 'serving' },
+  forwarded: { name: 'forwarded', kind: 'serving' },
+  after: { name: 'after', kind: 'serving' },
+  within: { name: 'within', kind: 'serving' },
+}
+
+const ALL_KEYS = Object.keys(EXPECT_KEYS) as readonly (keyof ReplyExpectation)[]
+
+const isStated = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value != null)
+
+export const listStatedKeys = (
+  expect: ReplyExpectation | null,
+  kind: ExpectKey['kind'],
+): readonly (keyof ReplyExpectation)[] =>
+  expect === null ? [] : ALL_KEYS.filter((key) => EXPECT_KEYS[key].kind === kind && isStated(expect[key]))
+
 /** Returns whether `expect` checks the status, the body, an error or a warning, and not only a node or a duration. */
-export const checksContent = (expect: ReplyExpectation | null): boolean =>
-  expect !== null && (expect.status.length + expect.body.length > 0 || expect.error !== null || expect.warning !== null)
+export const checksContent = (expect: ReplyExpectation | null): boolean => listStatedKeys(expect, 'content').length > 0
 
 /**
  * Returns whether `expect` names a status, or requires something that a response must contain. A field that must be

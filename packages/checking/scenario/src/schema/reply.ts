@@ -7,7 +7,7 @@ import { nodeName } from './names.ts'
 import type { SchemaContext } from './context.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { union } from './union.ts'
-import type { BodyExpectation, ReplyExpectation } from '../model/request-template.ts'
+import { NOTHING_EXPECTED, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
 import { isMapping, jsonValue, addIssue, strictObject } from './strict-object.ts'
 
 export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpectation> {
@@ -102,17 +102,6 @@ const pattern: z.ZodType<string> = z
       return addIssue(zod, text, `"${text}" is not a regular expression (${reason}): use the syntax of JavaScript`)
     }
   })
-
-const NOTHING_EXPECTED: ReplyExpectation = {
-  status: [],
-  error: null,
-  warning: null,
-  body: [],
-  servedBy: null,
-  forwarded: null,
-  after: null,
-  within: null,
-}
 
 function bodyExpectation(dotted: string, wanted: JsonValue): BodyExpectation {
   const path = dotted.split('.')

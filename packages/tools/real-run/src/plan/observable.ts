@@ -2,8 +2,10 @@
 
 import { micros } from '@fourtwelve/protocol'
 import {
-  checksContent,
+  EXPECT_KEYS,
   getWrittenName,
+  listStatedKeys,
+  NOTHING_EXPECTED,
   type MetricName,
   type ReplyExpectation,
   type RequestTemplate,
@@ -33,12 +35,7 @@ export const isSeen = (name: MetricName): boolean => !UNSEEN_METRICS.has(name)
  * Lists the keys of an expectation that a real run does not check. `after` and `within` depend on the simulated lag.
  */
 export const listUnchecked = (expect: ReplyExpectation | null): readonly string[] =>
-  Object.entries({
-    served_by: expect?.servedBy,
-    forwarded: expect?.forwarded,
-    after: expect?.after,
-    within: expect?.within,
-  }).flatMap(([key, value]) => (value === null || value === undefined ? [] : key))
+  listStatedKeys(expect, 'serving').map((key) => EXPECT_KEYS[key].name)
 
 /** Names each expectation that a real run cannot check, such as `within (steps 2 and 4)` or `forwarded count==0`. */
 export function nameUnseen({ steps, clients, expect }: Scenario): readonly string[] {
@@ -63,10 +60,8 @@ export const listUnseenConditions = (expect: Scenario['expect']): readonly strin
 function keepSeen<Template extends RequestTemplate>(request: Template): Template {
   const { expect } = request
   if (expect === null) return request
-  return {
-    ...request,
-    expect: checksContent(expect) ? { ...expect, servedBy: null, forwarded: null, after: null, within: null } : null,
-  }
+  const seen = listStatedKeys(expect, 'content').map((key) => [key, expect[key]] as const)
+  return { ...request, expect: seen.length === 0 ? null : { ...NOTHING_EXPECTED, ...Object.fromEntries(seen) } }
 }
 
 const keepStep = (step: Step): Step =>
