@@ -10,6 +10,8 @@ const FLAGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   mutants: { '--clean-seeds <n>': 'baseline-seeds' },
 }
 
+export const isLegacyFlag = (command: Command, { flags }: Option): boolean => flags in (FLAGS[command.name()] ?? {})
+
 export function addLegacyFlags(command: Command): void {
   for (const [flag, current] of Object.entries(FLAGS[command.name()] ?? {})) {
     const option = new Option(flag).hideHelp()
@@ -35,6 +37,8 @@ function acceptEntriesArgument(ctl: Command): void {
 
 /** `ctl state` means `ctl status`. An alias of commander would appear in the help. */
 export function upgradeVerbs(argv: readonly string[]): readonly string[] {
-  const at = argv[1] === 'help' ? 2 : 1
+  const at = argv.findIndex(
+    (word, nth) => nth > 0 && word !== 'help' && !word.startsWith('-') && argv[nth - 1] !== '--address',
+  )
   return argv[0] === 'ctl' && argv[at] === 'state' ? argv.with(at, 'status') : argv
 }

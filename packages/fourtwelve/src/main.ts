@@ -15,9 +15,11 @@ import { internalError } from './terminal/errors.ts'
 import { nodeIo } from './terminal/process-io.ts'
 import type { Io, Output } from './terminal/io.ts'
 import { guardOutput } from './terminal/output.ts'
+import { say } from './terminal/say.ts'
 import { CommandWithShortHelp } from './terminal/short-help.ts'
 import { InterruptedError } from './terminal/signals.ts'
 import { VERSION } from './terminal/version.ts'
+import { checkFlags } from './check-flags.ts'
 import { addCommands } from './command-list.ts'
 import { upgradeVerbs } from './legacy-flags.ts'
 
@@ -49,6 +51,7 @@ async function runCommand(argv: readonly string[], io: Io): Promise<number> {
     const program = createProgram(context)
     await addCommands(program, argv, context)
     pointToHelp(program, program.name())
+    checkFlags(program, argv, (warning) => say(io.stderr, `warning: ${warning}`))
     await program.parseAsync(upgradeVerbs(argv), { from: 'user' })
     return code
   } catch (error) {
@@ -107,17 +110,32 @@ function createProgram(context: CommandContext): Command {
 /** Errors of commander end with a hint to the help of the command. */
 function pointToHelp(command: Command, name: string): void {
   command.showHelpAfterError(`see \`${name} --help\``)
-  if (command.options.some(({ long }) => long === '--standbys')) pointToStandbys(command)
+  if (command.options.some(({ long }) => long === '--standbys')) replaceSuggestion(command, MEANT_STANDBYS)
+  if (command.name() === 'ctl') replaceSuggestion(command, MEANT_HISTORY)
   for (const sub of command.commands) pointToHelp(sub, `${name} ${sub.name()}`)
 }
 
-/** Commander suggests flags by their spelling, and would offer `--cores` for `--nodes`. */
-function pointToStandbys(command: Command): void {
+interface Suggestion {
+  readonly error: RegExp
+  readonly advice: string
+}
+
+const MEANT_STANDBYS: Suggestion = {
+  error: /^error: unknown option '--(?:nodes?|replicas|servers)(?:=.*)?'/,
+  advice: '(Did you mean --standbys? A cluster of 5 nodes has --standbys 4.)',
+}
+
+const MEANT_HISTORY: Suggestion = {
+  error: /^error: unknown command '(?:logs?|wal)'/,
+  advice: '(Did you mean history? It prints the requests and the log entries.)',
+}
+
+/** Commander suggests names by their spelling, and would offer `--cores` for `--nodes`, and `lag` for `log`. */
+function replaceSuggestion(command: Command, { error, advice }: Suggestion): void {
   const output = { ...command.configureOutput() }
-  const advice = '(Did you mean --standbys? A cluster of 5 nodes has --standbys 4.)'
   command.configureOutput({
     outputError(text, write) {
-      const [unknown] = /^error: unknown option '--(?:nodes?|replicas|servers)(?:=.*)?'/.exec(text) ?? []
+      const [unknown] = error.exec(text) ?? []
       output.outputError?.(unknown === undefined ? text : `${unknown}\n${advice}\n`, write)
     },
   })
@@ -135,7 +153,7 @@ function reproOf(argv: readonly string[]): string {
 /** The mutant of `run`: it must be loaded before the node. Other commands load it in their threads. */
 function requestedMutant([word, ...rest]: readonly string[]): string | null {
   if (word !== 'run') return null
-  const at = rest.findIndex((given) => given === '--mutant' || given.startsWith('--mutant='))
+  const at = rest.findLastIndex((given) => given === '--mutant' || given.startsWith('--mutant='))
   const given = rest[at]
   return given === undefined
     ? null

@@ -21,9 +21,13 @@ const durationText: z.ZodType<Micros> = z
     return time
   })
 
+/** A comma after a unit separates two durations, whereas a comma after a digit may be part of a number. */
+export const LIST_COMMA: RegExp = /\d\p{L}+\s*,\s*[\d.]/u
+
 /** Says how to correct a text that is not a duration. A comma is never guessed, since `1,500ms` has two readings. */
 export function explainDuration(text: string): string {
   const [decimal, whole] = [text.replace(',', '.'), text.replace(',', '')]
+  if (LIST_COMMA.test(text)) return `must be one duration, not the list ${JSON.stringify(text)}`
   if (parseTypedDuration(decimal) === null)
     return explainUnknownUnit(text) ?? `must be a duration such as 250ms or 1m30s, not ${JSON.stringify(text)}`
   return `a duration has no comma: write ${/,\d{3}(?!\d)/.test(text) ? `${whole} or ${decimal}` : decimal}`

@@ -10,7 +10,8 @@ import {
   type FaultName,
 } from '@fourtwelve/runtime-contract'
 import { type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
+import { EventEmitter } from 'node:events'
 import type { CommandContext } from '../../terminal/command.ts'
 import { callControl, CONTROL_VARIABLE, controlAddress, readControl, READY_FILE_VARIABLE } from './control-client.ts'
 import { statusText } from './text.ts'
@@ -73,10 +74,20 @@ export function addCtlCommand(program: Command, context: CommandContext): void {
   const ctl = program
     .command('ctl')
     .description('Inspects a live cluster that fourtwelve serve runs, and injects faults.')
+    .addOption(createAddressOption())
+    .hook('preSubcommand', passAddress)
     .addHelpText('after', HELP)
   addQueries(ctl, context)
   for (const name of FAULT_NAMES) addFault(ctl, name, context)
   addReset(ctl, context)
+}
+
+const createAddressOption = (): Option => new Option('--address <url>', 'address of the control API')
+
+/** Gives the verb an `--address` that stands before it, as if that were the verb's first flag. */
+function passAddress(ctl: Command, verb: Command): void {
+  const { address }: CtlFlags = ctl.opts()
+  if (address !== undefined && verb instanceof EventEmitter) verb.emit('option:address', address)
 }
 
 const command = (ctl: Command, name: string, help: string, example: string): Command =>
@@ -84,7 +95,7 @@ const command = (ctl: Command, name: string, help: string, example: string): Com
     .command(name)
     .summary(help)
     .description(`${help.charAt(0).toUpperCase()}${help.slice(1)}.`)
-    .option('--address <url>', 'address of the control API')
+    .addOption(createAddressOption())
     .addHelpText('after', `\nExample:\n  $ fourtwelve ctl ${example}\n`)
 
 function addQueries(ctl: Command, { io, finish }: CommandContext): void {

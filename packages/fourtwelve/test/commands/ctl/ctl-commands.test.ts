@@ -69,6 +69,17 @@ describe('fourtwelve ctl', () => {
     expect(out).toMatch(/^fault +target +parameters\nslow-disk +n1 +by 20ms$/m)
   })
 
+  test.each([
+    '--address URL status',
+    '--address=URL state',
+    '--address URL state',
+    '--address URL hold n1',
+    '--address nonsense status --address URL',
+  ])('`%s` reaches the cluster', async (line) => {
+    const { code, out } = await command(['ctl', ...line.replace('URL', address).split(' ')])
+    expect([code, out]).toEqual([0, expect.stringContaining('slow-disk')])
+  })
+
   test.each<[words: string, commands: readonly ControlCommand[]]>([
     ['step-down', [{ kind: 'step-down', node: nodeId(2) }]],
     ['step-down n2', [{ kind: 'step-down', node: nodeId(2) }]],
@@ -127,7 +138,7 @@ describe('fourtwelve ctl', () => {
 
   test('every command has an example that works', async () => {
     const { out } = await command(['ctl', '--help'])
-    const names = [...out.matchAll(/^ {2}([a-z-]+) .*$/gm)].map(([, name]) => name ?? '')
+    const names = [...out.matchAll(/^ {2}([a-z][a-z-]*) .*$/gm)].map(([, name]) => name ?? '')
     expect(names).toEqual(expect.arrayContaining(['step-down', 'promote', 'slow-disk', 'shipper-buffer']))
     for (const name of names.filter((word) => word !== 'help')) {
       const help = (await command(['ctl', name, '--help'])).out
