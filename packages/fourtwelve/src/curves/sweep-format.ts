@@ -53,7 +53,7 @@ const runs = z.object({
 const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
-  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
   release: z.string().exactOptional(),
   earlier_digests: z.array(z.string()).exactOptional(),
   workload: z.string(),

@@ -9,7 +9,7 @@ import { z } from 'zod'
 import { PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
 import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
 
-export const FILE_RESULT_VERSION = 6
+export const FILE_RESULT_VERSION = 7
 
 export interface FileFinding {
   readonly seed: number
@@ -32,9 +32,10 @@ export interface FileResult extends Part, FileTotals {
    * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. Format 4 has the
    * same fields, but its runs apply the file's `client` and `balancing`, and its shrinking lowers the lag first.
    * The runs of format 5 also apply `server.version`, `cores` and the claims of jobs. Those of format 6 also keep to
-   * `max_wait`, read from Consul without delay, and accept no error for a field that must be absent.
+   * `max_wait`, read from Consul without delay, and accept no error for a field that must be absent. Format 7 has the
+   * same fields, and `CORRECTIONS` in commands/fuzz/resume.ts lists how its runs differ.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   readonly name: string
   readonly mutant: string | null
@@ -82,7 +83,7 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2, 3, 4, 5, 6]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),

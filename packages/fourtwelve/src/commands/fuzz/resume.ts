@@ -1,5 +1,7 @@
 /** Decides whether `fuzz FILE --save` keeps the seeds that an earlier release has run. */
 
+import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { asList, isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import {
   acceptsErrors,
   applyStatedSituation,
@@ -7,6 +9,7 @@ import {
   checksNothing,
   interpretScenario,
   statesClients,
+  statesRetry,
   type RequestTemplate,
   type Scenario,
 } from '@fourtwelve/scenario'
@@ -24,10 +27,10 @@ export function resume(
   warn: (warning: string) => void,
 ): FileResult {
   if (earlier === null || earlier.version === FILE_RESULT_VERSION) return earlier ?? start
-  const ignored = findIgnored(earlier, scenario)
-  if (ignored !== null) {
+  const mistake = findMistake(earlier, scenario)
+  if (mistake !== null) {
     const consequence = earlier.finished ? ': name a new file to search again' : ', so its seeds are run again'
-    warn(`is from an earlier release, which ignored the file's ${ignored}${consequence}`)
+    warn(`is from an earlier release, which ${mistake}${consequence}`)
     return earlier.finished ? earlier : start
   }
   if (earlier.finished) {
@@ -41,10 +44,10 @@ export function resume(
 }
 
 interface Correction {
-  /** The first format of saved results whose runs no longer ignore the part of the scenario that `ignored` names. */
+  /** The first format of saved results whose runs no longer make the mistake. */
   readonly since: number
-  readonly ignored: string
-  readonly concerns: (scenario: Scenario) => boolean
+  readonly mistake: string
+  readonly concerns: (scenario: Scenario, earlier: FileResult) => boolean
 }
 
 const listRequests = ({ steps, clients }: Scenario): readonly RequestTemplate[] => [
@@ -52,43 +55,88 @@ const listRequests = ({ steps, clients }: Scenario): readonly RequestTemplate[] 
   ...clients.flatMap(({ flow }) => flow),
 ]
 
+const requestsPath = (scenario: Scenario, pattern: RegExp): boolean =>
+  listRequests(scenario).some(({ path }) => pattern.test(path))
+
+const hasMapping = (value: JsonValue): boolean => isJsonObject(value) || asList(value).some(hasMapping)
+
 const CORRECTIONS: readonly Correction[] = [
-  { since: FORMAT_WITH_CLIENTS, ignored: '`client` and `balancing`', concerns: statesClients },
+  { since: FORMAT_WITH_CLIENTS, mistake: "ignored the file's `client` and `balancing`", concerns: statesClients },
   {
     since: 5,
-    ignored: 'errors in requests that expect no status',
+    mistake: "ignored the file's errors in requests that expect no status",
     concerns: ({ steps, clients }) =>
       steps.some((step) => step.kind === 'request' && !checksContent(step.request.expect)) ||
       clients.some(({ flow }) => flow.some(({ expect }) => expect !== null && !checksContent(expect))),
   },
   {
     since: 5,
-    ignored: '`server.version`, `cores` or JWT claims that differ for each job',
+    mistake: "ignored the file's `server.version`, `cores` or JWT claims that differ for each job",
     concerns: (scenario) => !isDeepStrictEqual(interpretScenario(scenario), applyStatedSituation(scenario)),
   },
   {
     since: 6,
-    ignored: 'errors in requests that expect only absent fields',
+    mistake: "ignored the file's errors in requests that expect only absent fields",
     concerns: (scenario) =>
       listRequests(scenario).some(({ expect }) => checksContent(expect) && !acceptsErrors(expect)),
   },
   {
     since: 6,
-    ignored: '`max_wait` for later retries',
+    mistake: "ignored the file's `max_wait` for later retries",
     concerns: ({ clients }) => clients.some(({ retry }) => retry.maxWait !== null),
   },
   {
     since: 6,
-    ignored: '`storage: consul` for new writes',
+    mistake: "ignored the file's `storage: consul` for new writes",
     concerns: ({ server }) => server.switches.storage === 'consul',
   },
   {
     since: 6,
-    ignored: 'failed jobs, because of a rate above 1',
+    mistake: "ignored the file's failed jobs, because of a rate above 1",
     concerns: ({ expect }) => expect.thresholds.some(checksNothing),
+  },
+  {
+    since: 7,
+    mistake: 'simulated faults and the lag after them differently',
+    concerns: (scenario, { faults }) =>
+      faults.length + scenario.faults.length > 0 ||
+      scenario.steps.some(({ kind }) => kind === 'fault') ||
+      requestsPath(scenario, /sys\/(?:step-down|seal)$/),
+  },
+  {
+    since: 7,
+    mistake: "computed other waits from the file's `retry`",
+    concerns: ({ clients }) =>
+      clients.some(
+        ({ mitigation, retry }) => statesRetry(retry) && CLIENT_PRESETS[mitigation].retry.kind === 'exponential',
+      ),
+  },
+  {
+    since: 7,
+    mistake: 'required the keys of an expected mapping to be in order',
+    concerns: (scenario) =>
+      listRequests(scenario).some(({ expect }) =>
+        expect?.body.some((item) => item.is === 'equal' && hasMapping(item.to)),
+      ),
+  },
+  {
+    since: 7,
+    mistake: 'did not apply `batch` to the tokens that jobs create',
+    concerns: (scenario, { mitigation = '' }) =>
+      mitigation.includes('batch') && requestsPath(scenario, /auth\/token\/create/),
+  },
+  {
+    since: 7,
+    mistake: "ignored the file's `max_writes_per_second` for some writes",
+    concerns: ({ server }) => (server.max_writes_per_second ?? 0) > 0,
+  },
+  {
+    since: 7,
+    mistake: "gave a token for a child namespace its parent's policies",
+    concerns: (scenario) => requestsPath(scenario, /.\/auth\/token\/create/),
   },
 ]
 
-/** Names the part of the scenario that the runs of an older format ignored, or returns null if there is none. */
-const findIgnored = ({ version }: FileResult, scenario: Scenario): string | null =>
-  CORRECTIONS.find(({ since, concerns }) => version < since && concerns(scenario))?.ignored ?? null
+/** Says what the runs of an older format got wrong in this scenario, or returns null if no correction concerns it. */
+const findMistake = (earlier: FileResult, scenario: Scenario): string | null =>
+  CORRECTIONS.find(({ since, concerns }) => earlier.version < since && concerns(scenario, earlier))?.mistake ?? null

@@ -97,7 +97,13 @@ function mergeParts(
  * Maps each of these sweep formats to the only release that wrote it. Parts in such a format are comparable if that
  * release also began them.
  */
-const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = { 5: '1.4.0', 6: '1.5.0', 7: '1.6.0', 8: '1.7.0' }
+const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = {
+  5: '1.4.0',
+  6: '1.5.0',
+  7: '1.6.0',
+  8: '1.7.0',
+  9: '1.8.0',
+}
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   // Before format 5, the digest covers the release, so `parseAllParts` has already compared the releases.

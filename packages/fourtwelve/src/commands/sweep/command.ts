@@ -155,7 +155,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   checkLength(mine.length * countPoints(axis), options, io)
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 9,
+    version: 10,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',

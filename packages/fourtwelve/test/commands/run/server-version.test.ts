@@ -70,9 +70,32 @@ test.each([
   ['client: go', 3, false, 0, /`client`/],
 ])('with %j, a part of fuzz in format %i (finished: %s) keeps %i seeds', (keys, version, finished, seeds, warning) => {
   const warnings = []
-  const earlier = { version, finished, seeds_run: 9, finding: null }
-  const resumed = resume(earlier, { version: 6, seeds_run: 0 }, parse(writeJobs(keys)), (text) => warnings.push(text))
+  const earlier = { version, finished, seeds_run: 9, faults: [], finding: null }
+  const resumed = resume(earlier, { version: 7, seeds_run: 0 }, parse(writeJobs(keys)), (text) => warnings.push(text))
   expect([resumed.seeds_run, warnings.join()]).toEqual([seeds, expect.stringMatching(warning)])
+})
+
+const writeStep = (keys: string) => writeJobs(`steps: [{ node: n0, ${keys} }]`)
+
+test.each([
+  ['', writeJobs(''), { mitigation: 'batch' }],
+  ['', writeJobs('', 'go, retry: { max: 5 }'), {}],
+  ['', writeJobs('', 'hvac-retry'), {}],
+  ['', writeStep('post: auth/token/create, expect: { body: { auth.policies: [root] } }'), {}],
+  ['faults', writeJobs(''), { faults: ['step-down'] }],
+  ['faults', writeJobs('steps: [{ kill: n0 }]'), {}],
+  ['faults', writeStep('put: sys/step-down'), {}],
+  ['`retry`', writeJobs('', 'hvac-retry, retry: { max: 5 }'), {}],
+  ['mapping', writeStep('get: a, expect: { body: { data: [{ a: 1, b: 2 }] } }'), {}],
+  ['`batch`', writeStep('post: auth/token/create'), { mitigation: 'batch+go' }],
+  ['`max_writes_per_second`', writeJobs('server: { max_writes_per_second: 5 }'), {}],
+  ['namespace', writeStep('post: team/auth/token/create'), {}],
+])('a part of fuzz from 1.8.0 starts again only if a correction concerns it: %# %s', (reason, text, flags) => {
+  const warnings = []
+  const earlier = { version: 6, finished: false, seeds_run: 9, faults: [], finding: null, ...flags }
+  const resumed = resume(earlier, { version: 7, seeds_run: 0 }, parse(text), (warning) => warnings.push(warning))
+  expect(resumed).toMatchObject({ version: 7, seeds_run: reason === '' ? 9 : 0 })
+  expect(warnings).toEqual(reason === '' ? [] : [expect.stringContaining(reason)])
 })
 
 function serve(text: string, set = []) {

@@ -18,8 +18,10 @@ export interface SweepJson {
    * Format 6 adds the `model` of rows. Format 7 has rows of model 4, with new meanings of `client` and `--lag`.
    * Format 8 has rows of model 5, in which a stated switch wins, and an old version ignores a request's own headers.
    * Format 9 has rows of model 6, in which waits keep to `max_wait`, and a standby on Consul sees every write.
+   * Format 10 has rows of model 7, in which a failover adds no lag, `retry` changes a preset's formula, and `batch`
+   * and the limits on writes also apply to the tokens that jobs create.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
   readonly release?: string
   /** The command that repeats the sweep. It is the same for all shards. */
@@ -68,7 +70,7 @@ export type SweepRow = FigureRow &
   }
 
 /** Raise this number when a release corrects how points are sampled or computed, so that saved points get a mark. */
-export const SWEEP_MODEL = 6
+export const SWEEP_MODEL = 7
 
 /** The load of a row from 1.3.0 or older lacks forwarding and standbys, and can be too high or too low. */
 const hasLoadOfEachNode = (row: SweepRow): boolean => row.standby_busy !== undefined
