@@ -29,6 +29,7 @@ test('every snippet fits 15 lines of 76 columns', () => {
     ...Object.values(SNIPPETS),
     writers.writeSidecarSnippet('proxy', 'forward'),
     writers.writeWalWaitSnippet('1m30s'),
+    writers.writeBatchCreationSnippet({ path: 'auth/token/create', body: { policies: Object.values(role) } }),
     writers.writeChildBatchSnippet('1h30m'),
     writers.writeBatchRoleSnippet({ ...role, type: 'jwt' }, '1h30m'),
     writers.writeBatchRoleSnippet({ ...role, type: 'approle' }, '1h30m'),

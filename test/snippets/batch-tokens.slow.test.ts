@@ -1,4 +1,9 @@
-import { SNIPPETS, writeBatchRoleSnippet, writeChildBatchSnippet } from '@fourtwelve/comparison'
+import {
+  SNIPPETS,
+  writeBatchCreationSnippet,
+  writeBatchRoleSnippet,
+  writeChildBatchSnippet,
+} from '@fourtwelve/comparison'
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { runShell } from '../kit/programs.ts'
@@ -121,6 +126,34 @@ describe.skipIf(lacks('vault', 'version') || lacks('jq', '--version'))('batch to
       writeBatchRoleSnippet({ type: 'userpass', mount: 'userpass', role: 'ci', namespace: '' }, '10m').text,
     )
     expect((await send(cluster.address('n1'), SECRET, { token: await logIn(url) })).status).toBe(200)
+  })
+
+  test.each(['create', 'create-orphan', 'create/ci'])(
+    'a batch token from %s on Vault keeps the settings of the request',
+    async (end) => {
+      const url = await startVault()
+      await configure(url, 'auth/token/roles/ci', { allowed_policies: ['app', 'db'] })
+      const settings = { policies: ['app', 'db'], meta: { job: "it's $HOME", step: 'a=b' } }
+      const body = { ...settings, type: 'service', ttl: 7200, no_default_policy: true, display_name: '@ci' }
+      const request = { path: `auth/token/${end}`, body }
+      const create = async ({ text }) => JSON.parse((await runAsRoot(url, `VAULT_FORMAT=json ${text}`)).out)
+      const { auth } = await create(writeBatchCreationSnippet(request))
+      const { data } = await send(url, 'auth/token/lookup', { token: 'root', body: { token: auth.client_token } })
+      expect(data).toMatchObject({ ...settings, type: 'batch', creation_ttl: 7200, orphan: end === 'create-orphan' })
+      const { wrap_info: wrapped } = await create(writeBatchCreationSnippet({ ...request, wrapTtl: 60_000_000 }))
+      expect((await send(url, 'sys/wrapping/unwrap', { token: wrapped.token, body: {} })).auth.token_type).toBe('batch')
+    },
+  )
+
+  test('Vault silently drops the limits of a role, a custom ID and the accessor from a batch token', async () => {
+    const url = await startVault()
+    await configure(url, 'auth/token/roles/ci', { token_num_uses: 1, token_period: '1m', token_explicit_max_ttl: '2m' })
+    const body = { type: 'batch', policies: ['default'], ttl: '1h', id: 'mine' }
+    const { auth } = await send(url, 'auth/token/create/ci', { token: 'root', body })
+    expect(auth).toMatchObject({ client_token: expect.stringMatching(/^hvb\./), accessor: '', lease_duration: 3600 })
+    await configure(url, 'sys/leases/revoke-prefix/auth/token/create/ci', {})
+    const use = async () => (await send(url, 'auth/token/lookup-self', { token: auth.client_token })).status
+    expect([await use(), await use()]).toEqual([200, 200])
   })
 
   test('a job on Vault gets a short-lived child with the policy, and stops without it', async () => {

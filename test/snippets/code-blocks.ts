@@ -1,6 +1,12 @@
 /** The code blocks that documentation.test.ts writes into the documents, by the name in their marker. */
 
-import { SNIPPETS, writeBatchRoleSnippet, writeSidecarSnippet, writeWalWaitSnippet } from '@fourtwelve/comparison'
+import {
+  SNIPPETS,
+  writeBatchCreationSnippet,
+  writeBatchRoleSnippet,
+  writeSidecarSnippet,
+  writeWalWaitSnippet,
+} from '@fourtwelve/comparison'
 
 const ROLE = { role: 'YOUR_ROLE', namespace: '' }
 
@@ -21,6 +27,11 @@ const BLOCKS = [
   ['sticky sessions', 'haproxy', SNIPPETS.sticky],
   ['an AppRole', 'sh', writeBatchRoleSnippet({ ...ROLE, type: 'approle', mount: 'approle' }, '10m')],
   ['a JWT role', 'sh', writeBatchRoleSnippet({ ...ROLE, type: 'jwt', mount: 'jwt' }, '10m')],
+  [
+    'a created token',
+    'sh',
+    writeBatchCreationSnippet({ path: 'auth/token/create', body: { policies: ['app'], ttl: '10m' } }),
+  ],
 ] as const
 
 export const CODE_BLOCKS = Object.fromEntries(

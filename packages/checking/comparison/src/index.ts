@@ -10,6 +10,7 @@ export {
   isBaseline,
   isEligible,
   lineOf,
+  listChanges,
   listParts,
   listPlatformObstacles,
   tryChanges,
@@ -101,6 +102,7 @@ export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
 export { hasStep, dryRun, removeLag } from './measuring/dry-run.ts'
 export {
   SNIPPETS,
+  writeBatchCreationSnippet,
   writeBatchRoleSnippet,
   writeChildBatchSnippet,
   writeSidecarSnippet,

@@ -1,12 +1,11 @@
 import { compareAcrossClusters, listMitigations, parseMitigation } from '@fourtwelve/comparison'
-import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import { expect, it } from 'vitest'
 import { load, run } from './run-comparison.ts'
 
 it('batch tokens without a parent, and the index of the Go client, work across clusters', async () => {
   const { token, secret } = await compareAcrossClusters(
     [...listMitigations(load('job')), parseMitigation('writers-index')],
-    DEFAULT_SERVER_CONFIG.switches,
+    load('job'),
     run,
   )
   expect([...token]).toEqual(['batch', 'batch+read-your-writes', 'batch+fast-read-your-writes'])

@@ -70,7 +70,7 @@ export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './r
 export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export { assessRange, isOfJobs, type RangeCheck, type RangeFailure } from './run/range-check.ts'
 export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
-export { joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
+export { rejectionReason, joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'
 export type { Rejection } from './evaluate/measurements.ts'
 export { initialValues, requestOf, valueAt } from './requests/request.ts'

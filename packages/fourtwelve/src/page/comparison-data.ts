@@ -5,6 +5,7 @@ import {
   AXES,
   builtInWorkload,
   isBaseline,
+  listChanges,
   type ComparedMitigation,
   type MitigationResult,
 } from '@fourtwelve/comparison'
@@ -98,11 +99,10 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
       busy: row.active_busy,
       standbyBusy: row.standby_busy,
       code: row.code,
-      cost:
-        results[at]?.mitigation.changes
-          .map(({ cost }) => cost(scenario))
-          .join(' ')
-          .trim() ?? '',
+      cost: (results[at] === undefined ? [] : listChanges(results[at].mitigation, scenario))
+        .map(({ cost }) => cost(scenario))
+        .join(' ')
+        .trim(),
       limit: row.verdict === 'unconfirmed' ? 'unconfirmed' : neverFails(results[at]) ? 'any' : row.holds_up_to_ms,
       picture:
         recorded[at] === undefined

@@ -3,7 +3,7 @@
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
-import { hasHandOver, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { hasHandOver, type ClientLoad, type Exchange, type Scenario } from '@fourtwelve/scenario'
 import { classifyStep, type JobStep } from './job-steps.ts'
 import { findMainError, totalsOf } from './results.ts'
 import { listStepsWithFaults } from '../workloads/fault-requests.ts'
@@ -12,6 +12,8 @@ import { eachClient } from '../workloads/workload-changes.ts'
 interface DryRun {
   /** The steps of each client, in the order of the clients. */
   readonly jobs: readonly (readonly JobStep[])[]
+  /** The request and response of each step, or null if the job did not get that far. */
+  readonly exchanges: readonly (readonly (Exchange | null)[])[]
   /** How long the slowest job takes, with its wait for a hand-over. */
   readonly time: Micros
   /** Why a job failed. Null if none did. */
@@ -80,10 +82,10 @@ export function dryRun(scenario: Scenario): DryRun {
   const once = planDryRun(scenario)
   const run = runWorkload(once)
   const totals = totalsOf(run, once)
+  const flows = scenario.clients.map(({ name, flow }) => flow.map((_, at) => run.measurements.flowSteps.find(name, at)))
   const result = {
-    jobs: scenario.clients.map(({ name, flow }) =>
-      flow.map((_, at) => classifyStep(run.measurements.flowSteps.find(name, at).example, scenario.given)),
-    ),
+    jobs: flows.map((steps) => steps.map(({ example }) => classifyStep(example, scenario.given))),
+    exchanges: flows.map((steps) => steps.map(({ example, rejection }) => example ?? rejection)),
     time: hasHandOver(scenario.clients) ? run.ended : (totals.times.at(-1) ?? run.ended),
     error: totals.failed === 0 ? null : findMainError(totals),
   }

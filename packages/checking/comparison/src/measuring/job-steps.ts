@@ -15,9 +15,16 @@ export interface Login {
   readonly metadata: string
 }
 
+export interface CreatedToken {
+  readonly kind: 'child'
+  readonly isBatch: boolean
+  readonly isOrphan: boolean
+  readonly ttl: Micros
+}
+
 export type JobStep =
   | Login
-  | { readonly kind: 'child'; readonly isBatch: boolean; readonly ttl: Micros }
+  | CreatedToken
   | { readonly kind: 'write'; readonly revokesToken?: boolean }
   | { readonly kind: 'renewal' | 'lease' | 'read' }
 
@@ -42,7 +49,7 @@ export function classifyStep(example: Exchange | null, given: Given): JobStep {
     const named = request.body.kind === 'json' ? request.body.value['token'] : undefined
     return token === request.token || token === named || token === ''
       ? { kind: 'renewal' }
-      : { kind: 'child', isBatch, ttl }
+      : { kind: 'child', isBatch, isOrphan: readAuth('orphan') === true, ttl }
   }
   const role = mount === undefined ? undefined : readAuth('metadata', ROLE_KEYS[mount.type])
   return {

@@ -8,14 +8,21 @@ import { DIALECT_NAMES, formatDuration, seconds, type Micros } from '@fourtwelve
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeAliasWrites } from './alias-changes.ts'
 import { CLIENT_CHANGES } from './client-changes.ts'
+import { CREATED_BATCH_TOKENS } from './created-tokens.ts'
 import { SNIPPETS, writeChildBatchSnippet, writeWalWaitSnippet } from '../snippets/index.ts'
-import { batchTokens, childBatchTokens, chooseBatchTtl, pauseAfterLogin, writeBatchSnippets } from './login-changes.ts'
+import {
+  batchTokens,
+  childBatchTokens,
+  chooseBatchTtl,
+  describeBatchLeases,
+  pauseAfterLogin,
+  writeBatchSnippets,
+} from './login-changes.ts'
 import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change, type NotApplicable } from './mitigation.ts'
 import { listNamedNodes } from './named-nodes.ts'
 import { OPENBAO_CHANGES, type OpenBaoChangeName } from './openbao-changes.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { routeBySource, routeToActive, warnOfHealthCheck } from './platforms.ts'
-import { hasStep } from '../measuring/dry-run.ts'
 import { eachClient, withReplication } from '../workloads/workload-changes.ts'
 import { WRITERS_INDEX } from './writers-index.ts'
 
@@ -131,15 +138,14 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
       [
         `A batch token cannot be revoked or renewed: its new TTL of ${chooseBatchTtl(scenario)} must cover a whole job, and revoke-self fails.`,
         'To stop a leaked one, disable its entity.',
-        hasStep(scenario, 'lease')
-          ? 'The leases of these jobs cannot outlast the token, and must be revoked one by one.'
-          : 'Leases cannot outlast the token.',
+        describeBatchLeases(scenario),
         ...new Set(scenario.clients.flatMap(({ program }) => (program && PROGRAMS[program].batchNote) ?? [])),
         describeAliasWrites(scenario, scenario.isBuiltIn === true),
       ]
         .join(' ')
         .trimEnd(),
     apply: batchTokens,
+    variant: CREATED_BATCH_TOKENS,
   },
 
   'child-batch': {

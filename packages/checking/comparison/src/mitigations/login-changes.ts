@@ -10,6 +10,7 @@ import { hasStep, dryRun } from '../measuring/dry-run.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 const NO_LOGIN: NotApplicable = { reason: 'no job logs in successfully' }
+export const ALREADY_BATCH: NotApplicable = { reason: 'the jobs have batch tokens already' }
 
 const listServiceLogins = (scenario: Scenario): readonly Login[] =>
   dryRun(scenario).jobs.flatMap((steps) =>
@@ -66,6 +67,11 @@ export function writeBatchSnippets(workload: Workload): readonly Snippet[] {
   )
 }
 
+export const describeBatchLeases = (scenario: Scenario): string =>
+  hasStep(scenario, 'lease')
+    ? 'The leases of these jobs cannot outlast the token, and must be revoked one by one.'
+    : 'Leases cannot outlast the token.'
+
 export function batchTokens(scenario: Scenario): Scenario | NotApplicable {
   const changed = tryBatchTokens(scenario, (ttl) => ({
     ...scenario,
@@ -92,7 +98,7 @@ export const childBatchTokens = (scenario: Scenario, hcl: string): Scenario | No
 /** Tries the changed jobs in a dry run, so that the simulated Vault reports what a batch token cannot do. */
 function tryBatchTokens(scenario: Scenario, change: (ttl: string) => Scenario): Scenario | NotApplicable {
   if (!hasStep(scenario, 'login')) return NO_LOGIN
-  if (listServiceLogins(scenario).length === 0) return { reason: 'the jobs have batch tokens already' }
+  if (listServiceLogins(scenario).length === 0) return ALREADY_BATCH
   const changed = change(chooseBatchTtl(scenario))
   try {
     const { error } = dryRun(changed)

@@ -94,6 +94,15 @@ export interface Change {
   readonly onPlatform?: (workload: Workload) => Pick<Routing, 'line' | 'obstacle'>
   /** Returns the same workload with this change. */
   readonly apply: (workload: Workload) => Workload | NotApplicable
+  readonly variant?: Variant
+}
+
+/** A variant replaces these fields of a change for some workloads. Read the fields through `listChanges`. */
+export interface Variant extends Pick<
+  Change,
+  'parts' | 'programs' | 'effort' | 'line' | 'code' | 'instructions' | 'cost' | 'apply'
+> {
+  readonly isFor: (workload: Workload) => boolean
 }
 
 export interface Mitigation {
@@ -101,14 +110,22 @@ export interface Mitigation {
   readonly changes: readonly Change[]
 }
 
-export const lineOf = ({ changes }: Mitigation, workload?: Workload): string =>
-  changes.map(({ line, onPlatform }) => (workload && onPlatform?.(workload).line) ?? line).join(', ')
+/** Lists the changes in the form that they take for a workload, or in their usual form without one. */
+export const listChanges = ({ changes }: Mitigation, workload?: Workload): readonly Change[] =>
+  changes.map((change) => (workload && change.variant?.isFor(workload) ? { ...change, ...change.variant } : change))
+
+export const lineOf = (mitigation: Mitigation, workload?: Workload): string =>
+  listChanges(mitigation, workload)
+    .map(({ line, onPlatform }) => (workload && onPlatform?.(workload).line) ?? line)
+    .join(', ')
 
 export const clientsOf = ({ changes: [change, ...others] }: Mitigation): string | null =>
   others.length > 0 ? null : (change?.like ?? null)
 
-export const listParts = ({ changes }: Mitigation): readonly Part[] =>
-  PARTS.filter((part) => changes.some(({ parts }) => parts.includes(part)))
+export function listParts(mitigation: Mitigation, workload?: Workload): readonly Part[] {
+  const changes = listChanges(mitigation, workload)
+  return PARTS.filter((part) => changes.some(({ parts }) => parts.includes(part)))
+}
 
 export const isBaseline = ({ name }: Mitigation): boolean => name === 'none'
 
@@ -116,8 +133,12 @@ export const isBaseline = ({ name }: Mitigation): boolean => name === 'none'
 export const isAlwaysShown = ({ name }: Mitigation): boolean =>
   ['new-token-forwarding', 'batch', 'writers-index'].includes(name)
 
-export const writeCode = ({ changes }: Mitigation, workload: Workload): readonly Snippet[] => [
-  ...new Map(changes.flatMap(({ code }) => code(workload)).map((one) => [one.text, locate(one, workload)])).values(),
+export const writeCode = (mitigation: Mitigation, workload: Workload): readonly Snippet[] => [
+  ...new Map(
+    listChanges(mitigation, workload)
+      .flatMap(({ code }) => code(workload))
+      .map((one) => [one.text, locate(one, workload)]),
+  ).values(),
 ]
 
 /** A Helm value replaces the chart's whole configuration, so the snippet alone would leave a server without storage. */
@@ -141,7 +162,7 @@ const OF_OTHER_DIALECT: Readonly<Record<DialectName, NotApplicable>> = {
 /** Applies the changes, whatever the version and the edition of the servers are. */
 export function tryChanges(mitigation: Mitigation, workload: Workload): Workload | NotApplicable {
   const { name } = dialectOf(workload.server)
-  return mitigation.changes.reduce<Workload | NotApplicable>(
+  return listChanges(mitigation, workload).reduce<Workload | NotApplicable>(
     (changed, { apply }) => ('reason' in changed ? changed : apply(changed)),
     isFor(mitigation, name) ? workload : OF_OTHER_DIALECT[name],
   )
@@ -166,14 +187,14 @@ export function applyMitigation(mitigation: Mitigation, workload: Workload): Wor
 }
 
 export const listFixedParts = (mitigation: Mitigation, workload: Workload): readonly Part[] =>
-  listParts(mitigation).filter((part) => !getSituation(workload).canChange.includes(part))
+  listParts(mitigation, workload).filter((part) => !getSituation(workload).canChange.includes(part))
 
 export const listPlatformObstacles = ({ changes }: Mitigation, workload: Workload): readonly string[] =>
   changes.flatMap(({ onPlatform }) => onPlatform?.(workload).obstacle ?? [])
 
 /** Returns why the user cannot deploy a mitigation that can be simulated, or null if nothing prevents it. */
 export function findObstacle(mitigation: Mitigation, workload: Workload): string | null {
-  const { changes } = mitigation
+  const changes = listChanges(mitigation, workload)
   const fixed = listFixedParts(mitigation, workload)
   if (fixed.length > 0) return `it needs a change of the ${fixed.join(' and the ')}`
   const [ofPlatform] = listPlatformObstacles(mitigation, workload)

@@ -1,10 +1,13 @@
 /** Jobs that use two clusters with performance replication. They show whether a mitigation works across clusters. */
 
-import type { Switches } from '@fourtwelve/protocol'
 import { formatProblem, parseScenario, type Scenario } from '@fourtwelve/scenario'
+import { CREATED_BATCH_TOKENS, createsOnlyOrphans } from '../mitigations/created-tokens.ts'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import { NO_JOBS } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
+
+const LOGIN = 'post: auth/userpass/login/ci, token: none, body: { password: pw }'
+const CHILD_CREATION = 'post: auth/token/create, body: { policies: [ci] }'
 
 /**
  * The job `token` uses the primary's token in the secondary, after replication has caught up. The job `secret` has a
@@ -24,7 +27,7 @@ clients:
     sessions: 2
     arrival: once
     flow:
-      - { post: auth/userpass/login/ci, token: none, body: { password: pw }, save: { tok: auth.client_token } }
+      - { ${LOGIN}, save: { tok: auth.client_token } }
       - { get: secret/data/app, cluster: west, token: tok, pause: 1s }
 `
 
@@ -56,10 +59,15 @@ interface TwoClusterJobs {
   readonly workload: Scenario
 }
 
-/** Returns up to two workloads for each mitigation. `switches` come from the workload that is being compared. */
-function jobsInTwoClusters(mitigations: readonly Mitigation[], switches: Switches): readonly TwoClusterJobs[] {
+/** Returns up to two workloads for each mitigation. They have the switches of the `compared` workload. */
+function jobsInTwoClusters(mitigations: readonly Mitigation[], compared: Scenario): readonly TwoClusterJobs[] {
+  const { switches } = compared.server
+  // A batch token with a parent is valid in one cluster only, unlike the orphan that a login returns.
+  const hasParent = CREATED_BATCH_TOKENS.isFor(compared) && !createsOnlyOrphans(compared)
   const scenarios = [JOBS, HAND_OVER_JOBS].map((text) => {
-    const parsed = parseScenario(text, { file: 'jobs in two clusters' })
+    const parsed = parseScenario(hasParent ? text.replace(LOGIN, CHILD_CREATION) : text, {
+      file: 'jobs in two clusters',
+    })
     if ('problems' in parsed) throw new Error(parsed.problems.map(formatProblem).join('\n'))
     return { ...parsed.scenario, server: { ...parsed.scenario.server, switches } }
   })
@@ -88,10 +96,10 @@ export interface AcrossClusters {
 /** Simulates a few more jobs under each mitigation, in two clusters. */
 export async function compareAcrossClusters(
   mitigations: readonly Mitigation[],
-  switches: Switches,
+  compared: Scenario,
   run: RunWorkload,
 ): Promise<AcrossClusters> {
-  const jobs = jobsInTwoClusters(mitigations, switches)
+  const jobs = jobsInTwoClusters(mitigations, compared)
   const results = await Promise.all(jobs.map(({ workload }) => run(workload)))
   const right = jobs.filter((_, at) => {
     const { jobs: jobCount, failed, oldValue, missedHandOver } = results[at] ?? NO_JOBS

@@ -16,6 +16,7 @@ import {
   isAlwaysShown,
   isBaseline,
   isEligible,
+  listChanges,
   listFixedParts,
   listParts,
   listPlatformObstacles,
@@ -185,7 +186,7 @@ export function recommend(
   )
   const alternatives = PARTS.filter((part) => !deferredParts.includes(part)).flatMap((only) => {
     const [result] = decide(
-      helpful.filter(({ mitigation }) => listParts(mitigation).join() === only),
+      helpful.filter(({ mitigation }) => listParts(mitigation, workload).join() === only),
       false,
     )
     return result === undefined || result === best ? [] : [{ only, result }]
@@ -303,7 +304,7 @@ const losesRevocation = ({ mitigation }: MitigationResult): boolean =>
  * Adds up the effort of a mitigation's changes. Changing a client that needs its own code adds the effort of a sidecar,
  * because that code must be written first.
  */
-export function addEffort({ mitigation }: Pick<MitigationResult, 'mitigation'>, { clients }: Workload): number {
-  const isGuess = listParts(mitigation).includes('jobs') && clients.some(needsOwnCode)
-  return mitigation.changes.reduce((sum, { effort }) => sum + effort, isGuess ? EFFORT.sidecar : 0)
+export function addEffort({ mitigation }: Pick<MitigationResult, 'mitigation'>, workload: Workload): number {
+  const isGuess = listParts(mitigation, workload).includes('jobs') && workload.clients.some(needsOwnCode)
+  return listChanges(mitigation, workload).reduce((sum, { effort }) => sum + effort, isGuess ? EFFORT.sidecar : 0)
 }

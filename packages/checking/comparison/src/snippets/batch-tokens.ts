@@ -1,5 +1,7 @@
-/** Snippets that give jobs batch tokens. Each sets a TTL, because nobody can revoke such a token. */
+/** Snippets that give jobs batch tokens. Those for logins set a short TTL, because nobody can revoke such a token. */
 
+import { formatDuration, type JsonValue } from '@fourtwelve/protocol'
+import type { FlowRequest } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import type { Snippet } from '@fourtwelve/client'
 
@@ -52,3 +54,44 @@ export const writeChildBatchSnippet = (ttl: string): Snippet => ({
 export VAULT_TOKEN="$batch"`,
   tested: TESTED,
 })
+
+const LINE_WIDTH = 74
+
+/** The snippet repeats every field of the job's request, so that the token keeps its policies and its TTL. */
+export function writeBatchCreationSnippet({
+  path,
+  body,
+  wrapTtl,
+}: Pick<FlowRequest, 'path' | 'body' | 'wrapTtl'>): Snippet {
+  const { type: _, ...kept } = body ?? {}
+  const words = [
+    ...(wrapTtl === undefined ? [] : [`-wrap-ttl=${formatDuration(wrapTtl)}`]),
+    path,
+    'type=batch',
+    // The CLI reads a value that begins with an unescaped @ from a file.
+    ...Object.entries(kept).flatMap(([key, value]) =>
+      listValues(value).map((one) => `${key}=${one.replace(/^@/, '\\@')}`),
+    ),
+  ]
+  const lines = ['vault write']
+  for (const word of words.map((one) => shellQuote(one))) {
+    const longer = `${lines.at(-1)} ${word}`
+    if (longer.length > LINE_WIDTH) lines.push(`  ${word}`)
+    else lines[lines.length - 1] = longer
+  }
+  const text = lines.join(' \\\n')
+  return {
+    where: `your script, where it creates the token${text.includes('${') ? ', with your own value for each ${...}' : ''}`,
+    text,
+    tested: path.startsWith('auth/') ? TESTED : `${TESTED}; not run with a namespace`,
+  }
+}
+
+/** The CLI takes a list or a map as a key that is repeated for each entry. */
+function listValues(value: JsonValue | undefined): readonly string[] {
+  if (value === null || value === undefined) return []
+  if (typeof value !== 'object') return [String(value)]
+  return Object.entries(value).flatMap(([key, entry]) =>
+    listValues(entry).map((one) => (Array.isArray(value) ? one : `${key}=${one}`)),
+  )
+}

@@ -10,7 +10,12 @@ import { PLATFORM_SNIPPETS } from './platforms.ts'
 import { CHILD_BATCH_POLICY } from './batch-tokens.ts'
 
 export type { Snippet } from '@fourtwelve/client'
-export { writeBatchRoleSnippet, writeChildBatchSnippet, type LoginRole } from './batch-tokens.ts'
+export {
+  writeBatchCreationSnippet,
+  writeBatchRoleSnippet,
+  writeChildBatchSnippet,
+  type LoginRole,
+} from './batch-tokens.ts'
 export { writeSidecarSnippet, writeWalWaitSnippet } from './configuration.ts'
 
 type Snippets = typeof CLIENT_SNIPPETS &

@@ -47,7 +47,7 @@ export async function draftRecommendation(
   if (recommendation === null || !hasFinalReasons(recommendation.best, shortlist, candidates, workload)) return null
   const leading = listLeadingRows(recommendation, candidates, workload)
   const trailing = recommendation.main.filter((row) => isAlwaysShown(row.mitigation) && !leading.includes(row))
-  if (!hasFinalOrder(trailing, recommendation)) return null
+  if (!hasFinalOrder(trailing, recommendation, workload)) return null
   return { results, recommendation: { ...recommendation, main: [...leading, ...trailing] } }
 }
 
@@ -77,8 +77,8 @@ function findShortestJobTime({ clients, network }: Workload): number {
   return roundTrip * Math.min(...clients.map(({ flow }) => flow.length))
 }
 
-const isDeferred = ({ mitigation }: Pick<Candidate, 'mitigation'>): boolean =>
-  listParts(mitigation).some((part) => DEFERRED_PARTS.includes(part))
+const isDeferred = ({ mitigation }: Pick<Candidate, 'mitigation'>, workload: Workload): boolean =>
+  listParts(mitigation, workload).some((part) => DEFERRED_PARTS.includes(part))
 
 const isAlternative = (row: ComparedMitigation, { alternatives }: Recommendation): boolean =>
   alternatives.some(({ result }) => result === row)
@@ -90,7 +90,9 @@ function listLeadingRows(
   workload: Workload,
 ): Results {
   const { best, whenBusy, keepsReads, main } = recommendation
-  const deferredEffort = Math.min(...candidates.filter(isDeferred).map((one) => addEffort(one, workload)))
+  const deferredEffort = Math.min(
+    ...candidates.filter((one) => isDeferred(one, workload)).map((one) => addEffort(one, workload)),
+  )
   const isNamed = (row: ComparedMitigation): boolean =>
     isBaseline(row.mitigation) || [best, whenBusy, keepsReads].includes(row)
   const beatsDeferred = (row: ComparedMitigation): boolean =>
@@ -103,12 +105,12 @@ function listLeadingRows(
  * come before the other rows. Within each of these two groups, further results can change the order, so each group may
  * have at most one row.
  */
-function hasFinalOrder(rows: Results, recommendation: Recommendation): boolean {
+function hasFinalOrder(rows: Results, recommendation: Recommendation, workload: Workload): boolean {
   const { whenBusy, keepsReads, alternatives } = recommendation
   const known = new Set(
     [whenBusy, keepsReads, ...alternatives.map(({ result }) => result)].filter((row) => row !== null),
   )
   const hasRoom = known.size + DEFERRED_PARTS.length <= ALTERNATIVES_MAX
   const groups = new Set(rows.map((row) => isAlternative(row, recommendation)))
-  return hasRoom && groups.size === rows.length && !rows.some(isDeferred)
+  return hasRoom && groups.size === rows.length && !rows.some((one) => isDeferred(one, workload))
 }

@@ -222,10 +222,8 @@ it.each([
   [{ failed: 1, oldValue: 1 }, false],
   [{ failed: 1, missedHandOver: 1 }, false],
 ])('a mitigation whose jobs have %j works across clusters: %s', async (counts, works) => {
-  const { token, secret } = await compareAcrossClusters(
-    ['go', 'agent-retry'].map(parseMitigation),
-    workload().server.switches,
-    () => totals(counts),
+  const { token, secret } = await compareAcrossClusters(['go', 'agent-retry'].map(parseMitigation), workload(), () =>
+    totals(counts),
   )
   // An Agent tracks the index of one cluster only.
   expect([[...token], [...secret]]).toEqual(works ? [['go', 'agent-retry'], ['go']] : [[], []])

@@ -149,7 +149,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       starting.then((started) => (wantsDraft ? started.draft() : started.complete())),
       isLive === true || !showsClusters || scenario.server.dialect === 'openbao'
         ? null
-        : compareAcrossClusters(mitigations, scenario.server.switches, simulate),
+        : compareAcrossClusters(mitigations, scenario, simulate),
       (only ?? options.json ?? options.csv) === undefined ? findReadOnlyFix(scenario, mitigations, simulate) : null,
     ])
     const toReport = (comparison: Comparison): ComparisonReport => ({

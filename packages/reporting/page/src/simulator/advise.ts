@@ -8,6 +8,7 @@ import {
   findObstacle,
   findReadOnlyFix,
   hasFaults,
+  listChanges,
   listDefaultMitigations,
   parseMitigation,
   dryRun,
@@ -134,7 +135,7 @@ export async function findFacts(workload: Workload): Promise<Facts> {
     facts[key] = {
       code: writeCode(mitigation, workload),
       obstacle: findObstacle(mitigation, workload),
-      cost: mitigation.changes
+      cost: listChanges(mitigation, workload)
         .map(({ cost }) => cost(workload))
         .join(' ')
         .trim(),

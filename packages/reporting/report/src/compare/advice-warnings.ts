@@ -74,7 +74,7 @@ export function listWarnings(
       : '',
     outOfReach === null
       ? ''
-      : `${outOfReach.mitigation.name} would be safe, but it needs a change to the ${listParts(outOfReach.mitigation).join(' and the ')}.`,
+      : `${outOfReach.mitigation.name} would be safe, but it needs a change to the ${listParts(outOfReach.mitigation, scenario).join(' and the ')}.`,
     ...listOpenBaoWarnings(scenario, best.mitigation),
     needsRepair(scenario) ? "A lag of seconds is unhealthy: check the standbys' disks and network." : '',
   ].filter((warning) => warning !== '')

@@ -10,6 +10,7 @@ import {
   isOverloaded,
   jobTime,
   judge,
+  listChanges,
   losesVersionWithoutLag,
   missedHandOverShare,
   oldValueShare,
@@ -99,7 +100,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const requirement = findRequirement(mitigation, scenario)
   const needs = requirement === null ? '' : ` (needs ${requirement})`
   const action = mitigation.changes.map(({ phrase }) => phrase).join('; ')
-  const instructions = mitigation.changes
+  const instructions = listChanges(mitigation, scenario)
     .flatMap((change) => change.instructions?.(scenario) ?? [])
     .join(' ')
     .trim()
@@ -181,7 +182,7 @@ function listReasons(
   const requirement = findRequirement(mitigation, scenario)
   const cost = join(
     requirement === null ? '' : `It needs ${requirement}.`,
-    ...mitigation.changes.map((change) => change.cost(scenario)),
+    ...listChanges(mitigation, scenario).map((change) => change.cost(scenario)),
     describeCapacity(best, scenario),
     summarizeFailover(report),
   )
@@ -286,7 +287,7 @@ function describeCost(report: ComparisonReport, recommendation: Recommendation):
   const { scenario } = report
   const { best, whenBusy } = recommendation
   return [
-    ...best.mitigation.changes.map((change) => change.cost(scenario)),
+    ...listChanges(best.mitigation, scenario).map((change) => change.cost(scenario)),
     best.mitigation.name === 'active-only' && findPlatform(scenario) === null ? OTHER_LOAD_BALANCERS : '',
     describeCapacity(best, scenario),
     whenBusy === null ? '' : `If your active node is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`,

@@ -153,7 +153,7 @@ export function figureRow(
     active_busy: rounded(estimateBusy({ totals }, workload)),
     standby_busy: rounded(totals.standbyLoad),
     max_jobs_per_second: estimateCapacity({ totals }, workload)?.jobsPerSecond ?? null,
-    parts: listParts(mitigation),
+    parts: listParts(mitigation, workload),
   }
 }
 
