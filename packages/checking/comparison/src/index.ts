@@ -37,7 +37,7 @@ export {
   type Recommendation,
   type Verdict,
 } from './recommending/recommend.ts'
-export { AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './sweep/axes.ts'
+export { addRateUnit, AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './sweep/axes.ts'
 export { compareMitigations, startComparison, type Comparison } from './compare.ts'
 export { RUNS_MAX } from './steps/simulate-candidates.ts'
 export { findReadOnlyFix } from './recommending/read-only-fix.ts'

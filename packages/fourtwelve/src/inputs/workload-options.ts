@@ -1,7 +1,7 @@
 /** The options that `compare` and `sweep` share, and the command that repeats them. */
 
 import { PROGRAM_NAMES } from '@fourtwelve/client'
-import { parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
+import { addRateUnit, parseMitigation, WORKLOADS, type Mitigation } from '@fourtwelve/comparison'
 import { DEFAULT_CORES, PARTS } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
@@ -34,7 +34,7 @@ export function addWorkloadOptions(command: Command): void {
     .option('--active-busy <share>', 'share of its time that the active node spends on other traffic, such as 60%')
     .option('--cores <n>', `CPU cores of each of your servers (default: ${DEFAULT_CORES})`)
     .option('--standbys <n>', 'number of standbys that serve reads')
-    .option('--rate <rate>', 'how often each client starts a job: 20/s')
+    .option('--rate <rate>', 'how often each client starts a job: 20 or 20/s', addRateUnit)
     .addOption(
       new Option('--flow <name>', 'built-in workload (default: "job"; for OpenBao: "write-and-read")').choices(
         Object.keys(WORKLOADS),

@@ -41,8 +41,8 @@ import {
   describeSetup,
   comparisonJson,
   curvesOf,
-  describeOlderModel,
   listFullSpans,
+  listSweepGaps,
   nameCurves,
   jobText,
   type ComparisonReport,
@@ -220,7 +220,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     advice: null,
     clients: null,
     main: [],
-    exclusions: describeOlderModel(sweep),
+    exclusions: listSweepGaps(sweep),
     hasHandOver:
       scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
       sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),
@@ -251,6 +251,10 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
           failed: point.row.failed_share,
           oldValue: point.row.old_value_share,
           missedHandOver: point.row.missed_hand_over_share ?? 0,
+          time: point.row.job_time_ms.p95,
+          load:
+            point.row.standby_busy === undefined ? null : Math.max(point.row.active_busy ?? 0, point.row.standby_busy),
+          maxRate: point.row.max_jobs_per_second ?? null,
           text: AXES[axis].format(point[AXIS_KEYS[axis]] ?? 0),
           run: runAt(point, mitigation),
         })),

@@ -2,7 +2,7 @@
 
 export { checkJsonLine, checkText, checkVerdict, type CheckReport } from './check/check-report.ts'
 export { comparisonCsv, comparisonJson, type ComparisonJson } from './compare/comparison-json.ts'
-export { comparisonMarkdown, describeSetup, listExclusions } from './compare/comparison-text.ts'
+export { comparisonMarkdown, describeSetup, groupByReason, listExclusions } from './compare/comparison-text.ts'
 export { comparisonText, isTableFull } from './compare/comparison-screen.ts'
 export { listMainResults, writeAdvice, type Advice } from './compare/comparison-advice.ts'
 export { jobText, listAssumptions, type ComparisonReport } from './compare/comparison-report.ts'
@@ -18,7 +18,8 @@ export {
   type SweepJson,
   type SweepPoint,
 } from './sweep/sweep-json.ts'
-export { breakPointTexts, describeOlderModel, nameCurves, sweepText } from './sweep/sweep-text.ts'
+export { sweepCsv } from './sweep/sweep-csv.ts'
+export { breakPointTexts, listSweepGaps, nameCurves, sweepText } from './sweep/sweep-text.ts'
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createConditionCase, createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
 export { compareCommand, fuzzCommand, needsLagFlag, reproCommand } from './repro-command.ts'

@@ -22,6 +22,9 @@ interface AxisSpec {
 
 const RATE_PERIODS: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600 }
 
+/** On the command line, a rate without a unit means jobs a second. */
+export const addRateUnit = (text: string): string => (/^-?\d+(?:\.\d+)?$/.test(text) ? `${text}/s` : text)
+
 export const AXES: Readonly<Record<AxisName, AxisSpec>> = {
   lag: {
     parse(text) {
@@ -40,7 +43,7 @@ export const AXES: Readonly<Record<AxisName, AxisSpec>> = {
   },
   rate: {
     parse(text) {
-      const [, count = '', unit = ''] = /^(\d{1,6}(?:\.\d{1,6})?)\/(s|min|h)$/.exec(text) ?? []
+      const [, count = '', unit = ''] = /^(\d{1,6}(?:\.\d{1,6})?)\/(s|min|h)$/.exec(addRateUnit(text)) ?? []
       const rate = Number(count) / (RATE_PERIODS[unit] ?? 1)
       return rate > 0 ? rate : null
     },

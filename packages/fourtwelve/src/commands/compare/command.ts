@@ -17,6 +17,7 @@ import {
   comparisonJson,
   comparisonMarkdown,
   comparisonText,
+  groupByReason,
   isTableFull,
   type ComparisonReport,
 } from '@fourtwelve/report'
@@ -27,6 +28,7 @@ import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
+import { say } from '../../terminal/say.ts'
 import { deliverSignals, unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
@@ -204,4 +206,6 @@ function print(report: ComparisonReport, { json, csv, markdown, all, only, verbo
           ? comparisonMarkdown(report)
           : comparisonText(report, textStyle(io.stdout, io.env), { rows, isVerbose: verbose === true })
   io.stdout.write(text)
+  if (csv === true)
+    for (const sentence of groupByReason('Not applicable', report.notApplicable)) say(io.stderr, sentence)
 }

@@ -2,7 +2,7 @@
 
 import { explainMistake } from '@fourtwelve/files'
 import { joinWords, UserError } from '@fourtwelve/text'
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { FILE_RESULT_FORMAT, FILE_RESULT_VERSION, joinFileResults, type FileResult } from '../../fuzzing/file-result.ts'
@@ -12,7 +12,7 @@ import { joinSeedRanges, SEED_RANGE_FORMAT } from '../../fuzzing/seed-range-json
 import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
 import { sweepData } from '../../page/comparison-data.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
-import { printSweep } from '../../curves/print-sweep.ts'
+import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../../curves/sweep-runs.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -27,10 +27,8 @@ Examples:
 Exit codes: the same as for sweep or fuzz, and 4 if a part is missing or not finished.
 `
 
-interface MergeOptions {
+interface MergeOptions extends SweepOutput {
   readonly out: string
-  readonly json?: true
-  readonly verbose?: true
   readonly report?: string
 }
 
@@ -45,6 +43,7 @@ export function addMergeCommand(program: Command, { io, finish }: CommandContext
     .option('--report <file>', 'write a page that shows the curves of a sweep, and works offline')
     .option('--verbose', 'also print the figures of each point of a sweep, and its assumptions')
     .option('--json', 'print JSON')
+    .addOption(new Option('--csv', 'print a sweep as CSV').conflicts('json'))
     .addHelpText('after', EXAMPLES)
     .action((paths: readonly string[], options: MergeOptions) => finish(merge(paths, options, io)))
 }
@@ -72,10 +71,12 @@ function mergeParts(
   const [first] = files
   if (first === undefined) throw new Error('commander requires a part')
   const kind = kindOf(first)
-  if (kind !== 'sweep' && options.report !== undefined) throw new UserError('--report is for sweeps: remove it')
+  for (const flag of ['report', 'csv'] as const)
+    if (kind !== 'sweep' && options[flag] !== undefined) throw new UserError(`--${flag} is for sweeps: remove it`)
   switch (kind) {
     case 'sweep': {
       const parts = parseAllParts(files, SWEEP_FORMAT)
+      checkSameMitigations(parts)
       warnOfOtherReleases(parts, io)
       const sweep = joinSweeps(parts)
       writeReport(openReport(options.report, io), () =>
@@ -90,6 +91,18 @@ function mergeParts(
     }
     case 'fuzz':
       return printSeedRange(joinSeedRanges(parseAllParts(files, SEED_RANGE_FORMAT)), options, io)
+  }
+}
+
+/** Parts with different mitigations divide the curves differently, so some curves would be missing or repeated. */
+function checkSameMitigations(parts: readonly SweepPart[]): void {
+  const swept = new Set(parts.flatMap(({ mitigations }) => mitigations))
+  for (const { not_applicable: leftOut, shard } of parts) {
+    const missing = leftOut.filter((name) => swept.has(name))
+    if (missing.length > 0)
+      throw new UserError(
+        `part ${shard?.place ?? 1} leaves out ${joinWords(missing)}, unlike the other parts: run all parts with one release, and with new files for --save`,
+      )
   }
 }
 

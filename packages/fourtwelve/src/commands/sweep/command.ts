@@ -29,7 +29,7 @@ import {
 import { PARTS } from '@fourtwelve/scenario'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, textWidth, UserError, wrapLines } from '@fourtwelve/text'
-import { InvalidArgumentError, type Command } from 'commander'
+import { InvalidArgumentError, Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
 import { createWorkloadPool } from '../../runners/pool.ts'
@@ -45,7 +45,7 @@ import { progressBar, startProgressLine } from '../../terminal/output.ts'
 import { VERSION } from '../../terminal/version.ts'
 import { digestWorkload } from './digest-workload.ts'
 import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
-import { printSweep } from '../../curves/print-sweep.ts'
+import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
 import { convertToFlags, isList, sweep, type CoordinatesOf, type Curve } from '../../curves/sweep.ts'
@@ -55,20 +55,18 @@ Examples:
   $ fourtwelve sweep --over lag=500ms..6s
   $ fourtwelve sweep --over lag=10ms..5s --over standbys=1,3,5 --only go,fast-retry --save sweep.json
   $ fourtwelve sweep --dialect openbao --over lag=10ms..3s
-  $ fourtwelve sweep ci.yaml --over rate=1/s..100/s --lag 1s
+  $ fourtwelve sweep ci.yaml --over rate=1/s..100/s --lag 1s --csv > rates.csv
   $ fourtwelve sweep --over lag=10ms..5s --shard 2/4 --save part-2.json
 
 A range of lags takes a minute or two on two cores, for each number of standbys and each rate. --only is faster.
 With --save, repeat the command to continue a sweep that was stopped. \`fourtwelve merge\` joins the parts of several machines.
 `
 
-interface SweepOptions extends ComparedWorkloadOptions {
+interface SweepOptions extends ComparedWorkloadOptions, SweepOutput {
   readonly over: readonly Axis[]
   readonly jobs: number
   readonly shard?: Shard
   readonly save?: string
-  readonly json?: true
-  readonly verbose?: true
   readonly report?: string
 }
 
@@ -101,8 +99,9 @@ export function addSweepCommand(program: Command, { io, finish }: CommandContext
     .addOption(shardOption(io.env))
     .addOption(saveOption())
     .option('--report <file>', 'write a page that shows the curves and their runs, and works offline')
-    .option('--verbose', 'also print the figures of each point, and the assumptions')
+    .option('--verbose', 'also print failures, p95, load and highest rate in tables, and the assumptions')
     .option('--json', 'print JSON')
+    .addOption(new Option('--csv', 'print CSV').conflicts('json'))
     .addHelpText('after', EXAMPLES)
     .action(async (file: string | undefined, options: SweepOptions) => finish(await run(file, options, io)))
 }
@@ -148,11 +147,10 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     }),
   )
   const applicable = mitigations.filter(({ name }) => !leftOut.has(name))
-  if (applicable.length === 0)
-    throw new UserError(`none of these mitigations applies to ${workload}: see \`fourtwelve compare --help\``)
-  const curves = others.flatMap((at) => applicable.map((mitigation): Curve => ({ mitigation, at })))
-  const mine = curves.filter((_, nth) => shard === null || nth % shard.of === shard.place - 1)
-  checkLength(mine.length * countPoints(axis), options, io)
+  if (applicable.length === 0) {
+    const reasons = Array.from(leftOut, ([name, reason]) => `${name} (${reason})`)
+    throw new UserError(`none of these mitigations applies to ${workload}: ${reasons.join(', ')}`)
+  }
   const fresh: SweepHead = {
     kind: 'sweep',
     version: 10,
@@ -176,6 +174,10 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const work = { name: workload, scenario, written }
   const saved = openSavedPart(save, fresh, SWEEP_FORMAT, (earlier) => isSameLegacyWork(earlier, work))
   const head = continueHead(fresh, saved.earlier)
+  const swept = applicable.filter(({ name }) => head.mitigations.includes(name))
+  const curves = others.flatMap((at) => swept.map((mitigation): Curve => ({ mitigation, at })))
+  const mine = curves.filter((_, nth) => shard === null || nth % shard.of === shard.place - 1)
+  checkLength(mine.length * countPoints(axis), options, io)
   if (isOfOtherRelease(head, saved.earlier?.points ?? []))
     io.stderr.write(
       `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,

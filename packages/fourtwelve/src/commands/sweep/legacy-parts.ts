@@ -61,7 +61,21 @@ export function isSameLegacyWork(earlier: Part, { name, scenario, written }: Wor
  */
 export function continueHead(fresh: SweepHead, earlier: SweepHead | null): SweepHead {
   if (earlier === null) return fresh
-  if (earlier.release !== undefined) return { ...fresh, release: earlier.release }
-  const { release: _, ...head } = fresh
+  const continued = keepExclusions(fresh, earlier)
+  if (earlier.release !== undefined) return { ...continued, release: earlier.release }
+  const { release: _, ...head } = continued
   return { ...head, earlier_digests: listDigests(earlier).filter((digest) => digest !== head.digest) }
+}
+
+/** A shard cannot gain a mitigation that did not apply when it began, because that would move curves between shards. */
+function keepExclusions(fresh: SweepHead, earlier: SweepHead): SweepHead {
+  const added = fresh.mitigations.filter((name) => earlier.not_applicable.includes(name))
+  if (earlier.shard === null || added.length === 0) return fresh
+  const reasons = added.map((name) => [name, 'the release that began this part could not apply it'] as const)
+  return {
+    ...fresh,
+    mitigations: fresh.mitigations.filter((name) => !added.includes(name)),
+    not_applicable: [...fresh.not_applicable, ...added],
+    left_out: { ...fresh.left_out, ...Object.fromEntries(reasons) },
+  }
 }

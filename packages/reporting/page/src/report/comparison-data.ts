@@ -109,6 +109,12 @@ export interface CurvePoint extends WrongJobs {
   readonly at: number
   /** The swept value as text, such as `3.5s`. */
   readonly text: string
+  /** The time within which 95% of the jobs finish, in milliseconds, or null if more than 5% fail. */
+  readonly time: number | null
+  /** The share of its time that the busiest node is busy, or null if a saved sweep lacks this figure. */
+  readonly load: number | null
+  /** The jobs a second at which the first node is full, or null if that is unknown. */
+  readonly maxRate: number | null
   /** How to repeat this point, or null if the report has no scenarios. */
   readonly run: PointRun | null
 }
@@ -157,6 +163,18 @@ export function drawJob(
     ]),
   )
   return { recording: { ...cut, written, applied, jobs: [drawn] }, window, zones }
+}
+
+/** A sweep in which no job fails draws the costs, and draws the outcomes only if `drawn` has a stale read. */
+export function chooseCharts(
+  { range, rows }: ComparisonData,
+  drawn: readonly WrongJobs[] = rows,
+): {
+  readonly hasOutcomes: boolean
+  readonly hasCosts: boolean
+} {
+  const hasCosts = range !== null && rows.every(({ failed }) => failed === 0)
+  return { hasCosts, hasOutcomes: !hasCosts || drawn.some((one) => countOutdated(one) > 0) }
 }
 
 export type Group = 'right' | 'full' | 'old' | 'failed'

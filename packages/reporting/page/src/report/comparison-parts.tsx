@@ -5,6 +5,7 @@ import { ClientTable, type ClientTableProps } from '../frame/client-table.tsx'
 import { SweepProgress } from '../lag/sweep-progress.tsx'
 import { MarkIcon } from '../timeline/shapes.tsx'
 import { Legend } from '../playground/legend.tsx'
+import { chooseCharts } from './comparison-data.ts'
 import { selectShown, type ComparisonState } from './comparison-store.ts'
 import { ComparisonTable } from './comparison-table.tsx'
 
@@ -41,12 +42,18 @@ export const TableLegend = ({ state: { data } }: StateProps): JSX.Element => (
         ))}
       </p>
     ) : null}
-    {data.range === null && data.again === null ? null : (
+    {(data.range === null && data.again === null) || !chooseCharts(data).hasOutcomes ? null : (
       <p>
-        Each chart shows the share of jobs that failed or read a stale value, by {data.range?.name ?? 'lag'}.{' '}
-        <Legend hasHandOver={data.hasHandOver} />
+        {chooseCharts(data).hasCosts ? 'A hatched area' : 'Each chart'} shows the share of jobs that failed or read a
+        stale value, by {data.range?.name ?? 'lag'}. <Legend hasHandOver={data.hasHandOver} />
       </p>
     )}
+    {chooseCharts(data).hasCosts ? (
+      <p>
+        No job failed. The lines show the time within which 95 % of the jobs finish, the load of the busiest node, and
+        the rate at which that node is full. All rows have the same scales, which start at 0.
+      </p>
+    ) : null}
   </div>
 )
 

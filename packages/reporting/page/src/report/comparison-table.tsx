@@ -13,8 +13,16 @@ import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
 import { chooseClaim, describeLimit } from '../lag/strip.tsx'
 import { useWidth } from '../frame/use-width.ts'
-import type { ComparedRow, CurvePoint, Group, Range } from './comparison-data.ts'
+import {
+  chooseCharts,
+  type ComparedRow,
+  type ComparisonData,
+  type CurvePoint,
+  type Group,
+  type Range,
+} from './comparison-data.ts'
 import type { ComparisonState } from './comparison-store.ts'
+import { COST_LINES_HEIGHT, CostLines, describeCosts } from './cost-lines.tsx'
 import { RunOpener } from './opened-run-view.tsx'
 import { openRun } from './opened-run.ts'
 
@@ -174,6 +182,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
         {range === null ? null : (
           <td class="axis">
             <Curve
+              data={state.data}
               points={curve}
               fullSpans={row.fullSpans}
               range={range}
@@ -251,8 +260,10 @@ function SmallPicture({ row, state }: Omit<RowProps, 'width'>): JSX.Element | nu
 
 const CURVE_HEIGHT = 44
 const FULL_LABEL_WIDTH = 90
+const COST_LABEL_WIDTH = 160
 
 interface CurveProps {
+  readonly data: ComparisonData
   readonly points: readonly CurvePoint[]
   readonly fullSpans: ComparedRow['fullSpans']
   readonly range: Range
@@ -262,7 +273,15 @@ interface CurveProps {
   readonly onOpen: ((at: number) => void) | null
 }
 
-function Curve({ points, fullSpans = [], range, name, width, onOpen }: CurveProps): JSX.Element {
+function Curve({ data, points, fullSpans = [], range, name, width, onOpen }: CurveProps): JSX.Element {
+  const { hasOutcomes, hasCosts } = chooseCharts(data, points)
+  const costsTop = hasOutcomes ? CURVE_HEIGHT : 0
+  const height = costsTop + (hasCosts ? COST_LINES_HEIGHT : 0)
+  const placed = points.map((point) => ({ ...point, x: placeOn(range, point.at, width) }))
+  const subjects = [
+    ...(hasOutcomes ? ['Failed jobs and stale reads'] : []),
+    ...(hasCosts ? [describeCosts(points)] : []),
+  ]
   const openNearest = (x: number): void => {
     const distance = ({ at }: CurvePoint): number => Math.abs(placeOn(range, at, width) - x)
     const [nearest] = points.toSorted((a, b) => distance(a) - distance(b))
@@ -273,27 +292,29 @@ function Curve({ points, fullSpans = [], range, name, width, onOpen }: CurveProp
       class={onOpen === null ? 'strip' : 'strip opens'}
       onClick={({ clientX, currentTarget }) => openNearest(clientX - currentTarget.getBoundingClientRect().left)}
       width={width}
-      height={CURVE_HEIGHT}
+      height={height}
       role="img"
-      aria-label={`Failed jobs and stale reads with ${name}, by ${range.name}`}
+      aria-label={`${subjects.join(', ')} with ${name}, by ${range.name}`}
     >
-      <OutcomeAreas
-        id={`curve-${name.replaceAll(/\W+/g, '-')}`}
-        points={points.map((point) => ({ ...point, x: placeOn(range, point.at, width) }))}
-        top={0}
-        height={CURVE_HEIGHT}
-      />
+      {hasOutcomes ? (
+        <OutcomeAreas id={`curve-${name.replaceAll(/\W+/g, '-')}`} points={placed} top={0} height={CURVE_HEIGHT} />
+      ) : null}
       {fullSpans.map(({ from, to }) => {
         const [left, right] = [placeOn(range, from, width), placeOn(range, to, width)]
         return (
           <g key={from} fill="var(--ink)">
-            <rect x={left} width={right - left} height={CURVE_HEIGHT} opacity="0.18" />
-            <text x={Math.min(left + 6, width - FULL_LABEL_WIDTH)} y="15" font-size="12">
+            <rect x={left} width={right - left} height={height} opacity="0.18" />
+            <text
+              x={Math.min(hasOutcomes ? left + 6 : Math.max(left + 6, COST_LABEL_WIDTH), width - FULL_LABEL_WIDTH)}
+              y="15"
+              font-size="12"
+            >
               a node is full
             </text>
           </g>
         )
       })}
+      {hasCosts ? <CostLines points={placed} rows={data.rows} top={costsTop} width={width} /> : null}
     </svg>
   )
 }

@@ -29,7 +29,7 @@ import {
   listAssumptions,
   type ComparisonReport,
 } from './comparison-report.ts'
-import { comparisonRow, type ComparisonRow } from './comparison-rows.ts'
+import { comparisonRow, type ComparisonRow, type FigureRow } from './comparison-rows.ts'
 import { formatCsv } from '../escape.ts'
 import { lagErrorsJson, type LagErrorJson } from './lag-errors.ts'
 import { listOmittedWaits } from './load-text.ts'
@@ -224,7 +224,10 @@ function formatFailover({ failover }: ComparisonReport, keepsReads: Recommendati
   }
 }
 
-const CSV: Readonly<Record<string, (row: ComparisonRow) => string | number | boolean | null>> = {
+type CsvColumns<Row> = Readonly<Record<string, (row: Row) => string | number | boolean | null>>
+
+/** The CSV of a sweep has these columns too. */
+export const FIGURE_COLUMNS: CsvColumns<FigureRow> = {
   mitigation: (row) => row.mitigation,
   jobs: (row) => row.jobs,
   failed: (row) => row.failed,
@@ -236,6 +239,10 @@ const CSV: Readonly<Record<string, (row: ComparisonRow) => string | number | boo
   active_share: (row) => row.active_share,
   writes_per_job: (row) => row.writes_per_job,
   change: (row) => row.change,
+}
+
+const CSV: CsvColumns<ComparisonRow> = {
+  ...FIGURE_COLUMNS,
   works_across_clusters: (row) => row.works_across_clusters,
   active_busy: (row) => row.active_busy,
   parts: (row) => row.parts.join(' '),

@@ -1,11 +1,11 @@
-/** The result of a sweep as text: a chart, a table, and the break points in words. */
+/** The result of a sweep as text: a chart, tables, and the break points in words. */
 
 import { BUSY_MAX, type AxisName } from '@fourtwelve/comparison'
 import { JOB_TERMS, count, formatLabeled, formatScreen, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column } from '@fourtwelve/text/table'
 import { jobText } from '../compare/comparison-report.ts'
 import { groupByReason } from '../compare/comparison-text.ts'
-import { addOutdatedShares, formatLagMs, percent } from '../compare/comparison-rows.ts'
+import { addOutdatedShares, formatJobTime, formatLagMs, percent } from '../compare/comparison-rows.ts'
 import { applyCurrentWording } from '../released-wording.ts'
 import {
   AXIS_KEYS,
@@ -38,9 +38,31 @@ const AXIS_VALUES: Readonly<Record<AxisName, (value: number) => string>> = {
   rate: (rate) => `${rate}/s`,
 }
 
-/** Formats one chart for each combination of the other axes. The verbose text adds a table to each. */
+interface Figure {
+  readonly title: string
+  readonly format: (row: SweepRow) => string
+}
+
+const formatKnown = (value: number | null | undefined, format: (value: number) => string): string =>
+  typeof value === 'number' ? format(value) : '-'
+
+const FIGURES: readonly Figure[] = [
+  { title: 'jobs that fail', format: (row) => (row.failed === 0 ? `0/${row.jobs}` : percent(row.failed_share)) },
+  { title: 'p95 of a job', format: (row) => formatKnown(row.job_time_ms.p95, formatJobTime) },
+  { title: 'active node busy', format: (row) => formatKnown(row.active_busy, percent) },
+  { title: 'busiest standby', format: (row) => formatKnown(row.standby_busy, percent) },
+  {
+    title: 'highest rate',
+    format: (row) => formatKnown(row.max_jobs_per_second, (rate) => `${row.failed > 0 ? '<' : ''}${rate}/s`),
+  },
+]
+
+const FIGURE_TERMS =
+  '95% of the jobs finish within the p95, which is - if more than 5% fail. At the highest rate of jobs, the first node is full, and above it jobs take longer than shown. < marks a rate that is too high, because failed jobs skip some of their work.'
+
+/** Formats one chart for each combination of the other axes. The verbose text adds tables to each. */
 export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean): string {
-  const { axis, break_points: breakPoints, points, shard } = sweep
+  const { axis, break_points: breakPoints, points } = sweep
   const key = AXIS_KEYS[axis]
   const groups = new Map<string, SweepPoint[]>()
   for (const point of points) {
@@ -76,15 +98,16 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
       results: [
         ...[...groups].flatMap(([place, group]) => [
           [place, ...chart(curvesOf(sweep, group), axis, range, style)],
-          isVerbose ? table(curvesOf(sweep, group), axis, style) : [],
+          ...(isVerbose ? FIGURES.map((figure) => table(figure, curvesOf(sweep, group), axis, style)) : []),
         ]),
         legend.map((line) => style.dim(line)),
         formatLabeled([...breakPointTexts(sweep)], style),
+        isVerbose ? wrap(FIGURE_TERMS) : [],
         isVerbose ? wrap(JOB_TERMS + assumed) : [],
       ],
-      warnings: [...listNotes(sweep), ...(shard === null ? [] : [`This is only part ${shard.place} of ${shard.of}.`])],
+      warnings: [...warnOfBusyNode(allRows), ...listSweepGaps(sweep)],
       hints: [
-        ...(isVerbose ? [] : ['--verbose adds the share of failed jobs at each point, and the assumptions']),
+        ...(isVerbose ? [] : ['--verbose adds failures, p95, load, highest rate and assumptions']),
         'the command compare recommends a mitigation, and prints how to apply it',
       ],
       verdict: wrap(verdict).map(style.bold),
@@ -102,7 +125,7 @@ function describeNone({ points }: SweepJson, mitigations: readonly string[]): st
 }
 
 /** Returns a sentence about the points that come from the model of an earlier release, if there are any. */
-export function describeOlderModel({ points }: SweepJson): readonly string[] {
+function describeOlderModel({ points }: SweepJson): readonly string[] {
   const older = points.flatMap(({ rows }) => rows.filter(hasOlderModel)).length
   return older === 0
     ? []
@@ -111,18 +134,22 @@ export function describeOlderModel({ points }: SweepJson): readonly string[] {
       ]
 }
 
-function listNotes(sweep: SweepJson): readonly string[] {
-  const { points, left_out: leftOut = {} } = sweep
-  const rows = points.flatMap((point) => point.rows)
+function warnOfBusyNode(rows: readonly SweepRow[]): readonly string[] {
   const busy = new Set(rows.flatMap((row) => ((row.active_busy ?? 0) > BUSY_MAX ? [row.mitigation] : [])))
   for (const { mitigation } of rows.filter(hasFullNode)) busy.delete(mitigation)
+  return busy.size === 0
+    ? []
+    : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]
+}
+
+/** Returns sentences about the figures that are outdated or missing. */
+export function listSweepGaps(sweep: SweepJson): readonly string[] {
+  const { shard, left_out: leftOut = {} } = sweep
   const reasons = Object.entries(leftOut).map(([mitigation, reason]) => ({ mitigation, reason }))
   return [
-    ...(busy.size === 0
-      ? []
-      : [`The active node gets more than ${percent(BUSY_MAX)} busy with ${[...busy].join(', ')}.`]),
     ...describeOlderModel(sweep),
     ...groupByReason('Left out', reasons),
+    ...(shard === null ? [] : [`This is only part ${shard.place} of ${shard.of}.`]),
   ]
 }
 
@@ -206,8 +233,9 @@ function cellOf(row: SweepRow, isFull: boolean = hasFullNode(row)): string {
   return hasOlderModel(row) ? OLDER_MODEL : RIGHT
 }
 
-/** Tabulates failed jobs at the axis values that all curves share. A narrow terminal gets fewer of these values. */
+/** Tabulates a figure at the axis values that all curves share. A narrow terminal gets fewer of these values. */
 function table(
+  figure: Figure,
   curves: readonly SweepCurve[],
   axis: AxisName,
   style: TextStyle,
@@ -220,7 +248,7 @@ function table(
   )
   const values = evenly(common, limit)
   const columns: readonly Column[] = [
-    { title: 'jobs that fail', align: 'left' },
+    { title: figure.title, align: 'left' },
     ...values.map((value): Column => ({ title: AXIS_VALUES[axis](value), align: 'right' })),
   ]
   const rows = curves.map((curve) => ({
@@ -228,15 +256,12 @@ function table(
       { text: curve.mitigation },
       ...values.map((value) => {
         const point = curve.points.find((one) => (one[key] ?? 0) === value)
-        return {
-          text:
-            point === undefined ? '' : point.row.failed === 0 ? `0/${point.row.jobs}` : percent(point.row.failed_share),
-        }
+        return { text: point === undefined ? '' : figure.format(point.row) }
       }),
     ],
   }))
   return limit > 2 && !fits(columns, rows, style)
-    ? table(curves, axis, style, limit - 1)
+    ? table(figure, curves, axis, style, limit - 1)
     : textTable(columns, rows, { style })
 }
 
