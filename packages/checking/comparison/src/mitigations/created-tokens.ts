@@ -8,7 +8,7 @@ import type { CreatedToken } from '../measuring/job-steps.ts'
 import { writeBatchCreationSnippet } from '../snippets/index.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 import { ALREADY_BATCH, describeBatchLeases } from './login-changes.ts'
-import { EFFORT, type NotApplicable, type Variant } from './mitigation.ts'
+import { EFFORT, type NotApplicable, type ChangeVariant } from './mitigation.ts'
 
 const CREATION_PATH = /^(?<mount>(?:.+\/)?auth\/token\/)create(?:-orphan|\/(?<role>[^/]+))?\/?$/
 
@@ -19,7 +19,7 @@ const STORED_TOKENS_PATH =
 /** A dry run cannot show that a token needs these fields, because Vault often ignores them for a batch token. */
 const SERVICE_FIELDS: readonly string[] = ['num_uses', 'period', 'explicit_max_ttl', 'id']
 
-export const CREATED_BATCH_TOKENS: Variant = {
+export const CREATED_BATCH_TOKENS: ChangeVariant = {
   isFor: (scenario) => listCreations(scenario).length > 0 && !hasStep(scenario, 'login'),
   parts: ['jobs'],
   programs: selectPrograms(({ needsServiceToken, startsBeforeJob }) => !needsServiceToken && !startsBeforeJob),

@@ -94,11 +94,11 @@ export interface Change {
   readonly onPlatform?: (workload: Workload) => Pick<Routing, 'line' | 'obstacle'>
   /** Returns the same workload with this change. */
   readonly apply: (workload: Workload) => Workload | NotApplicable
-  readonly variant?: Variant
+  readonly variant?: ChangeVariant
 }
 
 /** A variant replaces these fields of a change for some workloads. Read the fields through `listChanges`. */
-export interface Variant extends Pick<
+export interface ChangeVariant extends Pick<
   Change,
   'parts' | 'programs' | 'effort' | 'line' | 'code' | 'instructions' | 'cost' | 'apply'
 > {

@@ -1,0 +1,91 @@
+/** The charts of one row of a sweep, and the axis that all rows share. */
+
+import type { JSX } from 'preact'
+import { OutcomeAreas } from '../lag/outcome-areas.tsx'
+import { chooseCharts, type ComparedRow, type ComparisonData, type CurvePoint, type Range } from './comparison-data.ts'
+import { COST_LINES_HEIGHT, CostLines, describeCosts } from './cost-lines.tsx'
+
+/** Half the width of an axis label, in pixels. */
+const LABEL_REACH = 24
+
+export const RangeAxis = ({ range, width }: { readonly range: Range; readonly width: number }): JSX.Element => (
+  <svg width={width} height="34" role="img" aria-label={range.name}>
+    <text y="12">{range.name}</text>
+    {range.ticks.map(({ at, text }) => {
+      const x = placeOn(range, at, width)
+      return (
+        <text
+          key={at}
+          x={x}
+          y="30"
+          text-anchor={x < LABEL_REACH ? 'start' : x > width - LABEL_REACH ? 'end' : 'middle'}
+        >
+          {text}
+        </text>
+      )
+    })}
+  </svg>
+)
+
+const placeOn = ({ from, to }: Range, at: number, width: number): number => ((at - from) / (to - from || 1)) * width
+
+const CURVE_HEIGHT = 44
+const FULL_LABEL_WIDTH = 90
+const COST_LABEL_WIDTH = 160
+
+interface CurveProps {
+  readonly data: ComparisonData
+  readonly points: readonly CurvePoint[]
+  readonly fullSpans: ComparedRow['fullSpans']
+  readonly range: Range
+  readonly name: string
+  readonly width: number
+  /** Is called with the point nearest to a click. Keyboard users open a run with `RunOpener`. */
+  readonly onOpen: ((at: number) => void) | null
+}
+
+export function Curve({ data, points, fullSpans = [], range, name, width, onOpen }: CurveProps): JSX.Element {
+  const { hasOutcomes, hasCosts } = chooseCharts(data, points)
+  const costsTop = hasOutcomes ? CURVE_HEIGHT : 0
+  const height = costsTop + (hasCosts ? COST_LINES_HEIGHT : 0)
+  const placed = points.map((point) => ({ ...point, x: placeOn(range, point.at, width) }))
+  const subjects = [
+    ...(hasOutcomes ? ['Failed jobs and stale reads'] : []),
+    ...(hasCosts ? [describeCosts(points)] : []),
+  ]
+  const openNearest = (x: number): void => {
+    const distance = ({ at }: CurvePoint): number => Math.abs(placeOn(range, at, width) - x)
+    const [nearest] = points.toSorted((a, b) => distance(a) - distance(b))
+    if (nearest !== undefined) onOpen?.(nearest.at)
+  }
+  return (
+    <svg
+      class={onOpen === null ? 'strip' : 'strip opens'}
+      onClick={({ clientX, currentTarget }) => openNearest(clientX - currentTarget.getBoundingClientRect().left)}
+      width={width}
+      height={height}
+      role="img"
+      aria-label={`${subjects.join(', ')} with ${name}, by ${range.name}`}
+    >
+      {hasOutcomes ? (
+        <OutcomeAreas id={`curve-${name.replaceAll(/\W+/g, '-')}`} points={placed} top={0} height={CURVE_HEIGHT} />
+      ) : null}
+      {fullSpans.map(({ from, to }) => {
+        const [left, right] = [placeOn(range, from, width), placeOn(range, to, width)]
+        return (
+          <g key={from} fill="var(--ink)">
+            <rect x={left} width={right - left} height={height} opacity="0.18" />
+            <text
+              x={Math.min(hasOutcomes ? left + 6 : Math.max(left + 6, COST_LABEL_WIDTH), width - FULL_LABEL_WIDTH)}
+              y="15"
+              font-size="12"
+            >
+              a node is full
+            </text>
+          </g>
+        )
+      })}
+      {hasCosts ? <CostLines points={placed} rows={data.rows} top={costsTop} width={width} /> : null}
+    </svg>
+  )
+}
