@@ -43,7 +43,6 @@ import { README_COMMAND } from '../../bench/dist/speed/readme-command.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../../bench/dist/accuracy/twin-table.js'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
-import { MARKED_ROWS } from '../fields/marked-rows.ts'
 import { FORWARDING_EXCEPTION_ROWS, PATH_ROWS } from './path-rows.ts'
 import { formatProbeSummary } from './probe-summary.ts'
 import { CODE_BLOCKS } from '../snippets/code-blocks.ts'
@@ -348,7 +347,6 @@ const TABLES: Readonly<Record<string, Table>> = {
   distributions: [['`dist`', 'Parameters', 'Times'], ...distributionRows],
   paths: [['Prefix', 'Paths'], ...PATH_ROWS],
   'forwarding exceptions': [['A standby', 'Method', 'Paths'], ...FORWARDING_EXCEPTION_ROWS],
-  'fields without effect': [['Path or prefix', 'Fields', 'Why'], ...MARKED_ROWS],
   switches: [
     ['Switch', 'Values', 'What it decides'],
     ...Object.entries(SWITCHES).map(([name, { values, help }]) => [code(name), values.map(code).join(', '), help]),

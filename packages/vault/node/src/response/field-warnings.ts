@@ -7,7 +7,7 @@ import type { ResolvedRequest } from '../messages/resolved-request.ts'
 export const NO_EFFECT_HEADER = 'X-Fourtwelve-No-Effect'
 
 const WRAP_FORMAT = 'X-Vault-Wrap-Format'
-export const HEADERS_WITHOUT_EFFECT: Readonly<Record<typeof WRAP_FORMAT, NoEffect>> = {
+const HEADERS_WITHOUT_EFFECT: Readonly<Record<typeof WRAP_FORMAT, NoEffect>> = {
   [WRAP_FORMAT]: { instead: 'a wrapping token is never a JWT' },
 }
 
