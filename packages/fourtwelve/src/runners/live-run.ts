@@ -20,7 +20,7 @@ import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRu
 import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
 import { delayClients, isAppliedLive, listNotApplied } from './live-delays.ts'
-import { addSchedule, BACKLOG_MAX } from './live-schedule.ts'
+import { addSchedule, findConnectionsMax } from './live-schedule.ts'
 import { watchQueues } from './node-queues.ts'
 
 /** A live run keeps all its records in memory, at 100 bytes or more each. */
@@ -58,10 +58,9 @@ export async function runLive(
     throw error instanceof DataDirError ? new UserError(error.message) : error
   })
   // Every request of the backlog can have its own connection, so that none waits behind a held response.
-  const adapter = adaptLiveCluster(serving, scenario.seed, serving.cluster.clock(), records, {
-    connectionsMax: BACKLOG_MAX,
-  })
-  const cluster = addSchedule(adapter.contract)
+  const connectionsMax = findConnectionsMax(serving.cluster.nodes.length)
+  const adapter = adaptLiveCluster(serving, scenario.seed, serving.cluster.clock(), records, { connectionsMax })
+  const cluster = addSchedule(adapter.contract, connectionsMax)
   const progress = setInterval(() => onProgress?.(cluster.now()), PROGRESS_MS)
   const interrupt = (): void => abort(signal?.reason as Error)
   signal?.addEventListener('abort', interrupt)
@@ -112,8 +111,10 @@ export async function runLive(
       evaluation: evaluateRun(scenario, run, checks.verdicts(), true),
       live: {
         overload: loads.some(({ isOverloaded }) => isOverloaded) ? OVERLOAD_WARNING : null,
-        isP99Disturbed: loads.some(({ p99DelayMs }) => disturbsP99(p99Ms, Math.max(0, p99Ms - p99DelayMs))),
-        hasStoppedArrivals: cluster.schedule.isStopped(),
+        isP99Disturbed: loads.some(({ p99DelayMs }) =>
+          Number.isFinite(p99Ms) ? disturbsP99(p99Ms, Math.max(0, p99Ms - p99DelayMs)) : disturbsP99(p99DelayMs, 0),
+        ),
+        whyStopped: cluster.explainStop(),
         notApplied: listNotApplied(scenario),
       },
     }

@@ -3,7 +3,7 @@
  * run inherits its threads, but none of its data.
  */
 
-import { micros, milliseconds, seconds, sumBy } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_SECOND, milliseconds, seconds, sumBy } from '@fourtwelve/protocol'
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { DEFAULT_DELAYS, findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { runLive } from './live-run.ts'
@@ -42,8 +42,15 @@ export async function warmUp(scenario: Scenario, time: number, signal?: AbortSig
   await runLive(hurried, {}, signal)
 }
 
+/** Returns whether the clients can send more requests than cold code keeps up with. */
+export function hasHighRate({ clients }: Scenario): boolean {
+  const findRate = (client: ClientLoad): number =>
+    client.arrival.kind === 'closed'
+      ? ((client.sessions ?? 1) * MICROS_PER_SECOND) / (client.arrival.think + sumBy(client.flow, ({ pause }) => pause))
+      : findJobRate(client, clients)
+  return sumBy(clients, (client) => client.flow.length * findRate(client)) > COLD_RATE_MAX
+}
+
 export async function warmUpForHighRate(scenario: Scenario, signal?: AbortSignal): Promise<void> {
-  const { clients } = scenario
-  const rate = sumBy(clients, (client) => client.flow.length * findJobRate(client, clients))
-  if (rate > COLD_RATE_MAX) await warmUp(scenario, HIGH_RATE_TIME, signal)
+  if (hasHighRate(scenario)) await warmUp(scenario, HIGH_RATE_TIME, signal)
 }

@@ -7,6 +7,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { runLive } from '../../dist/runners/live-run.js'
+import { addSchedule } from '../../dist/runners/live-schedule.js'
 import { watchQueues } from '../../dist/runners/node-queues.js'
 import { runJson, runOn } from '../commands/run/files.ts'
 
@@ -125,4 +126,24 @@ test('a warning names the values that differ from their defaults and are not app
   const { err, live } = await runJson(writeReads('rate: 5/s', keys), '--live')
   expect(live.not_applied).toEqual(['network.client', 'disk.flush'])
   expect(err).toContain('A live run does not apply network.client (below 1ms) and disk.flush.')
+})
+
+test('requests that a fault holds stop the arrivals at their limit, but are no overload of the machine', () => {
+  const cluster = addSchedule({ now: () => 0, send() {} }, 2)
+  for (const node of ['n0', 'n1', 'n1']) cluster.send(node)
+  expect(cluster.schedule.admit(0, 0)).toBe(true)
+  cluster.send('n1')
+  expect([cluster.schedule.admit(0, 0), cluster.judgeStarts().isOverloaded]).toEqual([false, false])
+  expect(cluster.explainStop()).toContain('2 open requests on n1')
+})
+
+test.each([
+  [['arrival: { rate: 100/s }, flows_max: 10'], 100],
+  [['arrival: { rate: 10/s, burst: 100 }, flows_max: 50'], 10],
+  [['arrival: { rate: 1000/s }, flows_max: 10', 'arrival: { rate: 10/s }'], 11],
+  [['arrival: once'], null],
+])('the clients %j reach a rate of %s', (clients, rate) => {
+  const rows = clients.map((keys, at) => `{ name: c${at}, ${keys}, flow: [${READ}] }`)
+  const { measurements } = runWorkload(parse(`duration: 10s\nclients: [${rows.join(', ')}]`))
+  expect(measurements.jobRate()).toEqual(rate && expect.closeTo(rate))
 })

@@ -216,8 +216,9 @@ export class Measurements {
 
   /** Returns the jobs a second that the clients have started together, or null if no client repeats its flow. */
   jobRate(): number | null {
-    const timed = [...this.arrivals.values()].filter(({ time }) => time > 0)
-    return timed.length === 0 ? null : sumBy(timed, ({ jobs, time }) => (jobs * MICROS_PER_SECOND) / time)
+    const all = [...this.arrivals.values()]
+    const longest = Math.max(0, ...all.map(({ time }) => time))
+    return longest === 0 ? null : (sumBy(all, ({ jobs }) => jobs) * MICROS_PER_SECOND) / longest
   }
 
   lastJobEnd(): Micros {

@@ -160,7 +160,7 @@ function createRunner(
     const planAfter = (last: Micros): void => {
       const at = nextTime(last)
       if (at < duration && started < flowsMax) waitUntil(cluster, at, () => begin(at))
-      else stop(Math.max(cluster.now(), Math.min(at, duration)))
+      else stop(Math.max(cluster.now(), Math.min(Math.max(at, started / jobsPerMicro), duration)))
     }
     const begin = (at: Micros): void => {
       const now = cluster.now()
@@ -219,7 +219,8 @@ function createRunner(
     },
     loseWriter() {
       writers -= 1
-      if (writers === 0) stop()
+      // A reader adds no time to the arrivals, because its jobs start with those of its writers.
+      if (writers === 0) stop(0)
     },
   }
 }

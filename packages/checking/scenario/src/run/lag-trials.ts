@@ -30,7 +30,7 @@ interface VaryingLag {
 }
 
 /** Returns the statistics of a range or a distribution, or null for a constant lag, a trace and `raft`. */
-const readVarying = (model: LagModel): StatedLag | null =>
+export const readVarying = (model: LagModel): StatedLag | null =>
   model.kind === 'raft' || ['constant', 'trace'].includes(model.distribution.dist) ? null : statedLag(model)
 
 /** Lists the links to the standbys and secondaries whose lag is a range or a distribution. */

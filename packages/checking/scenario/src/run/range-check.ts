@@ -1,7 +1,8 @@
 /** Decides whether a passing run has seen enough of its range of lags, and which thresholds depend on the rest. */
 
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { FinishedJob } from '../evaluate/jobs.ts'
+import { findJobRate } from '../model/hand-overs.ts'
 import { isAbsolute, limitsShare, type Threshold } from '../model/metric-expression.ts'
 import { METRICS } from '../model/metrics.ts'
 import type { Scenario } from '../model/scenario.ts'
@@ -42,8 +43,11 @@ export const isOfJobs = ({ metric }: Threshold, { clients }: Scenario): boolean 
  */
 export function assessRange(scenario: Scenario, { measurements }: ScenarioRun, isLive: boolean): RangeCheck | null {
   const { clients, expect } = scenario
+  // Rare jobs need a longer run, because each job sees only one of the lag's values.
+  const rate = sumBy(clients, (client) => (client.arrival.kind === 'closed' ? Infinity : findJobRate(client, clients)))
+  const gap = rate === 0 ? 0 : Math.floor(MICROS_PER_SECOND / rate)
   const needed = micros(
-    Math.max(0, ...listVaryingLags(scenario).map(({ stated }) => stated.values * stated.changesEvery)),
+    Math.max(0, ...listVaryingLags(scenario).map(({ stated }) => stated.values * Math.max(stated.changesEvery, gap))),
   )
   const mayEndEarly = clients.every(
     ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',

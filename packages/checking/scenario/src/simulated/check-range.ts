@@ -40,7 +40,7 @@ const PLANNED_SHARE = 0.6
 const CONFIRMATIONS_MAX = 3
 
 /** Describes a result of a trial that puts the pass in doubt, or returns null. */
-type FindDoubt = (measurements: Measurements, isComplete: boolean) => string | null
+type FindDoubt = (measurements: Measurements, shareOfJobs: number | null) => string | null
 
 /** `firstEvents` is the number of events of the first run, and `open` is what that run has left unchecked. */
 export function checkRange(
@@ -71,10 +71,12 @@ export function checkRange(
     if (doubt !== null && thresholds.length === 0) break
     const affordable = at < others.length ? 0 : (PLANNED_SHARE * left) / (first.events * (rest.length - at))
     const jobsMax = limitJobs(first.jobs, Math.max(affordable, JOBS_SHARE / rest.length))
-    const { failure, isComplete, events, doubt: suspected } = simulateTrial(subject, trial, left, jobsMax)
+    const share = Math.min(1, ...[...first.jobs].map(([client, jobs]) => (jobsMax.get(client) ?? jobs) / jobs))
+    const { failure, isComplete, events, doubt: suspected } = simulateTrial(subject, trial, left, jobsMax, share)
     if (failure !== null) return { ...open, doubt, failure: simulateTrial(subject, trial, eventsMax).failure }
     if (doubt === null && suspected !== null) {
       const whole = ++confirmations > CONFIRMATIONS_MAX ? null : simulateTrial(subject, trial, eventsMax)
+      if (whole?.failure != null) return { ...open, failure: whole.failure }
       doubt = whole?.doubt ?? null
       hasJudgedAll &&= whole?.isComplete === true
     }
@@ -121,6 +123,7 @@ function simulateTrial(
   trial: LagTrial,
   events: number,
   jobsMax?: ReadonlyMap<string, number>,
+  shareOfJobs: number = 1,
 ): TrialResult {
   const jobs = new Map<string, number>()
   let hasAllJobs = false
@@ -149,7 +152,7 @@ function simulateTrial(
     missed.some((threshold) => violates(client, threshold)) ? (wrongJobs.get(client.name) ?? []) : [],
   )
   const isComplete = isSimulated && (run !== null || hasAllJobs)
-  const text = isSimulated ? findDoubt?.(measurements, isComplete) : null
+  const text = isSimulated ? findDoubt?.(measurements, isComplete ? shareOfJobs : null) : null
   return {
     doubt: text == null ? null : { trial, text },
     failure: isSimulated && missed.length > 0 ? { trial, thresholds: missed, job } : null,

@@ -73,11 +73,12 @@ export async function benchOwnJobs(
     'jobs.txt',
     `${command}\n\n${formatScreen({ ...summarizeFileJobs(result, PLAIN), warnings: allWarnings }, PLAIN)}`,
   )
+  const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
   const hints = [
     `open the chart ${write('jobs.svg', drawFileJobs(result))}`,
     rows.every(({ failed }) => failed > 0)
-      ? `to see why jobs fail: npx fourtwelve run ${input}${flags.lags === undefined ? '' : ` --lag ${flags.lags[0]}ms`}`
-      : `to choose a mitigation: npx fourtwelve compare ${input}`,
+      ? `to see why jobs fail: npx fourtwelve run ${input}${lag}`
+      : `to choose a mitigation: npx fourtwelve compare ${input}${lag}`,
   ]
   const whyInvalid = explainInvalidFile(result)
   return {
@@ -110,7 +111,6 @@ function summarizeRun(name: string, report: LiveReport): FileRow {
   }
   const lag = describeLagPlan(scenario.lag)
   const constant = parseDuration(lag)
-  const unsupported = measurements.unsupported().join(', ')
   return {
     name,
     lag,
@@ -127,9 +127,14 @@ function summarizeRun(name: string, report: LiveReport): FileRow {
     activeCpuMicros: null,
     isOverloaded: live.overload !== null,
     isP99Disturbed: live.isP99Disturbed,
-    whyInvalid:
-      unsupported === ''
-        ? (describeOverload(report) ?? undefined)
-        : `The file needs ${unsupported}, which fourtwelve does not have, so the figures are not valid.`,
+    whyInvalid: explainInvalidRun(report),
   }
+}
+
+/** A failed step leaves the figures valid, because a mitigation can rightly change the response that a step expects. */
+function explainInvalidRun(report: LiveReport): string | undefined {
+  if (report.evaluation.invariants.some(({ verdict }) => verdict === 'violated')) return judgeRun(report).text
+  const unsupported = report.run.measurements.unsupported().join(', ')
+  if (unsupported === '') return describeOverload(report) ?? undefined
+  return `The file needs ${unsupported}, which fourtwelve does not have, so the figures are not valid.`
 }

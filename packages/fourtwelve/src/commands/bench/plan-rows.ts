@@ -1,6 +1,6 @@
 /** Turns a file and the flags of `bench` into one scenario for each row. */
 
-import { tryMitigation } from '@fourtwelve/comparison'
+import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import type { Scenario, Setting } from '@fourtwelve/scenario'
@@ -13,7 +13,7 @@ import type { BenchFlags } from './outcome.ts'
 
 export const DEFAULT_ROWS: readonly string[] = ['none', 'go', 'fast-retry', 'new-token-forwarding', 'batch']
 
-export interface PlannedRow {
+interface PlannedRow {
   readonly name: string
   readonly scenario: Scenario
 }
@@ -28,6 +28,8 @@ interface Plan {
 }
 
 const lagAllLinks = (ms: number): LagPlan => ({ default: constantLag(milliseconds(ms)), links: [] })
+
+const hasSpikes = (lag: LagPlan['default']): boolean => lag.kind === 'sampled' && lag.spikes !== null
 
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const { standbys, rate, lags, mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
@@ -47,6 +49,8 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const rows: PlannedRow[] = []
   const notApplicable: Record<string, string> = {}
   const warnings: string[] = []
+  if (lags !== undefined && [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)].some(hasSpikes))
+    warnings.push("--lags replaces the file's whole `lag`, so its spikes are not applied.")
   for (const lag of lags?.map(lagAllLinks) ?? [scenario.lag])
     for (const one of mitigation) {
       const changed = tryMitigation(one, { ...scenario, lag })
@@ -55,7 +59,7 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
         warnings.push(`${one.name} does not apply: ${changed.reason}`)
       } else {
         rows.push({ name: one.name, scenario: changed })
-        warnings.push(...listMitigationWarnings(one, scenario))
+        if (!isBaseline(one)) warnings.push(...listMitigationWarnings(one, scenario))
       }
     }
   if (rows.length === 0) throw new UserError(`${file}: ${[...new Set(warnings)].join('; ')}`)

@@ -1,7 +1,7 @@
 /** Runs workloads on live clusters: worker threads, HTTP and real time. */
 
 import { listMitigations, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
-import { describeNotApplied, type LiveReport } from '@fourtwelve/report'
+import { describeNotApplied, describeOverload, type LiveReport } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { WorkloadRunner } from '../../runners/pool.ts'
 
@@ -27,7 +27,7 @@ const LIVE_NAMES: readonly string[] = [
 export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =>
   listMitigations(scenario).filter(({ name }) => LIVE_NAMES.includes(name))
 
-/** The most clusters that run at the same time. Each has a few threads, which mostly wait. */
+/** The most clusters that run at the same time, unless the rate is high. Each has a few threads, which mostly wait. */
 const CLUSTERS_MAX = 4
 
 /** `stop` ends the runs that are left after a signal or an error, and resolves when their clusters are gone. */
@@ -39,11 +39,14 @@ export function createLiveRunner(warn: (warning: string) => void): WorkloadRunne
   let running = 0
 
   const runOnce = async (scenario: Scenario): Promise<JobTotals> => {
-    if (running >= CLUSTERS_MAX) await new Promise<void>((resolve) => void waiting.push(resolve))
+    // The live runtime is imported on demand, so that a simulated comparison does not wait for it to load.
+    const { runLive } = await import('../../runners/live-run.ts')
+    const { hasHighRate, warmUpForHighRate } = await import('../../runners/warm-up.ts')
+    if (running >= (hasHighRate(scenario) ? 1 : CLUSTERS_MAX))
+      await new Promise<void>((resolve) => void waiting.push(resolve))
     running += 1
     try {
-      // The live runtime is imported on demand, so that a simulated comparison does not wait for it to load.
-      const { runLive } = await import('../../runners/live-run.ts')
+      if (conditions.length === 0) await warmUpForHighRate(scenario, ending.signal)
       const { run, live } = await runLive(scenario, {}, ending.signal)
       if (conditions.length === 0) for (const warning of describeNotApplied(live.notApplied)) warn(warning)
       conditions.push(live)
@@ -54,7 +57,7 @@ export function createLiveRunner(warn: (warning: string) => void): WorkloadRunne
     }
   }
   return {
-    findOverload: () => conditions.find(({ overload }) => overload !== null)?.overload ?? null,
+    findOverload: () => conditions.flatMap((live) => describeOverload({ live }) ?? [])[0] ?? null,
     run(scenario) {
       const run = runOnce(scenario)
       runs.push(run)

@@ -26,7 +26,3 @@ test('a file without jobs cannot limit their time', async () => {
   const { code, err } = await runOn(`steps: [{ node: n0, get: sys/mounts }]\n${limit('max<1s')}`, 'run')
   expect([code, err]).toEqual([4, expect.stringContaining('for steps, use latency')])
 })
-
-test('bench refuses a file, and names the command that times its jobs', async () => {
-  expect(await runOn('', 'bench')).toMatchObject({ code: 4, err: expect.stringContaining('run a.yaml --live') })
-})

@@ -132,3 +132,23 @@ test.each([
   const [, setting] = /UNCHECKED[^]*--set\s+(duration=\S+)/.exec((await runOn(text, 'run')).out)
   expect(await runJson(text, '--set', setting, '--strict')).toMatchObject({ code, unchecked: false })
 })
+
+test('a limit on a count is judged for all jobs, also at lags that only the first jobs try', async () => {
+  const keys =
+    'topology: { standbys: 2 }\nlag: 0s..350ms\nduration: 8s\nexpect: { thresholds: { wrong_jobs: [count<10] } }'
+  const { lag_range } = await runJson(writeRotation(keys, 'n2'))
+  expect(lag_range.doubt).toMatchObject({ lag: '350ms on n0->n1 and 0s on n0->n2' })
+})
+
+test('a long run with few jobs is repeated too', async () => {
+  const text = writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`)
+  const result = await runJson(text, '--set', 'duration=400s', '--set', 'rate=1/h')
+  expect(result).toMatchObject({ code: 3, counters: { wrong_jobs: 0 } })
+})
+
+test.each([
+  ['lag: 1ms..9ms\nsteps: [{ get: sys/leader, node: n1, expect: 200 }]', 'The steps were checked only'],
+  [writeRotation('duration: 1s\nfaults: [{ at: 0s, do: lag, target: n0->n1, lag: 1ms..9ms }]'), 'A fault sets a range'],
+])('a range that no repeat covers gets a warning: %#', async (text, warning) => {
+  expect((await runOn(text, 'run')).out).toContain(`warning: ${warning}`)
+})

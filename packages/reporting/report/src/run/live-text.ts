@@ -14,20 +14,19 @@ export function describePace({ ended, measurements }: ScenarioRun): string {
   return `took ${shortTime(ended)}${rate === null ? '' : `, and started jobs at ${formatJobRate(rate)}`}`
 }
 
-export function describeOverload({ live }: RunReport): string | null {
-  if (live?.overload == null) return null
-  return `${live.overload}${live.hasStoppedArrivals ? ' The backlog reached its limit, so the remaining jobs were not started.' : ''}`
-}
+/** Says why a live run has not kept its schedule, or returns null if it has. */
+export const describeOverload = ({ live }: Pick<RunReport, 'live'>): string | null =>
+  [live?.overload ?? [], live?.whyStopped ?? []].flat().join(' ') || null
 
 export function describeNotApplied(keys: readonly string[] = []): readonly string[] {
   const names = keys.map((key) => (/client|forwarding/.test(key) ? `${key} (below 1ms)` : key))
   return keys.length === 0 ? [] : [`A live run does not apply ${joinWords(names)}.`]
 }
 
-const describeDelayedJobs = ({ live, evaluation }: RunReport): readonly string[] =>
-  live?.isP99Disturbed === true && evaluation.verdict === 'threshold-missed'
-    ? ['This machine delayed the slowest jobs, which can make them miss a limit on time.']
-    : []
+const DELAYED_JOBS = 'This machine delayed some jobs, which raises their times and can hide a 412.'
 
 export const listLiveWarnings = (report: RunReport): readonly string[] =>
-  [describeOverload(report) ?? describeDelayedJobs(report), describeNotApplied(report.live?.notApplied)].flat()
+  [
+    describeOverload(report) ?? (report.live?.isP99Disturbed === true ? DELAYED_JOBS : []),
+    describeNotApplied(report.live?.notApplied),
+  ].flat()

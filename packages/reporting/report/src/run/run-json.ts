@@ -46,6 +46,7 @@ export interface RunJson {
   readonly live?: PaceJson & {
     readonly overloaded: boolean
     readonly arrivals_stopped: boolean
+    readonly p99_valid: boolean
     readonly not_applied: readonly string[]
   }
   /** METRICS describes each counter. */
@@ -155,7 +156,8 @@ export function runJson(report: RunReport, repro: string): RunJson {
       live: {
         ...paceJson(run),
         overloaded: live.overload !== null,
-        arrivals_stopped: live.hasStoppedArrivals,
+        arrivals_stopped: live.whyStopped !== null,
+        p99_valid: live.overload === null && !live.isP99Disturbed,
         not_applied: live.notApplied,
       },
     }),

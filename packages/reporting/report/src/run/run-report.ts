@@ -25,8 +25,8 @@ interface LiveConditions {
   /** `overload` is the message that the machine did not keep up with the jobs, or null if it did. */
   readonly overload: string | null
   readonly isP99Disturbed: boolean
-  /** This flag is true if the backlog reached its limit, so that the remaining jobs were never started. */
-  readonly hasStoppedArrivals: boolean
+  /** `whyStopped` is the message that the backlog has reached its limit, or null if all jobs were started. */
+  readonly whyStopped: string | null
   /** These keys of the scenario differ from their defaults, but had no effect. */
   readonly notApplied: readonly string[]
 }

@@ -4,8 +4,8 @@ import { strandsClients } from '@fourtwelve/comparison'
 import { sumBy } from '@fourtwelve/protocol'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
-import { describeNotApplied, listLiveWarnings } from './live-text.ts'
-import { describeCheckedRange, describeRangeFailure, findRangeWarning } from './range-text.ts'
+import { describeOverload, listLiveWarnings } from './live-text.ts'
+import { describeCheckedRange, describeRangeFailure, findRangeWarning, listUnrepeatedRanges } from './range-text.ts'
 import { explainRejectedJwts } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import {
@@ -129,10 +129,12 @@ export function listRunWarnings(report: RunReport): readonly string[] {
   )
   const rangeWarning = report.range?.doubt == null ? findRangeWarning(report) : null
   return [
-    ...describeNotApplied(report.live?.notApplied),
+    // The verdict of an unchecked run already names the overload.
+    ...listLiveWarnings(report).filter((warning) => warning !== describeOverload(report)),
     ...notes,
     ...describeSkippedChecks(scenario, report.runtime === 'live'),
     ...(rangeWarning === null ? [] : [rangeWarning]),
+    ...listUnrepeatedRanges(report),
     ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
       ? [`All simulated jobs succeeded, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
       : []),

@@ -120,7 +120,9 @@ export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
     case 'steps':
       return 'correct the step, or put its status into `expect` (0 for no response)'
     case 'lags':
-      return isStrict ? 'a longer run takes all lags in turn' : 'with --strict, such a run exits with 3'
+      return isStrict
+        ? 'the result is undecided, and fails only because of --strict'
+        : 'with --strict, such a run exits with 3'
     case 'jobs':
       return isStrict ? `to check them in the file: ${CHECK_ALL_JOBS}` : `check them with --strict or ${CHECK_ALL_JOBS}`
     case 'conditions':

@@ -73,9 +73,14 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
   }
   const whyInvalid = explainInvalidFile(result)
   return {
-    subject: wrap(`${name}, on live clusters of fourtwelve; these are not Vault's figures.`),
+    subject: [
+      `${name}, on live clusters of fourtwelve; these are not Vault's figures.`,
+      ...(rows.some((row) => row.name === 'none')
+        ? ['The row none is the file as it is, with any retries that its clients have.']
+        : []),
+    ].flatMap(wrap),
     results: [...new Set(rows.map(({ lag }) => lag))].map(tabulate),
-    warnings: warnOfTail(rows.filter(({ p99Ms }) => p99Ms !== null)),
+    warnings: warnOfTail(rows),
     verdict:
       whyInvalid === undefined
         ? wrap('This machine kept up with the jobs. bench checks no thresholds.')

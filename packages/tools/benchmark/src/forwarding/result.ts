@@ -9,7 +9,7 @@ export interface JobFigures {
   readonly rejections: number
 }
 
-export interface FailoverMark {
+interface FailoverMark {
   /** This flag is true if the active node has changed. No figure of the table is valid then. */
   readonly hasFailedOver?: boolean
 }

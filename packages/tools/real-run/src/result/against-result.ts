@@ -1,7 +1,7 @@
 /** The result of a run on a real cluster. Invariant: `real` has only what responses have shown. */
 
 import type { LagErrorCheck } from '@fourtwelve/comparison'
-import { DIALECTS, MICROS_PER_MS, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { DIALECTS, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { nameServer } from '@fourtwelve/real-cluster'
 import {
   lagErrorsJson,
@@ -9,7 +9,6 @@ import {
   conditionValue,
   describePace,
   describeSkippedChecks,
-  formatJobRate,
   paceJson,
   type PaceJson,
   formatCondition,
@@ -37,11 +36,10 @@ import type { Connection } from '../remote/connect.ts'
 import type { RemoteRun } from '../remote/run-remotely.ts'
 import type { Remains } from '../remote/inventory.ts'
 import { findCaveat } from './caveat.ts'
+import { findShortfall } from './shortfall.ts'
 
 /** A passing run is inconclusive if the rate limit delayed more than this share of its requests, as delays hide lag. */
 const DELAYED_SHARE_MAX = 0.05
-/** A passing run is inconclusive if a client fell short of its rate by more than both this share and this many jobs. */
-const SHORTFALL_MAX = { share: 0.2, jobs: 10 }
 
 export interface RealStep {
   readonly step: number
@@ -233,20 +231,6 @@ function findDoubt(report: RunReport, { delayed }: RemoteRun, hasUnchecked: bool
       : `nothing is expected, and ${failed} of ${count(jobs, 'job')} failed: add expect: {thresholds: {failed_jobs: [count==0]}}`
   if (report.evaluation.verdict === 'pass' && delayed > DELAYED_SHARE_MAX * requests)
     return `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less`
-  return null
-}
-
-/** Names a client of a passing run that started its jobs much more slowly than in the simulation, or returns null. */
-function findShortfall({ scenario, run, evaluation }: RunReport, simulated: RunReport): string | null {
-  if (evaluation.verdict !== 'pass') return null
-  for (const { name, arrival } of scenario.clients) {
-    const [real, planned] = [run, simulated.run].map(({ measurements }) => measurements.arrivals.get(name))
-    if (!('per' in arrival) || real === undefined || planned === undefined) continue
-    const due = (planned.jobs * real.time) / planned.time
-    const format = (jobs: number): string => formatJobRate((jobs * MICROS_PER_SECOND) / real.time)
-    if (due - real.jobs > Math.max(SHORTFALL_MAX.jobs, SHORTFALL_MAX.share * due))
-      return `${name} started jobs at ${format(real.jobs)} instead of ${format(due)}: lower its rate, or use a quiet machine`
-  }
   return null
 }
 

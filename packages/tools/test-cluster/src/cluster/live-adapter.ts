@@ -33,7 +33,7 @@ import type { RunningCluster } from './cluster.ts'
 
 export interface LiveAdapter {
   readonly contract: Cluster
-  /** Opens a connection to each node, so that the first job need not wait for that. Returns the new start of the run. */
+  /** Connects to each node, so that the first job need not wait for that. Returns the new start of the run. */
   connect(): Promise<Micros>
   /** Closes the connections of the clients. */
   close(): Promise<void>
