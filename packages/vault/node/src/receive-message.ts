@@ -10,7 +10,7 @@ import { failCall, NO_ACTIVE_NODE, receiveReply } from './peers/calls.ts'
 import { receiveEcho, receiveEchoReply } from './peers/echo.ts'
 import { backOff, refusesCall } from './peers/failover.ts'
 import { confirmHaConnection } from './peers/ha-connection.ts'
-import { performCall } from './peers/perform-call.ts'
+import { admitCall, performCall } from './peers/perform-call.ts'
 import { receiveReadIndex } from './peers/read-index.ts'
 import { epochOf } from './records/consistent-token.ts'
 import { isSecondary } from './records/replication-role.ts'
@@ -86,7 +86,8 @@ function receiveCall(turn: Turn, from: NodeId, { id, call, what, isAdmitted = fa
   const first = identityCall(node, what)
   if (first === null) return respondToStandby(turn, from, call, performCall(turn, id, what))
   const caller = { kind: 'standby-call', from, call, id, what } as const
-  const unsent = callPrimary(turn, caller, (number) => ({ kind: 'call', call: number, id, what: first }))
+  const unsent =
+    admitCall(turn, what) ?? callPrimary(turn, caller, (number) => ({ kind: 'call', call: number, id, what: first }))
   if (unsent !== null) refuse(turn, from, call, unsent)
 }
 

@@ -34,7 +34,7 @@ import type { Turn } from '../state/turn.ts'
 import { wrapIfWanted } from '../wrapping/wrap-response.ts'
 import { callPrimary, identityCall } from './call-primary.ts'
 import { reachableActive } from './failover.ts'
-import { performCall } from './perform-call.ts'
+import { admitCall, performCall } from './perform-call.ts'
 
 export const NO_ACTIVE_NODE = 'local node not active but active cluster node not found'
 
@@ -104,7 +104,11 @@ function callActive(turn: Turn, request: ResolvedRequest, call: ActiveCall, next
     if (first === null) return finishCall(turn, request, next, performCall(turn, request.id, call))
     const { id } = request
     const caller = { kind: 'login', request, what: call, next } as const
-    const error = callPrimary(turn, caller, (number) => ({ kind: 'call', call: number, id, what: first }))
+    // If the primary has handled the request, it has already counted the request as a write.
+    const isAdmitted = request.primary !== undefined
+    const error =
+      admitCall(turn, call) ??
+      callPrimary(turn, caller, (number) => ({ kind: 'call', call: number, id, what: first, isAdmitted }))
     return error === null ? undefined : finishCall(turn, request, next, error)
   }
   const { callsActive } = dialectOf(node.config)

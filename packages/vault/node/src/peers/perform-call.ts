@@ -1,5 +1,6 @@
 /** Does the part of a request that only the active node can do. */
 
+import type { ErrorResult } from '@fourtwelve/vault-sdk'
 import { lockUser } from '../auth/lockout.ts'
 import { ensureIdentity, registerLogin } from '../auth/login.ts'
 import { createToken } from '../auth/token/create.ts'
@@ -10,10 +11,16 @@ import { admitWrite, OVERLOADED, OVERLOADED_BY_TOKENS } from '../state/overload.
 import type { Turn } from '../state/turn.ts'
 import { storeWrapped } from '../wrapping/wrap-response.ts'
 
+/** Counts a call as its request's write. Returns an error if the overload protection rejects the call. */
+export function admitCall(turn: Turn, { kind }: ActiveCall): ErrorResult | null {
+  if (kind === 'lock-user' || admitWrite(turn)) return null
+  return kind === 'create-token' || kind === 'register-login' ? OVERLOADED_BY_TOKENS : OVERLOADED
+}
+
 /** Runs only on the active node, for its own requests and for those of standbys. */
 export function performCall(turn: Turn, request: RequestId, call: ActiveCall): ActiveResult {
-  const isToken = call.kind === 'create-token' || call.kind === 'register-login'
-  if (call.kind !== 'lock-user' && !admitWrite(turn)) return isToken ? OVERLOADED_BY_TOKENS : OVERLOADED
+  const overloaded = admitCall(turn, call)
+  if (overloaded !== null) return overloaded
   switch (call.kind) {
     case 'create-token':
       return createToken(turn, request, call)

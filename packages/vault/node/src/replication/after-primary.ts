@@ -90,8 +90,8 @@ export function failPrimaryCalls(turn: Turn): void {
 function proceed(turn: Turn, caller: PrimaryCaller, reply: PeerReply, isLate: boolean): void {
   // The entries that were copied earlier in this turn must not count as writes of the request.
   beginRequest(turn)
-  // Only the token for a new entity has yet to pass this cluster's overload protection.
-  turn.isAdmitted = caller.kind === 'request' || caller.what.kind === 'ensure-entity'
+  // This cluster's overload protection admitted the request before the primary was called.
+  turn.isAdmitted = true
   const { result } = reply
   if (caller.kind === 'request') return answer(turn, caller.request, reply, isLate)
   if (result.kind === 'error') return fail(turn, caller, result)

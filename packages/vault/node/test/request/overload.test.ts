@@ -1,7 +1,15 @@
-import { DEFAULT_SERVER_CONFIG, seconds, type JsonObject, type Method, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  DEFAULT_SERVER_CONFIG,
+  milliseconds,
+  seconds,
+  type JsonObject,
+  type Method,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
 import { NodeGroup, givenUser, login, post, tokenIn, withConfig } from '../node-group.ts'
 import { oneNode } from '../one-node.ts'
+import { TwoClusters, type Ask } from '../replication/two-clusters.ts'
 
 const LIMITED = { ...DEFAULT_SERVER_CONFIG, max_writes_per_second: 2 }
 
@@ -46,6 +54,7 @@ const giveAppRole = (name: string, role: JsonObject): readonly VaultRequest[] =>
 const GIVEN = [
   ...givenUser(),
   post('auth/userpass/users/bob', { password: 'pw', token_type: 'batch' }),
+  post('auth/userpass/users/dora', { password: 'pw' }),
   post('auth/token/roles/app', { allowed_entity_aliases: '*' }),
   post('sys/auth/approle', { type: 'approle' }),
   ...giveAppRole('once', { secret_id_num_uses: 1 }),
@@ -171,5 +180,41 @@ describe.each([
     expect(writeOther()).toBe(204)
     group.happen(0, { kind: 'condition', condition: 'overloaded' })
     expect(send()).toEqual({ status: 200, hasWritten: false })
+  })
+})
+
+describe.each(['west/n0', 'west/n1'])('a first login on %s of a secondary', (node) => {
+  const start = (): TwoClusters => new TwoClusters(GIVEN, withConfig({}, {}, { max_writes_per_second: 1 }))
+  const ACTIVE_NODES = ['east/n0', 'west/n0']
+  const LOGINS: readonly (readonly [string, string, Ask])[] = [
+    ['a use limit', 'approle/login', { body: { role_id: 'once', secret_id: 'secret' } }],
+    ['a use limit and a batch token', 'approle/login', { body: { role_id: 'batch', secret_id: 'secret' } }],
+    ['a service token', 'userpass/login/dora', { body: { password: 'pw' } }],
+    ['a batch token', 'userpass/login/bob', { body: { password: 'pw' } }],
+    ['a wrapped batch token', 'userpass/login/bob', { body: { password: 'pw' }, wrapTtl: '1h' }],
+  ]
+
+  function logIn(clusters: TwoClusters, path: string, options: Ask): number | undefined {
+    const id = clusters.send(node, 'POST', `auth/${path}`, options)
+    clusters.wait(milliseconds(500))
+    return clusters.reply(id)?.reply.status
+  }
+
+  test.each(LOGINS)('with %s counts as one write in each cluster', (_, path, options) => {
+    const clusters = start()
+    const writeOther = (id: string): number => clusters.ask(id, 'POST', 'cubbyhole/a', { body: { a: 1 } }).reply.status
+    expect(logIn(clusters, path, options)).toBe(200)
+    expect(ACTIVE_NODES.map(writeOther)).toEqual([503, 503])
+  })
+
+  describe.each(ACTIVE_NODES)('while %s is overloaded', (overloaded) => {
+    test.each(LOGINS)('with %s gets a 503 without any effect', (_, path, options) => {
+      const clusters = start()
+      const listIndexes = (): number[] => ACTIVE_NODES.map((id) => clusters.node(id).raft.log.lastIndex)
+      const before = listIndexes()
+      clusters.happen(overloaded, { kind: 'condition', condition: 'overloaded' })
+      expect(logIn(clusters, path, options)).toBe(503)
+      expect(listIndexes()).toEqual(before)
+    })
   })
 })
