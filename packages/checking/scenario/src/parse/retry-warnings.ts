@@ -1,7 +1,7 @@
 /** Finds the clients whose `retry` can have no effect. */
 
-import { CLIENT_PRESETS, listWaits, NO_TIMEOUT } from '@fourtwelve/client'
-import { dialectOf, formatDuration, type Dialect } from '@fourtwelve/protocol'
+import { CLIENT_PRESETS, listWaits, NO_TIMEOUT, type RetryPolicy } from '@fourtwelve/client'
+import { dialectOf, formatDuration, isEqualJson, type Dialect } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
 import { statesRetry, withRetry } from '../model/retry-override.ts'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
@@ -19,6 +19,8 @@ export function findRetryWarnings(scenario: Scenario): readonly Finding[] {
   })
 }
 
+const listWaitRanges = (retry: RetryPolicy): number[][] => listWaits(retry).map(({ min, max }) => [min, max])
+
 function explainNoEffect({ mitigation, flow, retry: stated }: ClientLoad, dialect: Dialect): string | null {
   const { max, min, maxWait } = stated
   if (max === 0)
@@ -26,7 +28,7 @@ function explainNoEffect({ mitigation, flow, retry: stated }: ClientLoad, dialec
       ? null
       : 'the waits have no effect with `max: 0`: remove them, or raise `max`'
   const { retry, neverRetries, timeout } = withRetry(CLIENT_PRESETS[mitigation], stated, dialect)
-  const [first] = listWaits(retry)
+  const [first, ...later] = listWaits(retry)
   const because = `\`retry\` has no effect, because the preset ${mitigation}`
   if (retry.kind === 'none' || first === undefined) return `${because} makes no retries: add \`max\`, as in \`max: 3\``
   const methods = [...new Set(flow.map(({ method }) => method))]
@@ -39,5 +41,9 @@ function explainNoEffect({ mitigation, flow, retry: stated }: ClientLoad, dialec
     return `no retry happens, because the preset ${mitigation} times out after ${formatDuration(timeout)}: lower \`min\``
   if (min !== null && maxWait !== null && min > maxWait)
     return `every wait is ${formatDuration(maxWait)}, because \`max_wait\` is below \`min\`: lower \`min\`, or raise \`max_wait\``
+  const keepsWaits = isEqualJson(listWaitRanges(retry), listWaitRanges(CLIENT_PRESETS[mitigation].retry))
+  const longest = (later.at(-1) ?? first).max
+  if (maxWait !== null && maxWait > longest && keepsWaits)
+    return `${because} waits at most ${formatDuration(longest)}, and \`max_wait\` is only a cap: to wait longer, raise \`min\` or \`max\``
   return null
 }

@@ -49,6 +49,8 @@ test.each([
   ['never retries POST', writeFile('mitigation: hvac-retry, retry: { max: 5 }', '', '{ post: auth/token/create }')],
   ['these standbys return 429', writeFile('mitigation: fast-retry, retry: { max: 5 }', 'dialect: openbao')],
   ['times out after 1m', writeFile('mitigation: go, retry: { min: 1m }')],
+  ['java-retry waits at most 1s', writeFile('mitigation: java-retry, retry: { max_wait: 5s }')],
+  ['hvac-retry waits at most 400ms', writeFile('mitigation: hvac-retry, retry: { max_wait: 30s }')],
   ['every wait is 1s', writeFile('mitigation: go, retry: { min: 2s, max_wait: 1s }')],
 ])('a `retry` without effect gets the warning %j', async (warning, text) => {
   const { code, err } = await runJson(text)
@@ -62,6 +64,10 @@ test.each([
   ['sessions: 2, retry: { min: 10ms }', 'client: [hvac, go]'],
   ['mitigation: go, retry: { max: 0 }', ''],
   ['mitigation: hvac-retry, retry: { max: 5 }', ''],
+  ['mitigation: hvac-retry, retry: { max_wait: 300ms }', ''],
+  ['mitigation: hvac-retry, retry: { max: 5, max_wait: 30s }', ''],
+  ['mitigation: fast-retry, retry: { max_wait: 5s }', ''],
+  ['mitigation: go, retry: { max_wait: 30s }', ''],
 ])('%s with %j gets no warning', async (client, keys) => {
   expect((await runJson(writeFile(client, keys))).err).toBe('')
 })
