@@ -94,13 +94,11 @@ function checkNode(history: History, { nodes, findLag, tolerance }: DueRule, nod
     )
   }
 
-  /** A leader that has restarted lacks its earlier log, so a node that has missed a commit may need a snapshot. */
-  const necessarySnapshots = contacts.filter(
-    ({ from }) =>
-      restarts.some((restart) =>
-        leads.some(({ node: led, t }) => led === restart.node && restart.t < t && t <= from),
-      ) && commits.some(({ index, t, node: by }) => by !== node && t < from && findKnownAt(index) >= from),
-  )
+  /** A leader lacks the log from before its restart, so a node that has missed a commit in it may need a snapshot. */
+  const necessarySnapshots = contacts.filter(({ leader, from }) => {
+    const restartedAt = restarts.findLast((restart) => restart.node === leader && restart.t <= from)?.t ?? -Infinity
+    return commits.some(({ index, t, node: by }) => by !== node && t < restartedAt && findKnownAt(index) >= from)
+  })
 
   function findLatest(index: number, committedAt: number, appliedAt: number): number {
     const knownAt = findKnownAt(index, returns.findLast(({ t }) => t <= appliedAt)?.t)
