@@ -4,6 +4,7 @@
  */
 
 import { CLIENT_PRESETS, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
+import { isEqualJson } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { JobTotals } from './results.ts'
 
@@ -26,8 +27,8 @@ export function isSameRun(earlier: Scenario, { failed }: JobTotals, other: Scena
 
 function onlyAddsRetries(few: ClientPreset, more: ClientPreset): boolean {
   const [a, b] = [CLIENT_PRESETS[few], CLIENT_PRESETS[more]]
-  const isEqual = (['index', 'forward', 'inconsistent', 'timeout', 'neverRetries'] as const).every(
-    (part) => JSON.stringify(a[part]) === JSON.stringify(b[part]),
+  const isEqual = (['index', 'forward', 'inconsistent', 'timeout', 'neverRetries'] as const).every((part) =>
+    isEqualJson(a[part] ?? null, b[part] ?? null),
   )
   return isEqual && beginsWith(b.retry, a.retry)
 }
@@ -36,5 +37,5 @@ function onlyAddsRetries(few: ClientPreset, more: ClientPreset): boolean {
 function beginsWith(more: RetryPolicy, few: RetryPolicy): boolean {
   if (few.kind === 'none') return true
   if (few.kind !== 'linear-jitter' || more.kind !== 'linear-jitter' || more.max < few.max) return false
-  return JSON.stringify({ ...more, max: few.max }) === JSON.stringify(few)
+  return isEqualJson({ ...more, max: few.max }, { ...few })
 }

@@ -3,7 +3,7 @@
  */
 
 import { CLIENT_PRESETS, type ClientPolicy, type ClientPreset } from '@fourtwelve/client'
-import { DEFAULT_SERVER_CONFIGS, dialectOf } from '@fourtwelve/protocol'
+import { DEFAULT_SERVER_CONFIGS, dialectOf, isEqualJson } from '@fourtwelve/protocol'
 import type { RequestTemplate } from '../model/request-template.ts'
 import type { RetryOverride, Scenario } from '../model/scenario.ts'
 import { findVersion, isOlder, isTooOld } from '../model/versions.ts'
@@ -57,7 +57,7 @@ function keepOnlyRetries<Sender extends { readonly mitigation: ClientPreset; rea
   const { retry } = policy
   const [equivalent] =
     Object.entries(CLIENT_PRESETS).find(
-      ([, other]) => !sendsHeaders(other) && JSON.stringify(other.retry) === JSON.stringify(retry),
+      ([, other]) => !sendsHeaders(other) && isEqualJson({ ...other.retry }, { ...retry }),
     ) ?? []
   // If no preset retries in the same way without headers, a sidecar gets the preset `go` with its own number of
   // retries. Other presets become `none`, because they retry only the 412s that these servers never send.
