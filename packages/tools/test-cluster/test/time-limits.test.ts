@@ -23,6 +23,12 @@ test('waitUntilActive takes a duration', () =>
     expect(await cluster.waitUntilActive('1m')).toMatch(/^n[12]$/)
   }))
 
+test('Infinity is accepted as no limit', () =>
+  withHeldWrite(async (cluster) => {
+    await cluster.kill('n0')
+    expect(await cluster.waitUntilActive(Infinity)).toMatch(/^n[12]$/)
+  }))
+
 test.each(['soon', '1000', '-1s', Number.NaN, { seconds: 1 }])('%o is refused as a time', (within) =>
   withHeldWrite(async (cluster) => {
     await expect(cluster.waitUntilApplied('n1', within)).rejects.toThrow('waitUntilApplied: the time limit must be')
