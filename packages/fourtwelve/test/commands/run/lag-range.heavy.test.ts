@@ -152,3 +152,12 @@ test.each([
 ])('a range that no repeat covers gets a warning: %#', async (text, warning) => {
   expect((await runOn(text, 'run')).out).toContain(`warning: ${warning}`)
 })
+
+test.each([
+  ['lag=5s', true],
+  ['lag=1ms', false],
+  ['lag={links: {n0->n1: 2ms}}', false],
+])('--lag 1ms beside --set %s gets a warning: %s', async (setting, warns) => {
+  const { err } = await runJson(writeRotation('duration: 1s'), '--lag', '1ms', '--set', setting)
+  expect(err.includes('--lag and --set lag are both given')).toBe(warns)
+})
