@@ -75,7 +75,7 @@ test('a full backlog ends all clients of a run, which keeps its report and its h
   const text = `duration: 50s
 faults: [{ at: 0s, do: hold, target: n0->n1 }]
 clients:
-  - { name: rare, arrival: { rate: 2/m }, flow: [${READ}] }
+  - { name: rare, arrival: { rate: 2/min }, flow: [${READ}] }
   - { name: loop, arrival: { closed: true }, sessions: 1, flow: [${READ}] }
   - { name: flood, arrival: { rate: 100000/s }, flow: [${READ}] }`
   const { code, out, files } = await runOn(

@@ -214,7 +214,7 @@ describe('compare', () => {
 
   it('gives the same result again, with the same jobs for each mitigation', async () => {
     const argv = ['--only', 'none,fast-retry', '--lag', '500ms..2s', '--rate', '4/s', '--runs', '1', '--json']
-    const [first, second] = [json(await compare(...argv)), json(await compare(...argv, '--jobs', '2'))]
+    const [first, second] = [json(await compare(...argv)), json(await command(['compare', ...argv, '--jobs', '2']))]
     expect(second).toEqual(first)
     expect(new Set(first.rows.map(({ jobs }) => jobs)).size).toBe(1)
   })
