@@ -87,9 +87,11 @@ export async function measureOneRequest(rounds: number, { bin, onStage }: Host):
       hasOpenBao() ? startOpenBao().then((rivals) => warmUp(rivals, rounds * WARM_UP_REQUESTS.rival)) : [],
     ])
   ).flat()
-  onStage('one request: measuring')
   const actives = contestants.map(({ active }) => active)
-  return markFailover(actives, () => measureRounds(rounds, contestants))
+  return markFailover(actives, () => {
+    onStage('one request: measuring')
+    return measureRounds(rounds, contestants)
+  })
 }
 
 async function measureRounds(rounds: number, contestants: readonly Contestant[]): Promise<readonly RequestRow[]> {
