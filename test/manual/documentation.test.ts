@@ -198,21 +198,21 @@ const COMMAND_GUIDES: Readonly<Record<string, string>> = {
   export: 'histories.md#export-for-linearizability-checkers',
   merge: '../guides/sweep.md#several-machines',
   cleanup: '../guides/against.md',
-  mutants: '../development/testing.md#mutants',
 }
 
-/** Returns the name and the summary of each command. In the help, a long summary continues on an indented line. */
-async function listCommands(): Promise<Table> {
+/** Returns the name of each command. In the help, a long summary continues on an indented line. */
+async function listCommands(): Promise<readonly string[]> {
   const { out: help } = await command(['--help'])
   const list = help
     .split('\n\n')
     .filter((block) => /^(?!Options|Arguments).*:\n {2}[a-z][a-z-]*\b/.test(block))
     .join('\n')
     .replaceAll(/\n {3,}/g, ' ')
-  return [...list.matchAll(/^ {2}(?!help)([\w-]+).*? {2,}(.+)/gm)].map((match) => match.slice(1))
+  return [...list.matchAll(/^ {2}(?!help)([\w-]+).*? {2,}.+/gm)].map(([, name = '']) => name)
 }
 
 const COMMANDS = await listCommands()
+const COMMAND_LINKS = Object.entries(COMMAND_GUIDES).map(([name, page]) => `[${code(name)}](${page})`)
 
 const fence = (text: string): string => `\`\`\`\n${text}\`\`\`\n`
 
@@ -240,6 +240,7 @@ const FIRST_READ_TABLE = `${tabulateRetryOrForward(README_RUN.firstRead, chooseM
 
 const LISTS: Readonly<Record<string, string>> = {
   ...CODE_BLOCKS,
+  commands: `${wrapLines(COMMAND_LINKS.join(', '), COLUMNS)}\n`,
   'headline figures': writeHeadlineFigures(),
   'first read': `${wrapLines(FIRST_READ_ORIGIN, COLUMNS)}\n\n${fence(FIRST_READ_TABLE)}\n${wrapLines(CHART_ORIGIN, COLUMNS)}\n`,
   'one request': fence(removeTargetTable(formatOneRequest(FORWARDING.oneRequest))),
@@ -304,10 +305,6 @@ const TABLES: Readonly<Record<string, Table>> = {
       ] as const
     ).map(([work, key, unit]) => [work, ...Object.values(CLUSTER_COSTS).map((costs) => `${costs[key]} ${unit}`)]),
   ],
-  commands: [
-    ['Command', 'What it does'],
-    ...COMMANDS.map(([name = '', summary = '']) => [`[${code(name)}](${COMMAND_GUIDES[name]})`, summary]),
-  ],
   'scenario keys': keyTable(),
   'given keys': keyTable('properties', 'given'),
   'request keys': REQUEST_KEYS.filter(([key = '']) => !METHOD_KEYS.has(key)),
@@ -359,8 +356,8 @@ test('README.md has the right numbers of invariants and scenarios', () => {
   expect(readPage('README.md')).toContain(`one of [${scenarios.length} scenarios]`)
 })
 
-test('every command has a page in COMMAND_GUIDES', () => {
-  expect(new Set(Object.keys(COMMAND_GUIDES))).toEqual(new Set(COMMANDS.map(([name]) => name)))
+test('every command for users has a page in COMMAND_GUIDES', () => {
+  expect(new Set([...Object.keys(COMMAND_GUIDES), 'mutants'])).toEqual(new Set(COMMANDS))
 })
 
 test('every scenario is listed under one of TOPICS', () => {
