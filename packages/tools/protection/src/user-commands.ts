@@ -111,7 +111,10 @@ export function listProgramCalls(command: UserCommand, start: string, environmen
   return calls
 }
 
-/** Returns whether a program that follows these words is looked up in the `PATH` that the text shows. */
+/**
+ * Returns whether the words before a program's name, such as `env A=1`, change `PATH` only by visible assignments.
+ * Another launcher, such as `sudo`, may look the program up in a `PATH` of its own.
+ */
 export const keepsPath = (launcher: readonly string[]): boolean =>
   launcher.every((word) => ASSIGNMENT.test(word) || PLAIN_LAUNCHER.test(word))
 

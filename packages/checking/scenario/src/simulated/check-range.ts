@@ -25,7 +25,10 @@ import { startRun } from './start-run.ts'
  * are not times, so that every machine gets the same verdict.
  */
 const EVENTS_FACTORS = { highest: 1.5, others: 0.7 }
-/** Each limit on events is raised by this many, which cost a small scenario less time than the start of the process. */
+/**
+ * Both limits of `EVENTS_FACTORS` are raised by this many events, so that the trials of a small scenario can finish.
+ * Simulating these events takes less time than starting the process.
+ */
 const SPARE_EVENTS = 20_000
 /** The trials after the first share at least this part of each client's jobs. */
 const JOBS_SHARE = 0.3

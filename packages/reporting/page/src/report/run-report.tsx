@@ -182,9 +182,10 @@ const AFTER = 100
 const AFTER_ON_PHONE = PHONE.names + 16
 
 /**
- * Returns the lag to preview while it is being simulated. A run with faults gets none, as faults also delay entries.
+ * Returns the lag that the reader has just chosen, so that the picture can preview it until its simulation has ended.
+ * Returns null if the recording is up to date, or if the run has faults, because faults also delay log entries.
  */
-const followedLag = ({ isStale, lag, asItRan }: RunState): number | null =>
+const choosePreviewLag = ({ isStale, lag, asItRan }: RunState): number | null =>
   isStale.value && lag !== null && asItRan.faults.length === 0 ? lag.lag.value : null
 
 function Picture({ state, job }: { readonly state: RunState; readonly job: RecordedJob | undefined }): JSX.Element {
@@ -218,7 +219,7 @@ function Picture({ state, job }: { readonly state: RunState; readonly job: Recor
         cursor={state.cursor}
         onMove={moveTo}
         kinds={state.zones.value}
-        lag={endsTooEarly(recording, job, stated) ? stated : followedLag(state)}
+        lag={endsTooEarly(recording, job, stated) ? stated : choosePreviewLag(state)}
         heads={isPhone ? 'inside' : 'left'}
         hasOthers={true}
         label={nth === 0 ? 'The steps in time' : `Job ${nth} in time`}

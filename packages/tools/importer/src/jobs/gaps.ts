@@ -12,7 +12,10 @@ export interface Gap {
 const GAP = { lengthMin: 30_000, factorMin: 20 }
 /** A silence that is this many times as long as the next shorter one may have a different cause. */
 const STEP_FACTOR = 4
-/** A part between gaps is a sample if it has at least this many jobs and this duration. Less may be a timer's burst. */
+/**
+ * The part of a log between two gaps counts as a sample of steady traffic if it has at least this many jobs, and lasts
+ * at least this long. A smaller part may be a burst of jobs that a timer has started.
+ */
 const SAMPLE = { jobsMin: 10, timeMin: 5_000 }
 /** A part also counts as a sample if it has this share of all jobs. The rest are then stray log lines. */
 const MAIN_PART = { jobsMin: 3, share: 0.75 }

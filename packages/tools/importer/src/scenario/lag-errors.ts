@@ -25,7 +25,10 @@ const SILENT =
   'A row with `silent` counts changes that a standby accepted, and so did not store, as little as `pause` after a ' +
   'related change. It counts only if the lag can reach `pause`.'
 
-/** `lost` has the rows for the changes that did nothing. */
+/**
+ * Returns the YAML lines of the scenario's key `lag_errors`, with its comments. `lost` holds further rows for that key,
+ * which describe the changes that a standby accepted but did not store.
+ */
 export function writeLagErrors(
   kinds: readonly LagErrorKind[],
   lost: readonly JsonObject[],
