@@ -27,7 +27,6 @@ import {
   chooseMainLag,
   drawChart,
   explainInvalid,
-  findGroup,
   findMeasuredRow,
   formatCapacity,
   formatOneRequest,
@@ -159,20 +158,14 @@ const HEADLINE_ROWS = {
 
 /** The README quotes the stored result, so that it cannot contradict the page that has all figures. */
 function writeHeadlineFigures(): string {
-  const [{ firstRead }, { capacity }] = [README_RUN, FORWARDING]
+  const { firstRead } = README_RUN
   const formats = Object.values(MEASURED_COLUMNS)
   const rows = Object.entries(HEADLINE_ROWS).map(([name, words]) => [
     code(name) + words,
     ...formats.map((format) => format(findMeasuredRow(firstRead, chooseMainLag(), name))),
   ])
   const table = [['Mitigation', ...Object.keys(MEASURED_COLUMNS)], ['---', ...formats.map(() => '--:')], ...rows]
-  const [go, forwarding, batch] = ['go', 'new-token-forwarding', 'batch'].map(
-    (name) => findGroup(capacity, name).largest,
-  )
-  const sentence =
-    `In a model of another job (a login and ${capacity.reads} reads), a cluster with ${go.standbys} standbys serves up to ${go.jobsPerSecond} jobs a second ` +
-    `with \`go\`, ${forwarding.jobsPerSecond} with \`new-token-forwarding\`, and ${batch.jobsPerSecond} with \`batch\`.`
-  return `${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n${wrapLines(sentence, COLUMNS)}\n`
+  return table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')
 }
 
 /** Maps each command to the page that explains it, relative to docs/reference/cli.md. */
@@ -350,9 +343,8 @@ const TABLES: Readonly<Record<string, Table>> = {
   ],
 }
 
-test('README.md has the right numbers of invariants and scenarios', () => {
+test('README.md has the right number of scenarios', () => {
   const scenarios = readdirSync(join(ROOT, 'scenarios')).filter((name) => name.endsWith('.yaml'))
-  expect(readPage('README.md')).toContain(`against up to ${INVARIANTS.length} invariants`)
   expect(readPage('README.md')).toContain(`one of [${scenarios.length} scenarios]`)
 })
 

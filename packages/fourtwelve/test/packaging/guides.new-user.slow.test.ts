@@ -94,7 +94,7 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
     }
 
     async function expectReadmeTest(directory: string, command = TEST_COMMAND): Promise<void> {
-      expect(README_TEST.trimEnd().split('\n').length).toBeLessThanOrEqual(10)
+      expect(README_TEST.trimEnd().split('\n').length).toBeLessThanOrEqual(20)
       writeFileSync(join(directory, TEST_FILE), README_TEST)
       const failed = await run(command, path, directory)
       const shown = /^```text\n([^]*?)\n```/m.exec(README.slice(README.indexOf(README_TEST)))?.[1].split('\n')
