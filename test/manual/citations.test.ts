@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, normalize } from 'node:path/posix'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { linksIn, prose } from './markdown-links.ts'
+import { isForContributors, linksIn, listAnchors, prose } from './markdown-links.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** These look like paths of the repository, but name a library, a built file or a user's own files. */
@@ -47,7 +47,7 @@ test('every page and anchor that the code cites exists', () => {
 })
 
 test.each([...documents.keys()])('%s has unique anchors, and its links lead somewhere', (path) => {
-  const anchors = anchorsOf(path)
+  const anchors = listAnchors(documents.get(path) ?? '')
   expect(anchors.filter((anchor, at) => anchors.indexOf(anchor) !== at)).toEqual([])
   expect(linksIn(documents.get(path) ?? '').filter((link) => !leadsSomewhere(path, link))).toEqual([])
 })
@@ -64,10 +64,12 @@ test('every link by label has a definition, and every definition is used', () =>
   }
 })
 
-test('every page is listed in the README, or in that of its directory', () => {
-  const listed = [...documents]
-    .filter(([path]) => basename(path) === 'README.md')
-    .flatMap(([path, text]) => linksIn(text).map((link) => join(dirname(path), link)))
+test('every page is listed in a README, or, if it is for contributors, on another page for them', () => {
+  const listed = [...documents].flatMap(([path, text]) =>
+    linksIn(text)
+      .map((link) => join(dirname(path), link))
+      .filter((target) => basename(path) === 'README.md' || (isForContributors(path) && isForContributors(target))),
+  )
   const pages = [...documents.keys()].filter((path) => path !== 'README.md' && !path.startsWith('.github/'))
   expect(pages.filter((path) => !listed.includes(path))).toEqual([])
 })
@@ -110,32 +112,9 @@ function found(where: readonly Text[], pattern: RegExp): { readonly place: strin
   )
 }
 
-/** Explicit anchors, and those that GitHub makes of headings: the second of the same name gets `-1`. */
-function anchorsOf(path: string): readonly string[] {
-  const text = documents.get(path) ?? ''
-  const explicit = [...text.matchAll(/<a id="([^"]*)"/g)].map(([, id = '']) => id)
-  const seen = new Map<string, number>()
-  const headings = [...text.matchAll(/^#{1,6} +(.+)$/gm)].map(([, heading = '']) => {
-    const slug = slugOf(heading)
-    const times = seen.get(slug) ?? 0
-    seen.set(slug, times + 1)
-    return times === 0 ? slug : `${slug}-${times}`
-  })
-  return [...explicit, ...headings.filter((slug) => !explicit.includes(slug))]
-}
-
-function slugOf(heading: string): string {
-  return heading
-    .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-    .trim()
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}\p{M}_ -]/gu, '')
-    .replaceAll(' ', '-')
-}
-
 function leadsSomewhere(from: string, link: string): boolean {
   const [file = '', anchor] = link.split('#')
   const path = file === '' ? from : normalize(join(dirname(from), file))
   if (!existsSync(join(ROOT, path))) return false
-  return anchor === undefined || !path.endsWith('.md') || anchorsOf(path).includes(anchor)
+  return anchor === undefined || !path.endsWith('.md') || listAnchors(documents.get(path) ?? '').includes(anchor)
 }
