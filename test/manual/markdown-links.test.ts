@@ -11,7 +11,7 @@ function createPackage(page: string, readme = ''): string {
   const project = createFolder('fourtwelve-links-')
   const files = {
     'outside.txt': '',
-    'package/README.md': readme,
+    [join('package', 'README.md')]: readme,
     'package/index.md': '# Top\n```sh\n# Comment\n```',
     'package/guide/page.md': page,
     'package/guide/chart.svg': '',
