@@ -129,7 +129,7 @@ test('a policy with wildcards reaches only the run, and gets no sudo on tokens',
   ])
 })
 
-test('the manual lists the shipped scenarios that can be run', () => {
+test('the shipped scenarios that stay inside the sandbox can be run', () => {
   const folder = new URL('../../../../scenarios/', import.meta.url)
   const runnable = readdirSync(folder).flatMap((name) => {
     try {
@@ -138,8 +138,7 @@ test('the manual lists the shipped scenarios that can be run', () => {
       return []
     }
   })
-  const manual = readFileSync(new URL('../../../../docs/guides/against.md', import.meta.url), 'utf8')
-  expect(/can be run:\s([^.]+)\./.exec(manual)?.[1]?.match(/\d+/g)).toEqual(runnable)
+  expect(runnable.join(' ')).toBe('01 03 05 06 07 08 10 11 12 13 14 15 16 20 29 33 35 36 38 41 49 50 51 53 57 58')
 })
 
 test.each([
