@@ -72,12 +72,15 @@ export async function drive(run: Run): Promise<string | null> {
   let wait: { readonly real: string | null; readonly since: number } | null = null
   let busyRounds = 0
   for (;;) {
+    const requestsBefore = servers.log.length
     const isAtRest = await loop.settle()
     if (status.hasFailed) return null
     const operation = io.findOperation() ?? (sockets.isStarting() ? 'a client that reads no response' : null)
     if (status.hasReturned && operation === null) return null
     const endless = explainLimit(run)
     if (endless !== null) return endless
+    // Requests that end at once, such as refused ones, also keep the event loop busy. They must not count as polling.
+    if (!isAtRest && servers.log.length > requestsBefore) continue
     const real = operation ?? io.findPeer()
     if (real === null && (servers.open.size > 0 || timers.nextDue() !== null)) {
       wait = null

@@ -37,7 +37,7 @@ import {
   runOutside,
   type Undo,
 } from './process/scope.ts'
-import { interceptSockets } from './process/sockets.ts'
+import { interceptSockets, waitForClosingSockets } from './process/sockets.ts'
 import { createTimers } from './process/timers.ts'
 import { isObject, readOptions, type Settings } from './options/read-options.ts'
 
@@ -107,6 +107,7 @@ async function runProgram<Result>(
   replaceClocks(undo, { now, random: () => random.unit() })
   catchUncaught(undo, (what, error) => fail(`the program caused ${what}`, error))
   keepOutputOutside(undo)
+  timers.takeOverFetchTimers()
   const hasOverflowed = watchOverflow(undo)
 
   const run: Run = { simulation, servers, sockets, timers, io, loop, limits: settings.limits, status }
@@ -168,6 +169,9 @@ function exposeCluster(
   )
   return {
     ...methods,
+    // On a live cluster, the program's connections to the node have closed when these methods return.
+    kill: (...given) => methods.kill(...given).finally(waitForClosingSockets),
+    restart: (...given) => methods.restart(...given).finally(waitForClosingSockets),
     ...createCommittedReaders(simulation),
     url,
     token: simulation.rootToken,

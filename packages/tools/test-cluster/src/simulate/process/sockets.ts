@@ -1,10 +1,14 @@
 /**
  * Connects a program's sockets to in-memory servers. The HTTP client's own code runs unchanged on such a socket, so it
  * follows redirects, reuses connections and reports errors as it does on a real one.
+ *
+ * Invariant: whatever a real socket learns from the operating system arrives in its own callback of the event loop, so
+ * the program's pending ticks and promises run first.
  */
 
 import { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
+import { setImmediate } from 'node:timers'
 import tls from 'node:tls'
 import { intercept, type Undo } from './scope.ts'
 
@@ -37,6 +41,11 @@ interface Target {
   readonly onConnect: (() => void) | undefined
 }
 
+/** Node.js passes all writes of a socket to this private method. */
+interface SocketWriter {
+  _writeGeneric(isList: boolean, data: unknown, encoding: BufferEncoding, done: () => void): void
+}
+
 const LOOPBACK = '127.0.0.1'
 const CLIENT_PORT = 50_000
 
@@ -50,7 +59,7 @@ export function interceptSockets(undo: Undo, { accept, onRealConnection }: Socke
     server.once('data', () => unused.delete(client)).pause()
     open.add(client.once('close', () => open.delete(client)))
     if (onConnect !== undefined) client.once(events.at(-1) ?? '', onConnect)
-    process.nextTick(() => {
+    setImmediate(() => {
       if (client.destroyed) return
       if (!accept(host, server)) return void client.destroy(refuse(host, port))
       server.resume()
@@ -91,10 +100,20 @@ export function interceptSockets(undo: Undo, { accept, onRealConnection }: Socke
   }
 }
 
+/** A socket that the server has closed takes one turn of the event loop each for `end`, `finish` and `close`. */
+const TURNS_TO_CLOSE = 3
+
+export async function waitForClosingSockets(): Promise<void> {
+  for (let turn = 0; turn < TURNS_TO_CLOSE; turn++) await new Promise((done) => setImmediate(done))
+}
+
 export const isSimulated = (host: string): boolean => host.endsWith(`.${DOMAIN}`)
 
 const refuse = (host: string, port: number): Error =>
   Object.assign(new Error(`connect ECONNREFUSED ${host}:${port}`), { code: 'ECONNREFUSED', syscall: 'connect', port })
+
+const createResetError = (): Error =>
+  Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET', syscall: 'read' })
 
 /**
  * Parses the arguments of `socket.connect` or `tls.connect`. It accepts `(options)`, `(port, host, options)` and
@@ -118,23 +137,32 @@ function joinInMemory(client: Socket, port: number): Duplex {
   const restartIdleTimer = (): void => {
     if (client.timeout !== undefined && client.timeout > 0) client.setTimeout(client.timeout)
   }
+  const deliver = (bytes: Buffer | null): void => {
+    if (client.destroyed) return
+    restartIdleTimer()
+    client.push(bytes)
+    // This read makes a socket emit `end` even if the program does not read from it.
+    if (bytes === null) client.read(0)
+  }
   const server = new Duplex({
     read: () => undefined,
     write(bytes: Buffer, _, done) {
-      restartIdleTimer()
-      client.push(bytes)
+      setImmediate(deliver, bytes)
       done()
     },
     final(done) {
-      client.push(null)
+      setImmediate(deliver, null)
       done()
     },
     destroy(error, done) {
-      client.push(null)
+      // TCP resets a connection that is closed with unread bytes.
+      if (this.readableLength > 0) setImmediate(() => client.destroy(createResetError()))
+      else setImmediate(deliver, null)
       done(error)
     },
   })
-  const members: Partial<Socket> = {
+  const original = Socket.prototype as Socket & SocketWriter
+  const members: Partial<Socket> & SocketWriter = {
     connecting: true,
     remoteAddress: LOOPBACK,
     remotePort: port,
@@ -144,19 +172,25 @@ function joinInMemory(client: Socket, port: number): Duplex {
     ref: () => client,
     unref: () => client,
     _read: () => undefined,
-    _write(data: Buffer | string, encoding, done) {
+    resetAndDestroy: () => client.destroy(),
+    _writeGeneric(isList, data, encoding, done) {
+      // The original methods wait for the connection, and then call these methods again.
+      if (client.connecting) return original._writeGeneric.call(client, isList, data, encoding, done)
       restartIdleTimer()
-      server.push(data, encoding)
-      done()
-    },
-    _writev(parts, done) {
-      restartIdleTimer()
-      for (const { chunk, encoding } of parts) server.push(chunk, encoding)
+      const single = { chunk: data, encoding }
+      for (const part of isList ? (data as (typeof single)[]) : [single]) server.push(part.chunk, part.encoding)
       done()
     },
     _final(done) {
+      if (client.connecting) return original._final.call(client, done)
+      setImmediate(done)
       server.push(null)
-      done()
+    },
+    _destroy(error, done) {
+      // Without a handle to close, Node.js would emit `close` in the next tick, and without its argument `hadError`.
+      Object.assign(client, { _handle: { close: setImmediate, bytesRead: 0, bytesWritten: 0 } })
+      original._destroy.call(client, error, done)
+      server.destroy()
     },
   }
   Object.defineProperties(client, Object.getOwnPropertyDescriptors(members))
@@ -164,6 +198,5 @@ function joinInMemory(client: Socket, port: number): Duplex {
   // Remove the listeners to free memory. `fetch` keeps a closed socket until a full garbage collection, and the
   // listeners refer to the whole cluster.
   server.once('close', () => server.removeAllListeners())
-  client.once('close', () => server.destroy())
   return Object.assign(server, { remoteAddress: LOOPBACK, remotePort: CLIENT_PORT })
 }

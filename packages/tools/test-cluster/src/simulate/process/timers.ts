@@ -15,6 +15,8 @@ export interface NodeTimeout extends NodeJS.Timeout {
   _timerArgs: unknown[] | undefined
   readonly _repeat: number | null
   readonly _destroyed: boolean
+  /** Node.js links the running timers that have the same delay in a ring. */
+  readonly _idleNext?: NodeTimeout | null
 }
 
 interface Timer {
@@ -46,6 +48,11 @@ interface TimerOptions {
 export interface Timers {
   /** Moves a timer that the program is creating into simulated time. */
   adopt(timeout: NodeTimeout): void
+  /**
+   * Fires the timer that drives all timeouts of undici, if a real request has left it running on the real clock. The
+   * timer then stops, or continues in simulated time if a real request is still open.
+   */
+  takeOverFetchTimers(): void
   /** Waits on a timer of the program, whose delay may be shorter or longer than Node.js allows. */
   sleep(delay: Micros): Promise<void>
   /**
@@ -70,6 +77,9 @@ const PARKED_MS = 2 ** 31 - 1
 const CALLERS_MAX = 13
 const TIMER_CODE = /^node:(?:internal\/)?(?:timers|async_hooks)/
 const FETCH_CODE = /[\\/]undici[\\/]/
+/** The shared timer of undici has the first delay in current versions, and the second in undici 5. */
+const FETCH_TICKS_MS = [499, 1_000]
+const FETCH_TICK_SOURCE = /\bfastTimers\b/
 const SOCKET_CODE = /^node:(?:net|_http|internal\/stream_base)/
 
 /**
@@ -130,6 +140,11 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     return [...pending]
   }
 
+  /** Fires the timer that all `fetch` requests share, so that it finds that they have ended and stops itself. */
+  const fireFetchTimers = (): void => {
+    for (const [timeout, timer] of listPending()) if (timer.owner === 'fetch') fire(timeout, timer)
+  }
+
   const sample = runOutside(() => setTimeout(() => undefined))
   clearTimeout(sample)
   intercept(undo, Object.getPrototypeOf(sample) as NodeTimeout, 'refresh', (timeout, _, proceed) => {
@@ -143,6 +158,14 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
 
   return {
     adopt,
+    takeOverFetchTimers() {
+      for (const timeout of FETCH_TICKS_MS.flatMap(listRealTimers)) {
+        if (!FETCH_TICK_SOURCE.test(String(timeout._onTimeout))) continue
+        FETCH_CALLBACKS.add(timeout._onTimeout)
+        adopt(timeout, false)
+      }
+      fireFetchTimers()
+    },
     sleep: (delay) =>
       new Promise((done) => {
         const timeout = runOutside(() => setTimeout(done, PARKED_MS)) as NodeTimeout
@@ -179,14 +202,22 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
         timeout.hasRef() && timer.owner === 'program' && !timer.isBorrowed ? [describeTimer(timeout, timer)] : [],
       ),
     release() {
-      // Fire the timer that all `fetch` requests share, so that it finds that they have ended and stops itself.
-      for (const [timeout, timer] of listPending()) if (timer.owner === 'fetch') fire(timeout, timer)
+      fireFetchTimers()
       for (const [timeout, timer] of listPending()) {
         expire(timeout, timer)
         if (timer.owner !== 'program' || timer.isBorrowed) runOutside(() => timeout.refresh())
       }
     },
   }
+}
+
+function listRealTimers(delayMs: number): readonly NodeTimeout[] {
+  const probe = runOutside(() => setTimeout(() => undefined, delayMs)) as NodeTimeout
+  const found: NodeTimeout[] = []
+  for (let next = probe._idleNext; next != null && next !== probe; next = next._idleNext) found.push(next)
+  clearTimeout(probe)
+  // The head of the ring is not a timer.
+  return found.filter(({ _onTimeout }) => _onTimeout != null)
 }
 
 function findOrigin({ _onTimeout: callback }: NodeTimeout): Pick<Timer, 'callers' | 'owner'> {
