@@ -110,7 +110,8 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     // not show an earlier pass.
     if (lacksConsent || (interruption.signal.aborted && suites.size === 0)) junit?.discard()
     else {
-      junit?.write(junitXml(files.map((file, at) => suites.get(at) ?? { kind: 'not-run', file, why })))
+      const all = files.map((file, at): JunitSuite => suites.get(at) ?? { kind: 'not-run', file, why })
+      junit?.write(junitXml(all, files))
       junit?.close()
     }
   }

@@ -126,7 +126,8 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     )
   }
   history?.close()
-  junit?.write(junitXml(results.map(({ suite }) => suite)))
+  const suites = results.map(({ suite }) => suite)
+  junit?.write(junitXml(suites, files))
   junit?.close()
   const codes = results.map(({ code }) => code)
   if ((files.length > 1 || isList) && options.json !== true) {

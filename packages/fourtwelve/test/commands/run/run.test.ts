@@ -231,6 +231,13 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     expect(xml).toContain('<testsuite name="bad.yaml" tests="1" failures="0" errors="1"')
   })
 
+  it('adds the file to the names of JUnit suites that would be equal', async () => {
+    const twins = { 'a/s.yaml': PASSES, 'b/s.yaml': PASSES }
+    const { files: written } = await command(['run', ...Object.keys(twins), '--junit', 'report.xml'], { files: twins })
+    const names = new Set(written.get('report.xml')?.match(/(?<=(?:<testsuite |class)name=")[^"]+/g))
+    expect([...names]).toEqual(['fresh-token (a/s.yaml)', 'fresh-token (b/s.yaml)'])
+  })
+
   it('prints the transcript before the report', async () => {
     const { out } = await run('a.yaml', '--trace')
     expect(out).toMatch(/^fourtwelve transcript 1\nscenario {2}fresh-token\n/)

@@ -39,8 +39,12 @@ interface Suite {
   readonly hint: string
 }
 
-export function junitXml(suites: readonly JunitSuite[]): string {
-  const results = suites.map(suiteOf)
+/** `files` has the file of each suite. Suites with the same name get their files added to that name. */
+export function junitXml(suites: readonly JunitSuite[], files: readonly string[] = []): string {
+  const results = suites.map(suiteOf).map((suite, at, others) => {
+    const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
+    return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
+  })
   const all = results.flatMap(({ cases }) => cases)
   const seconds = sumBy(results, (suite) => suite.seconds)
   return [
