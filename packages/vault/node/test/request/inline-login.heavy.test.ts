@@ -81,3 +81,9 @@ test('the audit log has the login, and then the request', () => {
     { type: 'response', request: { path: 'sys/mounts' } },
   ])
 })
+
+test('a user whom inline logins have locked is listed in sys/locked-users', () => {
+  const { node, ask } = start()
+  for (let attempt = 0; attempt < 5; attempt++) ask('GET', 'sys/mounts', { ...LOGIN, body: json({ password: 'x' }) })
+  expect(JSON.stringify(succeed(node, 'GET sys/locked-users'))).toContain('"alias_identifiers":["ann"]')
+})
