@@ -16,7 +16,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [long-protection, long-corpus, long-clients, long-packaging, long-busy, long-alone, long-waiting]
+        part:
+          - long-protection
+          - long-corpus
+          - long-clients
+          - long-packaging
+          - long-busy
+          - long-alone
+          - long-import
+          - long-commands
+          - long-waiting
     env:
       DIFFERENTIAL_SEED: ${{ github.run_number }}
       FOURTWELVE_SEED: ${{ github.run_number }}0000

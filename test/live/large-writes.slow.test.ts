@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
 import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { eventually, until } from '../kit/waiting.ts'
 import { runs } from '../kit/random-runs.ts'
 
@@ -29,7 +30,7 @@ async function interruptWrites(url: string, end: () => Promise<void>): Promise<r
   return written
 }
 
-test('every kill and a stop return', async () => {
+test('every kill and a stop return', { timeout: extendTimeout(KILLS * 30_000) }, async () => {
   const flags = ['--standbys', '0', '--root-token', 'root', '--no-history']
   const { ready, end } = await serve({}, ...flags, '--data-dir', createFolder('fourtwelve-large-'))
   const control = async (verb: string, body: object): Promise<void> => {

@@ -13,6 +13,8 @@ const PATTERNS: Readonly<Record<string, RegExp>> = {
   'long-packaging': /^packages\/fourtwelve\/test\/(packaging|shards)\//,
   'long-busy': /\.(busy|mocks)\.slow\./,
   'long-alone': /\.(alone\.slow|long)\./,
+  'long-import': /^(test\/import|packages\/tools\/(importer|probe))\//,
+  'long-commands': /^(test\/manual|packages\/(fourtwelve|tools\/grader))\//,
   'long-waiting': /\.slow\./,
 }
 

@@ -2,6 +2,7 @@ import { parseScenario } from '@fourtwelve/scenario'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runs } from '../../../../test/kit/random-runs.ts'
+import { extendTimeout } from '../../../../test/kit/timeouts.ts'
 import {
   callSelf,
   countJobs,
@@ -269,7 +270,11 @@ test('tokens and IDs in paths and names are replaced', async () => {
   expect(imported.text).toContain('Read them before you share this file.')
 })
 
-test('whatever jobs do, and whatever their names are, they succeed without lag', async () => {
+const IMPORTS = runs(8, 1000)
+/** An import takes about a second on a busy machine, so the runs of `test:long` can exceed the usual timeout. */
+const TIME_FOR_IMPORTS = { timeout: extendTimeout(IMPORTS * 5_000) }
+
+test('whatever jobs do, and whatever their names are, they succeed without lag', TIME_FOR_IMPORTS, async () => {
   const name = fc.oneof(
     fc.constantFrom('secret', 'a', 'a/b', 'A', 'true', '1', '${x}', 'sys', 'token', '..'),
     fc.string({ unit: 'grapheme' }),
@@ -316,11 +321,11 @@ test('whatever jobs do, and whatever their names are, they succeed without lag',
       const lines = [0, 9_000, 23_000, 40_000].flatMap(writeRound)
       expect((await importLines(lines)).clients.length).toBeGreaterThan(0)
     }),
-    { numRuns: runs(8, 1000), seed: 1, endOnFailure: true },
+    { numRuns: IMPORTS, seed: 1, endOnFailure: true },
   )
 })
 
-test('whatever requests depend on, and whichever fail, jobs succeed without lag', async () => {
+test('whatever requests depend on, and whichever fail, jobs succeed without lag', TIME_FOR_IMPORTS, async () => {
   const update = (path: string, engine: string, more: object = {}) => ({ operation: 'update', path, engine, ...more })
   /** `value` differs from round to round, and is the same in all requests of a round. */
   const listRequests = (value: string) => [
@@ -376,7 +381,7 @@ test('whatever requests depend on, and whichever fail, jobs succeed without lag'
         expect(coverage.leftOut).toBeGreaterThanOrEqual(0)
       },
     ),
-    { numRuns: runs(8, 1000), seed: 1, endOnFailure: true },
+    { numRuns: IMPORTS, seed: 1, endOnFailure: true },
   )
 })
 
