@@ -6,8 +6,9 @@ import { launchForTest, type Environment, type Program } from './programs.ts'
 
 export type { Ready }
 
+const WITHOUT_PORT = [process.execPath, BIN, 'serve', '--json']
 /** This command serves a cluster on free ports. */
-export const SERVE: readonly string[] = [process.execPath, BIN, 'serve', '--port', '0', '--json']
+export const SERVE: readonly string[] = [...WITHOUT_PORT, '--port', '0']
 
 /** Resolves when every port of the cluster accepts requests. Rejects with the program's errors if it exits before. */
 export async function waitUntilReady({ child, printed, ended }: Program): Promise<Ready> {
@@ -27,6 +28,7 @@ export async function serve(
   { env = {} }: { readonly env?: Environment },
   ...flags: readonly string[]
 ): Promise<Program & { readonly ready: Ready }> {
-  const program = launchForTest([...SERVE, ...flags], { env: { ...process.env, ...env } })
+  const command = flags.includes('--port') ? WITHOUT_PORT : SERVE
+  const program = launchForTest([...command, ...flags], { env: { ...process.env, ...env } })
   return { ...program, ready: await waitUntilReady(program) }
 }

@@ -27,7 +27,8 @@ export function startGrade(flags: readonly string[], words: readonly string[], e
 }
 
 export async function grade(flags: readonly string[], words: readonly string[], env = process.env) {
-  const { code, out, err } = await startGrade(['--json', '--config', CONFIG, ...flags], words, env).ended
+  const config = flags.includes('--config') ? [] : ['--config', CONFIG]
+  const { code, out, err } = await startGrade(['--json', ...config, ...flags], words, env).ended
   if (out === '') throw new Error(`grade exited with ${code}: ${err}`)
   const report = JSON.parse(out) as GradeReport
   const trials = Object.fromEntries(report.trials.map((trial) => [trial.name, trial]))

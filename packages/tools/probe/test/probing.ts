@@ -12,13 +12,13 @@ import { send } from '../../../../test/kit/requests.ts'
 import { memoryIo } from '../../../fourtwelve/test/memory-io.ts'
 import { BIN } from '../../../fourtwelve/test/start-process.ts'
 
-/** The default rate makes a probe take longer. A later `--rate` wins. */
-const QUICK = ['--rate', '50']
+/** The default rate makes a probe take longer. */
+const chooseRate = (words: readonly string[]) => (words.includes('--rate') ? [] : ['--rate', '50'])
 /** `delayWrite` closes the connection instead of sending this status. */
 const LOST = 599
 
 export function startProbe({ onTestFinished }: TestContext, words: readonly string[], env: NodeJS.ProcessEnv = {}) {
-  const child = spawn(process.execPath, [BIN, 'probe', ...QUICK, ...words], { env })
+  const child = spawn(process.execPath, [BIN, 'probe', ...chooseRate(words), ...words], { env })
   onTestFinished(() => void child.kill('SIGKILL'))
   let [out, err] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text))
@@ -27,7 +27,7 @@ export function startProbe({ onTestFinished }: TestContext, words: readonly stri
 }
 
 /** In this process, which is quicker where no signal is needed. */
-export async function probe(words: readonly string[], env: NodeJS.ProcessEnv = {}, rate = QUICK) {
+export async function probe(words: readonly string[], env: NodeJS.ProcessEnv = {}, rate = chooseRate(words)) {
   const io = memoryIo({ env })
   const code = await main(['probe', ...rate, ...words], { ...io, untilSignal: () => new Promise(() => undefined) })
   return { ...describeEnd(code, io.out(), io.err()), files: io.files }
