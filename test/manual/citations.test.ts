@@ -1,11 +1,11 @@
 /** Links and citations lead somewhere: everything that the repository refers to can be opened. */
 
-import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, normalize } from 'node:path/posix'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { isForContributors, linksIn, listAnchors, prose } from './markdown-links.ts'
+import { listRepositoryFiles } from '../kit/repository-files.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** These look like paths of the repository, but name a library, a built file or a user's own files. */
@@ -23,12 +23,7 @@ interface Text {
   readonly text: string
 }
 
-const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  cwd: ROOT,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((path) => path !== '' && existsSync(join(ROOT, path)))
+const files = listRepositoryFiles()
 const texts: readonly Text[] = files
   .filter((path) => /\.(tsx?|[cm]?js|css|md|yaml|txt|py|go|rb|rs|java)$/.test(path))
   // What an earlier release wrote is never edited.

@@ -1,23 +1,15 @@
 /** Checks that a flag which a message or the manual writes after the name of a command is an option of that command. */
 
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
+import { listRepositoryFiles } from '../kit/repository-files.ts'
 
 const ROOT = new URL('../..', import.meta.url)
 const COMMANDS = 'run compare sweep fuzz grade exec serve probe import explain bench check'.split(' ')
 /** The upgrade guide also names the flags of earlier releases, which the help hides. */
-const FILES = execFileSync(
-  'git',
-  ['ls-files', '*README.md', 'docs/*.md', 'packages/*/src/*.ts', ':!docs/upgrading.md'],
-  {
-    cwd: ROOT,
-    encoding: 'utf8',
-  },
-)
-  .trim()
-  .split('\n')
+const FILES = listRepositoryFiles()
+  .filter((file) => /README\.md$|^docs\/.*\.md$|^packages\/.*\/src\/.*\.ts$/.test(file) && file !== 'docs/upgrading.md')
   .map((file) => ({ file, text: readFileSync(new URL(file, ROOT), 'utf8') }))
 
 test.each(COMMANDS)('every flag that is cited for %s exists', async (name) => {

@@ -6,7 +6,7 @@
  * `UPDATE=1` stores the tests that were found. This file is JavaScript, so that Node.js 20 runs it as it is.
  */
 
-import { spawn, execFileSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
   cpSync,
@@ -110,8 +110,6 @@ function copyRepository(copy) {
   const isCopied = (path) =>
     path !== MUTANT_TESTS && !['node_modules', '.git', 'tmp', 'release'].includes(basename(path))
   cpSync(ROOT, copy, { recursive: true, preserveTimestamps: true, filter: isCopied })
-  // Some tests list files with git. Without a repository, their failure would count as catching every mutant.
-  for (const words of [['init'], ['add', '.']]) execFileSync('git', words, { cwd: copy, stdio: 'ignore' })
   const [from, to] = [join(ROOT, 'node_modules'), join(copy, 'node_modules')]
   mkdirSync(join(to, '@fourtwelve'), { recursive: true })
   const own = ['@fourtwelve', 'fourtwelve']

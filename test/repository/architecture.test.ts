@@ -1,9 +1,10 @@
 /** Checks that the source follows the conventions and layers of docs/development/architecture.md. */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
+import { listRepositoryFiles } from '../kit/repository-files.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const PACKAGES = join(ROOT, 'packages')
@@ -55,12 +56,8 @@ interface Source {
   readonly text: string
 }
 
-function filesUnder(folder: string): string[] {
-  return readdirSync(folder).flatMap((name) => {
-    const path = join(folder, name)
-    return statSync(path).isDirectory() ? filesUnder(path) : [path]
-  })
-}
+const filesUnder = (folder: string): string[] =>
+  listRepositoryFiles(relative(ROOT, folder).replaceAll(sep, '/')).map((path) => join(ROOT, path))
 
 const names = Object.entries(GROUPS).flatMap(([group, members]) =>
   members.length === 0 ? [group] : members.map((member) => `${group}/${member}`),

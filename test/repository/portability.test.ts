@@ -1,8 +1,8 @@
 /** A clone must build and test itself on Windows too, where npm runs scripts with cmd.exe. */
 
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { listRepositoryFiles } from '../kit/repository-files.ts'
 
 const ROOT = new URL('../..', import.meta.url)
 const { scripts } = JSON.parse(readFileSync(new URL('package.json', ROOT), 'utf8')) as {
@@ -10,7 +10,7 @@ const { scripts } = JSON.parse(readFileSync(new URL('package.json', ROOT), 'utf8
 }
 const PORTABLE_PROGRAMS = ['node', 'npm', 'cross-env', 'fourtwelve', 'knip', 'oxfmt', 'oxlint', 'tsc', 'vitest']
 
-const runGit = (...words: readonly string[]): string => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' })
+const paths = listRepositoryFiles()
 
 test.each(Object.entries(scripts))('the script %s means the same to cmd.exe and to sh', (_, script) => {
   expect(script).not.toMatch(/[$`]/)
@@ -21,18 +21,17 @@ test.each(Object.entries(scripts))('the script %s means the same to cmd.exe and 
 })
 
 test('Git converts no line ends, so a checkout with core.autocrlf has the bytes of the golden files', () => {
-  const files = runGit('ls-files', '--eol').trimEnd().split('\n')
-  expect(files.filter((line) => !line.includes('attr/-text'))).toEqual([])
+  const rules = readFileSync(new URL('.gitattributes', ROOT), 'utf8').match(/^[^#\n].*/gm)
+  expect(rules).toEqual(['* -text'])
 })
 
 test('Windows and macOS can check out every file', () => {
-  const paths = runGit('ls-files', '-z').split('\0')
   expect(paths.filter((path) => /[<>:"|?*\\]|(^|\/)(aux|con|nul|prn)(\.|\/|$)/i.test(path))).toEqual([])
   expect(new Set(paths.map((path) => path.toLowerCase())).size).toBe(new Set(paths).size)
 })
 
 test('paths come from fileURLToPath, because the pathname of a URL is wrong on Windows and with spaces', () => {
-  const files = runGit('ls-files', '*.ts', '*.js', '*.mjs', ':!test/releases/*/*').trimEnd().split('\n')
+  const files = paths.filter((path) => /\.(?:ts|m?js)$/.test(path) && !/^test\/releases\/.*\//.test(path))
   const usesPathname = (file: string): boolean =>
     /import\.meta\.url\)\.pathname/.test(readFileSync(new URL(file, ROOT), 'utf8'))
   expect(files.filter(usesPathname)).toEqual([])

@@ -1,11 +1,12 @@
 /** A slow machine must fail no test, so tests get their timeouts from `test/kit/timeouts.ts`. */
 
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { listRepositoryFiles } from '../kit/repository-files.ts'
 
 const ROOT = new URL('../..', import.meta.url)
-const FILES = ['test/*.ts', 'packages/*/test/*.ts', ':!test/releases/*/*', ':!test/repository/timeouts.test.ts']
+const TEST_CODE = /^(?:packages\/.*\/)?test\/.*\.ts$/
+const LEFT_OUT = /^test\/(?:releases\/.*\/|repository\/timeouts\.test\.ts)/
 
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'test/kit/waiting.ts': ['vi.waitFor', 'vi.waitUntil'],
@@ -41,8 +42,7 @@ test.each([
 })
 
 test('no test, hook, wait or program has a timeout that may be shorter than the usual one', () => {
-  const listed = execFileSync('git', ['ls-files', ...FILES], { cwd: ROOT, encoding: 'utf8' })
-  const files = listed.trimEnd().split('\n')
+  const files = listRepositoryFiles().filter((file) => TEST_CODE.test(file) && !LEFT_OUT.test(file))
   const found = files.flatMap((file) =>
     findTimeouts(readFileSync(new URL(file, ROOT), 'utf8'))
       .filter((timeout) => !ALLOWED[file]?.includes(timeout))

@@ -17,7 +17,8 @@ const PRINTED: Record<string, RegExp> = {
   'token-role-retried-with-pauses': /likely caused 16 errors/,
   'metadata-then-404-alone': /8 requests may have failed silently/,
 }
-const others = readdirSync(FOLDER).filter((name) => !(name in PRINTED))
+const NAMES = readdirSync(FOLDER).filter((name) => !name.startsWith('.'))
+const others = NAMES.filter((name) => !(name in PRINTED))
 
 test.each([...Object.keys(PRINTED), ...sampleRows(3, others)])('%s', async (name) => {
   const { printed, wrong, ...result } = await judgeRecording(join(FOLDER, name))
@@ -25,7 +26,7 @@ test.each([...Object.keys(PRINTED), ...sampleRows(3, others)])('%s', async (name
   if (name in PRINTED) expect(printed).toMatch(PRINTED[name])
 })
 
-test.each(leaveRowsToLong(readdirSync(FOLDER)))('%s is not falsely safe in one file', async (name) => {
+test.each(leaveRowsToLong(NAMES))('%s is not falsely safe in one file', async (name) => {
   expect(await judgeRecording(join(FOLDER, name), mergeLogs)).toMatchObject({ isFalselySafe: false })
 })
 

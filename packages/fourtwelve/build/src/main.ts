@@ -7,7 +7,7 @@
 import { collectLicenses } from '@fourtwelve/page/licenses'
 import { readTemplate } from '@fourtwelve/page/templates'
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { bundleAll } from './bundle.ts'
 import { copyTypes, declareForRequire } from './declarations.ts'
 import { compiled, PACKAGES, readManifest, ROOT, TO } from './paths.ts'
@@ -40,9 +40,10 @@ function createManifest(): object {
 function copyListedFiles(): void {
   const { files = [] } = readManifest(ROOT)
   const leftOut = files.filter((entry) => entry.startsWith('!')).map((entry) => join(ROOT, entry.slice(1)))
+  const isCopied = (source: string): boolean => !leftOut.includes(source) && !basename(source).startsWith('.')
   const listed = files.filter((entry) => !/^(?:!|release\/)/.test(entry))
   for (const path of ['README.md', 'LICENSE', ...listed.flatMap(expandPattern)])
-    cpSync(join(ROOT, path), join(TO, path), { recursive: true, filter: (source) => !leftOut.includes(source) })
+    cpSync(join(ROOT, path), join(TO, path), { recursive: true, filter: isCopied })
 }
 
 function expandPattern(entry: string): readonly string[] {

@@ -20,7 +20,9 @@ describe('npm install from release', () => {
 
 test('the root package names the same versions as the packages in its bundle', () => {
   const read = (path: string) => JSON.parse(readFileSync(join(ROOT, path, 'package.json'), 'utf8'))
-  const bundled = readdirSync(join(ROOT, 'node_modules/@fourtwelve')).map((name) => `node_modules/@fourtwelve/${name}`)
+  const bundled = readdirSync(join(ROOT, 'node_modules/@fourtwelve'))
+    .filter((name) => !name.startsWith('.'))
+    .map((name) => `node_modules/@fourtwelve/${name}`)
   const used = [...bundled, 'packages/fourtwelve'].map((path) => read(path).dependencies)
   expect(Object.assign({}, ...used)).toMatchObject(read('.').dependencies)
 })

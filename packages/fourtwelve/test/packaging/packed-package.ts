@@ -1,7 +1,7 @@
 /** Installs the packed npm package into an empty folder, as its users do. */
 
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, rmSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
@@ -9,6 +9,7 @@ import { inject } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { DOWNLOAD_ENVIRONMENT } from '../../../../test/kit/installing.ts'
 import { IS_LONG } from '../../../../test/kit/random-runs.ts'
+import { listRepositoryFiles } from '../../../../test/kit/repository-files.ts'
 import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 import { findDeadLinks } from '../../../../test/manual/markdown-links.ts'
 
@@ -56,14 +57,13 @@ export async function must(line: string, cwd?: string, path: readonly string[] =
 }
 
 /** Copies the repository with the changes that are not committed yet, and without anything that is built. */
-async function copyRepository(to: string): Promise<void> {
-  const files = (await must('git ls-files -z --cached --others --exclude-standard', ROOT)).split('\0')
-  for (const file of files) if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(to, file))
+function copyRepository(to: string): void {
+  for (const file of listRepositoryFiles()) cpSync(join(ROOT, file), join(to, file))
 }
 
 /** Makes a git repository whose only commit has the files of `copyRepository`. */
 export async function cloneRepository(to: string): Promise<void> {
-  await copyRepository(to)
+  copyRepository(to)
   await must('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -qm test', to)
 }
 
@@ -77,7 +77,7 @@ export async function copyRelease(to: string): Promise<void> {
 /** Packs the root of the repository, as a release does, and installs that file with other packages. */
 export async function installPacked(...others: readonly string[]): Promise<void> {
   const copy = join(folder, 'copy')
-  await copyRepository(copy)
+  copyRepository(copy)
   await copyRelease(join(copy, 'release'))
   const file = await must(`npm pkg delete scripts.prepare && npm pack --silent --pack-destination ${folder}`, copy)
   // Test runners would find the tests of the copy.

@@ -16,6 +16,8 @@ import { collectLicenses } from './licenses.ts'
 
 /** The folder with the style sheets, which are concatenated in the order of their file names. */
 const STYLES = join(ROOT, 'src/style')
+/** Editors and file managers leave other files in the folder, such as `.DS_Store` and `._base.css`. */
+const isStyleSheet = (name: string): boolean => name.endsWith('.css') && !name.startsWith('.')
 const isOfConsole = (style: string): boolean => style.includes('console')
 const isOfGrade = (style: string): boolean => style.includes('grade')
 const require = createRequire(import.meta.url)
@@ -68,7 +70,7 @@ async function makeFonts(): Promise<BuildStep<string>> {
 }
 
 async function makePages(): Promise<BuildStep<null>> {
-  const styles = readdirSync(STYLES).toSorted()
+  const styles = readdirSync(STYLES).filter(isStyleSheet).toSorted()
   const inputs = ['src/style', ...styles.map((name) => `src/style/${name}`), 'dist/render-page.js']
   async function makePart<Result>(name: string, make: () => Promise<BuildStep<Result>>): Promise<Result> {
     const step = await runStep(name, async () => {

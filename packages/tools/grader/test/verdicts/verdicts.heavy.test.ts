@@ -13,9 +13,10 @@
  * With UPDATE=1, the text below `----` is rewritten. The marks never are, so decide on them before you run a new case.
  */
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
+import { listFiles } from '../../../../fourtwelve/clone/sources.js'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { describeGrade, markGrade } from './driver/describe-grade.ts'
 import { gradeCase } from './driver/grade-case.ts'
@@ -29,7 +30,7 @@ const tokenLog = join(createSharedFolder('fourtwelve-verdicts-'), 'tokens')
 const splitWords = (line: string): readonly string[] =>
   Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word)
 
-describe.each(readdirSync(CASES))('%s', (name) => {
+describe.each(listFiles(CASES))('%s', (name) => {
   const file = join(CASES, name)
   const blocks = readFileSync(file, 'utf8')
     .replaceAll('\r\n', '\n')
