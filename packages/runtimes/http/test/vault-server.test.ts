@@ -2,7 +2,7 @@
 
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import {
   epoch,
   micros,
@@ -235,6 +235,16 @@ describe('paths', () => {
     })
     expect(reached).toBe(0)
     expect(await send(`DELETE ${target}`)).toMatchObject({ status: 301, body: '' })
+  })
+
+  test('OpenBao redirects to the clean path with a 307, so that a write keeps its method and body', async () => {
+    const bao = await serveNode({ dialect: 'openbao' })
+    onTestFinished(() => bao.close())
+    expect(await exchange(bao.port, raw('GET /v1/a//b', TOKEN, ''))).toMatchObject([
+      { status: 307, body: '<a href="/v1/a/b">Temporary Redirect</a>.\n\n' },
+    ])
+    await (await fetch(`http://127.0.0.1:${bao.port}/v1/a//b`, { method: 'POST', body: '{}' })).text()
+    expect(bao.requests).toMatchObject([{ method: 'POST', path: 'a/b' }])
   })
 
   test.each(['%01', '%7f', '%0a', '%09', '%00', '%c2%a0', '%e2%80%8b'])('%s in a path returns 400', async (sign) => {

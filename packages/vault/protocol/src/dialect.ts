@@ -69,6 +69,8 @@ export interface Dialect {
   readonly hasEnterpriseFaults: boolean
   /** The parameter of `sys/health` with which a standby that serves reads returns 200. */
   readonly standbyOk: 'perfstandbyok' | 'standbyok'
+  /** The status of the redirect to a normalized path. After a 301, many clients repeat a POST as a GET. */
+  readonly cleanPathStatus: 301 | 307
 }
 
 const VAULT: Dialect = {
@@ -97,6 +99,7 @@ const VAULT: Dialect = {
   namesMountType: true,
   hasEnterpriseFaults: true,
   standbyOk: 'perfstandbyok',
+  cleanPathStatus: 301,
 }
 
 const OPENBAO: Dialect = {
@@ -125,6 +128,7 @@ const OPENBAO: Dialect = {
   namesMountType: false,
   hasEnterpriseFaults: false,
   standbyOk: 'standbyok',
+  cleanPathStatus: 307,
 }
 
 export const DIALECTS: Readonly<Record<DialectName, Dialect>> = { vault: VAULT, openbao: OPENBAO }

@@ -50,10 +50,10 @@ export const redirectToActive = (location: string, headers: readonly string[]): 
 })
 
 /** Returns the redirect that Go's ServeMux sends to a normalized path. Only a GET gets an HTML body. */
-export const redirectToClean = (location: string, isGet: boolean): HttpResponse => ({
-  status: 301,
+export const redirectToClean = (status: number, location: string, isGet: boolean): HttpResponse => ({
+  status,
   headers: ['Location', location, ...(isGet ? HTML_TYPE : NO_HEADERS)],
-  body: isGet ? `<a href="${escapeHtml(location)}">Moved Permanently</a>.\n\n` : null,
+  body: isGet ? `<a href="${escapeHtml(location)}">${STATUS_CODES[status]}</a>.\n\n` : null,
 })
 
 export function writeResponse(

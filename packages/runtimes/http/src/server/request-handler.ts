@@ -5,9 +5,11 @@
 
 import type { SendResult } from '@fourtwelve/runtime-contract'
 import {
+  dialectOf,
   inconsistentFields,
   NO_BODY,
   SNAPSHOT_TYPE,
+  type Dialect,
   type Method,
   type RequestBody,
   type VaultReply,
@@ -59,7 +61,7 @@ export function createRequestHandler(options: VaultServerOptions): HttpServerOpt
     const known = METHODS.get(request.method)
     if (known === undefined) return respond(errorResponse(405))
     const target = readTarget(request.target)
-    if (target.kind !== 'vault') return respond(rejectTarget(target, known.method === 'GET'))
+    if (target.kind !== 'vault') return respond(rejectTarget(target, known.method === 'GET', dialectOf(options)))
     if (known.method === 'PATCH' && !HANDLED_FIRST.has(target.path)) {
       const rejection = rejectPatchType(headers.contentType)
       if (rejection !== null) return respond(rejection)
@@ -143,7 +145,7 @@ function readBodyFor(kind: BodyKind, path: string, bytes: Buffer, contentType: s
 }
 
 /** Returns the response of Go's server or Vault's outer layers to a target that does not reach the node. */
-function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean): HttpResponse {
+function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean, dialect: Dialect): HttpResponse {
   switch (target.kind) {
     case 'malformed':
       return textResponse(400, '400 Bad Request')
@@ -152,7 +154,7 @@ function rejectTarget(target: Exclude<Target, { kind: 'vault' }>, isGet: boolean
     case 'elsewhere':
       return errorResponse(404)
     case 'unclean':
-      return redirectToClean(target.location, isGet)
+      return redirectToClean(dialect.cleanPathStatus, target.location, isGet)
   }
 }
 

@@ -113,7 +113,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const end = (logged: LoggedRequest, status: number | null, note = ''): void => {
     if (!open.delete(logged)) return
     Object.assign(logged, { endedAt: simulation.now(), status, note: logged.note || note })
-    logged.hasFailed ||= status === null || status === REDIRECT_TO_ACTIVE || status >= 500
+    logged.hasFailed ||= status === null || status >= 500
     wake()
   }
 
@@ -129,7 +129,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
         if (reply.status === 200 || reply.status === 204) logged.executedAt = reply.t
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
-          logged.hasFailed = isBehind(reply)
+          logged.hasFailed = isBehind(reply) || reply.status === REDIRECT_TO_ACTIVE
           logged.isUnsupported = reply.unsupported !== undefined
           if (!isWrite(logged) && result.kind === 'reply') logged.fields = readFields(result.value.reply.body)
           logged.note =
