@@ -34,14 +34,12 @@ const OPTIONS: Readonly<Record<keyof ListenerStanza, Option>> = {
   consistency_missing_header_forward: { preset: DEFAULTS.consistency_missing_header_forward, rateStrength: Number },
 }
 
-/**
- * Returns the identity of the listener that a setting belongs to, or undefined for any other setting. A listener has
- * its type either as a label, as in `listener "tcp"`, or in the key `type`.
- */
-export function findListener({ path, blocks }: Setting): symbol | undefined {
-  if (!path.startsWith('listener.')) return undefined
-  return blocks[/^listener\.(?:tcp|unix)(?:\.|$)/.test(path) ? 1 : 0]
-}
+/** A listener has its type either as a label, as in `listener "tcp"`, or in the key `type`. */
+export const hasTypeLabel = ({ path }: Setting): boolean => /^listener\.(?:tcp|unix)(?:\.|$)/.test(path)
+
+/** Returns the identity of the listener that a setting belongs to, or undefined for any other setting. */
+export const findListener = (setting: Setting): symbol | undefined =>
+  setting.path.startsWith('listener.') ? setting.blocks[hasTypeLabel(setting) ? 1 : 0] : undefined
 
 /** Returns the weakest value of each option that a listener sets, and a warning if the listeners differ. */
 export function combineListeners(listeners: readonly JsonObject[]): {

@@ -19,7 +19,7 @@ import { UserError } from '@fourtwelve/text'
 import { parseMicros, weakBool, weakInt } from '@fourtwelve/vault-sdk/formats'
 import { listSettings, type Setting } from './config-settings.ts'
 import { unpackKubernetesFiles, type ConfigFile } from './kubernetes-files.ts'
-import { combineListeners, findListener } from './listeners.ts'
+import { combineListeners, findListener, hasTypeLabel } from './listeners.ts'
 import { hasOpenBaoTag, type ServerImage } from './server-image.ts'
 
 export interface VaultConfig {
@@ -33,6 +33,8 @@ export interface VaultConfig {
   readonly storage: string | null
   /** The files do not settle which storage is used. `server` then has integrated storage, on which lag does harm. */
   readonly isStorageGuessed: boolean
+  /** All nodes share a storage that has no model in this dialect, such as PostgreSQL, so `server` has another one. */
+  readonly isSharedStorageReplaced: boolean
   /** The servers' container image, as far as the files for Kubernetes state or imply it. */
   readonly image: ServerImage | null
   /** The number of standbys, derived from the number of replicas, or else from the `retry_join` blocks. */
@@ -149,6 +151,7 @@ export function readVaultConfig(
   const other = DIALECTS[dialect === 'vault' ? 'openbao' : 'vault']
   let server: JsonObject = {}
   const byListener = new Map<symbol, JsonObject>()
+  const ignoredInListeners = new Set<string>()
   let storage: string | null = null
   let isStorageGuessed = read.some(({ isGuess }) => isGuess)
   const joins: { readonly file: string; readonly address: JsonValue }[] = []
@@ -163,7 +166,9 @@ export function readVaultConfig(
     for (const setting of settings) {
       const { value, line } = setting
       const name = nameOf(setting)
-      const [block = '', type = '', key = ''] = name.split('.', 3).map((word) => word.replaceAll(/[^\w-]/g, '?'))
+      const [block = '', type = '', key = '', inner = ''] = name
+        .split('.', 4)
+        .map((word) => word.replaceAll(/[^\w-]/g, '?'))
       if (block === 'storage' && type !== '') [storage, isStorageGuessed] = [type, isGuess]
       const known = Object.hasOwn(SETTINGS[dialect], name) ? SETTINGS[dialect][name] : undefined
       const unsimulated = NOT_SIMULATED.exec(name)?.[1]
@@ -181,26 +186,40 @@ export function readVaultConfig(
       else if (unsimulated !== undefined && value !== false && value !== 'false')
         warnings.add(`${unsimulated} bears on standbys, but is not simulated.`)
       else if (isDefault) continue
+      else if (listener !== undefined) {
+        ignored.add(block)
+        const option = hasTypeLabel(setting) ? key : type
+        if (option !== '') ignoredInListeners.add(`${block}.${option}`)
+      } else if (block === 'storage' && key === 'retry_join' && inner !== '') ignored.add(`${block}.${key}.${inner}`)
       else if (block !== 'storage' && block !== 'replication') ignored.add(block)
       else if (block === 'storage' ? key !== '' && key !== 'retry_join' : type !== '')
         ignored.add(`${block}.${block === 'storage' ? key : type}`)
     }
   }
+  const isShared = storage !== null && storage !== 'raft' && !WITHOUT_STANDBYS.includes(storage) && !isStorageGuessed
+  const isSharedStorageReplaced = isShared && (dialect === 'openbao' || storage !== 'consul')
   if (dialect === 'openbao' && storage !== null && storage !== 'raft')
-    warnings.add(`For OpenBao, integrated storage (raft) is simulated in place of ${storage}.`)
+    warnings.add(
+      `For OpenBao, integrated storage (raft) is simulated in place of ${storage}.${isShared ? ' Your standbys may return far fewer stale values, especially from KV version 2.' : ''}`,
+    )
   else if (storage !== null && WITHOUT_STANDBYS.includes(storage))
     warnings.add(`The storage ${storage} has no standbys. Integrated storage (raft) is simulated in its place.`)
   else if (storage !== null && storage !== 'raft' && isStorageGuessed)
     warnings.add(`The files do not settle that the storage is ${storage}, so integrated storage (raft) is simulated.`)
-  else if (storage !== null && storage !== 'raft') {
+  else if (isShared) {
     server = setValue(server, ['switches', 'storage'], 'consul')
-    if (storage !== 'consul') warnings.add(`The storage ${storage} is simulated as Consul, which all nodes share, too.`)
+    if (isSharedStorageReplaced)
+      warnings.add(
+        `Vault Enterprise does not support the storage ${storage}, so Vault on Consul is assumed, where lag does little harm. If you run OpenBao, add --dialect openbao, because its standbys can return stale values.`,
+      )
   }
   const listeners = combineListeners(Array.from(byListener.values(), (own) => asObject(own['listener'])))
   for (const warning of listeners.warnings) warnings.add(warning)
   if (Object.keys(listeners.options).length > 0) {
     server = { listener: listeners.options, ...server }
+    // A part of the block is applied, so its other settings are listed one by one.
     ignored.delete('listener')
+    for (const name of ignoredInListeners) ignored.add(name)
   }
   // The file of each node lists the same cluster, but the files of one node may each list a part of it.
   const longest = Math.max(0, ...read.map(({ file }) => joins.filter((join) => join.file === file).length))
@@ -216,6 +235,7 @@ export function readVaultConfig(
     server,
     storage,
     isStorageGuessed,
+    isSharedStorageReplaced,
     image,
     standbys,
     replicas,

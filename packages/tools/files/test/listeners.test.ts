@@ -26,7 +26,7 @@ test.each([
     expect(server).toEqual({ listener: { [name]: weakest } })
     expect(warnings).toEqual([expect.stringContaining(`the weakest values: ${name} = ${JSON.stringify(weakest)}.`)])
     expect(warnings[0]).not.toContain('10.1.2.3')
-    expect(ignored).toEqual([])
+    expect(ignored).toEqual(['listener.address'])
   }
 })
 
@@ -66,3 +66,9 @@ test('an invalid value is an error, although another listener is weaker', () => 
     'bao.hcl:7: listener.consistency_fallback_behavior',
   )
 })
+
+test.each([
+  [listen('max_request_duration = "60s"'), ['listener']],
+  [listen(FORWARD, 'max_request_duration = "60s"'), ['listener.address', 'listener.max_request_duration']],
+  [JSON.stringify({ listener: [{ type: 'tcp', ...PLAIN, ...FORWARDING }] }), ['listener.type', 'listener.address']],
+])('in %j, the settings %j are listed as ignored', (text, ignored) => expect(read(text).ignored).toEqual(ignored))

@@ -49,6 +49,7 @@ test.each([HCL, HCL.replaceAll('\n', '\r\n'), JSON_FORM])('HCL and JSON give the
     dialect: 'vault',
     image: null,
     isStorageGuessed: false,
+    isSharedStorageReplaced: false,
     lacksRegistration: false,
     replicas: null,
     platform: null,
@@ -81,6 +82,12 @@ test.each([
     files.map((nodes, at) => ({ path: `${at}.hcl`, text: `storage "raft" {\n${write(nodes)}}` })),
   )
   expect(config.standbys).toBe(standbys)
+})
+
+test('the unused settings of retry_join are listed as ignored', () => {
+  expect(read('storage "raft" { retry_join { auto_join = "provider=gce" } }').ignored).toEqual([
+    'storage.retry_join.auto_join',
+  ])
 })
 
 test('later files add to earlier ones, and what is not simulated is said', () => {

@@ -10,6 +10,8 @@ const values = (image?: object, raft: object = { enabled: true }) =>
   stringify({ server: { image, ha: { enabled: true, raft } } })
 const COMMUNITY = values({ repository: 'hashicorp/vault', tag: '1.19.0' })
 const FORWARDING = { version: '1.19.0', disable_performance_standby: true, switches: { edition: 'community' } }
+const POSTGRESQL = 'storage "postgresql" { ha_enabled = true }'
+const ON_CONSUL = { switches: { storage: 'consul' } }
 const SERVICE = 'apiVersion: v1\nkind: Service\n'
 const ACCESS_LOG =
   '10.0.0.1 - - [05/Jan/2026:10:00:00 +0000] "GET /v1/auth/token/lookup-self HTTP/1.1" 412 48 "-" "-"\n'
@@ -28,6 +30,15 @@ test.each([
   ['the image of Community', [COMMUNITY], FORWARDING, undefined, 'The image is Vault Community'],
   ['an image and a probe', [COMMUNITY, probe('vault', '1.18.5+ent', true)], { version: '1.18.5+ent' }, undefined, ''],
   ['an image and a 412', [COMMUNITY, ACCESS_LOG], undefined, undefined, 'contradict'],
+  ['Consul', ['storage "consul" {}'], ON_CONSUL, undefined, ''],
+  ['PostgreSQL', [POSTGRESQL], ON_CONSUL, ['shared-storage'], 'add --dialect openbao'],
+  [
+    'OpenBao on PostgreSQL',
+    [POSTGRESQL, probe('openbao', '2.7.2', false)],
+    { version: '2.7.2' },
+    ['shared-storage'],
+    'far fewer stale values',
+  ],
   ['no image', [values()], undefined, ['edition'], 'The default of the chart is Vault Community'],
   ['no image and no storage', [values(undefined, {})], undefined, ['edition', 'storage'], 'storage is not known'],
   ['no image, but a probe', [values(), probe('vault', '1.18.5+ent', true)], { version: '1.18.5+ent' }, undefined, ''],

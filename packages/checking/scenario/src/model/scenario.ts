@@ -108,9 +108,10 @@ export type Platform = (typeof PLATFORMS)[number]
 
 /**
  * What `import` may have to guess, because the user's files do not settle it. `nodes` means that the audit log of
- * some node is missing, so that nothing is known about that node's responses.
+ * some node is missing, so that nothing is known about that node's responses. `shared-storage` means that a storage
+ * without a model, such as PostgreSQL, is assumed to behave like the simulated one.
  */
-export const GUESSES = ['edition', 'storage', 'nodes'] as const
+export const GUESSES = ['edition', 'storage', 'nodes', 'shared-storage'] as const
 export type Guess = (typeof GUESSES)[number]
 
 export interface Situation {

@@ -10,8 +10,14 @@ export function listServerWarnings(workload: Workload): readonly string[] {
   if (forwarding !== null) return [forwarding]
   const { guessed = [] } = getSituation(workload)
   const { dialect, switches } = workload.server
-  if (dialect !== 'vault') return []
+  if (dialect !== 'vault')
+    return guessed.includes('shared-storage')
+      ? ['Integrated storage is simulated in place of yours, which may return far fewer stale values.']
+      : []
   return [
+    guessed.includes('shared-storage') &&
+      switches.storage === 'consul' &&
+      'This verdict assumes Vault on Consul in place of your storage. OpenBao can return stale values: if you run it, import again with --dialect openbao.',
     guessed.includes('edition') &&
       'Vault Enterprise is a guess: for OpenBao, import again with --dialect openbao. Only Vault Community, the default of its chart, needs no change.',
     guessed.includes('storage') &&

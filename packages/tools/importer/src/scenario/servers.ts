@@ -142,7 +142,12 @@ function identifyProduct(sources: Sources): Servers {
 
 const keepVersion = ({ version }: Claim, { config }: Sources): Servers => ({
   settings: version === null ? {} : { version },
-  guessed: config?.isStorageGuessed === true ? ['storage'] : [],
+  guessed:
+    config?.isStorageGuessed === true
+      ? ['storage']
+      : config?.isSharedStorageReplaced === true
+        ? ['shared-storage']
+        : [],
   warnings: [],
 })
 
