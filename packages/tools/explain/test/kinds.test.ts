@@ -12,6 +12,10 @@ const absent = (resource: string, provider: string): string =>
 it.each([
   [cli(400, 'lease expired'), 'lease-expired'],
   ['VaultException: Cannot renew lease: Status 400 Bad Request lease expired', 'lease-expired'],
+  [cli(400, 'vault request paths must be canonical and not relative'), 'path-not-canonical'],
+  ['Error: Precondition Failed', 'index-not-present'],
+  ['Error: Precondition Failed\n    at read (/app/client.js:1:2)', 'index-not-present'],
+  ['Error: Precondition failed: the list is empty', ''],
   ['etcdserver: lease expired', '?other'],
   [cli(400, 'invalid lease ID'), 'no-lease-to-renew'],
   [cli(400, 'lease not found or lease is not renewable'), 'no-lease-to-renew'],

@@ -213,6 +213,20 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     page: 'docs/openbao.md',
   },
   {
+    name: 'path-not-canonical',
+    title: 'vault request paths must be canonical and not relative',
+    status: 400,
+    pattern: /(?:vault )?request paths must be canonical and not relative/,
+    meaning: 'The path contains //, /./ or /../. Earlier releases of Vault redirected such a request.',
+    lag: ['no', 'Every node refuses this path.'],
+    retry: [
+      'useless',
+      "Correct the path. Look for a slash at the end of the address, or at the start of a secret's name.",
+    ],
+    scenario: null,
+    page: 'docs/vault/http.md#protocol-and-paths',
+  },
+  {
     name: 'kv2-wrong-path',
     title: 'Invalid path for a versioned K/V secrets engine',
     status: 404,

@@ -64,14 +64,16 @@ const STATUS = new RegExp(
     // before, or if it is a redirect followed by a URL.
     String.raw`(?<=^|[\n\r])(?=[3-5]\d\d(?:\s|$))(?:(?=30[78] (?:-> )?https?:)|(?<=http_code\}[^]{0,600}))(\d{3})`,
     String.raw`(?:hvac\.exceptions\.|(?<![\w.])(?=InvalidPath|VaultDown))(\w{1,40})`,
+    // Some clients print only the reason phrase. Other phrases, such as `Not Found`, are common outside of HTTP.
+    String.raw`(?<=^|Error: )(Precondition Failed)(?=[\n\r"']| at |\s?$)`,
   ].join('|'),
   'gi',
 )
 
 export function findStatuses(text: string): readonly Status[] {
   return Array.from(text.matchAll(STATUS), ({ 0: all, index, ...groups }) => {
-    const named = groups[1] ?? groups[2] ?? groups[3] ?? groups[4] ?? groups[5] ?? groups[6] ?? ''
-    return { status: EXCEPTIONS.get(named) ?? Number(named), start: index, end: index + all.length }
+    const named = groups[1] ?? groups[2] ?? groups[3] ?? groups[4] ?? groups[5] ?? groups[6] ?? groups[7] ?? ''
+    return { status: EXCEPTIONS.get(named.replace(' ', '')) ?? Number(named), start: index, end: index + all.length }
   }).filter(({ status }) => !Number.isNaN(status))
 }
 
