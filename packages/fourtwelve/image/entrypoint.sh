@@ -87,6 +87,8 @@ if [ "$program $1" = 'fourtwelve serve' ]; then
   [ -z "$address" ] || read_address "$address"
   # With the ready file of a killed container, the health check would pass too early.
   rm -f "$FOURTWELVE_READY_FILE"
+  # This variable makes `serve` also print the lines with which a dev server announces that it is ready.
+  export FOURTWELVE_IN_IMAGE=1
   set -- serve --host 0.0.0.0 --one-port --ready-file "$FOURTWELVE_READY_FILE" "$@" $listen_options
 fi
 

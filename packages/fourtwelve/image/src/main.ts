@@ -3,8 +3,9 @@
  * only `status`, the usual health check of a dev server, and import no package, because they start every few seconds.
  */
 
+import { appendFileSync } from 'node:fs'
 import { fetchStatus } from './fetch-status.ts'
-import { FLAGS, readOptions } from './options.ts'
+import { FLAGS, readOptions, readOwnServer } from './options.ts'
 import { BAO, VAULT, type Program } from './programs.ts'
 import { formatTable } from './status-table.ts'
 
@@ -13,8 +14,21 @@ const EXIT = { success: 0, error: 1, sealed: 2, unknownCommand: 127 } as const
 
 const explainUnknownCommand = ({ name, product }: Program): string =>
   `${name}: this is not ${product}'s CLI: fourtwelve's image has only \`${name} status\`
-hint: run other commands in a container of ${product}'s image. For the recipe, see
+hint: for other commands, add the real CLI to the image. For the recipe, see
       "Replace a dev server" in /opt/fourtwelve/docs/guides/installation.md`
+
+/**
+ * Repeats a refusal in the container's log, because some setups ignore the output and the exit code of `docker exec`.
+ * The arguments are left out, since they may be secrets.
+ */
+function logRefusal(program: Program): void {
+  const text = `fourtwelve: WARNING: a \`${program.name}\` command was refused, and changed nothing.\n${explainUnknownCommand(program)}\n`
+  try {
+    appendFileSync(`/proc/${readOwnServer(process.env, program.prefixes[0]).pid}/fd/2`, text)
+  } catch {
+    // No cluster runs in this container, or it belongs to another user. The caller still gets the refusal.
+  }
+}
 
 async function printStatus(program: Program, words: readonly string[]): Promise<number> {
   if (words.some((word) => /^--?h(?:elp)?$/.test(word))) {
@@ -39,5 +53,6 @@ const program = name === BAO.name ? BAO : VAULT
 if (command === 'status') process.exitCode = await printStatus(program, words)
 else {
   console.error(explainUnknownCommand(program))
+  logRefusal(program)
   process.exitCode = EXIT.unknownCommand
 }

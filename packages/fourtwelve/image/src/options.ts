@@ -60,10 +60,11 @@ function readFlags(words: readonly string[]): ReadonlyMap<string, string> {
 interface ReadyFile {
   readonly vault_addr: string
   readonly ca_file: string | null
+  readonly pid: number
 }
 
 /** The default server is the container's own, because Vault's default address has HTTPS, which a dev server lacks. */
-function readOwnServer({ FOURTWELVE_READY_FILE: file = '' }: NodeJS.ProcessEnv, prefix: string): ReadyFile {
+export function readOwnServer({ FOURTWELVE_READY_FILE: file = '' }: NodeJS.ProcessEnv, prefix: string): ReadyFile {
   if (!existsSync(file)) throw new Error(`no cluster is ready in this container: wait, or set ${prefix}_ADDR`)
   return JSON.parse(readFileSync(file, 'utf8')) as ReadyFile
 }

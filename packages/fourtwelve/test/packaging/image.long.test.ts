@@ -11,13 +11,14 @@ import { parse, stringify } from 'yaml'
 import { send } from '../../../../test/kit/requests.ts'
 import { lacks, shouldSkip } from '../../../../test/kit/skip.ts'
 import { copyExample, folder, must, ROOT, run } from './packed-package.ts'
-import { buildImage, IMAGE, PODMAN } from './podman.ts'
+import { buildImage, buildWithVault, IMAGE, PODMAN } from './podman.ts'
 import { kubernetesMachines, runOneMachine } from '../shards/several-machines.ts'
 import { tokenStatus } from '../vault-calls.ts'
 
 const POLL = { interval: 500 }
 /** Docker mounts no /tmp of its own, as podman would. */
 const RUN = `${PODMAN} run --read-only --read-only-tmpfs=false --cap-drop all`
+const GUIDE = readFileSync(`${ROOT}docs/guides/installation.md`, 'utf8')
 const USER = 1000
 const GZIP_START = '1f8b'
 
@@ -26,10 +27,10 @@ const podman = async (words: string): Promise<string> =>
   (await must(`${PODMAN} ${words}`)).replaceAll(/^time=".*/gm, '').trim()
 
 /** Returns the name of the container, which is removed after the test. */
-async function runDetached(options: string, command: string): Promise<string> {
+async function runDetached(options: string, command: string, image = IMAGE): Promise<string> {
   const id = randomUUID()
   onTestFinished(async () => void (await podman(`rm --force --ignore --volumes --time 0 ${id}`)))
-  await must(`${RUN} --detach --name ${id} ${options} ${IMAGE} ${command}`)
+  await must(`${RUN} --detach --name ${id} ${options} ${image} ${command}`)
   return id
 }
 
@@ -148,8 +149,7 @@ describe.skipIf(isSkipped)('the image', () => {
   })
 
   describe.skipIf(lacks('docker-compose', 'version') || lacks('vault', 'version'))('with Compose', () => {
-    const manual = readFileSync(`${ROOT}docs/guides/installation.md`, 'utf8')
-    const [, diff = ''] = /^```diff\n([^]*?)^```/m.exec(manual) ?? []
+    const [, diff = ''] = /^```diff\n([^]*?)^```/m.exec(GUIDE) ?? []
     const before = diff.replaceAll(/^(?:\+.*\n|.)/gm, '')
     const after = diff.replaceAll(/^(?:-.*\n|.)/gm, '')
 
@@ -176,6 +176,40 @@ describe.skipIf(isSkipped)('the image', () => {
       const { id, url } = await startWithCompose(after)
       await podman(`exec ${id} fourtwelve ctl hold all`)
       await expectSetupToPass(url)
+    })
+  })
+
+  describe('a fixture that waits for the log, and then runs `vault` in the container', () => {
+    async function startFixture(image: string): ReturnType<typeof startContainer> {
+      const variables = '--env VAULT_DEV_ROOT_TOKEN_ID=ci --env VAULT_TOKEN=ci --env VAULT_ADDR=http://127.0.0.1:8200'
+      const id = await runDetached(`--publish 127.0.0.1::8200 ${variables}`, 'server -dev', image)
+      await expect
+        .poll(() => podman(`logs ${id} 2> /dev/null`), POLL)
+        .toMatch(/Vault server started![^]*Development mode should NOT be used in production/)
+      return { id, url: `http://${await podman(`port ${id} 8200`)}` }
+    }
+
+    test("is refused, also in the container's log", async () => {
+      const { id, url } = await startFixture(IMAGE)
+      expect(await tokenStatus(url, 'ci')).toBe(200)
+      expect((await run(`${PODMAN} exec ${id} vault kv put secret/app password=hunter2`)).code).toBe(127)
+      await expect.poll(() => podman(`logs ${id}`), POLL).toMatch(/`vault` command was refused[^]*Replace a dev server/)
+      expect(await podman(`logs ${id}`)).not.toContain('hunter2')
+    })
+
+    test.skipIf(lacks('vault', 'version'))('works at any lag with the recipe of the manual', async () => {
+      const [, recipe = ''] = /^```dockerfile\n([^]*?)^```/m.exec(GUIDE) ?? []
+      const { id, url } = await startFixture(await buildWithVault(recipe))
+      await podman(`exec ${id} fourtwelve ctl hold all`)
+      const script = `vault secrets enable transit
+        vault write -f transit/keys/app
+        vault read transit/keys/app
+        vault kv put secret/app color=blue
+        vault kv get -field=color secret/app`
+      expect(await podman(`exec ${id} sh -ec ${shellQuote(script)}`)).toMatch(/^blue$/m)
+      const read = async (node: string): Promise<number> =>
+        (await send(url, `${node}/v1/secret/data/app`, { headers: { 'X-Vault-Token': 'ci' } })).status
+      expect([await read(''), await read('/n1')]).toEqual([200, 404])
     })
   })
 

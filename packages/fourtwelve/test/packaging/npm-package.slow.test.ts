@@ -376,6 +376,7 @@ test('the entry point, the options and the health check of the Dockerfile', asyn
      kill $!; wait $! && cat status.log serve.log`,
     [join(folder, 'node_modules/.bin')],
   )
+  expect(out).toContain('Vault server started!')
   expect(out).toMatch(/^n0 .* active /m)
   expect(out).toMatch(/^ +n1 +http:\/\/127\.0\.0\.1:\d+\/n1 /m)
   expect(code).toBe(0)

@@ -66,20 +66,31 @@ async function assembleBase(): Promise<void> {
   await must(`chmod 1777 base/tmp && tar -C base -c . | ${PODMAN} import --quiet ${changes} - ${BASE} && rm -r base`)
 }
 
-/** The program must be statically linked, as that of Debian's package busybox-static is. */
-async function assembleBusyBox(): Promise<void> {
-  cpSync(findProgram('busybox'), join(folder, 'busybox/bin/busybox'))
-  await must(`tar -C busybox -c . | ${PODMAN} import --quiet - ${BUSYBOX} && rm -r busybox`)
+/** Makes an image of one program, which must be statically linked, as that of Debian's package busybox-static is. */
+async function importProgram(name: string, image: string): Promise<void> {
+  cpSync(findProgram(name), join(folder, name, 'bin', name))
+  await must(`tar -C ${name} -c . | ${PODMAN} import --quiet - ${image} && rm -r ${name}`)
 }
+
+/** Only Docker's format has a health check. Without overlay mounts, each layer would be a copy of all files. */
+const BUILD = `${PODMAN} build --format docker --layers=false --pull=never`
 
 export async function buildImage(): Promise<void> {
   writeFileSync(join(folder, 'containers.conf'), CONTAINERS_CONF)
   await assembleBase()
-  await assembleBusyBox()
+  await importProgram('busybox', BUSYBOX)
   writeFileSync(join(folder, 'npmrc'), `registry=${await must('npm config get registry')}\n`)
-  // Only Docker's format has a health check. Without overlay mounts, each layer would be a copy of all files.
-  const options = '--format docker --layers=false --pull=never --network host --secret id=npmrc,src=npmrc'
+  const options = '--network host --secret id=npmrc,src=npmrc'
   const limits = '--ulimit nofile=4096:4096 --ulimit nproc=4096:4096'
   const images = `--build-arg BASE=${BASE} --build-arg BUSYBOX=${BUSYBOX}`
-  await must(`${PODMAN} build ${options} ${limits} ${images} --tag ${IMAGE} ${ROOT}`)
+  await must(`${BUILD} ${options} ${limits} ${images} --tag ${IMAGE} ${ROOT}`)
+}
+
+/** Builds a Dockerfile that copies from Vault's image, which the `vault` of this machine replaces. Returns its tag. */
+export async function buildWithVault(dockerfile: string): Promise<string> {
+  await importProgram('vault', `localhost/${/--from=(\S+)/.exec(dockerfile)?.[1]}`)
+  mkdirSync(join(folder, 'derived'))
+  writeFileSync(join(folder, 'derived/Dockerfile'), dockerfile)
+  await must(`${BUILD} --tag ${IMAGE}-cli derived`)
+  return `${IMAGE}-cli`
 }

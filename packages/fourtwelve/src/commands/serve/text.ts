@@ -128,5 +128,13 @@ const row = (name: string, address: string, note: string): Row => ({
 const rowLines = ({ start, note }: Row, { columns }: TextStyle): readonly string[] =>
   wrapText(note, columns - start.length).map((line, at) => (at === 0 ? start : ' '.repeat(start.length)) + line)
 
+/** A fixture may be written for either product, whichever dialect the cluster has. */
+export const DEV_SERVER_READY: string = `
+For test fixtures that wait for the log of a dev server:
+==> Vault server started! Log data will stream in below:
+==> OpenBao server started!
+Development mode should NOT be used in production installations!
+`
+
 export const openHostWarning = (host: string): string =>
   `fourtwelve: WARNING: listening on ${host}: everyone who can reach this machine can use the cluster. Do not store real secrets.\n`

@@ -8,7 +8,7 @@ import { textStyle } from '../../terminal/output.ts'
 import type { ServeFlags } from '../../cluster/options.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
 import { toReady } from '../../cluster/ready-file.ts'
-import { openHostWarning, serveBanner } from './text.ts'
+import { DEV_SERVER_READY, openHostWarning, serveBanner } from './text.ts'
 import { withCluster } from '../../cluster/with-cluster.ts'
 
 export function serveUntilSignal(plan: ServePlan, io: Io): Promise<ExitCode> {
@@ -42,4 +42,5 @@ function printReady(
     io.stderr.write(openHostWarning(flags.host))
   if (flags.json === true) return io.stdout.write(`${JSON.stringify(toReady(running, caFile))}\n`)
   io.stdout.write(serveBanner(running, served, { flags, caFile, style: textStyle(io.stdout, io.env) }))
+  if (io.env['FOURTWELVE_IN_IMAGE'] === '1') io.stdout.write(DEV_SERVER_READY)
 }
