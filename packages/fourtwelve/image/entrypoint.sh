@@ -54,11 +54,13 @@ read_address() {
   listen_options="--host ${host:-0.0.0.0} --port ${1##*:}"
 }
 
+# A dev server's token replaces that of the Dockerfile. A --root-token that the user has chosen stays.
+drop_default_token() {
+  [ "$options" != '--root-token=root --lag 300ms --balancer perfstandbyok' ] || options=${options#* }
+}
+
 options=$FOURTWELVE_OPTIONS
-# A dev server's variable overrides the token of the Dockerfile, but not a --root-token that the user has chosen.
-if [ "$options" = '--root-token=root --lag 300ms --balancer perfstandbyok' ]; then
-  [ -z "$VAULT_DEV_ROOT_TOKEN_ID$BAO_DEV_ROOT_TOKEN_ID" ] || options=${options#* }
-fi
+[ -z "$VAULT_DEV_ROOT_TOKEN_ID$BAO_DEV_ROOT_TOKEN_ID" ] || drop_default_token
 
 program=fourtwelve token= address= kv_option= listen_options=
 case "$1 $2" in
@@ -75,6 +77,7 @@ case $1 in
   server)
     shift
     read_dev_flags "$@"
+    [ -z "$token" ] || drop_default_token
     set -- serve $options $kv_option ${token:+"--root-token=$token"}
     ;;
 esac
@@ -89,7 +92,12 @@ if [ "$program $1" = 'fourtwelve serve' ]; then
   rm -f "$FOURTWELVE_READY_FILE"
   # This variable makes `serve` also print the lines with which a dev server announces that it is ready.
   export FOURTWELVE_IN_IMAGE=1
-  set -- serve --host 0.0.0.0 --one-port --ready-file "$FOURTWELVE_READY_FILE" "$@" $listen_options
+  set -- --one-port --ready-file "$FOURTWELVE_READY_FILE" "$@" $listen_options
+  # `serve` would warn of a repeated flag.
+  case " $*" in
+    *' --host'*) set -- serve "$@" ;;
+    *) set -- serve --host 0.0.0.0 "$@" ;;
+  esac
 fi
 
 # No exec: Linux gives the first process only the signals that it listens for, and a command that computes does not.

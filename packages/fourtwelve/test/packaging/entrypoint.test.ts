@@ -27,6 +27,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the entry point', () => {
     ['--lag 1s', { BAO_DEV_LISTEN_ADDRESS: ':1234' }, '--lag 1s --host 0.0.0.0 --port 1234'],
     ['serve --port 9000', { VAULT_DEV_LISTEN_ADDRESS: '127.0.0.1:1234' }, '--port 9000'],
     ['server -dev -dev-no-store-token -log-level debug', {}, DEFAULTS],
+    ['server -dev -dev-root-token-id=ci', {}, `${LAG} --root-token=ci`],
     ['server -dev-kv-v1', {}, `${DEFAULTS} --kv-v1`],
     ['server -dev -dev-kv-v1=false', {}, DEFAULTS],
     ['bao server -dev', { BAO_DEV_ROOT_TOKEN_ID: 'ci' }, LAG],
@@ -38,7 +39,8 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the entry point', () => {
       `${DEFAULTS} --host vault --port 1234`,
     ],
   ])('translates "%s" with %j', (command, variables, options) => {
-    expect(translate(command, variables).stdout).toBe(`serve --host 0.0.0.0 --one-port --ready-file  ${options}\n`)
+    const host = options?.includes('--host') === true ? '' : '--host 0.0.0.0 '
+    expect(translate(command, variables).stdout).toBe(`serve ${host}--one-port --ready-file  ${options}\n`)
   })
 
   test('passes other commands on unchanged', () => {
