@@ -3,7 +3,6 @@
  * Each stands between `<!-- generated: NAME -->` and `<!-- end -->`.
  */
 
-import { INVARIANTS } from '@fourtwelve/checker'
 import { CURRENT_PRESETS, PROGRAMS } from '@fourtwelve/client'
 import {
   DISTRIBUTIONS,
@@ -308,7 +307,6 @@ const TABLES: Readonly<Record<string, Table>> = {
       at === 0 || (meaning !== '' && !REQUEST_KEYS.some((row) => row[0] === key && row[1] === meaning)),
   ),
   'server keys': keyTable('properties', 'server'),
-  invariants: [['Invariant', 'Statement'], ...INVARIANTS.map(({ name, statement }) => [code(name), statement])],
   'run keys': keyTable('properties', 'expect'),
   metrics: [['Metric', 'Meaning'], ...Object.entries(METRICS).map(([name, { help }]) => [code(name), help])],
   clients: [
