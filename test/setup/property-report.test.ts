@@ -26,7 +26,9 @@ describe('a failed property (of any kind)', () => {
     expect(message).toContain('seed: 12, path: "')
     expect(message).toContain('Counterexample: [1000]')
     expect(heading).toBe('To repeat it:')
-    expect(command).toMatch(/^FOURTWELVE_PROPERTY=12\/[\d:]+ npx vitest run test\/setup\/property-report\.test\.ts -t /)
+    expect(command).toMatch(
+      /^FOURTWELVE_PROPERTY=12\/[\d:]+ (?:\w+=\S+ )*npx vitest run test\/setup\/property-report\.test\.ts -t /,
+    )
     expect(command).toContain(
       String.raw`-t '^a failed property \(of any kind\) prints its seed, its path and the command; '\''quoted'\'' names too$'`,
     )
@@ -43,6 +45,13 @@ describe('a failed property (of any kind)', () => {
     )
     await expect(failed).rejects.toThrow(/Counterexample: \[1000\][^]*\nTo repeat it:\nFOURTWELVE_PROPERTY=12\//)
   })
+})
+
+test('the command sets the variables from which a test takes its own seed and its runs', () => {
+  const environment = { FOURTWELVE_SEED: '7', FOURTWELVE_LONG: '1', FOURTWELVE_PART: 'long-busy', HOME: '/' }
+  expect(repeatCommand({ file: 'a.test.ts', name: 'a' }, 7, '3:0', environment)).toContain(
+    'FOURTWELVE_PROPERTY=7/3:0 FOURTWELVE_SEED=7 FOURTWELVE_LONG=1 npx ',
+  )
 })
 
 test('a property that holds prints nothing', () => {

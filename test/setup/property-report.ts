@@ -14,6 +14,9 @@ import { leaveRunsToCi } from '../kit/random-runs.ts'
 /** What the command sets: `<seed>/<path>`. */
 const REPEAT = 'FOURTWELVE_PROPERTY'
 
+/** These variables choose a test's own seed, its rows and its number of runs, so the command must set them again. */
+const SETTINGS = /^(?:FOURTWELVE_(?:SEED|LONG|RUNS|ALL_RUNS|ROWS)|DIFFERENTIAL_SEED)$/
+
 /** With one seed, the same commit passes or fails everywhere. A search for new failures draws its own. */
 const USUAL_SEED = 412
 
@@ -26,11 +29,17 @@ export interface FailedTest {
 }
 
 /** The command that reproduces a counterexample. */
-export function repeatCommand({ file, name }: FailedTest, seed: number, path: string): string {
+export function repeatCommand(
+  { file, name }: FailedTest,
+  seed: number,
+  path: string,
+  environment: NodeJS.ProcessEnv = {},
+): string {
   // vitest takes a pattern of the names of suites and test, with one blank between them.
   const pattern = name.replaceAll(' > ', ' ').replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')
   const fromRoot = relative(ROOT, file).replaceAll(sep, '/')
-  return `${REPEAT}=${seed}/${path} npx vitest run ${fromRoot} -t ${shellWord(`^${pattern}$`)}`
+  const settings = Object.entries(environment).flatMap(([key, value]) => (SETTINGS.test(key) ? `${key}=${value} ` : []))
+  return `${REPEAT}=${seed}/${path} ${settings.join('')}npx vitest run ${fromRoot} -t ${shellWord(`^${pattern}$`)}`
 }
 
 const shellWord = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`
@@ -51,7 +60,7 @@ export function reportProperties(fc: typeof FastCheck, environment: NodeJS.Proce
     if (words === undefined) return undefined
     const { seed, counterexamplePath } = details
     const path = counterexamplePath ?? ''
-    return path === '' ? words : `${words}\n\nTo repeat it:\n${repeatCommand(here(), seed, path)}`
+    return path === '' ? words : `${words}\n\nTo repeat it:\n${repeatCommand(here(), seed, path, environment)}`
   }
   const reporter = (details: FastCheck.RunDetails<unknown>): void => {
     const text = explain(details)

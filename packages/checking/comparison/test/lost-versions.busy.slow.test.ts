@@ -39,7 +39,7 @@ const writeFile = (clients, requests, rest = {}) => ({
 
 function findLimit(clients, requests) {
   const workload = load(writeFile(clients, requests))
-  return findLagLimit(workload, { jobTime: dryRun(workload).time, run })
+  return findLagLimit(workload, { run })
 }
 
 const READER = job([LEARN, READ])

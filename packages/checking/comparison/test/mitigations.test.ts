@@ -114,7 +114,7 @@ describe('fitJobs', () => {
 
   it('gives each run 100 jobs, or as many as arrive in 5 s, or in 50 s, spread over a round of a random lag', () => {
     expect(withLag('1s', '8/s')).toMatchObject({ duration: seconds(18.75), clients: [{ flowsMax: 100 }] })
-    expect(withLag('1s', '1/min')).toMatchObject({ duration: seconds(750), clients: [{ flowsMax: 100 }] })
+    expect(withLag('1s', '1/min')).toMatchObject({ duration: seconds(9000), clients: [{ flowsMax: 100 }] })
     expect(withLag('1s', '500/s')).toMatchObject({ duration: seconds(7.5), clients: [{ flowsMax: 2500 }] })
     expect(withLag('300ms..3s', '100/s')).toMatchObject({
       clients: [{ flowsMax: 5000 }],

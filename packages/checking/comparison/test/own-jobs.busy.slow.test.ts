@@ -68,7 +68,7 @@ const findRow = ({ results }, name) => results.find(({ mitigation }) => mitigati
 const runAt = (workload, lag) => run({ ...workload, lag: { default: constantLag(lag), links: [] } })
 
 async function findBothLimits(workload) {
-  const search = { jobTime: dryRun(workload).time, run: shareRuns(run) }
+  const search = { run: shareRuns(run) }
   const found = await findLagLimit(workload, search)
   return [found, await testOwnJobs(workload, found, search)]
 }
@@ -94,7 +94,7 @@ it('finds the failures of slow clients beside a busy one', async () => {
   const busy = { ...GO, name: 'busy', arrival: { rate: '500/s' }, flow: [{ get: 'sys/mounts' }] }
   const file = { ...ROLLOUT, clients: [...ROLLOUT.clients, busy] }
   const workload = applyMitigation(parseMitigation('writers-index'), load(file))
-  const { limit } = await testOwnJobs(workload, { limit: seconds(15) }, { jobTime: 0, run: shareRuns(run) })
+  const { limit } = await testOwnJobs(workload, { limit: seconds(15) }, { run: shareRuns(run) })
   expect(limit).toBeLessThan(seconds(12))
 })
 
@@ -108,7 +108,7 @@ it('raises the lag for a busy client as fast as if no slow one ran beside it', a
       if (lag.distribution.dist === 'trace') stepTimes.push(lag.changesEvery)
       return unharmed
     }
-    await testOwnJobs(workload, { limit: seconds(15) }, { jobTime: 0, run: record })
+    await testOwnJobs(workload, { limit: seconds(15) }, { run: record })
     return stepTimes
   }
   const [slow, fast] = await listRises([...ROLLOUT.clients, busy])
@@ -184,7 +184,7 @@ it.each([
   [{ pause: '300ms', routing: 'active-only' }, false],
 ])('a peak of writes leaves the limit of %j unknown: %s', async (options, isUnknown) => {
   const workload = readVersion(options)
-  const found = await findLagLimit(workload, { jobTime: dryRun(workload).time, run })
+  const found = await findLagLimit(workload, { run })
   expect([found.isLimitUnknown, found.doubt]).toEqual(isUnknown ? [true, 'write-peak'] : [undefined, undefined])
 })
 
@@ -201,7 +201,7 @@ it('ignores jobs that also fail without lag', async () => {
   const file = jobs([READ], { client: { mitigation: 'go' } })
   const broken = { name: 'broken', arrival: { rate: '2/s' }, flow: [{ get: 'secret/data/missing' }] }
   const workload = load({ ...file, clients: [...file.clients, broken] })
-  const search = { jobTime: dryRun(workload).time, run: shareRuns(run) }
+  const search = { run: shareRuns(run) }
   const found = { limit: seconds(2), weakness: 'timing' }
   expect(await testOwnJobs(workload, found, search)).toBe(found)
   expect((await testOwnJobs(workload, { limit: 'any' }, search)).limit).toBe(seconds(3))
@@ -216,7 +216,7 @@ it('uses the rate of the file, even if the sample has another', async () => {
     rates.add(...listRates(planned))
     return run(planned)
   }
-  await testOwnJobs({ ...workload, duration: seconds(2) }, { limit: 'any' }, { jobTime: 0, run: record })
+  await testOwnJobs({ ...workload, duration: seconds(2) }, { limit: 'any' }, { run: record })
   expect(listRates(workload)).not.toEqual([8])
   expect(rates).toEqual(new Set([8]))
 })
@@ -237,7 +237,7 @@ it.each(sampleRows(5, BUILT_IN))(
     const options = { mitigations: listDefaultMitigations(workload), runs: 1, run: shareRuns(run) }
     const { best } = (await compareMitigations(workload, { ...options, onlyEligible: true, onlyMain: true }))
       .recommendation
-    const search = { jobTime: dryRun(workload).time, run: options.run, allowsStale: countOutdated(best.totals) > 0 }
+    const search = { run: options.run, allowsStale: countOutdated(best.totals) > 0 }
     const found = { limit: best.limit ?? 0 }
     expect(await testOwnJobs(applyMitigation(best.mitigation, workload), found, search)).toBe(found)
   },

@@ -86,6 +86,7 @@ export {
   type SimulatedRequest,
   type UnsimulatedRead,
 } from './model/scenario.ts'
+export type { OtherWrite, ScheduledRequest } from './model/scheduled-job.ts'
 export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
 export { interpretScenario } from './interpret/interpret-scenario.ts'
 export { findClaimOfJob } from './interpret/claims-of-jobs.ts'

@@ -104,7 +104,9 @@ export function loadWorkload(
       `${file} has no \`clients\`: only their jobs are compared. Add some, or omit the file to use the built-in jobs`,
     )
   const scenario = unwrap(
-    written === null ? builtInWorkload(flow, settings, stalls, hasLagFlag) : prepareWorkload(written, settings, stalls),
+    written === null
+      ? builtInWorkload(flow, settings, stalls, hasLagFlag)
+      : prepareWorkload(written, settings, stalls, 'live' in options),
   )
   return { name: file ?? flow, scenario: { ...scenario, seed: seed ?? scenario.seed }, written }
 }

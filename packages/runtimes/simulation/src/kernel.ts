@@ -47,7 +47,7 @@ const FIRST_QUIET_PERIOD = seconds(60)
 const ALWAYS_SKIPS_FROM = seconds(3_600)
 
 /** Creates a kernel, which skips no time if `idle` is null. */
-export function createKernel(idle: IdleCluster | null = null): Kernel {
+export function createKernel(idle: IdleCluster | null = null, skipsAtOnce: boolean = false): Kernel {
   const ofCluster = new EventHeap()
   const ofClients = new EventHeap()
   let now = micros(0)
@@ -61,7 +61,7 @@ export function createKernel(idle: IdleCluster | null = null): Kernel {
   /** While the cluster is suspended, `pause` holds the time that it has reached and the time of its next work. */
   let pause: { readonly start: Micros; readonly end: number } | null = null
   const interval = idle?.heartbeatInterval ?? Infinity
-  let quietPeriod: number = idle === null ? Infinity : FIRST_QUIET_PERIOD
+  let quietPeriod: number = idle === null || skipsAtOnce ? interval : FIRST_QUIET_PERIOD
   /** The kernel does not ask again whether the cluster is idle before the time `askAt`. */
   let askAt = quietPeriod
 

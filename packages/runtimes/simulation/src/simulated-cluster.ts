@@ -78,7 +78,7 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
       requests.hasPending() || faults.all().some(({ kind }) => kind !== 'lag') || unwritten.isCatchingUp(),
     onSkippedCanaries: unwritten.noteSkippedCanaries,
   })
-  const kernel = createKernel(options.skipsIdleTime === false ? null : idle)
+  const kernel = createKernel(options.skipsIdleTime === false ? null : idle, options.skipsIdleTime === 'at-once')
   const random = createRandomStreams(seed)
   const crypto = options.crypto(random.stream('crypto'))
   const clusters = createClusters(options, crypto, random.stream('crypto'), cache)

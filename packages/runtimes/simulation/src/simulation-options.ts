@@ -21,8 +21,11 @@ export interface SimulationOptions {
   readonly flush: Distribution
   /** How long a node is busy with one request. Others wait in a queue. */
   readonly serviceTime: ServiceTimes
-  /** Unless `skipsIdleTime` is false, the simulation skips the heartbeats, echoes and canaries of an idle cluster. */
-  readonly skipsIdleTime?: boolean | undefined
+  /**
+   * Unless `skipsIdleTime` is false, the simulation skips the heartbeats, echoes and canaries of an idle cluster. With
+   * `at-once`, it does not wait for a first quiet minute.
+   */
+  readonly skipsIdleTime?: boolean | 'at-once' | undefined
   /** `onUncertainIndex` is called once if the duration of a 412 depends on canaries that were skipped. */
   readonly onUncertainIndex?: (() => void) | undefined
   /** Requests that create the initial state: policies, users, secrets. */

@@ -201,7 +201,12 @@ export function builtInWorkload(
 }
 
 /** Interprets a scenario for a comparison, and sizes the runs. A `duration` in `settings` is kept. */
-export function prepareWorkload(written: Workload, settings: readonly Setting[], stalls?: Spikes): Prepared {
+export function prepareWorkload(
+  written: Workload,
+  settings: readonly Setting[],
+  stalls?: Spikes,
+  isLive?: boolean,
+): Prepared {
   const lag = stalls === undefined ? written.lag : addStalls(written.lag, stalls)
   const situated = interpretScenario({ ...written, lag, crypto: 'fake' }, { guessesPrograms: true })
   if (situated.situation?.cores !== undefined && hasOwnServiceTimes(situated))
@@ -209,7 +214,7 @@ export function prepareWorkload(written: Workload, settings: readonly Setting[],
   const whole = written.isBuiltIn === true ? addPreflights(situated) : situated
   const isGuess = reliesOnPreflight412(whole) && !statesSwitch(written, 'kv_preflight')
   const jobs: Workload = isGuess ? { ...whole, guessesPreflight: true } : whole
-  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(jobs))
+  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(jobs, isLive))
   const scenario = isFitted ? fitJobs(jobs) : thinJobs(jobs)
   const problem = checkSize(scenario)
   return problem === null ? { scenario } : { problems: [problem] }

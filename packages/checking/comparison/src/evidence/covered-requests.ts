@@ -3,9 +3,8 @@
  * then do the simulated jobs show which mitigations protect that request.
  */
 
-import { asObject, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
+import { asObject, micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import {
-  findFirstWriter,
   listChain,
   type ClientLoad,
   type FlowRequest,
@@ -14,8 +13,10 @@ import {
 } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { sendToStandby } from '../lag-limits/dependencies.ts'
-import { APART, listPrepared, pinJob, putOff, separate, startLagAt } from '../lag-limits/worst-case-jobs.ts'
-import { dryRun, limitToOneJob, removeLag } from '../measuring/dry-run.ts'
+import { findJobTime } from '../lag-limits/arrivals.ts'
+import { moveToStandby } from '../lag-limits/routes.ts'
+import { planSchedule, type Job } from '../lag-limits/schedule.ts'
+import { removeLag } from '../measuring/dry-run.ts'
 import { findPositions } from '../measuring/logged-requests.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
@@ -72,17 +73,13 @@ function listPairs(
 }
 
 /**
- * Runs one job without a mitigation. Only the request goes to a standby, which begins to lag at the change. As in the
- * search for a limit, an ordinary job of each client comes first. A flow that goes wrong only in its first job, such as
+ * Runs one job without a mitigation. Only the request goes to a standby, which begins to lag at the change. An
+ * ordinary job of each client comes first. A flow that goes wrong only in its first job, such as
  * one that creates a shared folder, therefore covers nothing.
  */
 function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, lag: Micros): boolean {
-  const begins = micros(dryRun(scenario).time + APART)
-  const onNode = (request: FlowRequest, node: number): FlowRequest => ({
-    ...request,
-    node: nodeId(node, scenario.topology[0].name),
-    longerPauses: undefined,
-  })
+  const begins = findJobTime(scenario)
+  const lagsFrom = micros(2 * begins)
   // The standby would refuse a token that may be newer than the change, whether or not the request needs that change.
   // A batch token is not stored, so every standby accepts it.
   const hasNewToken = ({ token }: FlowRequest): boolean =>
@@ -90,22 +87,28 @@ function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, la
     reader.flow
       .slice(writer === reader ? write + 1 : 0)
       .some(({ save, body }) => asObject(body)['type'] !== 'batch' && save.some(({ name }) => name === token.name))
-  const isPrepared = listPrepared(scenario).has(findFirstWriter(reader, scenario.clients).name)
-  const plan = (client: ClientLoad): ClientLoad => {
-    const { arrival } = client
-    const flow = client.flow.map((request, at) => {
-      if (client !== reader || at !== read) return onNode(request, 0)
-      return onNode(hasNewToken(request) ? { ...request, token: { kind: 'root' } } : request, 1)
+  const serving = sendToStandby({ ...scenario, steps: [] })
+  const tested = [reader, ...listChain(reader, scenario.clients)]
+  const jobs = scenario.clients.flatMap((original): readonly Job[] => {
+    const flow = original.flow.map((request, at): FlowRequest => {
+      const isRoot = original === reader && at === read && hasNewToken(request)
+      return { ...request, node: null, cluster: null, forward: false, token: isRoot ? { kind: 'root' } : request.token }
     })
-    const job = { ...limitToOneJob(client), ...('ahead' in arrival ? { arrival: { ...arrival, count: 1 } } : {}), flow }
-    return separate(client === writer ? putOff(job, write, begins) : job, 0, isPrepared)
-  }
-  const ordinary = scenario.clients.map((client) => pinJob(scenario, client, client.flow.length))
-  const tested = plan(reader)
-  const clients = [...ordinary, tested, ...listChain(reader, scenario.clients).map(plan)]
-  const trial = sendToStandby({ ...startLagAt(scenario, begins, lag), steps: [], clients })
+    const cluster = scenario.topology[0].name
+    const client: ClientLoad = { ...original, flow, cluster, mitigation: 'none', routing: { kind: 'random' } }
+    const job: Job = {
+      client,
+      nth: 0,
+      startsAt: begins,
+      route: moveToStandby(original === reader ? read : Infinity, read + 1),
+      choose: (at) => (original === writer && at === write ? { notBefore: lagsFrom } : undefined),
+    }
+    return [{ client, nth: 1, startsAt: 0 }, ...(tested.includes(original) ? [job] : [])]
+  })
+  const clients = [...new Set(jobs.map(({ client }) => client))]
+  const trial = planSchedule({ scenario: { ...serving, clients }, jobs, lagsFrom }, lag)
   const isWrong = (planned: Scenario): boolean => {
-    const { missed, rejection } = runWorkload(planned).measurements.flowSteps.find(tested.name, read)
+    const { missed, rejection } = runWorkload(planned).measurements.flowSteps.find(reader.name, read)
     return (
       missed > 0 || (rejection !== null && reader.flow[read]?.expect?.status.includes(rejection.reply.status) !== true)
     )

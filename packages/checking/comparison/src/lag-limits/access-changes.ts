@@ -25,7 +25,7 @@ function changesAccess({ method, path, save }: FlowRequest, namespaces: readonly
 }
 
 /** Replaces a request with a read that has no effect. The request keeps its hand-over to other jobs. */
-export const leaveOut = (request: FlowRequest): FlowRequest => ({
+const leaveOut = (request: FlowRequest): FlowRequest => ({
   ...request,
   method: 'GET',
   path: 'auth/token/lookup-self',

@@ -13,7 +13,9 @@ import {
   type Measurements,
   type Scenario,
 } from '@fourtwelve/scenario'
-import { planDryRun } from '../measuring/dry-run.ts'
+import { dryRun, planDryRun } from '../measuring/dry-run.ts'
+import type { JobStep } from '../measuring/job-steps.ts'
+import type { Workload } from '../workloads/workload.ts'
 
 /**
  * A write and a read that depends on it. Each number is the index of a request in a client's flow (its list of
@@ -139,6 +141,25 @@ export function listLinkedClients({ clients }: Scenario, some: readonly ClientLo
   const firstWriters = new Set(some.map((client) => findFirstWriter(client, clients)))
   return clients.filter((client) => firstWriters.has(findFirstWriter(client, clients)))
 }
+
+/** Returns the linked clients, or all clients if the jobs of those fail without the others. */
+export function listNeededClients(scenario: Scenario, client: ClientLoad): readonly ClientLoad[] {
+  const clients = listLinkedClients(scenario, [client])
+  const isEnough = clients.length === scenario.clients.length || dryRun({ ...scenario, clients }).error === null
+  return isEnough ? clients : scenario.clients
+}
+
+export const listSteps = (scenario: Scenario, client: ClientLoad): readonly JobStep[] =>
+  dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
+
+/** Returns whether several jobs write to the same path. The built-in jobs are known not to disturb each other. */
+export const writesFixedPath = (scenario: Workload, client: ClientLoad): boolean =>
+  scenario.isBuiltIn !== true &&
+  listLinkedClients(scenario, [client]).some((one) =>
+    listSteps(scenario, one).some(
+      ({ kind }, at) => kind === 'write' && (one.sessions !== null || !one.flow[at]?.path.includes('${session}')),
+    ),
+  )
 
 /**
  * Returns whether `read` is a GET of the same path that the other request writes or deletes. Comparing paths also

@@ -2,106 +2,58 @@
 
 import { micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import { findSharedReads, listLinkedClients } from './dependencies.ts'
+import { findJobTime } from './arrivals.ts'
 import { usesReplicatedValue } from './interrupted-jobs.ts'
-import { mayOutliveToken, mayRenewTooLate, planJobs } from './jobs-together.ts'
-import type { LimitSearch } from './limit-test.ts'
-import { createOneJobCheck } from './one-job.ts'
-import { mayRetryOnStoppedNode } from './outage-jobs.ts'
-import { planQuickest, type Variant } from './pauses.ts'
-import { preferStandby } from './routes.ts'
+import { listLagStartsOfOneJob } from './lag-starts.ts'
+import { sharesIndex } from './learned-index.ts'
+import { refute, type LimitSearch } from './limit-test.ts'
+import { mayRetryOnStoppedNode } from './outages.ts'
+import { createPlainTest } from './overlaps.ts'
+import { ON_STANDBY, restrictRoute } from './routes.ts'
+import { planSchedule, routeFirstJob } from './schedule.ts'
 import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
+import { findRenewedTtl, WAIT_MAX } from './short-tokens.ts'
+import { dryRun } from '../measuring/dry-run.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
 import { losesVersionWithoutLag } from './write-peaks.ts'
 
-export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak'
-
-interface Findings {
-  readonly workload: Workload
-  readonly variants: readonly Variant[]
-  readonly search: LimitSearch
-  readonly limit: LagLimit
-  /** Whether worst-case jobs have failed even without lag, which can hide a failure that lag causes. */
-  readonly isHidden: boolean
-  /** Whether a limit test has failed with a timing that real jobs may never have. */
-  readonly failsHypothetically: boolean
-}
-
-type Rule = (findings: Findings) => boolean | Promise<boolean>
-
-/** Pairs each rule with the reason that is reported for an unknown limit. The first rule that applies wins. */
-const RULES: readonly (readonly [Rule, Doubt])[] = [
-  [failsHypotheticalTest, 'shared-data'],
-  [failsAfterRefusedPreflight, 'preflight'],
-  [renewsBehindOtherJobs, 'expiry'],
-  [sharesRetriesWithOutage, 'outage'],
-  [isHiddenByExpiry, 'expiry'],
-  [isHiddenByOtherJobs, 'shared-data'],
-  [mayMissReplicatedValue, 'shared-data'],
-  [mayLoseVersion, 'write-peak'],
-]
+export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'too-many-schedules'
 
 /** Returns why the limit is unknown, or null if it is known. */
-export async function findDoubt(findings: Findings): Promise<Doubt | null> {
-  for (const [applies, doubt] of RULES) if (await applies(findings)) return doubt
-  return null
-}
-
-function failsHypotheticalTest({ failsHypothetically }: Findings): boolean {
-  return failsHypothetically
+export async function findDoubt(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<Doubt | null> {
+  if (limit === 0) return null
+  if (await failsAfterRefusedPreflight(workload, limit, search)) return 'preflight'
+  if (limit !== 'any' && workload.clients.some((client) => mayRenewTooLate(workload, client))) return 'expiry'
+  if (limit !== 'any' && limit < SEARCHED_LAG_MAX && mayRetryOnStoppedNode(workload)) return 'outage'
+  // If the first jobs fail without lag, they do so in every schedule, which hides the failures that lag causes.
+  const isUntested = (client: ClientLoad): boolean =>
+    dryRun(workload).error !== null || usesReplicatedValue(workload, client)
+  for (const client of workload.clients.filter(isUntested))
+    if (await isServedByStandby(workload, client, search)) return 'shared-data'
+  return losesVersionWithoutLag(workload) ? 'write-peak' : null
 }
 
 /**
  * Returns whether the limit holds only if a standby answers the request for the KV version with a 412. A limit below
  * the worst lag is not tested, because its jobs fail either way.
  */
-async function failsAfterRefusedPreflight({ workload, limit, search }: Findings): Promise<boolean> {
+async function failsAfterRefusedPreflight(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<boolean> {
   if (workload.guessesPreflight !== true || (limit !== 'any' && limit < findWorstLag(workload))) return false
-  return (await createOneJobCheck(planQuickest(refusePreflights(workload)), search)(chooseLag(limit))) === 'harmed'
+  const refusing = refusePreflights(workload)
+  for (const client of refusing.clients)
+    for (const test of listLagStartsOfOneJob(refusing, client))
+      if ((await refute(test, chooseLag(limit), search)) !== null) return true
+  return false
 }
 
-function renewsBehindOtherJobs({ workload, limit }: Findings): boolean {
-  return limit !== 'any' && mayRenewTooLate(workload)
-}
+/** Returns whether the writes of later jobs can keep a renewal waiting until its token has expired. */
+const mayRenewTooLate = (scenario: Scenario, client: ClientLoad): boolean =>
+  sharesIndex(client) && (findRenewedTtl(scenario, client) ?? Infinity) < findJobTime(scenario) + WAIT_MAX
 
-function sharesRetriesWithOutage({ workload, limit }: Findings): boolean {
-  const hasFewRetries = limit !== 'any' && limit > 0 && limit < SEARCHED_LAG_MAX
-  return hasFewRetries && mayRetryOnStoppedNode(workload)
-}
-
-/**
- * Returns whether worst-case jobs fail even without lag because their token expires. They wait in the middle of their
- * flow, which can take longer than the token lives.
- */
-function isHiddenByExpiry({ variants, isHidden }: Findings): boolean {
-  const holdsForSome = (holds: (scenario: Scenario, client: ClientLoad) => boolean): boolean =>
-    variants.some(({ scenario, clients }) => clients.some((client) => holds(scenario, client)))
-  return isHidden && !holdsForSome(needsSharedData) && holdsForSome(mayOutliveToken)
-}
-
-const needsSharedData = (scenario: Scenario, client: ClientLoad): boolean =>
-  findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob)
-
-/** Worst-case jobs that fail without lag, and not because a token expires, collide with each other. */
-function isHiddenByOtherJobs({ isHidden }: Findings): boolean {
-  return isHidden
-}
-
-/**
- * Returns whether a standby serves a job that runs in a secondary cluster and needs data that another cluster changes.
- */
-async function mayMissReplicatedValue({ workload, limit, search }: Findings): Promise<boolean> {
-  const readers = limit === 0 ? [] : workload.clients.filter((client) => usesReplicatedValue(workload, client))
-  if (readers.length === 0) return false
-  const { onActive, operations } = await search.run(
-    planJobs(workload, listLinkedClients(workload, readers), preferStandby, 1, micros(0)),
-  )
-  return onActive < operations
-}
-
-/** Returns whether a peak of writes fails a job that reads a saved version, even without lag. */
-function mayLoseVersion({ workload, limit }: Findings): boolean {
-  return limit !== 0 && losesVersionWithoutLag(workload)
+async function isServedByStandby(scenario: Scenario, client: ClientLoad, { run }: LimitSearch): Promise<boolean> {
+  const plain = createPlainTest(scenario, client).schedule(micros(0))
+  const totals = await run(planSchedule(routeFirstJob(plain, client, restrictRoute(client, ON_STANDBY)), micros(0)))
+  return totals.onActive < totals.operations
 }

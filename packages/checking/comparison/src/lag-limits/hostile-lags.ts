@@ -2,7 +2,8 @@
 
 import { clusterLink, linkId, micros, milliseconds, nodeId, type Micros } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import type { Scenario } from '@fourtwelve/scenario'
+import type { Scenario, Step } from '@fourtwelve/scenario'
+import { removeFaults } from '../measuring/dry-run.ts'
 import { SEARCHED_LAG_MAX } from './search-lags.ts'
 
 const NO_LAG = constantLag(micros(0))
@@ -10,6 +11,13 @@ const NO_LAG = constantLag(micros(0))
 const RISES = 20
 const RISE_FACTOR = Math.SQRT2
 const RISE_TIME_MIN: Micros = milliseconds(250)
+
+/** Replaces the file's lag and faults. A step that waits for a standby ends even if the standby never catches up. */
+export function replaceLag(scenario: Scenario, plan: LagPlan, highest: Micros): Scenario {
+  const wait: Step = { kind: 'wait', for: micros(Math.min(highest, SEARCHED_LAG_MAX)), note: null }
+  const steps = scenario.steps.map((step) => (step.kind === 'wait-until-applied' ? wait : step))
+  return { ...removeFaults({ ...scenario, steps }), lag: plan }
+}
 
 export const lagEverywhere = (lag: Micros): LagPlan => ({ default: constantLag(lag), links: [] })
 

@@ -4,25 +4,26 @@
  */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
-import { clusterOf, micros, type ClusterName, type Micros } from '@fourtwelve/protocol'
-import {
-  findFirstWriter,
-  listChain,
-  namesUsedBy,
-  type ClientLoad,
-  type FlowRequest,
-  type Scenario,
-} from '@fourtwelve/scenario'
+import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
+import { findFirstWriter, listChain, namesUsedBy } from '@fourtwelve/scenario'
+import type { ClientLoad, FlowRequest, Scenario } from '@fourtwelve/scenario'
+import { findGap, listJobs, runsOnce } from './arrivals.ts'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
-import type { LimitTest } from './limit-test.ts'
-import { dryRun } from '../measuring/dry-run.ts'
-import { mayOverlap } from './one-job.ts'
-import { followRoute, ON_ACTIVE, restrictRoutes, type Route } from './routes.ts'
-import { findLagToCoincide, placeWrite, runsOnce, turnStepsIntoClient, type FlowPosition } from './single-writes.ts'
-import { APART, listPrepared, putOff, putOffStart, separate, startLagAt } from './worst-case-jobs.ts'
+import { keepsIndex } from './learned-index.ts'
+import type { LimitSearch, ScheduleTest } from './limit-test.ts'
+import { findSlack, measureDelay } from './overlaps.ts'
+import { findCluster, moveToStandby, ON_ACTIVE, restrictRoute, restrictRoutes } from './routes.ts'
+import { findOneWayTime, findTraced, routeFirstJob, traceSchedule, type Job, type Schedule } from './schedule.ts'
+import { findLagToCoincide, placeWrite, turnStepsIntoClient } from './single-writes.ts'
 
-export const listInterruptions = (scenario: Scenario, reader: ClientLoad): readonly LimitTest[] =>
-  listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader))
+/** Both jobs start this much early, and wait before the two requests, in case they are slower together than alone. */
+const MARGIN: Micros = milliseconds(50)
+
+export const listInterruptions = (
+  scenario: Scenario,
+  reader: ClientLoad,
+  search: LimitSearch,
+): readonly ScheduleTest[] => listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader, search))
 
 /**
  * Returns whether a job in a secondary cluster needs the same version of replicated data twice. For example, it
@@ -44,11 +45,6 @@ export const usesReplicatedValue = (scenario: Scenario, reader: ClientLoad): boo
 function usesValueOf(reader: ClientLoad, read: number): (request: FlowRequest) => boolean {
   const saved = reader.flow[read]?.save.map(({ name }) => name) ?? []
   return (request) => namesUsedBy(request).some(({ name }) => saved.includes(name))
-}
-
-function findCluster({ flow, routing, cluster }: ClientLoad, at: number): ClusterName {
-  const node = flow[at]?.node ?? (routing.kind === 'node' ? routing.node : null)
-  return node === null ? (flow[at]?.cluster ?? cluster) : clusterOf(node)
 }
 
 /**
@@ -79,111 +75,87 @@ function listConflicts(scenario: Scenario, reader: ClientLoad): readonly Conflic
 }
 
 /**
- * Returns false if the file fixes the order of the write and the read. `listTestsTogether` has the exact timing of two
+ * Returns false if the file fixes the order of the write and the read. `listLagStarts` has the exact timing of two
  * single jobs, of a write before the first job's read, and of jobs that run one after another.
  */
 function mayCoincide({ scenario, shared: { writer, write, read } }: Conflict, reader: ClientLoad): boolean {
-  if (!runsOnce(findFirstWriter(writer, scenario.clients))) return writer !== reader || mayOverlap([reader])
+  if (!runsOnce(findFirstWriter(writer, scenario.clients)))
+    return writer !== reader || findSlack(scenario, reader) < Infinity
   if (runsOnce(findFirstWriter(reader, scenario.clients))) return false
   return placeWrite(scenario, { client: writer, at: write }, { client: reader, at: read }) === 'during'
 }
 
-function listTests({ scenario, shared }: Conflict, reader: ClientLoad): readonly LimitTest[] {
+function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: LimitSearch): readonly ScheduleTest[] {
+  const { writer, write, read } = shared
   const first = findFirstWriter(reader, scenario.clients)
-  const origin = findFirstWriter(shared.writer, scenario.clients)
+  const origin = findFirstWriter(writer, scenario.clients)
   const isHypothetical = runsOnce(origin)
     ? first.arrival.kind !== 'poisson'
     : origin === first && mayKeepJobsApart(origin)
-  const onlyAbove = findLagToCoincide(
-    scenario,
-    { client: shared.writer, at: shared.write },
-    { client: reader, at: shared.read },
-  )
-  // A reader of a hand-over may have received a token that expires while the test holds back its read. A second test
-  // therefore puts the interrupting write before the job that creates the token.
-  const nextRequests = [{ client: reader, at: shared.read }, ...(reader === first ? [] : [{ client: first, at: 0 }])]
-  const usesValue = usesValueOf(reader, shared.read)
-  return listLinkedClients(scenario, [reader]).flatMap((client) => {
+  const gap = origin === first ? findGap(scenario, reader === first ? writer : reader, 1) : 0
+  const isPossible = async (lag: Micros): Promise<boolean> =>
+    lag > findLagToCoincide(scenario, { client: writer, at: write }, { client: reader, at: read }) &&
+    (lag > gap || lag + (await measureDelay(scenario, reader, lag, search)) > gap)
+  const linked = listLinkedClients(scenario, [reader])
+  return linked.flatMap((client) => {
     const routes = client.flow.flatMap((request, from) =>
-      (client === reader && from === shared.read) || usesValue(request) ? [{ from, until: Infinity }] : [],
+      (client === reader && from === read) || usesValueOf(reader, read)(request) ? [moveToStandby(from)] : [],
     )
-    const plan = (next: FlowPosition, route: Route, lag: Micros): Scenario =>
-      planInterruption(scenario, next, shared, (one) => (one === client ? route : ON_ACTIVE), lag)
     const allowed = restrictRoutes(client, routes)
     // A standby that lacks a job's token or index may forward one request, and answer the next one itself.
     const mayBeForwarded =
       client.routing.kind !== 'active-only' &&
-      (shared.read > 0 || CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
-    return [...new Set([...allowed, ...(mayBeForwarded ? routes : [])])].flatMap((route) =>
-      nextRequests.map((next): LimitTest => ({
+      (read > 0 ||
+        reader.flow[0]?.token.kind === 'saved' ||
+        CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
+    return Array.from(new Set([...allowed, ...(mayBeForwarded ? routes : [])]), (route): ScheduleTest => {
+      const alone = routeFirstJob({ scenario, jobs: listJobs(scenario, linked) }, client, route)
+      let schedule: Schedule | undefined
+      return {
         weakness: 'shared-data',
-        plan: (lag) => plan(next, route, lag),
-        control: () => plan(next, ON_ACTIVE, micros(0)),
+        schedule: () => (schedule ??= interrupt(alone, reader, shared)),
         countsOnlyFailures: true,
-        onlyAbove,
+        isPossible,
         isHypothetical: isHypothetical || !allowed.includes(route),
-      })),
-    )
+      }
+    })
   })
 }
 
-/** Returns whether a constant rate, a single session or a shared Proxy may keep a client's jobs from conflicting. */
-const mayKeepJobsApart = (client: ClientLoad): boolean =>
-  client.arrival.kind === 'constant-rate' ||
-  client.sessions === 1 ||
-  !mayOverlap([client]) ||
-  client.mitigation.startsWith('proxy-')
+const mayKeepJobsApart = ({ arrival, sessions }: ClientLoad): boolean =>
+  arrival.kind === 'constant-rate' || (arrival.kind === 'closed' && (sessions ?? 1) === 1)
 
 /**
- * Plans four phases: an ordinary job of the writer, the reader's job up to `next`, the writer's job up to its write,
- * and then, with lag, that write and the rest of the reader's job. `next` is the request that follows the write. A
- * writer that runs once may not be able to run twice, so its only job starts in the first phase.
+ * Adds the writer's job, timed so that its write is committed just before the read arrives. The lag starts at that
+ * write. Unless the writer runs only once, an earlier job of it has created the data.
  */
-function planInterruption(
-  scenario: Scenario,
-  next: FlowPosition,
-  { writer, write }: SharedRead,
-  chooseRoute: (client: ClientLoad) => Route,
-  lag: Micros,
-): Scenario {
-  const phase = dryRun(scenario).time + APART
-  const copy = (client: ClientLoad, route: Route, nth: number): ClientLoad => {
-    const isPrepared = listPrepared(scenario).has(findFirstWriter(client, scenario.clients).name)
-    return putOffStart(separate(followRoute(scenario, client, route), nth, isPrepared), (nth + 1) * phase)
-  }
-  const readers = listLinkedClients(scenario, [next.client]).map((client) => {
-    const job = copy(client, chooseRoute(client), 0)
-    return client === next.client ? awaitInterruption(job, next.at) : job
-  })
-  const chain = [writer, ...listChain(writer, scenario.clients)]
-  const ordinary = chain.map((client) => followRoute(scenario, client, ON_ACTIVE))
-  const interrupt = (jobs: readonly ClientLoad[], delay: number): readonly ClientLoad[] =>
-    jobs.map((job, at) => (at === 0 ? endWithInterruption(putOff(job, write, delay), write) : job))
-  const copies = chain.map((client) => copy(client, ON_ACTIVE, 1))
-  const clients = runsOnce(findFirstWriter(writer, scenario.clients))
-    ? [...interrupt(ordinary, 3 * phase), ...readers]
-    : [...ordinary, ...readers, ...interrupt(copies, phase)]
-  // The reader waits for the writer's response, which a real job does not. A network delay would hide that much lag.
-  const network = { ...scenario.network, client: { dist: 'constant', value: micros(0) } } as const
-  return { ...startLagAt(scenario, micros(3 * phase), lag), network, clients }
+function interrupt(alone: Schedule, reader: ClientLoad, { writer, write, read }: SharedRead): Schedule {
+  const { scenario } = alone
+  const origin = findFirstWriter(writer, scenario.clients)
+  const isLinked = origin === findFirstWriter(reader, scenario.clients)
+  const clients = isLinked ? listLinkedClients(scenario, [writer]) : [writer, ...listChain(writer, scenario.clients)]
+  // A standby delays its response, so the write's index comes too late to protect a reader that shares it.
+  const route = isLinked && keepsIndex(reader) ? restrictRoute(writer, moveToStandby(write, write + 1)) : ON_ACTIVE
+  const writing = routeFirstJob({ scenario, jobs: listJobs(scenario, clients) }, writer, route).jobs
+  const trace = traceSchedule({ scenario, jobs: writing })
+  const earlier = runsOnce(origin) ? [] : writing.map((job) => ({ ...job, nth: 2 }))
+  const begins = Math.max(0, ...trace.map(({ job, ended }) => (job === undefined || runsOnce(origin) ? 0 : ended)))
+  const afterEarlier = isLinked
+    ? alone
+    : { scenario, jobs: [...writing, ...alone.jobs.map((job) => ({ ...job, startsAt: begins }))] }
+  const readAt = (findTraced(traceSchedule(afterEarlier), reader, read)?.sent ?? 0) - (isLinked ? 0 : begins)
+  const { sent: writeAt = 0, ended = 0 } = findTraced(trace, writer, write) ?? {}
+  const lagsFrom = begins + MARGIN + Math.max(readAt, writeAt)
+  const aim =
+    (client: ClientLoad, position: number, time: number, delay: number) =>
+    (job: Job): Job => ({
+      ...job,
+      startsAt: lagsFrom - MARGIN - time,
+      choose: (at) => (job.client === client && at === position ? { notBefore: micros(lagsFrom + delay) } : undefined),
+    })
+  const jobs = [
+    ...writing.map((job) => ({ ...job, nth: Number(isLinked) })).map(aim(writer, write, writeAt, 0)),
+    ...alone.jobs.map(aim(reader, read, readAt, Math.max(0, ended - writeAt - 2 * findOneWayTime(scenario)) + 1)),
+  ]
+  return { scenario, jobs: [...earlier, ...jobs.toSorted((a, b) => (a.startsAt ?? 0) - (b.startsAt ?? 0))], lagsFrom }
 }
-
-const waitsBefore = ({ flow }: ClientLoad, position: number): boolean =>
-  flow.some(({ after }, at) => after !== undefined && at <= position)
-
-const awaitInterruption = (client: ClientLoad, position: number): ClientLoad => ({
-  ...client,
-  flow: client.flow.map((request, at) => (at === position ? { ...request, interruption: 'read' } : request)),
-})
-
-/**
- * Ends a client's flow with the write at `position`. If that removes the flow's wait for a hand-over, no other client
- * starts the job, so the job starts by itself.
- */
-const endWithInterruption = (client: ClientLoad, position: number): ClientLoad => ({
-  ...client,
-  arrival: waitsBefore(client, position) ? client.arrival : { kind: 'once' },
-  flow: client.flow
-    .slice(0, position + 1)
-    .map((request, at) => (at === position ? { ...request, interruption: 'write', save: [] } : request)),
-})

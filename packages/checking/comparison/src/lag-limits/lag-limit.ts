@@ -1,114 +1,139 @@
-/**
- * Finds the highest lag at which all jobs still work. A sample of random jobs would miss rare failures, so the search
- * simulates jobs with the worst possible timing and routing (see worst-case-jobs.ts). That search is exact for one job
- * alone. Limit tests then try to refute its result with several jobs, and with the outages of the file.
- */
+/** Finds the highest lag at which all jobs work in all schedules. The README of this folder describes the search. */
 
 import type { Micros } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
-import { listAddedWaits, listLongWaits } from './added-waits.ts'
+import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findDoubt } from './doubts.ts'
-import { listFirstWrites } from './first-writes.ts'
-import type { FoundLimit } from './found-limit.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
-import { listTestsTogether } from './jobs-together.ts'
-import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
-import { strandsClients } from '../workloads/kept-connections.ts'
-import type { Workload } from '../workloads/workload.ts'
-import type { LimitSearch, LimitTest } from './limit-test.ts'
-import { listOutageTests } from './outage-jobs.ts'
+import { listLagStarts, listLagStartsOfOneJob } from './lag-starts.ts'
 import { listLearnedIndexes } from './learned-index.ts'
-import { listNeededWrites } from './needed-writes.ts'
-import { createOneJobCheck } from './one-job.ts'
+import { applyTest, refute, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
+import { listOutagesAtLagStart, listOutagesAtRequests } from './outages.ts'
+import { conflictsWithItself, createPlainTest, DELAY_MIN, findSlack, measureDelay } from './overlaps.ts'
 import { testWritePeaks } from './own-jobs.ts'
-import { listSlowerVariants, planQuickest, type Variant } from './pauses.ts'
-import { chooseLag, findRefuted, passesTest, searchBelow, type IsEnough, type LagLimit } from './search-lags.ts'
-import { listSecondaryLogins } from './secondary-logins.ts'
-import { listUndoneWrites } from './undone-writes.ts'
+import { listSlowerVariants } from './pauses.ts'
+import { fixDelays } from './schedule.ts'
+import { chooseLag, searchBelow, splitLimits, type IsEnough, type LagLimit } from './search-lags.ts'
+import { mayOutliveToken } from './short-tokens.ts'
+import { listSlowJobs } from './slow-jobs.ts'
+import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
+import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
+import { getUnchanged, type Workload } from '../workloads/workload.ts'
+import { findWorstLag } from '../workloads/worst-lag.ts'
 
-/** Finds the limit of a single job. A limit test that refutes this limit lowers it, or marks it as unknown. */
+/** The limit of a workload with more schedules than this is unknown. */
+export const SCHEDULES_MAX = 5_000
+/** A rough bound is only meant to save time, so it tries at most this many schedules. */
+const SCREENED_MAX = 100
+
 export async function findLagLimit(workload: Workload, search: LimitSearch): Promise<FoundLimit> {
-  const scenario = turnRequestsIntoFaults(workload)
-  const quickest = planQuickest(scenario)
-  const variants = [quickest, ...listSlowerVariants(quickest.scenario)]
-  const { limit, isHidden } = await searchVariants(variants, search)
-  const tests = limit === 0 ? [] : listLimitTests(scenario, quickest, variants)
-  const alone: FoundLimit = limit === 'any' ? { limit } : { limit, weakness: 'timing' }
-  const { found, failsHypothetically } = await applyLimitTests(alone, tests, search)
-  const findings = { workload: scenario, variants, search, limit: found.limit, isHidden, failsHypothetically }
-  const doubt = await findDoubt(findings)
-  const isStranded =
-    found.limit !== 'any' && !harmsActiveNode(found) && !failsHypothetically && strandsClients(scenario)
-  const explained: FoundLimit = isStranded ? { ...found, weakness: 'step-down' } : found
-  return doubt === null ? testWritePeaks(scenario, explained) : { ...explained, isLimitUnknown: true, doubt }
+  const scenario = prepareSearch(workload)
+  const conflicts = await Promise.all(scenario.clients.map((client) => conflictsWithItself(scenario, client, search)))
+  const conflicting = scenario.clients.filter((_, at) => conflicts[at])
+  const tests: ScheduleTest[] = []
+  for (const test of listTests(scenario, conflicting, search))
+    if (tests.push(test) > SCHEDULES_MAX) return { limit: 'any', isLimitUnknown: true, doubt: 'too-many-schedules' }
+  let found: FoundLimit = { limit: 'any' }
+  for (const test of tests) if (test.isHypothetical !== true) found = await applyTest(found, test, search)
+  found = await avoidOverlaps(scenario, conflicting, found, search)
+  for (const test of tests)
+    if (test.isHypothetical === true && found.doubt === undefined) found = await applyTest(found, test, search)
+  // Outages and logins in a secondary would fail the jobs even if no connection stayed on a former active node.
+  const needsStandby = ![undefined, 'outage', 'secondary-login'].includes(found.weakness)
+  if (needsStandby && strandsClients(workload)) found = { ...found, weakness: 'step-down' }
+  const doubt = found.doubt ?? (await findDoubt(scenario, found.limit, search))
+  return doubt === null ? testWritePeaks(workload, found) : { ...found, isLimitUnknown: true, doubt }
 }
 
-/** Returns whether the jobs would fail above the limit even if no connection stayed on a former active node. */
-const harmsActiveNode = ({ weakness }: FoundLimit): boolean => weakness === 'outage' || weakness === 'secondary-login'
-
-/** Lowers the limit for each test that refutes it. A hypothetical test that fails ends the search instead. */
-async function applyLimitTests(
-  start: FoundLimit,
-  tests: readonly LimitTest[],
+/** Returns a rough upper bound of `findLagLimit`, by testing each job alone at the lowest limit that is enough. */
+export async function findLimitOfOneJob(
+  workload: Workload,
   search: LimitSearch,
-): Promise<{ readonly found: FoundLimit; readonly failsHypothetically: boolean }> {
-  let found = start
-  for (const test of tests) {
-    if (found.limit === 0) break
-    const holdsAt = (lag: Micros): Promise<boolean> => passesTest(test, lag, search)
-    const refuted = await findRefuted(test, found.limit, holdsAt)
-    if (refuted === null) continue
-    if (test.isHypothetical === true) return { found, failsHypothetically: true }
-    found = { limit: await searchBelow(refuted, holdsAt), weakness: test.weakness }
-  }
-  return { found, failsHypothetically: false }
+  isEnough: IsEnough,
+): Promise<LagLimit> {
+  const scenario = loseIndexes(prepareSearch(workload))
+  const [tooLow, enough] = splitLimits(isEnough)
+  let tested = 0
+  for (const client of scenario.clients)
+    for (const test of listLagStartsOfOneJob(scenario, client)) {
+      if ((tested += 1) > SCREENED_MAX) return 'any'
+      if ((await refute(test, chooseLag(enough), search)) !== null) return tooLow
+    }
+  return 'any'
+}
+
+const PREPARED = new WeakMap<Workload, Workload>()
+
+/** The jobs must also work after a step-down, which can leave clients connected to a standby. */
+function prepareSearch(workload: Workload): Workload {
+  const prepared = PREPARED.get(workload) ?? fixDelays(applyStepDown(turnRequestsIntoFaults(getUnchanged(workload))))
+  PREPARED.set(workload, prepared)
+  return prepared
+}
+
+/** The outages come last, so that they are blamed only for a limit that lag alone does not reach. */
+function* listTests(
+  workload: Scenario,
+  conflicting: readonly ClientLoad[],
+  search: LimitSearch,
+): Generator<ScheduleTest> {
+  const outages: ScheduleTest[] = []
+  const quickest = Array.from(new Set([loseIndexes(workload), workload]), (one) => ({
+    scenario: one,
+    clients: one.clients,
+  }))
+  for (const { scenario, clients } of [...quickest, ...listSlowerVariants(workload)])
+    for (const client of clients) {
+      const isMain = scenario === workload
+      const hasOutages = isMain && client.routing.kind !== 'active-only'
+      for (const tests of [listLagStarts(scenario, client), isMain ? listInterruptions(scenario, client, search) : []])
+        for (const test of tests) {
+          yield test
+          if (hasOutages) outages.push(...listOutagesAtLagStart(scenario, test))
+        }
+      const learned = isMain ? listLearnedIndexes(scenario, client, search) : []
+      yield* learned
+      const isConflicting = conflicting.includes(client)
+      for (const base of [createPlainTest(scenario, client, isConflicting ? 2 : 1), ...learned]) {
+        if (isConflicting || mayOutliveToken(scenario, client)) yield* listSlowJobs(scenario, client, base)
+        if (hasOutages) outages.push(...listOutagesAtRequests(scenario, client, base))
+      }
+    }
+  yield* outages
 }
 
 /**
- * Returns the highest lag at which each worst-case job works alone with its shortest pauses, which is an upper bound
- * of `findLagLimit`. A caller that only needs to know whether the limit is high enough can pass `isEnough`, and gets a
- * rougher bound sooner.
+ * Models the worst case for an OpenBao Go client that several jobs share. That client keeps the last index it saw from
+ * any job, so it may send an old index that every node already has.
  */
-export async function findLimitOfOneJob(
-  scenario: Scenario,
-  search: LimitSearch,
-  isEnough?: IsEnough,
-): Promise<LagLimit> {
-  return (await searchVariants([planQuickest(turnRequestsIntoFaults(scenario))], search, isEnough)).limit
+function loseIndexes(scenario: Scenario): Scenario {
+  const isShared = ({ mitigation }: ClientLoad): boolean => mitigation === 'bao-strong-shared'
+  const lose = (client: ClientLoad): ClientLoad => ({
+    ...client,
+    mitigation: 'go',
+    flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })),
+  })
+  return scenario.clients.some(isShared) ? eachClient(scenario, (one) => (isShared(one) ? lose(one) : one)) : scenario
 }
 
-/** Returns the lowest limit of the variants' worst-case jobs, and whether other failures may hide a lower one. */
-async function searchVariants(
-  variants: readonly Variant[],
+/**
+ * Lowers a limit until jobs that conflict cannot overlap. An overlap does not prove a failure, so the limit is unknown
+ * instead if the jobs can overlap at the file's own lag.
+ */
+async function avoidOverlaps(
+  scenario: Workload,
+  conflicting: readonly ClientLoad[],
+  found: FoundLimit,
   search: LimitSearch,
-  isEnough?: IsEnough,
-): Promise<{ readonly limit: LagLimit; readonly isHidden: boolean }> {
-  let limit: LagLimit = 'any'
-  let isHidden = false
-  for (const variant of variants) {
-    const check = createOneJobCheck(variant, search)
-    const holdsAt = async (lag: Micros): Promise<boolean> => {
-      const outcome = await check(lag)
-      isHidden ||= outcome === 'hidden'
-      return outcome !== 'harmed'
-    }
-    if (limit !== 0 && !(await holdsAt(chooseLag(limit)))) limit = await searchBelow(limit, holdsAt, isEnough)
+): Promise<FoundLimit> {
+  const origins = new Set(conflicting.map((client) => findFirstWriter(client, scenario.clients)))
+  const slack = origins.size > 1 ? 0 : Math.min(...conflicting.map((client) => findSlack(scenario, client)))
+  const holdsAt = async (lag: Micros): Promise<boolean> => {
+    const delays = await Promise.all(Array.from(origins, (client) => measureDelay(scenario, client, lag, search)))
+    return Math.max(...delays) <= Math.max(slack, DELAY_MIN)
   }
-  return { limit, isHidden }
-}
-
-/** The hypothetical tests come last, so that they test the final limit. */
-function listLimitTests(scenario: Scenario, quickest: Variant, variants: readonly Variant[]): readonly LimitTest[] {
-  return [
-    ...listSecondaryLogins(quickest.scenario),
-    ...quickest.clients.flatMap((client) => listInterruptions(quickest.scenario, client)),
-    ...quickest.clients.flatMap((client) => listLearnedIndexes(quickest.scenario, client)),
-    ...variants.flatMap((one) => one.clients.flatMap((client) => listTestsTogether(one.scenario, client))),
-    ...variants.flatMap((one) => one.clients.flatMap((client) => listUndoneWrites(one.scenario, client))),
-    ...quickest.clients.flatMap((client) => listNeededWrites(quickest.scenario, client)),
-    ...quickest.clients.flatMap((client) => listFirstWrites(quickest.scenario, client)),
-    ...variants.flatMap((one) => one.clients.flatMap((client) => listAddedWaits(one.scenario, client))),
-    ...variants.flatMap((one) => one.clients.flatMap((client) => listLongWaits(one.scenario, client))),
-    ...scenario.clients.flatMap((client) => listOutageTests(scenario, client)),
-  ].toSorted((a, b) => Number(a.isHypothetical === true) - Number(b.isHypothetical === true))
+  if (found.limit === 0 || slack === Infinity || (await holdsAt(chooseLag(found.limit)))) return found
+  const limit = slack === 0 ? null : await searchBelow(found.limit, holdsAt)
+  const isKnown = limit !== null && limit > 0 && limit >= findWorstLag(scenario)
+  return isKnown ? { limit, weakness: 'overlap' } : { ...found, isLimitUnknown: true, doubt: 'shared-data' }
 }

@@ -5,131 +5,101 @@
  */
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
-import { clusterOf, dialectOf, micros, nodeId, type Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
-import { listLinkedClients } from './dependencies.ts'
-import { GAP_MAX, keepsIndex, sharesIndex } from './jobs-together.ts'
-import { withConstantLag, type LimitTest } from './limit-test.ts'
-import { dryRun, removeFaults } from '../measuring/dry-run.ts'
-import { OTHER_WRITE } from './other-write.ts'
-import { findGap, findOverlapLag } from './overlaps.ts'
-import { followRoute, ON_ACTIVE, preferStandby, type Route } from './routes.ts'
-import { placeWrite, runsOnce, turnStepsIntoClient } from './single-writes.ts'
-import { APART } from './worst-case-jobs.ts'
+import { dialectOf, type Micros } from '@fourtwelve/protocol'
+import { findFirstWriter, listChain, type ClientLoad, type OtherWrite, type Scenario } from '@fourtwelve/scenario'
+import { JOBS_TOGETHER, listJobs, runsOnce } from './arrivals.ts'
+import { listLinkedClients, listSteps } from './dependencies.ts'
+import type { LimitSearch, ScheduleTest } from './limit-test.ts'
+import { findSlack, measureDelay } from './overlaps.ts'
+import { canSwitchNodes, findNamedNode, ON_STANDBY, restrictRoute } from './routes.ts'
+import type { Job, Schedule } from './schedule.ts'
+import { placeWrite, turnStepsIntoClient } from './single-writes.ts'
 
 /** Describes a client whose writes can come while the tested job runs. */
 interface OtherWriter {
   readonly client: ClientLoad
-  /** The writes overlap with the job only above this lag. */
-  readonly onlyAbove: number
+  /** The writes overlap with the job only if lag delays the job by this time. */
+  readonly slack: number
   /** Whether random arrivals can put a write at any moment of the job. */
   readonly isRandom: boolean
 }
 
-export function listLearnedIndexes(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
-  const isOnActive = reader.flow.every((request) => findPlace(reader, request) === 'active-only')
-  if (CLIENT_PRESETS[reader.mitigation].index.kind !== 'remember' || isOnActive) return []
-  return [...listIndexesFromSharers(scenario, reader), ...listIndexesFromReads(scenario, reader)]
+/** Returns whether all jobs of a client remember one X-Vault-Index, as they do behind a Proxy. */
+export function sharesIndex({ mitigation }: ClientLoad): boolean {
+  const { index } = CLIENT_PRESETS[mitigation]
+  return index.kind === 'remember' && index.sharedBy === 'all'
 }
 
-/** Tests a job that gets an index from another job of its session or its Proxy, just before each request. */
-function listIndexesFromSharers(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
-  const sharers = listSharers(scenario, reader)
-  const isOneNode = sharesOneNode(reader, sharers)
-  // A sharer that reads on the reader's own node learns no index that this node lacks.
-  const writers =
-    readsBringIndex(scenario) && !isOneNode
-      ? listWritersSeenBy(scenario, reader, sharers)
-      : listOtherWriters(scenario, reader, countIndexes(reader)).filter(({ client }) => sharers.includes(client))
-  return createTests(scenario, reader, writers, (job) => writeBeforeRequests(job, isOneNode))
-}
+/** Returns whether a job can send the X-Vault-Index of an earlier job. */
+export const keepsIndex = (client: ClientLoad): boolean =>
+  sharesIndex(client) || (CLIENT_PRESETS[client.mitigation].index.kind === 'remember' && client.sessions !== null)
 
-/** Tests a job that gets an index from its own read on one node, and then sends a request to another node. */
-function listIndexesFromReads(scenario: Scenario, reader: ClientLoad): readonly LimitTest[] {
-  if (!readsBringIndex(scenario) || findCommonPlace([reader]) !== null) return []
-  const writers = listAllWriters(scenario, reader)
-  return createTests(scenario, reader, writers, (job) => writeAfterResponses(scenario, reader, job))
-}
-
-/**
- * Returns a test in which `insertWrites` has added the writes of other jobs to the reader's flow. Returns no test if
- * none of the `writers` can run at the same time as the reader.
- */
-function createTests(
+export function listLearnedIndexes(
   scenario: Scenario,
   reader: ClientLoad,
-  writers: readonly OtherWriter[],
-  insertWrites: (job: ClientLoad) => FlowRequest[],
-): readonly LimitTest[] {
-  const onlyAbove = Math.min(...writers.map((writer) => writer.onlyAbove))
-  if (onlyAbove === Infinity) return []
-  const plan = (route: Route, lag: Micros): Scenario => {
-    const clients = listLinkedClients(scenario, [reader]).map((one) => {
-      const job = followRoute(scenario, one, one === reader ? route : ON_ACTIVE)
-      return one === reader ? { ...job, flow: insertWrites(job) } : job
+  search: LimitSearch,
+): readonly ScheduleTest[] {
+  const place = findCommonPlace([reader])
+  if (CLIENT_PRESETS[reader.mitigation].index.kind !== 'remember' || place === 'active-only') return []
+  const linked = listLinkedClients(scenario, [reader])
+  const createTests = (
+    writers: readonly OtherWriter[],
+    count: number,
+    choose: NonNullable<Job['choose']>,
+  ): ScheduleTest[] => {
+    const slack = Math.min(...writers.map((writer) => writer.slack))
+    if (slack === Infinity) return []
+    const route = restrictRoute(reader, ON_STANDBY)
+    const schedule = (lag: Micros): Schedule => ({
+      scenario,
+      jobs: listJobs(scenario, linked, count, lag).map((job) =>
+        job.client === reader ? { ...job, route, choose } : job,
+      ),
     })
-    return withConstantLag({ ...removeFaults(scenario), clients, duration: APART }, lag)
+    const isPossible = async (lag: Micros): Promise<boolean> =>
+      slack === 0 || (await measureDelay(scenario, reader, lag, search)) > slack
+    const isHypothetical = !writers.some(({ isRandom }) => isRandom)
+    return [{ weakness: 'shared-data', schedule, countsOnlyFailures: true, isHypothetical, isPossible }]
   }
+  const readsBringIndex = dialectOf(scenario.server).indexOn === 'successes'
+  const seen = readsBringIndex ? listOtherWriters(turnStepsIntoClient(scenario), reader, 1) : []
+  // The sharers pass their index to the reader's jobs through a session or a Proxy. The reader can be one of them.
+  const sharers = linked.filter((one) => (one === reader ? keepsIndex(one) : sharesIndex(reader) && sharesIndex(one)))
+  const isOnSameNode = sharesOneNode(reader, sharers)
+  const slack = Math.min(...sharers.map((sharer) => findSlackTo(scenario, reader, sharer, countIndexes(reader))))
+  // A sharer that reads on the reader's own node learns no index that this node lacks.
+  const passedOn =
+    readsBringIndex && !isOnSameNode
+      ? seen.map((writer) => ({ ...writer, slack: Math.max(writer.slack, slack) }))
+      : listOtherWriters(scenario, reader, countIndexes(reader)).filter(({ client }) => sharers.includes(client))
+  // A job's own read brings an index that matters if its next request, or its session's next job, uses another node.
+  const maySwitchAfter = (at: number): boolean =>
+    findPlace(reader, at) === null || findPlace(reader, at) !== findPlace(reader, (at + 1) % reader.flow.length)
+  const fromRead: OtherWrite = { place: 'after', isShared: true }
   return [
-    {
-      weakness: 'shared-data',
-      plan: (lag) => plan(preferStandby(reader), lag),
-      control: () => plan(ON_ACTIVE, micros(0)),
-      countsOnlyFailures: true,
-      isHypothetical: !writers.some(({ isRandom }) => isRandom),
-      onlyAbove,
-    },
+    ...createTests(passedOn, 1, () => ({ otherWrite: { place: 'before', isShared: true, isOnSameNode } })),
+    ...createTests(place === null ? seen : [], keepsIndex(reader) ? JOBS_TOGETHER : 1, (at) =>
+      maySwitchAfter(at) ? { otherWrite: fromRead } : undefined,
+    ),
   ]
-}
-
-const readsBringIndex = ({ server }: Scenario): boolean => dialectOf(server).indexOn === 'successes'
-
-/**
- * Lists the sharers: the clients whose jobs pass their index to a job of `reader` through a session or a Proxy.
- * `reader` itself can be one of them.
- */
-const listSharers = (scenario: Scenario, reader: ClientLoad): readonly ClientLoad[] =>
-  listLinkedClients(scenario, [reader]).filter((one) =>
-    one === reader ? keepsIndex(reader) : sharesIndex(reader) && sharesIndex(one),
-  )
-
-/** Lists the writers of the whole scenario, including its steps. */
-const listAllWriters = (scenario: Scenario, reader: ClientLoad): readonly OtherWriter[] =>
-  listOtherWriters(turnStepsIntoClient(scenario), reader, 1)
-
-/** Lists the writers whose index a sharer can read, and pass on while a job of `reader` runs. */
-function listWritersSeenBy(
-  scenario: Scenario,
-  reader: ClientLoad,
-  sharers: readonly ClientLoad[],
-): readonly OtherWriter[] {
-  const writers = listAllWriters(scenario, reader)
-  return sharers.flatMap((sharer) => {
-    const shared = findSharedLag(scenario, reader, sharer, countIndexes(reader))
-    return writers.map((writer) => ({ ...writer, onlyAbove: Math.max(writer.onlyAbove, shared) }))
-  })
 }
 
 /** Returns how many separate X-Vault-Index values a client remembers: one behind a Proxy, or one for each session. */
 const countIndexes = (client: ClientLoad): number => (sharesIndex(client) ? 1 : (client.sessions ?? 1))
 
-/**
- * Returns the lag above which a job of `other` can run at the same time as a job of `reader`. With several `sessions`,
- * only the jobs of the same session count.
- */
-function findSharedLag(scenario: Scenario, reader: ClientLoad, other: ClientLoad, sessions: number): number {
+/** Returns the delay after which a job of `reader` overlaps with one of `other` that shares one of its `sessions`. */
+function findSlackTo(scenario: Scenario, reader: ClientLoad, other: ClientLoad, sessions: number): number {
   const endsFirst =
     listChain(reader, scenario.clients).includes(other) &&
     other.flow.findIndex(({ handOver }) => handOver !== undefined) === other.flow.length - 1 &&
     reader.flow[0]?.after !== undefined
-  return other === reader || endsFirst ? findOverlapLag(scenario, reader, sessions) : 0
+  return other === reader || endsFirst ? findSlack(scenario, reader, sessions) : 0
 }
 
 function listOtherWriters(scenario: Scenario, reader: ClientLoad, sessions: number): readonly OtherWriter[] {
   const first = findFirstWriter(reader, scenario.clients)
-  return scenario.clients.flatMap((client, nth) => {
-    const steps = dryRun(scenario).jobs[nth] ?? []
-    const writes = steps.flatMap((step, at) =>
+  return scenario.clients.flatMap((client) => {
+    const writes = listSteps(scenario, client).flatMap((step, at) =>
       step.kind === 'read' || ('isBatch' in step && step.isBatch) ? [] : [at],
     )
     const origin = findFirstWriter(client, scenario.clients)
@@ -140,20 +110,17 @@ function listOtherWriters(scenario: Scenario, reader: ClientLoad, sessions: numb
     )
     if (places.every((place) => place === 'after')) return []
     const isRandom = places.includes('during') && [first, origin].some(({ arrival }) => arrival.kind === 'poisson')
-    return [{ client, onlyAbove: findSharedLag(scenario, reader, client, sessions), isRandom }]
+    return [{ client, slack: findSlackTo(scenario, reader, client, sessions), isRandom }]
   })
 }
 
 /** Returns a name for the node that gets a request, or null if the load balancer chooses a node for each attempt. */
-function findPlace({ routing }: ClientLoad, { node }: FlowRequest): string | null {
-  if (node !== null) return node
-  if (routing.kind === 'node') return routing.node
-  return routing.kind === 'sticky' || routing.kind === 'active-only' ? routing.kind : null
-}
+const findPlace = (client: ClientLoad, at: number): string | null =>
+  findNamedNode(client, at) ?? (canSwitchNodes(client) ? null : client.routing.kind)
 
 /** Returns the result of `findPlace` if it is the same for all requests of these clients, and otherwise null. */
 function findCommonPlace(clients: readonly ClientLoad[]): string | null {
-  const [place = null, ...others] = clients.flatMap((client) => client.flow.map((one) => findPlace(client, one)))
+  const [place = null, ...others] = clients.flatMap((client) => client.flow.map((_, at) => findPlace(client, at)))
   return others.every((other) => other === place) ? place : null
 }
 
@@ -162,39 +129,4 @@ function sharesOneNode(reader: ClientLoad, sharers: readonly ClientLoad[]): bool
   const place = findCommonPlace(sharers)
   const joinsSessions = sharers.length > 1 || (countIndexes(reader) === 1 && (reader.sessions ?? Infinity) > 1)
   return place === 'sticky' ? !joinsSessions : place !== null
-}
-
-/**
- * Returns a write to the active node that stands for another job's write. The tested job sends this write itself,
- * because that is the simplest way to give the job the write's index.
- */
-const writeOnActive = (job: ClientLoad, { node }: FlowRequest): FlowRequest => ({
-  ...OTHER_WRITE,
-  pause: micros(0),
-  node: nodeId(0, node === null ? job.cluster : clusterOf(node)),
-})
-
-/**
- * Inserts another job's write just before each request. If all jobs use one standby, the write goes through that
- * standby, which delays its response to catch up. Otherwise, the write goes to the active node.
- */
-const writeBeforeRequests = (job: ClientLoad, isOneNode: boolean): FlowRequest[] =>
-  job.flow.flatMap((request) => {
-    const { node, pause, after } = request
-    const write = { ...writeOnActive(job, request), ...(isOneNode && { node }), pause, after }
-    return [write, { ...request, pause: micros(0), after: undefined }]
-  })
-
-/** Adds a write wherever the job can switch nodes, including before the first request of its session's next job. */
-function writeAfterResponses(scenario: Scenario, reader: ClientLoad, job: ClientLoad): FlowRequest[] {
-  const gap = keepsIndex(reader) ? findGap(scenario, reader, countIndexes(reader)) : Infinity
-  const nextJob = job.flow.slice(0, gap === Infinity ? 0 : 1).map((first) => {
-    return { ...first, pause: micros(first.pause + Math.min(gap, GAP_MAX)), after: undefined, handOver: undefined }
-  })
-  const places = [...reader.flow, ...reader.flow].map((request) => findPlace(reader, request))
-  return [...job.flow, ...nextJob].flatMap((request, at) =>
-    at > 0 && (places[at] === null || places[at] !== places[at - 1])
-      ? [writeOnActive(job, request), request]
-      : [request],
-  )
 }

@@ -1,10 +1,14 @@
-/** A limit test is an attempt to refute a lag limit with jobs that the search for that limit does not include. */
+/** A limit test runs some jobs at any lag that the search asks for, and so can refute a lag limit. */
 
-import type { Micros } from '@fourtwelve/protocol'
-import { constantLag } from '@fourtwelve/runtime-contract'
-import type { Scenario } from '@fourtwelve/scenario'
-import type { JobTotals } from '../measuring/results.ts'
+import { micros, type Micros } from '@fourtwelve/protocol'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
+import type { Doubt } from './doubts.ts'
+import { removeLag } from '../measuring/dry-run.ts'
+import { countOutdated, selectClients, type JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
+import { planSchedule, type Schedule } from './schedule.ts'
+import { chooseLag, listLimitsToTry, searchBelow, type LagLimit } from './search-lags.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
 
 /**
  * What makes a job fail above a lag limit:
@@ -15,6 +19,7 @@ import type { RunWorkload } from '../measuring/sample.ts'
  * - `shared-data`: the standby lacks what another job has written.
  * - `outage`: a fault of the file disturbs the node that the job uses.
  * - `own-jobs`: the file's jobs fail when they run together, at their own rates.
+ * - `overlap`: a job lasts until the next one starts, and the two can conflict.
  * - `write-peak`: a peak of writes removes the version that the job has saved.
  */
 export type Weakness =
@@ -25,36 +30,92 @@ export type Weakness =
   | 'shared-data'
   | 'outage'
   | 'own-jobs'
+  | 'overlap'
   | 'write-peak'
 
-/** A test refutes a lag if more jobs are harmed in its `plan` than in its `control`. */
-export interface LimitTest {
+export interface FoundLimit {
+  readonly limit: LagLimit
+  /** What makes a job fail above the limit. The field is absent if the limit is `any`. */
+  readonly weakness?: Weakness
+  /** A limit has no counterexample if it is `any`, or comes from the computed risk `overlap` or `write-peak`. */
+  readonly counterexample?: Counterexample | undefined
+  /** Whether jobs may fail in a way that no limit test settles, so that the true limit may be lower. */
+  readonly isLimitUnknown?: true
+  /** What may fail a job below a limit that is unknown. */
+  readonly doubt?: Doubt
+}
+
+/** At `lag`, more jobs of `client` are harmed in `scenario` than in `control`. */
+export interface Counterexample {
+  readonly lag: Micros
+  readonly client: string
+  readonly scenario: Scenario
+  readonly control: Scenario
+  readonly ignoresStale: boolean
+}
+
+export interface TestTraits {
   readonly weakness: Weakness
-  readonly plan: (lag: Micros) => Scenario
-  /** Returns the same jobs on the active node, which shows the failures that no mitigation could prevent. */
-  readonly control: (lag: Micros) => Scenario
   /** A lag above which the test may pass again, so that it must also be tried below this lag. */
   readonly hiddenAbove?: Micros | undefined
-  /** The test is skipped at this lag and below, because real jobs can have its timing only at a higher lag. */
-  readonly onlyAbove?: number
+  /** A failure counts only at the lags at which real jobs can come as close together as those of the test. */
+  readonly isPossible?: (lag: Micros) => boolean | Promise<boolean>
   /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
   readonly countsOnlyFailures?: boolean
   /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */
   readonly isHypothetical?: boolean
 }
 
+export interface ScheduleTest extends TestTraits {
+  readonly schedule: (lag: Micros) => Schedule
+}
+
+/** A test without a schedule plans random jobs. */
+export type LimitTest = ScheduleTest | (TestTraits & { readonly plan: (lag: Micros) => Scenario })
+
 export interface LimitSearch {
-  /** How long a job takes without lag. */
-  readonly jobTime: Micros
   readonly run: RunWorkload
   /** Whether a job that reads a stale value still counts as working. */
   readonly allowsStale?: boolean
 }
 
-export const countHarmedJobs = ({ failed, missedWrites }: JobTotals, allowsStale: boolean = false): number =>
-  failed + (allowsStale ? 0 : missedWrites)
+/** Returns the scheduled jobs on the active node, which shows the failures that no mitigation could prevent. */
+export const planControl = (planned: Scenario): Scenario =>
+  eachClient(planned.faults.length > 0 ? planned : removeLag(planned), ({ scheduled = [], ...client }) => ({
+    ...client,
+    scheduled: scheduled.map((job) => ({ ...job, requests: job.requests.map((one) => ({ ...one, node: null })) })),
+  }))
 
-export const withConstantLag = (scenario: Scenario, lag: Micros): Scenario => ({
-  ...scenario,
-  lag: { default: constantLag(lag), links: [] },
-})
+/** Returns null if the test passes at this lag. */
+export async function refute(test: LimitTest, lag: Micros, search: LimitSearch): Promise<Counterexample | null> {
+  const ignoresStale = search.allowsStale === true || test.countsOnlyFailures === true
+  const countHarmed = (totals: JobTotals, { name }: ClientLoad): number => {
+    const ofClient = selectClients(totals, [name])
+    return ofClient.failed + (ignoresStale ? 0 : countOutdated(ofClient))
+  }
+  const scenario = 'plan' in test ? test.plan(lag) : planSchedule(test.schedule(lag), lag)
+  const totals = await search.run(scenario)
+  if (scenario.clients.every((client) => countHarmed(totals, client) === 0)) return null
+  const control = 'plan' in test ? test.plan(micros(0)) : planControl(scenario)
+  const usual = await search.run(control)
+  const harmed = scenario.clients.find((client) => countHarmed(totals, client) > countHarmed(usual, client))
+  if (harmed === undefined || (await test.isPossible?.(lag)) === false) return null
+  return { lag, client: harmed.name, scenario, control, ignoresStale }
+}
+
+/** Returns `found` itself if the test passes at its limit, and otherwise the lower limit at which it passes. */
+export async function applyTest(found: FoundLimit, test: LimitTest, search: LimitSearch): Promise<FoundLimit> {
+  let counterexample: Counterexample | undefined
+  const holdsAt = async (lag: Micros): Promise<boolean> => {
+    const refuting = await refute(test, lag, search)
+    counterexample = refuting ?? counterexample
+    return refuting === null
+  }
+  for (const tried of listLimitsToTry(found.limit, test.hiddenAbove)) {
+    if (await holdsAt(chooseLag(tried))) continue
+    if (test.isHypothetical === true) return { ...found, isLimitUnknown: true, doubt: 'shared-data' }
+    const limit = await searchBelow(tried, holdsAt)
+    return { ...found, limit, weakness: test.weakness, counterexample }
+  }
+  return found
+}

@@ -1,40 +1,75 @@
-/** Finds the lag above which the jobs of a client overlap, because they wait for standbys. */
+/** Finds out whether jobs conflict if they overlap, and at which lag they can overlap. */
 
-import { findFirstWriter, listChain, listWriters, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
-import { dryRun } from '../measuring/dry-run.ts'
+import { micros, milliseconds, sum, type Micros } from '@fourtwelve/protocol'
+import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { findGap, findJobTime, listJobs } from './arrivals.ts'
+import { listLinkedClients, listNeededClients, writesFixedPath } from './dependencies.ts'
+import { planControl, type LimitSearch, type ScheduleTest } from './limit-test.ts'
+import { listOutagesAtRequests } from './outages.ts'
+import { planSchedule, type Job } from './schedule.ts'
+import { findRenewedTtl } from './short-tokens.ts'
+import { listSlowJobs } from './slow-jobs.ts'
 
-/**
- * Returns the shortest time without lag from the end of a job to the start of the next, or 0 if they can overlap.
- * With several `sessions`, only the jobs of the same session count.
- */
-export function findGap(scenario: Scenario, client: ClientLoad, sessions: number): number {
-  const chain = [client, ...listChain(client, scenario.clients)]
-  const startsSeveral = (one: ClientLoad): boolean =>
-    one.arrival.kind === 'per-hand-over' && (one.arrival.count > 1 || listWriters(one, scenario.clients).length > 1)
-  if (chain.some(startsSeveral)) return 0
-  const first = findFirstWriter(client, scenario.clients)
-  const { arrival } = first
-  const { time } = dryRun(scenario)
-  if (first.flowsMax === 1) return Infinity
-  if (arrival.kind === 'closed' || arrival.kind === 'once') {
-    if ((first.sessions ?? 1) > (first === client ? sessions : 1)) return 0
-    // A loop waits for its own job, but not for the readers of its hand-over.
-    return arrival.kind === 'once' ? Infinity : Math.max(0, arrival.think - (first === client ? 0 : time))
+/** Lag delays a job if it adds more than this to the job's time. */
+export const DELAY_MIN: Micros = milliseconds(10)
+
+/** Returns a test of a client's first jobs on the active node, which other tests vary. */
+export function createPlainTest(scenario: Scenario, client: ClientLoad, count: number = 1): ScheduleTest {
+  const clients = listNeededClients(scenario, client)
+  const hiddenAbove = findRenewedTtl(scenario, client)
+  return {
+    weakness: 'timing',
+    hiddenAbove,
+    schedule: (lag) => ({ scenario, jobs: listJobs(scenario, clients, count, lag) }),
   }
-  if (arrival.kind !== 'constant-rate') return 0
-  const { per, count, burst = 1 } = arrival
-  return Math.max(0, Math.floor((Math.floor(sessions / burst) * burst * per) / count) - time)
 }
 
-/**
- * Returns the lag above which a job can still be running when the next job starts. Each write can delay the job by one
- * lag, so this is the time between the jobs divided by the number of writes.
- */
-export function findOverlapLag(scenario: Scenario, client: ClientLoad, sessions: number): number {
+/** Returns the longest time that a lag and the file's outages add to a job, and to the jobs that are linked to it. */
+export async function measureDelay(
+  scenario: Scenario,
+  client: ClientLoad,
+  lag: Micros,
+  { run }: LimitSearch,
+): Promise<number> {
+  const measure = async ({ schedule }: ScheduleTest): Promise<number> => {
+    const planned = planSchedule(schedule(lag), lag)
+    const [slow, usual] = await Promise.all([run(planned), run(planControl(planned))])
+    return slow.failed > usual.failed ? Infinity : sum(slow.times) - sum(usual.times)
+  }
+  const delays = listLinkedClients(scenario, [client]).map(async (one) => {
+    const plain = createPlainTest(scenario, one)
+    const tests = [...listSlowJobs(scenario, one, plain), ...listOutagesAtRequests(scenario, one, plain)]
+    return Math.max(0, ...(await Promise.all(tests.map(measure))))
+  })
+  return sum(await Promise.all(delays))
+}
+
+/** Returns the time by which lag can delay a job before another job of its client starts. A loop waits for its job. */
+export function findSlack(scenario: Scenario, client: ClientLoad, sessions: number = 1): number {
   if (client.arrival.kind === 'closed') return (client.sessions ?? 1) > sessions ? 0 : Infinity
-  const { jobs } = dryRun(scenario)
-  const writes = [client, ...listChain(client, scenario.clients)]
-    .flatMap((one) => jobs[scenario.clients.indexOf(one)] ?? [])
-    .filter(({ kind }) => kind !== 'read')
-  return findGap(scenario, client, sessions) / Math.max(1, writes.length)
+  return findGap(scenario, client, sessions)
+}
+
+/** Returns whether a job fails on the active node if another job of its client runs between two of its requests. */
+export async function conflictsWithItself(workload: Scenario, own: ClientLoad, { run }: LimitSearch): Promise<boolean> {
+  if (!writesFixedPath(workload, own)) return false
+  // The pauses are left out, so that no token expires while its job is held back.
+  const clients = listLinkedClients(workload, [own]).map((one): ClientLoad => ({
+    ...one,
+    mitigation: 'none',
+    flow: one.flow.map((request) => ({ ...request, pause: micros(0), longerPauses: undefined })),
+  }))
+  const scenario = { ...workload, clients }
+  const [begins, time] = [findJobTime(workload), findJobTime(scenario)]
+  const nth = findFirstWriter(own, workload.clients).sessions ?? 1
+  const countFailed = async (heldAt: number): Promise<number> => {
+    const choose: Job['choose'] = (at) => (at === heldAt ? { notBefore: micros(begins + 2 * time) } : undefined)
+    const jobs = clients.flatMap((client): readonly Job[] => [
+      { client, nth: 0, startsAt: begins, ...(client.name === own.name && { choose }) },
+      { client, nth, startsAt: begins + time },
+    ])
+    return (await run(planControl(planSchedule({ scenario, jobs }, micros(0))))).failed
+  }
+  const [apart = 0, ...overlapping] = await Promise.all([Infinity, ...own.flow.keys()].map(countFailed))
+  return overlapping.some((failed) => failed > apart)
 }

@@ -2,22 +2,10 @@
 
 import { micros, MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import { findFirstWriter, findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
-import { rateOf, type Workload } from '../workloads/workload.ts'
+import { rateOf } from '../workloads/workload.ts'
 
 /** A run is cut short after about this many jobs, or twice as many if its clients have very different rates. */
 const OWN_JOBS_MAX = 2_000
-
-/** Undoes the change of rate with which `fitJobs` or `thinJobs` has sized the sample. */
-export function restoreRates({ stated, ...scenario }: Workload): Scenario {
-  const sampled = rateOf(scenario)
-  if (stated === undefined || sampled === null) return scenario
-  const restore = (client: ClientLoad): ClientLoad => {
-    const { arrival } = client
-    if (!('per' in arrival)) return client
-    return { ...client, arrival: { ...arrival, per: micros(Math.round((arrival.per * sampled) / stated.rate)) } }
-  }
-  return { ...scenario, clients: scenario.clients.map(restore) }
-}
 
 /**
  * Lets all clients run together until they have started `OWN_JOBS_MAX` jobs. A slow client then goes on until it has

@@ -4,27 +4,27 @@
  * one that outlasts the token, so neither end of a list stands for the whole list.
  */
 
-import { micros, sumBy } from '@fourtwelve/protocol'
+import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
-import { applyStepDown } from '../workloads/kept-connections.ts'
-import { APART } from './worst-case-jobs.ts'
+import { mayOutliveToken } from './short-tokens.ts'
+
+/** Pauses that differ by less than about this time count as the same. */
+const PAUSE_STEP: Micros = milliseconds(250)
 
 /** A scenario, and those of its clients that need to be tested. */
-export interface Variant {
+interface Variant {
   readonly scenario: Scenario
   readonly clients: readonly ClientLoad[]
 }
 
-/** The jobs must also work after a step-down, which can leave clients connected to a standby. */
-export function planQuickest(scenario: Scenario): Variant {
-  const afterStepDown = applyStepDown(scenario)
-  return { scenario: afterStepDown, clients: afterStepDown.clients }
-}
-
-/** Returns a variant for each choice of pauses, apart from the shortest pauses, which `pinJob` takes anyway. */
+/** Returns a variant with the longest pauses, and one for each other choice of pauses if something can expire. */
 export function listSlowerVariants(scenario: Scenario): readonly Variant[] {
-  const choices = scenario.clients.map(listSlowerJobs)
+  const mayExpire = (client: ClientLoad): boolean =>
+    listLinkedClients(scenario, [client]).some(
+      (one) => mayOutliveToken(scenario, one) || one.flow.some(({ path }) => path.includes('/renew')),
+    )
+  const choices = scenario.clients.map((client) => listSlowerJobs(client).slice(0, mayExpire(client) ? undefined : 1))
   return Array.from({ length: Math.max(0, ...choices.map(({ length }) => length)) }, (_, nth) => {
     const slower = { ...scenario, clients: scenario.clients.map((client, at) => choices[at]?.[nth] ?? client) }
     const changed = choices.flatMap((jobs) => jobs[nth] ?? [])
@@ -32,9 +32,8 @@ export function listSlowerVariants(scenario: Scenario): readonly Variant[] {
   })
 }
 
-/** Pauses are told apart in steps of APART, because the worst-case jobs are themselves delayed by multiples of it. */
 function listSlowerJobs(client: ClientLoad): readonly ClientLoad[] {
-  const roundPauses = ({ flow }: ClientLoad): string => flow.map(({ pause }) => Math.floor(pause / APART)).join()
+  const roundPauses = ({ flow }: ClientLoad): string => flow.map(({ pause }) => Math.floor(pause / PAUSE_STEP)).join()
   const sumPauses = ({ flow }: ClientLoad): number => sumBy(flow, ({ pause }) => pause)
   const lengths = new Set(client.flow.map(({ longerPauses = [] }) => longerPauses.length))
   const jobs = [...lengths].flatMap((length) => Array.from({ length }, (_, at) => choosePauses(client, at, length)))

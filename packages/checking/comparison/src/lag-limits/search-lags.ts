@@ -1,7 +1,6 @@
 /** Searches a fixed series of lags for the highest one at which jobs work. */
 
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
-import { countHarmedJobs, type LimitSearch, type LimitTest } from './limit-test.ts'
 
 /** The highest lag at which all jobs work. `any` means that they work even if a standby stops applying writes. */
 export type LagLimit = Micros | 'any'
@@ -25,40 +24,28 @@ const JUST_BELOW = 0.995
 
 export type IsEnough = (limit: LagLimit) => boolean
 
-/** Returns `limit` or a lower one at which the test fails, or null if it passes. */
-export async function findRefuted(
-  { hiddenAbove }: LimitTest,
-  limit: LagLimit,
-  holdsAt: (lag: Micros) => Promise<boolean>,
-): Promise<LagLimit | null> {
-  const lower = STEPS.findLast((step) => step <= (hiddenAbove ?? 0))
-  const limits = lower !== undefined && (limit === 'any' || lower < limit) ? [lower, limit] : [limit]
-  for (const tried of limits) if (!(await holdsAt(chooseLag(tried)))) return tried
-  return null
-}
-
-export async function passesTest(test: LimitTest, lag: Micros, { run, allowsStale }: LimitSearch): Promise<boolean> {
-  if (lag <= (test.onlyAbove ?? 0)) return true
-  const ignoresStale = allowsStale === true || test.countsOnlyFailures === true
-  const harm = countHarmedJobs(await run(test.plan(lag)), ignoresStale)
-  return harm === 0 || harm <= countHarmedJobs(await run(test.control(lag)), ignoresStale)
+/** Lists the limits at which a test must pass in order to confirm `limit`. */
+export function listLimitsToTry(limit: LagLimit, hiddenAbove: number = 0): readonly LagLimit[] {
+  if (limit === 0) return []
+  const lower = STEPS.findLast((step) => step <= hiddenAbove)
+  return lower !== undefined && (limit === 'any' || lower < limit) ? [lower, limit] : [limit]
 }
 
 export const chooseLag = (limit: LagLimit): Micros => (limit === 'any' ? STUCK : micros(limit * JUST_BELOW))
 
-/**
- * Returns the highest of the `STEPS` below `refuted` at which the jobs work, or 0, using a binary search. The search
- * returns the upper end of the remaining range as soon as `isEnough` gives the same answer for both ends.
- */
+/** Returns the highest limit that is not enough, and the lowest one that is. */
+export function splitLimits(isEnough: IsEnough): readonly [tooLow: Micros, enough: LagLimit] {
+  return [STEPS.findLast((step) => !isEnough(step)) ?? micros(0), STEPS.find((step) => isEnough(step)) ?? 'any']
+}
+
+/** Returns the highest of the `STEPS` below `refuted` at which the jobs work, or 0, using a binary search. */
 export async function searchBelow(
   refuted: LagLimit,
-  holdsAt: (lag: Micros) => Promise<boolean>,
-  isEnough?: IsEnough,
+  holdsAt: (lag: Micros) => boolean | Promise<boolean>,
 ): Promise<Micros> {
   const getStep = (at: number): Micros => STEPS[at] ?? micros(0)
   let [good, bad] = [-1, refuted === 'any' ? STEPS.length : STEPS.indexOf(refuted)]
   while (bad - good > 1) {
-    if (isEnough !== undefined && isEnough(getStep(bad - 1)) === isEnough(getStep(good))) return getStep(bad - 1)
     const middle = Math.floor((good + bad) / 2)
     if (await holdsAt(chooseLag(getStep(middle)))) good = middle
     else bad = middle

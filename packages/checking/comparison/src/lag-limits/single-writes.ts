@@ -1,14 +1,13 @@
 /** Describes the writes that happen only once, and finds out which requests of a job they can coincide with. */
 
-import { isReadMethod, micros, sumBy, type ClusterName, type Micros } from '@fourtwelve/protocol'
+import { isReadMethod, micros, sumBy, type ClusterName } from '@fourtwelve/protocol'
 import { listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
-import { GAP_MAX, planJobs, timeFirstJobs } from './jobs-together.ts'
-import { ON_ACTIVE } from './routes.ts'
+import { listJobs } from './arrivals.ts'
+import { findTraced, traceSchedule, type TracedRequest } from './schedule.ts'
+import { SEARCHED_LAG_MAX } from './search-lags.ts'
 
 /** A client's name cannot contain a dot, so no client of a file has this name. */
 const STEPS_NAME = 'the.steps'
-
-export const runsOnce = ({ arrival, flowsMax }: ClientLoad): boolean => arrival.kind === 'once' || flowsMax === 1
 
 const WITH_STEPS = new WeakMap<Scenario, Scenario>()
 
@@ -44,8 +43,8 @@ function listStepRequests({ steps, topology }: Scenario): readonly FlowRequest[]
   let wait: Pick<FlowRequest, 'pause' | 'longerPauses'> = { pause: micros(0) }
   for (const step of steps) {
     if (step.kind === 'wait') wait = { ...wait, pause: micros(wait.pause + step.for) }
-    // A `wait_until` step has no fixed length, so the next request may come at once, or up to GAP_MAX later.
-    if (step.kind.startsWith('wait-until')) wait = { ...wait, longerPauses: [micros(0), GAP_MAX] }
+    // A `wait_until` step has no fixed length, so the next request may come at once, or after the highest lag.
+    if (step.kind.startsWith('wait-until')) wait = { ...wait, longerPauses: [micros(0), SEARCHED_LAG_MAX] }
     if (step.kind !== 'request') continue
     flow.push({ ...step.request, ...wait, expect: null, node: null, cluster: findCluster(step.node) })
     wait = { pause: micros(0) }
@@ -59,14 +58,13 @@ export interface FlowPosition {
   readonly at: number
 }
 
-const TIMES = new WeakMap<Scenario, ReadonlyMap<string, readonly Micros[]>>()
+const TIMES = new WeakMap<Scenario, readonly TracedRequest[]>()
 
 /** Returns the earliest and the latest time at which a client's first job sends a request, if no standby lags. */
 function findTimes(scenario: Scenario, { client, at }: FlowPosition): readonly [earliest: number, latest: number] {
-  const times =
-    TIMES.get(scenario) ?? timeFirstJobs(planJobs(scenario, scenario.clients, () => ON_ACTIVE, 1, micros(0)))
+  const times = TIMES.get(scenario) ?? traceSchedule({ scenario, jobs: listJobs(scenario, scenario.clients) })
   TIMES.set(scenario, times)
-  const earliest = times.get(client.name)?.[at]
+  const earliest = findTraced(times, client, at)?.sent
   if (earliest === undefined) return [0, Infinity]
   const before = [...client.flow.slice(0, at + 1), ...listChain(client, scenario.clients).flatMap(({ flow }) => flow)]
   return [earliest, earliest + sumBy(before, ({ longerPauses = [] }) => Math.max(0, ...longerPauses))]

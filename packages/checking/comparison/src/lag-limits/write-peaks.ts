@@ -8,8 +8,7 @@ import { findFirstWriter, listChain, type ClientLoad, type Scenario } from '@fou
 import { countEvenEvents, countRandomEvents, findChanceOfSum, type Chances } from './lost-versions/chances.ts'
 import { findSharedReads, type SharedRead } from './dependencies.ts'
 import { dryRun, removeLag } from '../measuring/dry-run.ts'
-import { restoreRates } from './own-rates.ts'
-import type { Workload } from '../workloads/workload.ts'
+import { getUnchanged, type Workload } from '../workloads/workload.ts'
 import {
   countKeptVersions,
   findHandOver,
@@ -25,7 +24,7 @@ const RISK_MAX = 1e-4
 export const losesVersion = (scenario: Scenario, lag: Micros): boolean => findRiskOfLoss(scenario, lag) > RISK_MAX
 
 export const losesVersionWithoutLag = (workload: Workload): boolean =>
-  losesVersion(removeLag(restoreRates(workload)), micros(0))
+  losesVersion(removeLag(getUnchanged(workload)), micros(0))
 
 /** Returns the highest probability that a read finds its version removed. `scenario` must have `lag` on every link. */
 export const findRiskOfLoss = (scenario: Scenario, lag: Micros): number =>
@@ -44,7 +43,7 @@ function findRiskOfRead(scenario: Scenario, read: VersionRead, lag: Micros): num
     // Jobs take the sessions in turn, so only some of them write the secret of the reader's session.
     const secrets = caused.every(isPerSession) ? (first.sessions ?? 1) : 1
     const countWrites = (jobs: number): number => {
-      const forSecret = Math.ceil(Math.min(jobs, findJobsMax(first, clients)) / secrets)
+      const forSecret = Math.ceil(Math.min(jobs, first.flowsMax ?? Infinity) / secrets)
       return sumBy(caused, ({ writer }) => Math.ceil(forSecret * countJobsPerFirst(writer, clients))) - harmless
     }
     // A session of a closed loop starts no job while it waits for its own read.
@@ -84,15 +83,6 @@ function isOutsideWait({ writer, write }: SharedRead, read: VersionRead, clients
   const isEarly = [source, ...handOvers].some((place) => place?.client === writer && write <= place.at)
   return isEarly || (writer === client && write > at)
 }
-
-/**
- * Returns the most jobs that a client can start. `compare` sizes its sample by giving every client a `flows_max`, so
- * that limit counts as the user's only if some client has none.
- */
-const findJobsMax = (client: ClientLoad, clients: readonly ClientLoad[]): number =>
-  clients.some(({ arrival, flowsMax }) => flowsMax === null && arrival.kind !== 'per-hand-over')
-    ? (client.flowsMax ?? Infinity)
-    : Infinity
 
 /**
  * Returns how many jobs a client starts within `time`. If the reading job belongs to that client, or waits for one of

@@ -46,7 +46,7 @@ export function removeLag(scenario: Scenario): Scenario {
 }
 
 /** Reduces a client to one job. That job keeps the name of the client's first session, because paths may contain it. */
-export const limitToOneJob = (client: ClientLoad): ClientLoad => ({
+const limitToOneJob = (client: ClientLoad): ClientLoad => ({
   ...client,
   arrival: client.arrival.kind === 'per-hand-over' ? { ...client.arrival, count: 1, ahead: [] } : { kind: 'once' },
   flowsMax: 1,

@@ -8,7 +8,10 @@ import {
   type Spikes,
 } from '@fourtwelve/runtime-contract'
 import { micros, MICROS_PER_SECOND, seconds, type Micros } from '@fourtwelve/protocol'
-import { findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { findJobRate, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { GivenError } from '@fourtwelve/scenario/simulated'
+import { dryRun } from './dry-run.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
 import { changeLags, listLags, rateOf, type SampledLag, type Workload } from '../workloads/workload.ts'
 
 /** Fewer jobs than this are no basis for advice. */
@@ -19,9 +22,14 @@ const RUN_JOBS_MAX = 25_000
 export const RATE_MAX = 10_000
 /** `fitJobs` aims for at least the jobs that arrive in this time, so that an overloaded node visibly falls behind. */
 const RUN_TIME_MIN: Micros = seconds(5)
-/** Rare jobs, which hardly overlap, are compressed toward this time, because simulating idle heartbeats is slow. */
+/**
+ * Jobs are rare if their sample takes longer than this. Rare built-in jobs are compressed toward this time, because they
+ * do not affect each other. The jobs of a file never are.
+ */
 const SPARSE_RUN_TIME: Micros = seconds(500)
-/** A round, in which a changing lag takes all its values, is sped up if it would last longer than this. */
+/** A sample is not made longer than a year. */
+const RUN_TIME_MAX: Micros = seconds(365 * 86_400)
+/** A round, in which a changing lag takes all its values, is sped up if it would outlast both this time and the jobs. */
 const ROUND_TIME_MAX: Micros = seconds(3_600)
 /** With a changing lag or stalls, this time takes the place of RUN_TIME_MIN. */
 export const CHANGING_LAG_TIME: Micros = seconds(50)
@@ -80,23 +88,47 @@ export function thinJobs(scenario: Scenario): Workload {
       flowsMax: flowsMax === null ? null : Math.ceil(flowsMax / factor),
     }
   }
-  return { ...scenario, clients: scenario.clients.map(thin), stated: { rate, lag: scenario.lag, weight: 1 } }
+  const stated = { rate, lag: scenario.lag, weight: 1 }
+  return { ...scenario, clients: scenario.clients.map(thin), stated, unchanged: keepSize(scenario, 0) }
 }
+
+/** Keeps the arrivals that a sample replaces. The jobs go on for at least `time`, as those of the sample do. */
+const keepSize = ({ clients, duration }: Scenario, time: number): NonNullable<Workload['unchanged']> => ({
+  duration: micros(Math.max(duration ?? 0, time)),
+  clients: clients.flatMap(({ name, arrival, flowsMax }) => ('per' in arrival ? [{ name, arrival, flowsMax }] : [])),
+})
 
 /**
  * Whether a scenario's duration must change to give a fair sample. A scenario with faults or steps keeps its duration,
- * because they depend on it.
+ * because they depend on it. So does one with rare jobs, if it runs live or its data would expire.
  */
-export function needsFitting(scenario: Scenario): boolean {
+export function needsFitting(scenario: Scenario, isLive: boolean = false): boolean {
   const { clients, faults, steps, lag } = scenario
   const isSteady = clients.every(({ arrival, flowsMax }) => 'count' in arrival && flowsMax === null)
   if (!isSteady || faults.length + steps.length > 0) return false
   const jobs = countJobs(scenario)
+  const time = measureArrivalTime(JOBS_MIN, rateOf(scenario) ?? Infinity)
+  if (jobs < JOBS_MIN && time > SPARSE_RUN_TIME && (isLive || !worksAfter(scenario, SPARE_TIME * time))) return false
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
 }
 
+/** Returns whether jobs that start this late still work. The `given` data can expire, as a secret ID or a JWT does. */
+function worksAfter(scenario: Scenario, time: number): boolean {
+  const delay = (request: FlowRequest, at: number): FlowRequest =>
+    at === 0 && request.after === undefined ? { ...request, pause: micros(Math.ceil(request.pause + time)) } : request
+  try {
+    return (
+      time <= RUN_TIME_MAX &&
+      dryRun(eachClient(scenario, (one) => ({ ...one, flow: one.flow.map(delay) }))).error === null
+    )
+  } catch (error) {
+    if (error instanceof GivenError) return false
+    throw error
+  }
+}
+
 /** Sets a workload's duration and number of jobs so that a run samples its whole lag. */
-export function fitJobs(scenario: Scenario): Workload {
+export function fitJobs(scenario: Workload): Workload {
   const rate = rateOf(scenario)
   if (rate === null) return scenario
   const stalls = findStalls(scenario.lag)
@@ -117,17 +149,24 @@ interface RunSize {
 }
 
 /** Spreads the jobs over a run that includes several stalls, and ends when a repeating lag has completed a cycle. */
-export function spreadJobs(scenario: Scenario, { jobs, rate, time: wanted }: RunSize): Workload {
+export function spreadJobs(scenario: Workload, { jobs: jobsMin, rate, time: wanted }: RunSize): Workload {
   const stalls = findStalls(scenario.lag)
   const schedule = scheduleStalls(stalls)
-  const timeMin = findShortestRun(wanted, schedule)
+  const timeMin = findShortestRun(scenario.isBuiltIn === true ? Math.min(wanted, SPARSE_RUN_TIME) : wanted, schedule)
   const lag = changeLags(scenario.lag, (model) => fitRound(model, timeMin))
   const round = measureRound(lag)
   const time = extendToWholeRounds(timeMin, round)
   const presentRate = rateOf({ clients: scenario.clients }) ?? rate
-  const stretch = time / measureArrivalTime(jobs, presentRate)
+  // Jobs that arrive at random can overlap at any rate, but evenly spaced ones must keep theirs.
+  const atOwnRate = Math.round((time * presentRate) / MICROS_PER_SECOND)
+  const isEven = scenario.isBuiltIn !== true && scenario.clients.some(({ arrival }) => arrival.kind === 'constant-rate')
+  const keepsRate = isEven && atOwnRate <= RUN_JOBS_MAX
+  const jobs = keepsRate ? atOwnRate : jobsMin
+  const stretch = keepsRate ? 1 : time / measureArrivalTime(jobs, presentRate)
   const isAsStated = stretch === 1 && round === 0 && stalls === null
   return {
+    ...(timeMin > SPARSE_RUN_TIME && { skipsIdleTime: 'at-once' }),
+    unchanged: keepSize(scenario, wanted),
     ...scenario,
     duration: micros(Math.ceil(SPARE_TIME * time)),
     clients: scenario.clients.map((client) => fitClient(client, stretch, jobs, presentRate)),
@@ -151,7 +190,7 @@ function scheduleStalls(stalls: Spikes | null): StallSchedule {
 }
 
 const findShortestRun = (wanted: number, { every }: StallSchedule): number =>
-  Math.max(Math.min(wanted, SPARSE_RUN_TIME), (STALLS_IN_RUN + 1) * every)
+  Math.max(wanted, (STALLS_IN_RUN + 1) * every)
 
 const extendToWholeRounds = (time: number, round: number): number =>
   round === 0 ? time : Math.ceil(time / round) * round
@@ -190,5 +229,5 @@ function fitRound(model: SampledLag, time: number): SampledLag {
   const isChosen = model.changesEvery !== DEFAULT_CHANGES_EVERY || model.distribution.dist === 'trace'
   const forTail = (quantile(TAIL.to) - quantile(TAIL.from)) * TAIL.partsOfSlice
   const wanted = isChosen ? model.changesEvery : Math.max(time / values, forTail)
-  return { ...model, changesEvery: micros(Math.ceil(Math.min(wanted, ROUND_TIME_MAX / values))) }
+  return { ...model, changesEvery: micros(Math.ceil(Math.min(wanted, Math.max(ROUND_TIME_MAX, time) / values))) }
 }

@@ -67,7 +67,7 @@ export async function findReadOnlyFix(
     if (changed === null) continue
     const isSafe = (limit: ComparedMitigation['limit']): boolean =>
       judge({ mitigation, totals: NO_JOBS, limit }, workload) === 'safe'
-    const search = { jobTime: dryRun(workload).time, run }
+    const search = { run }
     if (!isSafe(await findLimitOfOneJob(changed, search, isSafe))) continue
     const found = await findLagLimit(changed, search)
     if (found.isLimitUnknown === true || !isSafe(found.limit)) continue

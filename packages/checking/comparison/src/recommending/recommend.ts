@@ -7,7 +7,7 @@
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import { PARTS, type Part } from '@fourtwelve/scenario'
 import { showsHarm } from '../workloads/logged-harm.ts'
-import type { FoundLimit } from '../lag-limits/found-limit.ts'
+import type { FoundLimit } from '../lag-limits/limit-test.ts'
 import type { LagLimit } from '../lag-limits/search-lags.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
 import {

@@ -3,12 +3,10 @@
 import type { AdviceChecks } from './check-advice.ts'
 import type { Candidate } from './choose-candidates.ts'
 import { applyGaps, type Evidence } from '../evidence/gaps.ts'
-import type { FoundLimit } from '../lag-limits/found-limit.ts'
 import { findLagLimit, findLimitOfOneJob } from '../lag-limits/lag-limit.ts'
-import type { LimitSearch } from '../lag-limits/limit-test.ts'
+import type { FoundLimit, LimitSearch } from '../lag-limits/limit-test.ts'
 import { testOwnJobs } from '../lag-limits/own-jobs.ts'
 import type { LagLimit } from '../lag-limits/search-lags.ts'
-import { dryRun } from '../measuring/dry-run.ts'
 import { countOutdated } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
 import type { Mitigation } from '../mitigations/mitigation.ts'
@@ -37,7 +35,7 @@ export function createMeasuring(
   workload: Workload,
   { samples, evidence, simulate }: MeasuringInputs,
 ): Measuring<Candidate> & Pick<AdviceChecks, 'testLimit'> {
-  const search = { jobTime: dryRun(workload).time, run: simulate }
+  const search = { run: simulate }
   const searches = new Map<Mitigation, SearchedLimit>()
   const measureOnce = async (candidate: Candidate): Promise<ComparedMitigation> => {
     const { mitigation, changed } = candidate

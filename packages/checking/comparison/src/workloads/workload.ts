@@ -2,7 +2,7 @@
 
 import { sumBy } from '@fourtwelve/protocol'
 import type { LagModel, LagPlan } from '@fourtwelve/runtime-contract'
-import { findJobRate, USUAL_SITUATION, type Scenario, type Situation } from '@fourtwelve/scenario'
+import { findJobRate, USUAL_SITUATION, type ClientLoad, type Scenario, type Situation } from '@fourtwelve/scenario'
 
 export interface Workload extends Scenario {
   /** What the user stated, if a run simulates something else to get a fair sample quickly. */
@@ -12,6 +12,10 @@ export interface Workload extends Scenario {
     readonly lag: LagPlan
     /** The share of real time that a run represents. It is below 1 if the run has more frequent stalls than stated. */
     readonly weight: number
+  }
+  /** If a sample has another size than the user's workload, this field keeps what the sample has replaced. */
+  readonly unchanged?: Pick<Scenario, 'duration'> & {
+    readonly clients: readonly Pick<ClientLoad, 'name' | 'arrival' | 'flowsMax'>[]
   }
   /** The role of a built-in workload is only an example, so its snippets have a placeholder. */
   readonly isBuiltIn?: true
@@ -24,6 +28,17 @@ export interface Workload extends Scenario {
 export const getSituation = ({ situation }: Scenario): Situation => situation ?? USUAL_SITUATION
 
 export const getStatedLag = ({ stated, lag }: Workload): LagPlan => stated?.lag ?? lag
+
+/** Returns the workload with the user's own arrivals and lag, in place of those of its sample. */
+export function getUnchanged(workload: Workload): Workload {
+  const { stated: _, unchanged, ...sample } = workload
+  if (unchanged === undefined) return workload
+  const restore = (client: ClientLoad): ClientLoad => ({
+    ...client,
+    ...unchanged.clients.find(({ name }) => name === client.name),
+  })
+  return { ...sample, duration: unchanged.duration, lag: getStatedLag(workload), clients: sample.clients.map(restore) }
+}
 
 /** Rates are rounded to this many digits, to remove the floating-point error of their conversion from microseconds. */
 const RATE_DIGITS = 12

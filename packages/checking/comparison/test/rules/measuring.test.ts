@@ -101,7 +101,8 @@ describe('the size of a run', () => {
 
   it('keeps the stated rate on record only if the run differs from it', () => {
     expect(fitJobs(atRate(1)).stated).toBeUndefined()
-    const rare = fitJobs(atRate(0.1))
+    expect(fitJobs(atRate(0.1)).stated).toBeUndefined()
+    const rare = fitJobs({ ...atRate(0.1), isBuiltIn: true })
     expect([rateOf(rare), rateOf({ clients: rare.clients })]).toEqual([0.1, 100 / 500])
   })
 

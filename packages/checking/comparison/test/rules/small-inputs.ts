@@ -110,5 +110,4 @@ export const lagError = (rest = {}) => ({
 })
 export const observed = (oldReads, missingReads = 0) => ({ observed: { jobs: 100, oldReads, missingReads } })
 
-export const listNodes = ({ flow }) => flow.map(({ node }) => node).join(' ')
 export const listPauses = ({ flow }) => flow.map(({ pause }) => pause)

@@ -40,6 +40,8 @@ export class JobRecord {
   readonly #client: string
   readonly #nth: number
   readonly #began: Micros
+  /** A strict job counts a read that lacks its write as stale, even if the value happens to be the same. */
+  readonly #isStrict: boolean
   readonly #operations: number[] = []
   /** The job's own successful writes, in all clusters. */
   readonly #written: Exchange[] = []
@@ -58,7 +60,8 @@ export class JobRecord {
   /** This flag is true if a node has forwarded at least one of the job's requests. */
   isForwarded = false
 
-  constructor(client: string, nth: number, began: Micros) {
+  constructor(client: string, nth: number, began: Micros, isStrict: boolean = false) {
+    this.#isStrict = isStrict
     this.#client = client
     this.#nth = nth
     this.#began = began
@@ -85,7 +88,7 @@ export class JobRecord {
     const own = judgeRead(exchange, this.#written)
     const handed = submitsHanded && exchange.reply.status < 300 ? 'fresh' : judgeRead(exchange, this.#handedOver)
     if (own !== 'fresh' || handed !== 'fresh') this.missedWrites += 1
-    if (own === 'old') this.#worsen('old-value')
+    if (own === 'old' || (own === 'same-value' && this.#isStrict)) this.#worsen('old-value')
     if (handed !== 'fresh') this.#worsen('missed-hand-over')
   }
 

@@ -42,11 +42,6 @@ export interface FlowRequest extends RequestTemplate {
   readonly handOver?: string | undefined
   /** The hand-over that the job waits for, before the pause. */
   readonly after?: string | undefined
-  /**
-   * Orders two requests of unrelated jobs: the `read` is sent as soon as the `write` has succeeded. The read's pause is
-   * ignored, because the write can come at the very end of it. Only `compare` sets this field, for one write in a run.
-   */
-  readonly interruption?: 'write' | 'read' | undefined
 }
 
 type TokenChoice =

@@ -19,30 +19,28 @@ export function withRetry(
   override: RetryOverride,
   dialect: Dialect = DIALECTS.vault,
 ): ClientPolicy {
-  if (!statesRetry(override) && override.skipsJitter !== true) return policy
+  if (!statesRetry(override)) return policy
   if (policy.retry.kind === 'none' && override.max === null) return policy
   const own = policy.retry.kind === 'none' ? retryWhenBehind(dialect) : policy.retry
   const retry = own.kind === 'exponential' ? changeExponential(own, override) : changeLinear(own, override)
   return { ...policy, retry: { ...retry, max: override.max ?? own.max } }
 }
 
-function changeExponential(own: ExponentialRetry, { min, maxWait, skipsJitter }: RetryOverride): ExponentialRetry {
-  const { jitter } = own
+function changeExponential(own: ExponentialRetry, { min, maxWait }: RetryOverride): ExponentialRetry {
   return {
     ...own,
     base: micros(Math.min(min ?? own.base, maxWait ?? Infinity)),
     cap: maxWait ?? own.cap,
     ...(min === null ? {} : { skipsFirstWait: false }),
-    ...(skipsJitter === true && jitter !== undefined ? { jitter: { ...jitter, max: jitter.min } } : {}),
   }
 }
 
-function changeLinear(own: LinearRetry, { min, maxWait, skipsJitter }: RetryOverride): LinearRetry {
+function changeLinear(own: LinearRetry, { min, maxWait }: RetryOverride): LinearRetry {
   const minWait = min ?? own.minWait
   return {
     ...own,
     minWait,
-    maxWait: skipsJitter === true ? minWait : (maxWait ?? micros(Math.max(minWait, own.maxWait))),
+    maxWait: maxWait ?? micros(Math.max(minWait, own.maxWait)),
     ...(maxWait === null ? {} : { waitLimit: maxWait }),
   }
 }

@@ -8,6 +8,7 @@ import type { Distribution, Fault, LagPlan, Topology } from '@fourtwelve/runtime
 import type { ClusterName, JsonObject, LinkId, Micros, NodeId, ServerConfig } from '@fourtwelve/protocol'
 import type { Threshold, CountCondition } from './metric-expression.ts'
 import type { FlowRequest, RequestTemplate } from './request-template.ts'
+import type { ScheduledJob } from './scheduled-job.ts'
 
 export interface Scenario {
   readonly version: 1
@@ -30,8 +31,8 @@ export interface Scenario {
   /** The value `simulation` means that the scenario depends on exact times, and so cannot run on a live cluster. */
   readonly runtime: 'any' | 'simulation'
   readonly crypto: 'fake' | 'real'
-  /** A simulation skips idle time unless the file has `skip_idle_time: false`. */
-  readonly skipsIdleTime?: false
+  /** A simulation skips idle time unless the file has `skip_idle_time: false`. Only `compare` sets `at-once`. */
+  readonly skipsIdleTime?: false | 'at-once'
   readonly given: Given
   /** Saved names that exist from the start, in the steps and in every flow. */
   readonly values: Readonly<Record<string, string>>
@@ -224,6 +225,8 @@ export interface ClientLoad {
   readonly sendsHigherIndex?: true
   /** Keeps the retries of a request on the node of its first attempt. Only `compare` sets it, to test a lag limit. */
   readonly retriesOnSameNode?: true
+  /** These jobs replace the client's arrivals. They are listed in the order of their starts. */
+  readonly scheduled?: readonly ScheduledJob[]
   /** The requests that each job sends. There is at least one. */
   readonly flow: readonly FlowRequest[]
   readonly observed?: Observed | undefined
@@ -284,8 +287,6 @@ export interface RetryOverride {
   /** The shortest wait before a retry. */
   readonly min: Micros | null
   readonly maxWait: Micros | null
-  /** If set, a client with random waits always takes its shortest wait. A file cannot set this field. */
-  readonly skipsJitter?: true
 }
 
 /** The roles that a step can name instead of a node. `standby` is the first running node that is not active. */

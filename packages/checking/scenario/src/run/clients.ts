@@ -10,6 +10,7 @@ import type { FinishedJob } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { findAwaited, findFirstWriter, listReaders, listWriters, measureLead } from '../model/hand-overs.ts'
 import type { ClientLoad, Scenario, Share } from '../model/scenario.ts'
+import type { ScheduledJob } from '../model/scheduled-job.ts'
 import { getWrittenName } from '../model/situation.ts'
 import { createMemory, type RunCounters } from '../requests/operation.ts'
 import { initialValues } from '../requests/request.ts'
@@ -44,13 +45,12 @@ export function runClients(cluster: Cluster, scenario: ClientScenario, deps: Cli
   const { clients } = scenario
   const readers = new Map<ClientLoad, Reader>()
   const proxies = new Map(clients.map((load) => [load, createMemory()]))
-  const interruption = new HandOver('')
   const runners = clients.map((load) => {
     // Clients that use a Vault Proxy and are linked by hand-overs share one Proxy, because a Proxy only helps if the
     // reader uses the writer's.
     const memory = usesProxy(load) ? proxies.get(findFirstWriter(load, clients)) : undefined
     const sessions = createSessions(cluster, load, dialectOf(scenario.server), memory)
-    const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers, interruption }, done)
+    const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers }, done)
     readers.set(load, runner)
     return runner
   })
@@ -108,7 +108,9 @@ function createRunner(
     finishIfIdle()
   }
 
-  const runFlow = (nth: number, { due, ended, paired }: FlowOptions = {}): void => {
+  const runFlow = (position: number, { due, ended, paired }: FlowOptions = {}): void => {
+    const scheduled = load.scheduled?.[position]
+    const nth = scheduled?.nth ?? position
     // New sessions are numbered within the copy, so that the sessions of each program start on all nodes in turn.
     const routed = sessions.forFlow(load.sessions === null ? nth : numberInWhole(nth))
     const suffix = load.sessions === null ? `-${numberInWhole(nth) + 1}` : routed.session.name.slice(load.name.length)
@@ -124,7 +126,8 @@ function createRunner(
       session: routed.session,
       route: routed.route,
       load,
-      nth,
+      nth: position,
+      scheduled,
       due: due === undefined ? undefined : micros(due + Math.max(0, beginsIn)),
       draw,
       gives,
@@ -174,7 +177,20 @@ function createRunner(
     else planAfter(micros(0))
   }
 
+  const startScheduled = (jobs: readonly ScheduledJob[]): void => {
+    const begin = (position: number): void => {
+      const next = jobs.findIndex(({ nth }, at) => at > position && nth === jobs[position]?.nth)
+      const ended = (): void => {
+        if (arrival.kind === 'closed' && jobs[next]?.startsAt === null) cluster.after(arrival.think, () => begin(next))
+      }
+      runFlow(position, { ended })
+      if (started === jobs.length) stop()
+    }
+    for (const [at, { startsAt }] of jobs.entries()) if (startsAt !== null) cluster.after(startsAt, () => begin(at))
+  }
+
   const start = (): void => {
+    if (load.scheduled !== undefined && arrival.kind !== 'per-hand-over') return startScheduled(load.scheduled)
     switch (arrival.kind) {
       case 'per-hand-over':
         return

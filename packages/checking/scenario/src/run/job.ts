@@ -7,10 +7,12 @@ import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { acceptsErrors, type FlowRequest } from '../model/request-template.ts'
 import type { ClientLoad } from '../model/scenario.ts'
-import { runOperation, type RunCounters } from '../requests/operation.ts'
+import type { OtherWrite, ScheduledJob } from '../model/scheduled-job.ts'
+import { runOperation, type RunCounters, type Session } from '../requests/operation.ts'
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { placeholdersIn, unsavedNames } from '../schema/placeholders.ts'
 import type { Handed, HandOver } from './hand-overs.ts'
+import { fixJitters, sendOtherWrite } from './scheduled-requests.ts'
 import type { RoutedSession } from './sessions.ts'
 
 export interface JobPlan extends RoutedSession {
@@ -27,16 +29,13 @@ export interface JobPlan extends RoutedSession {
   /** This job's writes that other jobs wait for, keyed by the name in `hand_over`. */
   readonly gives: ReadonlyMap<string, HandOver>
   readonly takes: HandOver | null
+  readonly scheduled: ScheduledJob | undefined
 }
 
 export interface JobDeps {
   readonly counters: RunCounters
   readonly measurements: Measurements
-  /** The write that requests with `interruption: 'read'` wait for. It passes no values to them. */
-  readonly interruption: HandOver
 }
-
-const NOTHING: Handed = { writes: [], values: [] }
 
 export const pickTime = (times: readonly Micros[] | undefined, draw: number): number =>
   times?.[Math.floor(draw * times.length)] ?? 0
@@ -47,17 +46,16 @@ export const pickTime = (times: readonly Micros[] | undefined, draw: number): nu
  */
 export function runJob(
   cluster: Cluster,
-  { load, nth, due, saved, draw, gives, takes, session, route }: JobPlan,
-  { counters, measurements, interruption }: JobDeps,
+  { load, nth, due, saved, draw, gives, takes, scheduled, session, route }: JobPlan,
+  { counters, measurements }: JobDeps,
   done: (job: JobRecord | null) => void,
 ): void {
-  const job = new JobRecord(load.name, nth, due ?? cluster.now())
+  const job = new JobRecord(load.name, nth, due ?? cluster.now(), scheduled !== undefined)
   let handedNames: readonly string[] = []
   const submitsHanded = ({ body }: FlowRequest): boolean =>
     handedNames.length > 0 && placeholdersIn(body).some((name) => handedNames.includes(name))
   const end = (result: JobRecord | null): void => {
     for (const handOver of gives.values()) handOver.settle(null)
-    if (load.flow.some((request) => request.interruption === 'write')) interruption.settle(null)
     done(result)
   }
   const next = (at: number): void => {
@@ -78,17 +76,28 @@ export function runJob(
       job.failed()
       return end(job)
     }
-    if (template.interruption === 'read')
-      return interruption.wait((written) => (written === null ? end(null) : send(at, template)))
+    if (scheduled !== undefined) return sendAsScheduled(at, template)
     const pause = micros(template.pause + pickTime(template.longerPauses, draw))
     if (pause > 0) cluster.after(pause, () => send(at, template))
     else send(at, template)
+  }
+  const sendAsScheduled = (at: number, template: FlowRequest): void => {
+    const { node = null, notBefore = 0, jitters, otherWrite } = scheduled?.requests[at] ?? {}
+    const write = (place: OtherWrite['place'], then: () => void): void => {
+      if (otherWrite?.place !== place) return then()
+      const beside = { session, node: node ?? route(template.cluster ?? load.cluster) }
+      sendOtherWrite(cluster, counters, { ...otherWrite, ...beside }, then)
+    }
+    const routed = { ...template, node: node ?? template.node }
+    cluster.after(micros(Math.max(template.pause, notBefore - cluster.now())), () =>
+      write('before', () => send(at, routed, fixJitters(session, jitters), () => write('after', () => next(at + 1)))),
+    )
   }
   const handOver = ({ handOver: name = '', save }: FlowRequest, isSuccess: boolean): void => {
     const values = (): Handed['values'] => save.map((one) => [one.name, saved.get(one.name) ?? null])
     gives.get(name)?.settle(isSuccess ? { writes: job.listWrites(), values: values() } : null)
   }
-  const send = (at: number, template: FlowRequest): void => {
+  const send = (at: number, template: FlowRequest, sender: Session = session, then: typeof next = next): void => {
     const request = requestOf(template, saved, cluster.rootToken)
     const expect = expectationOf(template, saved)
     const name = template.cluster ?? load.cluster
@@ -96,7 +105,7 @@ export function runJob(
     runOperation(
       cluster,
       counters,
-      session,
+      sender,
       () => node ?? route(name),
       request,
       (attempt) => measurements.attempt(load.name, attempt, { position: at, request, job }),
@@ -113,8 +122,7 @@ export function runJob(
         if (missed !== null) measurements.flowSteps.recordMissedLimit(load.name, at, missed)
         job.operation(request, result, isSuccess, submitsHanded(template))
         handOver(template, isSuccess)
-        if (template.interruption === 'write' && isSuccess) interruption.settle(NOTHING)
-        next(at + 1)
+        then(at + 1)
       },
     )
   }

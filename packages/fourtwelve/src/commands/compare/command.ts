@@ -87,7 +87,10 @@ export function addCompareCommand(program: Command, { io, finish }: CommandConte
   addWorkloadOptions(command)
   command
     .option('--all', 'print every mitigation, not only a few alternatives')
-    .option('--verbose', 'also print the assumptions, all figures and what they mean')
+    .option(
+      '--verbose',
+      'also print the assumptions and all figures, and with --only, the job that fails above each limit',
+    )
     .option('--runs <n>', 'runs of each mitigation (default: as many as the ranking needs)', readRuns)
     .option('--live', 'run some mitigations on live clusters, over HTTP and in real time')
     .addOption(new Option('--json', 'print JSON').conflicts(['csv', 'markdown']))

@@ -1,6 +1,7 @@
 /** Lets a sweep continue from a part of 1.3.0 or older, whose digest includes the version of that release. */
 
 import { isDeepStrictEqual } from 'node:util'
+import { fitJobs, getUnchanged, type Workload } from '@fourtwelve/comparison'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { SweepHead } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
@@ -40,6 +41,12 @@ function asReleased(parsed: Scenario): object {
   return JSON.parse(text) as object
 }
 
+/** The digests of later formats are of the sample. Their releases sized a file's sample like that of a built-in job. */
+const listSamples = (sample: Workload, { duration }: Scenario): readonly Scenario[] =>
+  [sample, fitJobs({ ...getUnchanged(sample), duration, isBuiltIn: true })].map(
+    ({ unchanged: _, isBuiltIn: __, skipsIdleTime: ___, ...released }) => released,
+  )
+
 interface Work {
   readonly name: string
   /** The scenario as it is simulated. */
@@ -50,7 +57,10 @@ interface Work {
 
 export function isSameLegacyWork(earlier: Part, { name, scenario, written }: Work): boolean {
   if (written === null) return true
-  const candidates = earlier.version === 1 ? [asReleased(written)] : listWordings(scenario, name)
+  const candidates =
+    earlier.version === 1
+      ? [asReleased(written)]
+      : listSamples(scenario, written).flatMap((one) => listWordings(one, name))
   const releases = RELEASES[earlier.version] ?? []
   return releases.some((release) => candidates.some((one) => earlier.digest === digestOf(one, release)))
 }

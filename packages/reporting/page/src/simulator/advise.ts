@@ -116,7 +116,7 @@ export async function findAdvice(
 }
 
 export async function findFacts(workload: Workload): Promise<Facts> {
-  const { time, error } = dryRun(workload)
+  const { error } = dryRun(workload)
   // Faults can add to the lag on the page's axis, so a limit on that axis would promise too much.
   const hasLimits = error === null && !hasFaults(workload)
   const evidence = await checkEvidence(workload, { getUnmitigated: () => simulateRun(workload, 0, simulateWorkload) })
@@ -126,9 +126,7 @@ export async function findFacts(workload: Workload): Promise<Facts> {
     if ('error' in mitigation) throw new Error(mitigation.error)
     const changed = tryMitigation(mitigation, workload)
     if ('reason' in changed) continue
-    const found = hasLimits
-      ? await findLagLimit(changed, { jobTime: time, run: simulateWorkload, allowsStale: true })
-      : null
+    const found = hasLimits ? await findLagLimit(changed, { run: simulateWorkload, allowsStale: true }) : null
     const row = { mitigation, limit: found === null || found.isLimitUnknown === true ? null : found.limit }
     const judged = applyGaps(row, workload, evidence)
     const limit = row.limit !== null && judged.isUnconfirmed === true ? 'unconfirmed' : judged.limit

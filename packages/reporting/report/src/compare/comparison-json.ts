@@ -172,11 +172,11 @@ export function comparisonJson(report: ComparisonReport): ComparisonJson {
 }
 
 /** Returns null if today's setup harms jobs, in the simulation or in the log, and no compared change does better. */
-function nameRecommended({ results, scenario, recommendation }: ComparisonReport): string | null {
+function nameRecommended({ scenario, recommendation }: ComparisonReport): string | null {
   if (recommendation === null) return null
   const { best, verdict } = recommendation
   const isHarmful = verdict === 'not-enough' || verdict === 'by-luck' || (verdict !== 'safe' && showsHarm(scenario))
-  const lacksRemedy = results.length > 1 && isBaseline(best.mitigation) && isHarmful
+  const lacksRemedy = isBaseline(best.mitigation) && isHarmful
   return lacksRemedy ? null : best.mitigation.name
 }
 

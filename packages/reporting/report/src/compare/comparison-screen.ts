@@ -43,6 +43,7 @@ import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
 import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
+import { formatCounterexample } from './counterexample.ts'
 import { explainQuestionMarks, listRowReasons } from './row-reasons.ts'
 import { STALLS_REMARK } from './advice-warnings.ts'
 
@@ -208,6 +209,7 @@ function fillScreen(
     ...(isFull && view.rows !== 'main' && results.length > 1 && recommendation !== null
       ? [clientCells(report).length > 1 ? clientLines(report, style) : [], wrap(acrossClustersText(report), style)]
       : []),
+    ...(view.isVerbose && view.rows === 'named' ? results.map((row) => formatCounterexample(row, style)) : []),
     ...(view.isVerbose
       ? [
           [...wrapAll([describeSetup(report), JOB_TERMS]), `Repeat it: ${report.command}`],

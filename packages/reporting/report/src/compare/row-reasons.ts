@@ -5,6 +5,7 @@ import {
   isBaseline,
   isOverloaded,
   judge,
+  SCHEDULES_MAX,
   type ComparedMitigation,
   type Weakness,
   type Workload,
@@ -30,6 +31,10 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
     reason: "the file's jobs can fail or read a stale value when they run together",
     condition: "among the file's other jobs",
   },
+  overlap: {
+    reason: 'a job can last until the next one starts, and the two can conflict',
+    condition: 'if it lasts until the next one starts',
+  },
   'write-peak': {
     reason: 'a peak of writes can remove the version that a job reads (raise max_versions)',
     condition: 'during a peak of writes (raise max_versions)',
@@ -42,6 +47,7 @@ const DOUBTS = {
   expiry: 'a token may expire before its job ends',
   preflight: 'a standby may answer the request for the KV version with a 403, which is not retried',
   'write-peak': WEAKNESSES['write-peak'].reason,
+  'too-many-schedules': `the jobs have over ${SCHEDULES_MAX} schedules to test (compare fewer or shorter flows)`,
 } as const
 
 /** Returns why the row's limit is unknown. */
@@ -50,9 +56,12 @@ export const explainUnknownLimit = ({ doubt = 'shared-data' }: ComparedMitigatio
 /** Returns the words that say when a job fails above the row's limit, such as `with unlucky timing`. */
 export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].condition
 
+/** Returns what goes wrong above the row's limit. */
+export const explainLimit = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].reason
+
 function findReason(result: ComparedMitigation, workload: Workload): string | null {
   const verdict = judge(result, workload)
-  if (verdict === 'by-luck') return WEAKNESSES[result.weakness ?? 'timing'].reason
+  if (verdict === 'by-luck') return explainLimit(result)
   return verdict === 'unconfirmed' && result.isLimitUnknown === true ? explainUnknownLimit(result) : null
 }
 

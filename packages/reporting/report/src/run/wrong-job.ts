@@ -91,7 +91,7 @@ export function formatFirstJob(
 }
 
 /** Formats the requests of a job in at most `room` lines. */
-function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
+export function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
   const focus = job.operations.indexOf(job.wrongOperation ?? -1)
   const verb = WRONG_OUTCOMES.find(({ outcome }) => outcome === job.outcome)?.verb ?? job.outcome
   const lines = requests.map((attempts, at) => {

@@ -1,0 +1,136 @@
+/**
+ * Places the file's outages, such as a cut link or a killed node, within a schedule. An outage keeps its time, and the
+ * jobs start later instead. A random sample has few jobs at those times.
+ */
+
+import { micros, type Micros } from '@fourtwelve/protocol'
+import { isDelay, isOutageThat } from '@fourtwelve/runtime-contract'
+import type { ClientLoad, Scenario, TimedFault } from '@fourtwelve/scenario'
+import { delayJob, findJobTime } from './arrivals.ts'
+import type { ScheduleTest } from './limit-test.ts'
+import { moveToStandby, ON_ACTIVE, restrictRoute } from './routes.ts'
+import { findOneWayTime, findTraced, findWriteBefore, routeFirstJob, traceSchedule } from './schedule.ts'
+import type { Job, Outage, Schedule, TracedRequest } from './schedule.ts'
+import { WAIT_MAX } from './short-tokens.ts'
+
+/** Lets each outage begin where the test's lag starts, because a node that is cut off lacks the writes from there on. */
+export const listOutagesAtLagStart = (scenario: Scenario, test: ScheduleTest): readonly ScheduleTest[] =>
+  placeOutages(scenario, test, [0], ({ lagsFrom = 0 }) => lagsFrom)
+
+/**
+ * Moves a job to the affected node at each of its requests. The write before that request comes at the start, the
+ * middle or the end of the outage, or the outage begins at the request's last attempt, or just before its response.
+ */
+export function listOutagesAtRequests(
+  scenario: Scenario,
+  client: ClientLoad,
+  base: ScheduleTest,
+): readonly ScheduleTest[] {
+  if (client.routing.kind === 'active-only') return []
+  return client.flow.flatMap((_, at) => {
+    const route = restrictRoute(client, moveToStandby(at))
+    const test: ScheduleTest = { ...base, schedule: (lag) => routeFirstJob(base.schedule(lag), client, route) }
+    const traces = new Map<Micros, readonly TracedRequest[]>()
+    const place = (
+      shares: readonly number[],
+      choose: (request: TracedRequest, write: TracedRequest) => number,
+    ): readonly ScheduleTest[] =>
+      placeOutages(scenario, test, shares, (schedule, lag) => {
+        const trace = traces.get(lag) ?? traceSchedule(schedule, lag)
+        traces.set(lag, trace)
+        const request = findTraced(trace, client, at)
+        return request === undefined ? 0 : choose(request, findWriteBefore(trace, request) ?? request) - 1
+      })
+    return [
+      ...place([0, 0.5, 1], (__, write) => write.sent),
+      ...place([0], ({ attempts }) => Math.max(...attempts)),
+      ...place([0], ({ ended }) => ended - findOneWayTime(scenario)),
+    ]
+  })
+}
+
+/** Returns tests in which a moment of the schedule comes after each of these shares of each fault's duration. */
+function placeOutages(
+  scenario: Scenario,
+  test: ScheduleTest,
+  shares: readonly number[],
+  findMoment: (schedule: Schedule, lag: Micros) => number,
+): readonly ScheduleTest[] {
+  return listOutages(scenario).flatMap((outage) => {
+    const { faults } = outage
+    const times = new Set(faults.flatMap(({ at, for: lasts }) => shares.map((share) => at + share * (lasts ?? 0))))
+    const plan = (time: number, node: number, lag: Micros): Schedule => {
+      const schedule = test.schedule(lag)
+      const delay = Math.max(0, Math.round(time) - findMoment(schedule, lag))
+      const move = ({ route = ON_ACTIVE, ...job }: Job): Job =>
+        delayJob({ ...job, route: (at) => (route(at) === null ? null : node) }, delay)
+      return { ...schedule, jobs: schedule.jobs.map(move), lagsFrom: (schedule.lagsFrom ?? 0) + delay, outage }
+    }
+    return [...times].flatMap((time) =>
+      listAffected(scenario, faults).map((node): ScheduleTest => ({
+        ...test,
+        weakness: 'outage',
+        schedule: (lag) => plan(time, node, lag),
+      })),
+    )
+  })
+}
+
+/** Returns the number of the standby that a single fault names, and otherwise the numbers of all nodes. */
+function listAffected({ topology }: Scenario, [first, ...others]: readonly TimedFault[]): readonly number[] {
+  const standbys = Math.max(...topology.map((cluster) => cluster.standbys))
+  const named = JSON.stringify(first?.fault).match(/(?<=\bn)[1-9]\d*|random|standby/g) ?? []
+  const isOne = others.length === 0 && standbys > 1 && Number(named.join()) > 0
+  return isOne ? named.map(Number) : Array.from({ length: standbys + 1 }, (_, node) => node)
+}
+
+/**
+ * Returns whether a job can spend its retries on a lagging standby, and then send its last attempt to a node that is
+ * down. The outage tests keep all attempts on one node, so they do not cover that.
+ */
+export const mayRetryOnStoppedNode = (scenario: Scenario): boolean =>
+  scenario.clients.some(({ routing }) => routing.kind !== 'active-only') &&
+  listOutages(scenario)
+    .flatMap(({ faults }) => faults)
+    .some(({ fault }) => isOutageThat('refusesClients', fault.kind))
+
+/** Ends the run with the last fault, to save time. The time `end` ends all faults, as a scenario's duration does. */
+function toOutage(rows: readonly TimedFault[], end: number): Outage {
+  const faults = rows.filter(({ fault }) => !isDelay(fault))
+  const ends = faults.map(({ at, for: lasts }) => Math.max(at + 1, Math.min(end, at + (lasts ?? Infinity))))
+  return { faults, duration: micros(Math.max(0, ...ends)) }
+}
+
+/**
+ * Returns the sets of faults to test. The faults with a known time stay together, because one can end or worsen
+ * another. Each repeated fault is tested alone, for its longest time, and on both roles if its target is random.
+ * Delays are left out, because `findWorstLag` accounts for them.
+ */
+function listOutages(scenario: Scenario): readonly Outage[] {
+  const timed = scenario.faults.filter((row) => row.kind === 'once')
+  let waited = 0
+  for (const step of scenario.steps) {
+    if (step.kind === 'wait') waited += step.for
+    if (step.kind === 'fault') timed.push({ ...step, kind: 'once', at: micros(waited) })
+  }
+  const at = micros(2 * findJobTime(scenario) + WAIT_MAX)
+  const duration = scenario.duration ?? 0
+  const repeated = scenario.faults.flatMap((row) =>
+    row.kind === 'once'
+      ? []
+      : row.faults
+          .flatMap(listTargets)
+          .map((fault) => toOutage([{ kind: 'once', at, fault, for: row.for?.max ?? null }], at + duration)),
+  )
+  return [toOutage(timed, duration), ...repeated].filter(({ faults }) => faults.length > 0)
+}
+
+function listTargets(fault: TimedFault['fault']): readonly TimedFault['fault'][] {
+  if ('node' in fault && fault.node === 'random')
+    return [
+      { ...fault, node: 'standby' },
+      { ...fault, node: 'active' },
+    ]
+  if (!('link' in fault) || typeof fault.link === 'string' || fault.link.from !== 'random') return [fault]
+  return [fault, { ...fault, link: { ...fault.link, from: 'active' } }]
+}

@@ -1,0 +1,40 @@
+/** Checks that a finite limit has a counterexample, by replaying its schedule with the requests of the file. */
+
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { expect } from 'vitest'
+
+function countHarmed(scenario, { client, ignoresStale }) {
+  const outcomes = []
+  runWorkload(scenario, { onJob: (job) => job.client === client && outcomes.push(job.outcome) })
+  return outcomes.filter((outcome) => (ignoresStale ? outcome === 'failed' : outcome !== 'right')).length
+}
+
+/** Takes only the schedule of a planned client, and its choice among the pauses that the file lists. */
+function restoreClient({ name, scheduled, flowsMax, flow }, workload) {
+  const written = workload.clients.find((client) => client.name === name)
+  const restore = (request, at) => {
+    expect(request.longerPauses ?? [0]).toContain(flow[at].pause - request.pause)
+    return { ...request, node: null, pause: flow[at].pause }
+  }
+  return { ...written, routing: { kind: 'active-only' }, scheduled, flowsMax, flow: written.flow.map(restore) }
+}
+
+const moveToActive = (job) => ({ ...job, requests: job.requests.map((request) => ({ ...request, node: null })) })
+
+export function replayCounterexample({ limit, weakness, counterexample }, workload) {
+  if (typeof limit !== 'number' || ['overlap', 'write-peak'].includes(weakness))
+    return expect(counterexample).toBeUndefined()
+  const { lag, scenario, control } = counterexample
+  expect(lag).toBeGreaterThan(limit)
+  // The file's own jobs have no schedule, a secondary's active node lags too, and steps are scheduled as a client.
+  // A shared OpenBao client is replaced with one that has lost its index.
+  const losesIndex = workload.clients.some(({ mitigation }) => mitigation === 'bao-strong-shared')
+  const isPlain = weakness !== 'own-jobs' && workload.topology.length === 1 && workload.steps.length === 0
+  if (!isPlain || losesIndex)
+    return expect(countHarmed(scenario, counterexample)).toBeGreaterThan(countHarmed(control, counterexample))
+  const clients = scenario.clients.map((client) => restoreClient(client, workload))
+  const replayed = { ...workload, clients, lag: scenario.lag, faults: scenario.faults, duration: scenario.duration }
+  const onActive = clients.map((client) => ({ ...client, scheduled: client.scheduled.map(moveToActive) }))
+  expect(countHarmed(replayed, counterexample)).toBeGreaterThan(0)
+  expect(countHarmed({ ...replayed, clients: onActive }, counterexample)).toBe(0)
+}

@@ -1,0 +1,51 @@
+/** Shows what goes wrong just above the lag limit of a row. */
+
+import { SEARCHED_LAG_MAX, type ComparedMitigation, type Counterexample } from '@fourtwelve/comparison'
+import { formatDuration, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import type { FinishedJob } from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
+import { collectWrongJobs, formatWrongJob } from '../run/wrong-job.ts'
+import { describeCondition, explainLimit } from './row-reasons.ts'
+
+/** The section is empty for a row without a finite limit. */
+export function formatCounterexample(row: ComparedMitigation, style: TextStyle): Section {
+  const { mitigation, limit, counterexample, simulatedLimit } = row
+  if (limit === null || limit === 'any') return []
+  if (counterexample === undefined || simulatedLimit !== undefined) {
+    const risk = simulatedLimit === undefined ? explainLimit(row) : 'a request in the audit log can miss a change'
+    const text = `The limit of ${mitigation.name} comes from a computed risk, not from a failed job`
+    return row.isLimitUnknown === true
+      ? []
+      : wrapText(`${text}: above ${formatDuration(limit)}, ${risk}.`, textWidth(style))
+  }
+  const text = `With ${mitigation.name}, a job goes wrong ${describeCondition(row)}, ${describeLag(counterexample)}.`
+  return [...wrapText(text, textWidth(style)), ...formatHarmedJob(counterexample, style)]
+}
+
+function describeLag({ lag, scenario }: Counterexample): string {
+  const model = scenario.lag.default
+  const begins = model.kind === 'sampled' ? model.spikes?.every : undefined
+  const from = begins === undefined ? '' : ` from ${(begins / MICROS_PER_SECOND).toFixed(3)}s on`
+  return lag > SEARCHED_LAG_MAX ? `if a standby applies no writes${from}` : `at a lag of ${formatDuration(lag)}${from}`
+}
+
+/** Repeats both runs, and formats the first job that is harmed although the same job of the control is not. */
+function formatHarmedJob({ scenario, control, client, ignoresStale }: Counterexample, style: TextStyle): Section {
+  const isHarmed = (job: FinishedJob): boolean =>
+    job.client === client && (ignoresStale ? job.outcome === 'failed' : job.outcome !== 'right')
+  const harmedAnyway: number[] = []
+  runWorkload(control, { onJob: (job) => void (isHarmed(job) && harmedAnyway.push(job.nth)) })
+  const { observe, onJob, list } = collectWrongJobs()
+  const isNew = (job: FinishedJob): boolean => {
+    const at = harmedAnyway.indexOf(job.nth)
+    if (at !== -1) harmedAnyway.splice(at, 1)
+    return at === -1
+  }
+  runWorkload(scenario, {
+    observe,
+    onJob: (job) => onJob(isHarmed(job) && isNew(job) ? job : { ...job, outcome: 'right' }),
+  })
+  const [first] = list()
+  return first === undefined ? [] : formatWrongJob(first, Infinity, style)
+}
