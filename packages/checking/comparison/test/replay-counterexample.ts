@@ -19,6 +19,12 @@ function restoreClient({ name, scheduled, flowsMax, flow }, workload) {
   return { ...written, routing: { kind: 'active-only' }, scheduled, flowsMax, flow: written.flow.map(restore) }
 }
 
+function checkRequests({ name, flow }, { clients }) {
+  const dropPauses = ({ pause: _, longerPauses: __, ...request }) => request
+  const written = clients.find((client) => client.name === name)
+  if (name !== 'the.steps') expect(flow.map(dropPauses)).toEqual(written.flow.map(dropPauses))
+}
+
 const moveToActive = (job) => ({ ...job, requests: job.requests.map((request) => ({ ...request, node: null })) })
 
 export function replayCounterexample({ limit, weakness, counterexample }, workload) {
@@ -30,6 +36,7 @@ export function replayCounterexample({ limit, weakness, counterexample }, worklo
   // A shared OpenBao client is replaced with one that has lost its index.
   const losesIndex = workload.clients.some(({ mitigation }) => mitigation === 'bao-strong-shared')
   const isPlain = weakness !== 'own-jobs' && workload.topology.length === 1 && workload.steps.length === 0
+  if (!losesIndex) for (const client of scenario.clients) checkRequests(client, workload)
   if (!isPlain || losesIndex)
     return expect(countHarmed(scenario, counterexample)).toBeGreaterThan(countHarmed(control, counterexample))
   const clients = scenario.clients.map((client) => restoreClient(client, workload))

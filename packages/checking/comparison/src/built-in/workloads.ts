@@ -12,7 +12,7 @@ import {
   type Setting,
 } from '@fourtwelve/scenario'
 import { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './example-jwt.ts'
-import { checkSize, fitJobs, needsFitting, thinJobs } from '../measuring/fit-jobs.ts'
+import { checkSize, fitJobs, needsFitting, shortenLiveRun, thinJobs } from '../measuring/fit-jobs.ts'
 import { addPreflights, reliesOnPreflight412 } from '../workloads/kv-preflight.ts'
 import { addStalls } from '../workloads/stalls.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -214,8 +214,9 @@ export function prepareWorkload(
   const whole = written.isBuiltIn === true ? addPreflights(situated) : situated
   const isGuess = reliesOnPreflight412(whole) && !statesSwitch(written, 'kv_preflight')
   const jobs: Workload = isGuess ? { ...whole, guessesPreflight: true } : whole
-  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(jobs, isLive))
-  const scenario = isFitted ? fitJobs(jobs) : thinJobs(jobs)
+  const isFitted = settings.every(([path]) => path !== 'duration') && (written.isBuiltIn ?? needsFitting(jobs))
+  const fit = isLive === true ? shortenLiveRun : fitJobs
+  const scenario = isFitted ? fit(jobs) : thinJobs(jobs)
   const problem = checkSize(scenario)
   return problem === null ? { scenario } : { problems: [problem] }
 }

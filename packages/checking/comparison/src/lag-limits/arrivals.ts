@@ -1,13 +1,15 @@
 /** Chooses the few jobs that stand for all jobs of a client, and starts them as close together as the file allows. */
 
-import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
+import { micros, milliseconds, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, listWriters, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { dryRun } from '../measuring/dry-run.ts'
+import { listNeededClients } from './dependencies.ts'
 import type { Job } from './schedule.ts'
 import { SEARCHED_LAG_MAX } from './search-lags.ts'
 
 /** A job takes slightly longer than in the dry run, whose disks and nodes need no time. */
 const GAP_MIN: Micros = milliseconds(10)
+const IDLE_TIME_MAX: Micros = seconds(3_600)
 
 export const JOBS_TOGETHER = 3
 
@@ -33,7 +35,7 @@ export function listJobs(
   lag: Micros = micros(0),
 ): readonly Job[] {
   const waits = sumBy(clients, ({ flow }) => flow.length) * scenario.server.replication.best_effort_wal_wait_duration
-  const gapMax = lag > SEARCHED_LAG_MAX ? 2 * findJobTime(scenario) + waits : Number.MAX_SAFE_INTEGER
+  const gapMax = 2 * findJobTime(scenario) + (lag > SEARCHED_LAG_MAX ? waits : IDLE_TIME_MAX)
   return clients.flatMap((client) => {
     const first = findFirstWriter(client, scenario.clients)
     const { arrival, flowsMax } = first
@@ -70,7 +72,8 @@ export function findGap(scenario: Scenario, client: ClientLoad, sessions: number
   if (chain.some(startsSeveral)) return 0
   const first = findFirstWriter(client, scenario.clients)
   const { arrival } = first
-  const { time } = dryRun(scenario)
+  const clients = listNeededClients(scenario, client)
+  const { time } = dryRun(clients.length === scenario.clients.length ? scenario : { ...scenario, clients })
   if (first.flowsMax === 1) return Infinity
   if (arrival.kind === 'closed' || arrival.kind === 'once') {
     if ((first.sessions ?? 1) > (first === client ? sessions : 1)) return 0

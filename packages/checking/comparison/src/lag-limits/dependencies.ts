@@ -152,13 +152,13 @@ export function listNeededClients(scenario: Scenario, client: ClientLoad): reado
 export const listSteps = (scenario: Scenario, client: ClientLoad): readonly JobStep[] =>
   dryRun(scenario).jobs[scenario.clients.indexOf(client)] ?? []
 
-/** Returns whether several jobs write to the same path. The built-in jobs are known not to disturb each other. */
-export const writesFixedPath = (scenario: Workload, client: ClientLoad): boolean =>
-  scenario.isBuiltIn !== true &&
-  listLinkedClients(scenario, [client]).some((one) =>
-    listSteps(scenario, one).some(
-      ({ kind }, at) => kind === 'write' && (one.sessions !== null || !one.flow[at]?.path.includes('${session}')),
-    ),
+/** Lists the paths that more than one job writes to. The built-in jobs are known not to disturb each other. */
+export const listFixedPaths = (scenario: Workload, client: ClientLoad): readonly string[] =>
+  listLinkedClients(scenario, scenario.isBuiltIn === true ? [] : [client]).flatMap((one) =>
+    one.flow
+      .filter((_, at) => listSteps(scenario, one)[at]?.kind === 'write')
+      .filter(({ path }) => one.sessions !== null || !path.includes('${session}'))
+      .map(({ path }) => path.replaceAll('${session}', one.name)),
   )
 
 /**

@@ -7,7 +7,7 @@ import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, namesUsedBy } from '@fourtwelve/scenario'
 import type { ClientLoad, FlowRequest, Scenario } from '@fourtwelve/scenario'
-import { findGap, listJobs, runsOnce } from './arrivals.ts'
+import { findGap, findJobTime, listJobs, runsOnce } from './arrivals.ts'
 import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
 import { keepsIndex } from './learned-index.ts'
 import type { LimitSearch, ScheduleTest } from './limit-test.ts'
@@ -17,7 +17,7 @@ import { findOneWayTime, findTraced, routeFirstJob, traceSchedule, type Job, typ
 import { findLagToCoincide, placeWrite, turnStepsIntoClient } from './single-writes.ts'
 
 /** Both jobs start this much early, and wait before the two requests, in case they are slower together than alone. */
-const MARGIN: Micros = milliseconds(50)
+const MARGIN: Micros = milliseconds(20)
 
 export const listInterruptions = (
   scenario: Scenario,
@@ -93,9 +93,12 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: L
     ? first.arrival.kind !== 'poisson'
     : origin === first && mayKeepJobsApart(origin)
   const gap = origin === first ? findGap(scenario, reader === first ? writer : reader, 1) : 0
-  const isPossible = async (lag: Micros): Promise<boolean> =>
-    lag > findLagToCoincide(scenario, { client: writer, at: write }, { client: reader, at: read }) &&
-    (lag > gap || lag + (await measureDelay(scenario, reader, lag, search)) > gap)
+  const isPossible = async (lag: Micros): Promise<boolean> => {
+    if (lag <= findLagToCoincide(scenario, { client: writer, at: write }, { client: reader, at: read })) return false
+    // At a higher lag, the schedules of jobs in a row already have a standby that lacks the whole previous job.
+    const reach = lag > gap + 2 * findJobTime(scenario) ? 0 : lag
+    return reach >= gap || reach + (await measureDelay(scenario, reader, lag, search)) > gap
+  }
   const linked = listLinkedClients(scenario, [reader])
   return linked.flatMap((client) => {
     const routes = client.flow.flatMap((request, from) =>
@@ -115,6 +118,7 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: L
         weakness: 'shared-data',
         schedule: () => (schedule ??= interrupt(alone, reader, shared)),
         countsOnlyFailures: true,
+        needsStandby: scenario.topology.length === 1,
         isPossible,
         isHypothetical: isHypothetical || !allowed.includes(route),
       }

@@ -1,48 +1,54 @@
 /** Finds the highest lag at which all jobs work in all schedules. The README of this folder describes the search. */
 
-import type { Micros } from '@fourtwelve/protocol'
-import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { findDoubt } from './doubts.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
 import { listLagStarts, listLagStartsOfOneJob } from './lag-starts.ts'
 import { listLearnedIndexes } from './learned-index.ts'
 import { applyTest, refute, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
 import { listOutagesAtLagStart, listOutagesAtRequests } from './outages.ts'
-import { conflictsWithItself, createPlainTest, DELAY_MIN, findSlack, measureDelay } from './overlaps.ts'
+import { avoidOverlaps, conflictsWithItself, createPlainTest } from './overlaps.ts'
 import { testWritePeaks } from './own-jobs.ts'
 import { listSlowerVariants } from './pauses.ts'
 import { fixDelays } from './schedule.ts'
-import { chooseLag, searchBelow, splitLimits, type IsEnough, type LagLimit } from './search-lags.ts'
+import { chooseLag, splitLimits, type IsEnough, type LagLimit } from './search-lags.ts'
 import { mayOutliveToken } from './short-tokens.ts'
 import { listSlowJobs } from './slow-jobs.ts'
 import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 import { getUnchanged, type Workload } from '../workloads/workload.ts'
-import { findWorstLag } from '../workloads/worst-lag.ts'
 
 /** The limit of a workload with more schedules than this is unknown. */
 export const SCHEDULES_MAX = 5_000
-/** A rough bound is only meant to save time, so it tries at most this many schedules. */
-const SCREENED_MAX = 100
+/** An upper bound of a limit comes from at most this many schedules. */
+const SCREENED_MAX = 200
 
 export async function findLagLimit(workload: Workload, search: LimitSearch): Promise<FoundLimit> {
-  const scenario = prepareSearch(workload)
-  const conflicts = await Promise.all(scenario.clients.map((client) => conflictsWithItself(scenario, client, search)))
-  const conflicting = scenario.clients.filter((_, at) => conflicts[at])
-  const tests: ScheduleTest[] = []
-  for (const test of listTests(scenario, conflicting, search))
-    if (tests.push(test) > SCHEDULES_MAX) return { limit: 'any', isLimitUnknown: true, doubt: 'too-many-schedules' }
+  const [scenario, ...slower] = prepareSearch(workload)
   let found: FoundLimit = { limit: 'any' }
-  for (const test of tests) if (test.isHypothetical !== true) found = await applyTest(found, test, search)
-  found = await avoidOverlaps(scenario, conflicting, found, search)
-  for (const test of tests)
-    if (test.isHypothetical === true && found.doubt === undefined) found = await applyTest(found, test, search)
+  for (const one of [scenario, ...slower]) found = await applySchedules(one, found, search)
   // Outages and logins in a secondary would fail the jobs even if no connection stayed on a former active node.
   const needsStandby = ![undefined, 'outage', 'secondary-login'].includes(found.weakness)
   if (needsStandby && strandsClients(workload)) found = { ...found, weakness: 'step-down' }
   const doubt = found.doubt ?? (await findDoubt(scenario, found.limit, search))
   return doubt === null ? testWritePeaks(workload, found) : { ...found, isLimitUnknown: true, doubt }
+}
+
+async function applySchedules(scenario: Workload, start: FoundLimit, search: LimitSearch): Promise<FoundLimit> {
+  const conflicts = await Promise.all(scenario.clients.map((client) => conflictsWithItself(scenario, client, search)))
+  const conflicting = scenario.clients.filter((_, at) => conflicts[at])
+  const tests: ScheduleTest[] = []
+  for (const test of listTests(scenario, conflicting, search)) if (tests.push(test) > SCHEDULES_MAX) break
+  const isTooLong = tests.length > SCHEDULES_MAX
+  let found = start
+  for (const test of isTooLong ? tests.slice(0, SCREENED_MAX) : tests)
+    if (test.isHypothetical !== true) found = await applyTest(found, test, search)
+  if (isTooLong) return { ...found, isLimitUnknown: true, doubt: 'too-many-schedules' }
+  for (const client of conflicting) found = await avoidOverlaps(scenario, client, found, search)
+  for (const test of tests)
+    if (test.isHypothetical === true && found.doubt === undefined) found = await applyTest(found, test, search)
+  return found
 }
 
 /** Returns a rough upper bound of `findLagLimit`, by testing each job alone at the lowest limit that is enough. */
@@ -51,7 +57,7 @@ export async function findLimitOfOneJob(
   search: LimitSearch,
   isEnough: IsEnough,
 ): Promise<LagLimit> {
-  const scenario = loseIndexes(prepareSearch(workload))
+  const scenario = loseIndexes(prepareSearch(workload)[0])
   const [tooLow, enough] = splitLimits(isEnough)
   let tested = 0
   for (const client of scenario.clients)
@@ -62,10 +68,10 @@ export async function findLimitOfOneJob(
   return 'any'
 }
 
-const PREPARED = new WeakMap<Workload, Workload>()
+const PREPARED = new WeakMap<Workload, ReturnType<typeof fixDelays>>()
 
 /** The jobs must also work after a step-down, which can leave clients connected to a standby. */
-function prepareSearch(workload: Workload): Workload {
+function prepareSearch(workload: Workload): ReturnType<typeof fixDelays> {
   const prepared = PREPARED.get(workload) ?? fixDelays(applyStepDown(turnRequestsIntoFaults(getUnchanged(workload))))
   PREPARED.set(workload, prepared)
   return prepared
@@ -114,26 +120,4 @@ function loseIndexes(scenario: Scenario): Scenario {
     flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })),
   })
   return scenario.clients.some(isShared) ? eachClient(scenario, (one) => (isShared(one) ? lose(one) : one)) : scenario
-}
-
-/**
- * Lowers a limit until jobs that conflict cannot overlap. An overlap does not prove a failure, so the limit is unknown
- * instead if the jobs can overlap at the file's own lag.
- */
-async function avoidOverlaps(
-  scenario: Workload,
-  conflicting: readonly ClientLoad[],
-  found: FoundLimit,
-  search: LimitSearch,
-): Promise<FoundLimit> {
-  const origins = new Set(conflicting.map((client) => findFirstWriter(client, scenario.clients)))
-  const slack = origins.size > 1 ? 0 : Math.min(...conflicting.map((client) => findSlack(scenario, client)))
-  const holdsAt = async (lag: Micros): Promise<boolean> => {
-    const delays = await Promise.all(Array.from(origins, (client) => measureDelay(scenario, client, lag, search)))
-    return Math.max(...delays) <= Math.max(slack, DELAY_MIN)
-  }
-  if (found.limit === 0 || slack === Infinity || (await holdsAt(chooseLag(found.limit)))) return found
-  const limit = slack === 0 ? null : await searchBelow(found.limit, holdsAt)
-  const isKnown = limit !== null && limit > 0 && limit >= findWorstLag(scenario)
-  return isKnown ? { limit, weakness: 'overlap' } : { ...found, isLimitUnknown: true, doubt: 'shared-data' }
 }

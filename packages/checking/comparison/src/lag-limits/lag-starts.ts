@@ -6,7 +6,7 @@
 import type { Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { delayJob, findInterval, findJobTime, JOBS_TOGETHER, listJobs, runsOnce } from './arrivals.ts'
-import { findSharedReads, listLinkedClients, listNeededClients, writesFixedPath } from './dependencies.ts'
+import { findSharedReads, listFixedPaths, listLinkedClients, listNeededClients } from './dependencies.ts'
 import { listFirstLogins, listSecondaryLogins } from './first-logins.ts'
 import { keepsIndex } from './learned-index.ts'
 import type { ScheduleTest, Weakness } from './limit-test.ts'
@@ -14,7 +14,7 @@ import { canSwitchNodes, listRoutes, ON_ACTIVE, restrictRoute, type Route } from
 import { staysWith, traceSchedule, type Job, type TracedRequest } from './schedule.ts'
 import { findRenewedTtl } from './short-tokens.ts'
 
-/** These jobs run in each schedule. */
+/** A group describes the jobs that a series of schedules has in common. */
 interface Group {
   readonly clients: readonly ClientLoad[]
   /** Each client runs up to this many jobs. */
@@ -28,42 +28,30 @@ interface Group {
 }
 
 /**
- * The simplest schedules come first, because a limit keeps the reason of the first schedule that reaches it. A user's
- * first login differs from later ones, so jobs with such a login are tested both as later jobs and as the first.
+ * The simplest schedules come first, because a limit keeps the reason of the first schedule that reaches it. A job is
+ * also tested after an earlier one if that leaves something behind, such as the entity of a user's first login.
  */
 export function* listLagStarts(scenario: Scenario, client: ClientLoad): Generator<ScheduleTest> {
   const needed = listNeededClients(scenario, client)
   const shared = findSharedReads(scenario, client).filter(({ writer, canFailJob }) => canFailJob || writer !== client)
-  const hasFirstLogin = listLinkedClients(scenario, [client]).some((one) => listFirstLogins(scenario, one).length > 0)
-  const isLater = hasFirstLogin && !runsOnce(findFirstWriter(client, scenario.clients))
-  const clients = listLinkedClients(scenario, [...needed, ...shared.map(({ writer }) => writer)])
-  const together = { clients, count: JOBS_TOGETHER, isLater }
+  const leavesData =
+    listFixedPaths(scenario, client).length > 0 || needed.some((one) => listFirstLogins(scenario, one).length > 0)
+  const isLater = leavesData && !runsOnce(findFirstWriter(client, scenario.clients))
   yield* enumerate(scenario, client, { clients: needed, count: 1, isLater })
-  if (shared.length > 0 || keepsIndex(client) || scenario.steps.length > 0 || writesFixedPath(scenario, client)) {
-    yield* enumerate(scenario, client, together)
-    if (client.routing.kind === 'sticky') yield* enumerate(scenario, client, { ...together, routesSecond: true })
-  }
   yield* listSecondaryLogins(scenario, client)
-  if (!isLater) return
-  yield* enumerate(scenario, client, { clients: needed, count: 1, ofFirstLogin: 'first-login' })
-  for (const test of enumerate(scenario, client, { ...together, isLater: false }, () => [undefined]))
-    yield { ...test, weakness: clients.length > needed.length ? test.weakness : 'first-login' }
+  if (isLater) yield* enumerate(scenario, client, { clients: needed, count: 1, ofFirstLogin: 'first-login' })
+  if (!leavesData && !keepsIndex(client) && shared.length + scenario.steps.length === 0) return
+  const clients = listLinkedClients(scenario, [...needed, ...shared.map(({ writer }) => writer)])
+  for (const routesSecond of new Set([false, client.routing.kind === 'sticky']))
+    yield* enumerate(scenario, client, { clients, count: JOBS_TOGETHER, routesSecond })
 }
 
 /** Lists the schedules of a client's first job alone. */
 export const listLagStartsOfOneJob = (scenario: Scenario, client: ClientLoad): Iterable<ScheduleTest> =>
   enumerate(scenario, client, { clients: listNeededClients(scenario, client), count: 1 })
 
-/** The lag starts at a write, or at the start of the run if that is undefined. */
-type LagStart = TracedRequest | undefined
-
 /** The latest writes come first, so the first schedule that fails starts at the write that the job needs. */
-function* enumerate(
-  scenario: Scenario,
-  client: ClientLoad,
-  group: Group,
-  select: (writes: readonly LagStart[]) => readonly LagStart[] = (writes) => writes,
-): Generator<ScheduleTest> {
+function* enumerate(scenario: Scenario, client: ClientLoad, group: Group): Generator<ScheduleTest> {
   const { earlier, listTested } = planGroup(scenario, group)
   const place = (findRoute: (nth: number) => Route, lag?: Micros): readonly Job[] => {
     const tested = listTested(lag)
@@ -80,7 +68,7 @@ function* enumerate(
   const writes = trace.filter((one) => one.isWrite && isOfFirstJob(one) && one.sent <= (requests.at(-1)?.sent ?? 0))
   const startsWithWrite = group.isLater === true || writes[0]?.sent === 0
   const hiddenAbove = findRenewedTtl(scenario, client)
-  for (const write of select([...writes.toReversed(), ...(startsWithWrite ? [] : [undefined])])) {
+  for (const write of [...writes.toReversed(), ...(startsWithWrite ? [] : [undefined])]) {
     const { sent = 0, ended = 0 } = write ?? {}
     // The lag starts just after the write is sent, so that the standby has everything that was committed before.
     const lagsFrom = sent === 0 ? 0 : Math.min(sent + 1, ended)
@@ -115,7 +103,12 @@ function planGroup(
   }
 }
 
-function blame(scenario: Scenario, client: ClientLoad, { count, ofFirstLogin }: Group, write: LagStart): Weakness {
+function blame(
+  scenario: Scenario,
+  client: ClientLoad,
+  { count, ofFirstLogin }: Group,
+  write?: TracedRequest,
+): Weakness {
   if (count > 1) return 'shared-data'
   if (write === undefined) return 'timing'
   const { job, at = 0 } = write

@@ -6,22 +6,12 @@ import type { Doubt } from './doubts.ts'
 import { removeLag } from '../measuring/dry-run.ts'
 import { countOutdated, selectClients, type JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
+import { findCluster } from './routes.ts'
 import { planSchedule, type Schedule } from './schedule.ts'
-import { chooseLag, listLimitsToTry, searchBelow, type LagLimit } from './search-lags.ts'
+import { chooseLag, listLimitsToTry, SEARCHED_LAG_MAX, searchBelow, type LagLimit } from './search-lags.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 
-/**
- * What makes a job fail above a lag limit:
- * - `timing`: the job reaches a lagging standby at the worst moment.
- * - `step-down`: its connection stays on a former active node.
- * - `first-login`: a user's first login stores an entity, even with batch tokens.
- * - `secondary-login`: a secondary cluster lacks that entity, which the primary stores.
- * - `shared-data`: the standby lacks what another job has written.
- * - `outage`: a fault of the file disturbs the node that the job uses.
- * - `own-jobs`: the file's jobs fail when they run together, at their own rates.
- * - `overlap`: a job lasts until the next one starts, and the two can conflict.
- * - `write-peak`: a peak of writes removes the version that the job has saved.
- */
+/** A weakness says what makes a job fail above a lag limit. The report's `row-reasons.ts` explains each. */
 export type Weakness =
   | 'timing'
   | 'step-down'
@@ -62,6 +52,8 @@ export interface TestTraits {
   readonly isPossible?: (lag: Micros) => boolean | Promise<boolean>
   /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
   readonly countsOnlyFailures?: boolean
+  /** Whether a failure counts only if a standby answers a request, because the jobs may also just collide. */
+  readonly needsStandby?: boolean
   /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */
   readonly isHypothetical?: boolean
 }
@@ -79,15 +71,27 @@ export interface LimitSearch {
   readonly allowsStale?: boolean
 }
 
-/** Returns the scheduled jobs on the active node, which shows the failures that no mitigation could prevent. */
+/**
+ * Returns the scheduled jobs on the active node, which shows the failures that no mitigation could prevent. A
+ * secondary's active node lags too, so several clusters also lose their lag, unless the test is about an outage.
+ */
 export const planControl = (planned: Scenario): Scenario =>
-  eachClient(planned.faults.length > 0 ? planned : removeLag(planned), ({ scheduled = [], ...client }) => ({
-    ...client,
-    scheduled: scheduled.map((job) => ({ ...job, requests: job.requests.map((one) => ({ ...one, node: null })) })),
-  }))
+  eachClient(
+    planned.topology.length > 1 && planned.faults.length === 0 ? removeLag(planned) : planned,
+    ({ scheduled = [], ...client }) => ({
+      ...client,
+      flow: client.flow.map((request, at) => ({ ...request, node: null, cluster: findCluster(client, at) })),
+      scheduled: scheduled.map((job) => ({ ...job, requests: job.requests.map((one) => ({ ...one, node: null })) })),
+    }),
+  )
 
 /** Returns null if the test passes at this lag. */
-export async function refute(test: LimitTest, lag: Micros, search: LimitSearch): Promise<Counterexample | null> {
+export async function refute(
+  test: LimitTest,
+  lag: Micros,
+  search: LimitSearch,
+  hasIdleTime: boolean = false,
+): Promise<Counterexample | null> {
   const ignoresStale = search.allowsStale === true || test.countsOnlyFailures === true
   const countHarmed = (totals: JobTotals, { name }: ClientLoad): number => {
     const ofClient = selectClients(totals, [name])
@@ -96,9 +100,16 @@ export async function refute(test: LimitTest, lag: Micros, search: LimitSearch):
   const scenario = 'plan' in test ? test.plan(lag) : planSchedule(test.schedule(lag), lag)
   const totals = await search.run(scenario)
   if (scenario.clients.every((client) => countHarmed(totals, client) === 0)) return null
-  const control = 'plan' in test ? test.plan(micros(0)) : planControl(scenario)
+  if (test.needsStandby === true && totals.onActive === totals.operations) return null
+  const control =
+    'plan' in test
+      ? test.plan(micros(0))
+      : planControl({ ...scenario, steps: planSchedule(test.schedule(lag), micros(0)).steps })
   const usual = await search.run(control)
   const harmed = scenario.clients.find((client) => countHarmed(totals, client) > countHarmed(usual, client))
+  // A schedule for the highest lag leaves out idle time, so its jobs can exceed a quota even in the control.
+  if (harmed === undefined && lag > SEARCHED_LAG_MAX && 'schedule' in test && !hasIdleTime)
+    return refute({ ...test, schedule: () => test.schedule(SEARCHED_LAG_MAX) }, lag, search, true)
   if (harmed === undefined || (await test.isPossible?.(lag)) === false) return null
   return { lag, client: harmed.name, scenario, control, ignoresStale }
 }

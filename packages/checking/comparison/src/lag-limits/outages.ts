@@ -15,7 +15,12 @@ import { WAIT_MAX } from './short-tokens.ts'
 
 /** Lets each outage begin where the test's lag starts, because a node that is cut off lacks the writes from there on. */
 export const listOutagesAtLagStart = (scenario: Scenario, test: ScheduleTest): readonly ScheduleTest[] =>
-  placeOutages(scenario, test, [0], ({ lagsFrom = 0 }) => lagsFrom)
+  placeOutages(scenario, test, [0], ({ lagsFrom = 0 }) => lagsFrom, dropRepeats)
+
+/** Keeps the last of equal faults, which leaves the jobs the most time before it. */
+const dropRepeats = (faults: readonly TimedFault[]): readonly TimedFault[] => [
+  ...new Map(faults.map((row) => [JSON.stringify([row.fault, row.for]), row])).values(),
+]
 
 /**
  * Moves a job to the affected node at each of its requests. The write before that request comes at the start, the
@@ -55,10 +60,9 @@ function placeOutages(
   test: ScheduleTest,
   shares: readonly number[],
   findMoment: (schedule: Schedule, lag: Micros) => number,
+  select: typeof dropRepeats = (faults) => faults,
 ): readonly ScheduleTest[] {
   return listOutages(scenario).flatMap((outage) => {
-    const { faults } = outage
-    const times = new Set(faults.flatMap(({ at, for: lasts }) => shares.map((share) => at + share * (lasts ?? 0))))
     const plan = (time: number, node: number, lag: Micros): Schedule => {
       const schedule = test.schedule(lag)
       const delay = Math.max(0, Math.round(time) - findMoment(schedule, lag))
@@ -66,22 +70,28 @@ function placeOutages(
         delayJob({ ...job, route: (at) => (route(at) === null ? null : node) }, delay)
       return { ...schedule, jobs: schedule.jobs.map(move), lagsFrom: (schedule.lagsFrom ?? 0) + delay, outage }
     }
-    return [...times].flatMap((time) =>
-      listAffected(scenario, faults).map((node): ScheduleTest => ({
-        ...test,
-        weakness: 'outage',
-        schedule: (lag) => plan(time, node, lag),
-      })),
+    return select(outage.faults).flatMap(({ at, for: lasts }) =>
+      [...new Set(shares.map((share) => at + share * (lasts ?? 0)))].flatMap((time) =>
+        listAffected(
+          scenario,
+          outage.faults.filter((other) => other.at <= at && at <= other.at + (other.for ?? Infinity)),
+        ).map((node): ScheduleTest => ({ ...test, weakness: 'outage', schedule: (lag) => plan(time, node, lag) })),
+      ),
     )
   })
 }
 
 /** Returns the number of the standby that a single fault names, and otherwise the numbers of all nodes. */
-function listAffected({ topology }: Scenario, [first, ...others]: readonly TimedFault[]): readonly number[] {
+function listAffected({ topology }: Scenario, faults: readonly TimedFault[]): readonly number[] {
   const standbys = Math.max(...topology.map((cluster) => cluster.standbys))
-  const named = JSON.stringify(first?.fault).match(/(?<=\bn)[1-9]\d*|random|standby/g) ?? []
-  const isOne = others.length === 0 && standbys > 1 && Number(named.join()) > 0
-  return isOne ? named.map(Number) : Array.from({ length: standbys + 1 }, (_, node) => node)
+  const named = Number(
+    JSON.stringify(faults)
+      .match(/(?<=\bn)[1-9]\d*|random|standby/g)
+      ?.join(),
+  )
+  return faults.length === 1 && standbys > 1 && named > 0
+    ? [named]
+    : Array.from({ length: standbys + 1 }, (_, node) => node)
 }
 
 /**

@@ -3,15 +3,18 @@
 import { micros, milliseconds, sum, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findGap, findJobTime, listJobs } from './arrivals.ts'
-import { listLinkedClients, listNeededClients, writesFixedPath } from './dependencies.ts'
-import { planControl, type LimitSearch, type ScheduleTest } from './limit-test.ts'
+import { listFixedPaths, listLinkedClients, listNeededClients } from './dependencies.ts'
+import { planControl, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
+import { removeLag } from '../measuring/dry-run.ts'
 import { listOutagesAtRequests } from './outages.ts'
 import { planSchedule, type Job } from './schedule.ts'
+import { chooseLag, searchBelow } from './search-lags.ts'
+import { findWorstLag } from '../workloads/worst-lag.ts'
 import { findRenewedTtl } from './short-tokens.ts'
 import { listSlowJobs } from './slow-jobs.ts'
 
 /** Lag delays a job if it adds more than this to the job's time. */
-export const DELAY_MIN: Micros = milliseconds(10)
+const DELAY_MIN: Micros = milliseconds(10)
 
 /** Returns a test of a client's first jobs on the active node, which other tests vary. */
 export function createPlainTest(scenario: Scenario, client: ClientLoad, count: number = 1): ScheduleTest {
@@ -34,7 +37,10 @@ export async function measureDelay(
   const measure = async ({ schedule }: ScheduleTest): Promise<number> => {
     const planned = planSchedule(schedule(lag), lag)
     const [slow, usual] = await Promise.all([run(planned), run(planControl(planned))])
-    return slow.failed > usual.failed ? Infinity : sum(slow.times) - sum(usual.times)
+    if (slow.failed > usual.failed) return Infinity
+    if (sum(slow.times) - sum(usual.times) <= DELAY_MIN) return 0
+    // The time between jobs comes from a dry run, so the time that disks and nodes need counts as delay.
+    return Math.max(DELAY_MIN, sum(slow.times) - sum((await run(removeLag(planControl(planned)))).times))
   }
   const delays = listLinkedClients(scenario, [client]).map(async (one) => {
     const plain = createPlainTest(scenario, one)
@@ -52,7 +58,7 @@ export function findSlack(scenario: Scenario, client: ClientLoad, sessions: numb
 
 /** Returns whether a job fails on the active node if another job of its client runs between two of its requests. */
 export async function conflictsWithItself(workload: Scenario, own: ClientLoad, { run }: LimitSearch): Promise<boolean> {
-  if (!writesFixedPath(workload, own)) return false
+  if (listFixedPaths(workload, own).length === 0) return false
   // The pauses are left out, so that no token expires while its job is held back.
   const clients = listLinkedClients(workload, [own]).map((one): ClientLoad => ({
     ...one,
@@ -68,8 +74,29 @@ export async function conflictsWithItself(workload: Scenario, own: ClientLoad, {
       { client, nth: 0, startsAt: begins, ...(client.name === own.name && { choose }) },
       { client, nth, startsAt: begins + time },
     ])
-    return (await run(planControl(planSchedule({ scenario, jobs }, micros(0))))).failed
+    return (await run(removeLag(planControl(planSchedule({ scenario, jobs }, micros(0)))))).failed
   }
   const [apart = 0, ...overlapping] = await Promise.all([Infinity, ...own.flow.keys()].map(countFailed))
   return overlapping.some((failed) => failed > apart)
+}
+
+/**
+ * Lowers a limit until the conflicting jobs of a client cannot overlap. An overlap does not prove a failure, so the limit
+ * is unknown instead if the jobs can overlap at the file's own lag. A client that writes to the same path always can.
+ */
+export async function avoidOverlaps(
+  scenario: Scenario,
+  client: ClientLoad,
+  found: FoundLimit,
+  search: LimitSearch,
+): Promise<FoundLimit> {
+  const paths = listFixedPaths(scenario, client)
+  const others = scenario.clients.filter((one) => !listLinkedClients(scenario, [client]).includes(one))
+  const hasRival = others.some((one) => listFixedPaths(scenario, one).some((path) => paths.includes(path)))
+  const slack = hasRival ? 0 : findSlack(scenario, client)
+  const holdsAt = async (lag: Micros): Promise<boolean> => (await measureDelay(scenario, client, lag, search)) <= slack
+  if (found.limit === 0 || slack === Infinity || (await holdsAt(chooseLag(found.limit)))) return found
+  const limit = slack === 0 ? micros(0) : await searchBelow(found.limit, holdsAt)
+  if (limit === 0 || limit < findWorstLag(scenario)) return { ...found, isLimitUnknown: true, doubt: 'shared-data' }
+  return { ...found, limit, weakness: 'overlap', counterexample: undefined }
 }

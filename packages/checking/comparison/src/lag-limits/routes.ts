@@ -27,13 +27,6 @@ export const restrictRoutes = (client: ClientLoad, wanted: readonly Route[]): re
   ...new Set(wanted.map((route) => restrictRoute(client, route))),
 ]
 
-/** Returns the routes on which a job moves to the standby, and stays there. */
-export const listRoutesToStandby = (client: ClientLoad): readonly Route[] =>
-  restrictRoutes(
-    client,
-    Array.from(client.flow.keys(), (from) => moveToStandby(from)),
-  )
-
 /** Returns the routes that send only one request to the standby, and those that switch nodes once. */
 export const listRoutes = (client: ClientLoad): readonly Route[] =>
   restrictRoutes(

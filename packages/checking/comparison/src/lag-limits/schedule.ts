@@ -22,7 +22,7 @@ export interface Schedule {
   readonly scenario: Scenario
   /** The jobs of each client are listed in the order of their starts. */
   readonly jobs: readonly Job[]
-  /** The standbys apply at once what is committed before this time. The default is 0. */
+  /** Only the writes that are committed from this time on lag. The default is 0. */
   readonly lagsFrom?: number
   /** By default, all links have the same lag. */
   readonly planLag?: (lag: Micros) => LagPlan
@@ -94,16 +94,25 @@ export function staysWith(job: Job, other: Job | undefined): boolean {
   return job === other || (routing.kind === 'sticky' && (job.nth - other.nth) % (sessions ?? Infinity) === 0)
 }
 
-/** Replaces random delays with their medians, so that a request takes the same time in every schedule. */
-export function fixDelays(scenario: Scenario): Scenario {
+/** The long delay of a client is this quantile of its distribution. */
+const SLOW_NETWORK = 0.99
+
+/**
+ * Replaces random delays with constant ones, so that a request takes the same time in every schedule. A client's
+ * shortest delay leaves a standby the least time, and a long one makes a job last, so each gets a scenario.
+ */
+export function fixDelays(scenario: Scenario): readonly [Scenario, ...Scenario[]] {
   const fix = (delay: Distribution, quantile: number = 0.5): Distribution => ({
     dist: 'constant',
     value: micros(Math.round(quantileOf(delay)(quantile))),
   })
   const { client, replication, forwarding } = scenario.network
-  // The shortest way from a client leaves a standby the least time to catch up.
-  const network = { client: fix(client, 0), replication: fix(replication), forwarding: fix(forwarding) }
-  return { ...scenario, network, disk: { flush: fix(scenario.disk.flush) } }
+  const withClient = (quantile: number): Scenario => ({
+    ...scenario,
+    network: { client: fix(client, quantile), replication: fix(replication), forwarding: fix(forwarding) },
+    disk: { flush: fix(scenario.disk.flush) },
+  })
+  return client.dist === 'constant' ? [withClient(0)] : [withClient(0), withClient(SLOW_NETWORK)]
 }
 
 export const findOneWayTime = ({ network }: Scenario): number => Math.ceil(quantileOf(network.client)(0))

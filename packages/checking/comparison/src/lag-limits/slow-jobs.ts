@@ -10,7 +10,7 @@ import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findGap } from './arrivals.ts'
 import { listSteps } from './dependencies.ts'
 import type { ScheduleTest } from './limit-test.ts'
-import { canSwitchNodes, listRoutesToStandby, restrictRoutes, type Route } from './routes.ts'
+import { canSwitchNodes, moveToStandby, restrictRoutes, type Route } from './routes.ts'
 import { findOneWayTime, findWriteBefore, routeFirstJob, traceSchedule, type Job, type Schedule } from './schedule.ts'
 
 /** A node needs less than this time to commit a write. */
@@ -24,7 +24,7 @@ export function listSlowJobs(scenario: Scenario, client: ClientLoad, base: Sched
         at % 2 === parity ? 1 : null,
   )
   const variants = [
-    ...restrictRoutes(client, [...listRoutesToStandby(client), ...alternating]).map(
+    ...restrictRoutes(client, [...client.flow.map((_, at) => moveToStandby(at)), ...alternating]).map(
       (route): Change =>
         (schedule) =>
           routeFirstJob(schedule, client, route),

@@ -100,16 +100,24 @@ const keepSize = ({ clients, duration }: Scenario, time: number): NonNullable<Wo
 
 /**
  * Whether a scenario's duration must change to give a fair sample. A scenario with faults or steps keeps its duration,
- * because they depend on it. So does one with rare jobs, if it runs live or its data would expire.
+ * because they depend on it. So does one with rare jobs, if its data would expire.
  */
-export function needsFitting(scenario: Scenario, isLive: boolean = false): boolean {
+export function needsFitting(scenario: Scenario): boolean {
   const { clients, faults, steps, lag } = scenario
   const isSteady = clients.every(({ arrival, flowsMax }) => 'count' in arrival && flowsMax === null)
   if (!isSteady || faults.length + steps.length > 0) return false
   const jobs = countJobs(scenario)
   const time = measureArrivalTime(JOBS_MIN, rateOf(scenario) ?? Infinity)
-  if (jobs < JOBS_MIN && time > SPARSE_RUN_TIME && (isLive || !worksAfter(scenario, SPARE_TIME * time))) return false
+  if (jobs < JOBS_MIN && time > SPARSE_RUN_TIME && !worksAfter(scenario, SPARE_TIME * time)) return false
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
+}
+
+/** A live cluster cannot skip idle time, so a long sample is replaced with the first minutes of the file. */
+export function shortenLiveRun(scenario: Scenario): Workload {
+  const fitted = fitJobs(scenario)
+  if ((fitted.duration ?? 0) <= SPARE_TIME * SPARSE_RUN_TIME) return fitted
+  const duration = micros(Math.min(scenario.duration ?? 0, SPARE_TIME * SPARSE_RUN_TIME))
+  return { ...thinJobs({ ...scenario, duration }), unchanged: keepSize(scenario, 0) }
 }
 
 /** Returns whether jobs that start this late still work. The `given` data can expire, as a secret ID or a JWT does. */

@@ -16,8 +16,8 @@ export interface Measuring<Candidate> {
   /** Simulates the whole sample, and finds the lag limit. */
   measure(candidate: Candidate): Promise<ComparedMitigation>
   /**
-   * Simulates only a few schedules, and returns an upper bound of the lag limit, which may not be enough.
-   * Every call for a candidate passes the same condition.
+   * Simulates only a few schedules, and returns an upper bound of the lag limit. The bound fails `isEnough` if one
+   * of those schedules does. Every call for a candidate passes the same condition.
    */
   screen(candidate: Candidate, isEnough: IsEnough): Promise<LagLimit>
   /**

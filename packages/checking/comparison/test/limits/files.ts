@@ -56,7 +56,44 @@ const TEMPORARY_POLICY = [
   { delete: POLICY.put, pause: '1s' },
 ]
 
+const GRANT = { ...POLICY, put: 'sys/policies/acl/ci' }
+const DENY = { ...GRANT, body: { policy: 'path "*" { capabilities = ["deny"] }' } }
+const QUOTA = { put: 'sys/quotas/rate-limit/q', body: { path: 'secret/', rate: 2, interval: '10s' } }
+const OTHER_LOCK = [{ ...TAKE, post: 'secret/data/other' }, { delete: 'secret/metadata/other' }]
+const lockBeside = (flow) => together(client('app', [TAKE, RELEASE], EACH_MINUTE), client('other', flow, EACH_MINUTE))
+
+const TEMPORARY = [LOGIN, { put: IS_FREE.get, body: PUT.body }, { get: IS_FREE.get }, RELEASE]
+const quickly = (arrival) => ({ ...app(TEMPORARY, { arrival }), network: undefined })
+
 const SHARED_DATA = [
+  ...['active-only', 'disable-performance-standby'].flatMap((mitigation) => [
+    [`a brief secret each hour, with ${mitigation}`, quickly({ rate: '1/h' }), 'any', { mitigation }],
+    [
+      `a brief secret at random, with ${mitigation}`,
+      quickly({ rate: '1/h', executor: 'poisson' }),
+      'any',
+      { mitigation },
+    ],
+  ]),
+  [
+    'a grant that only later jobs need',
+    { ...loop(LOGIN, GRANT, { ...READ, pause: '500ms' }, DENY), ...FORWARDING },
+    '500ms timing',
+  ],
+  [
+    'check-and-set below a quota',
+    jobs([], { clients: [client('app', CHECK_AND_SET, { arrival: { rate: '3/min' } })], requests: [QUOTA] }),
+    '20s shared-data',
+    { failsAt: '30s' },
+  ],
+  [
+    'a lock on a random network',
+    { ...app([TAKE, RELEASE]), network: { client: { dist: 'uniform', min: '1ms', max: '150ms' } } },
+    '200ms overlap',
+  ],
+  ['a lock beside another lock', lockBeside(OTHER_LOCK), 'any'],
+  ['a lock beside a slow reader', lockBeside([{ get: PUT.put, pause: '70s' }]), 'any'],
+  ['a lock that another client takes, too', lockBeside([{ ...TAKE, pause: '30s' }, RELEASE]), 'unknown shared-data'],
   ['a lock that is held', loop(IS_FREE, TAKE, { ...RELEASE, pause: '500ms' }), '1s shared-data'],
   ['a lock that is released at once', loop(IS_FREE, TAKE, RELEASE), '1s shared-data'],
   ["a check of a lock's metadata", loop({ ...IS_FREE, get: RELEASE.delete }, TAKE, RELEASE), '1s shared-data'],
@@ -74,7 +111,7 @@ const SHARED_DATA = [
     'a temporary policy each minute',
     app(TEMPORARY_POLICY, EACH_MINUTE),
     '25s shared-data',
-    { mitigation: 'fast-read-your-writes', failsAt: '55s' },
+    { mitigation: 'fast-read-your-writes' },
   ],
   ['a secret that is created once', app([TAKE, { get: TAKE.post }], { arrival: 'once' }), '10ms timing'],
   [

@@ -18,7 +18,9 @@ const READ = { get: WRITE.put, pause: '500ms' }
 test('--verbose prints the job that fails just above the limit', async () => {
   const file = writeFile('100ms', WRITE, READ)
   const out = await compare(file, 'none,active-only', '--verbose')
-  expect(out).toContain('With none, a job goes wrong with unlucky timing, at a lag of 597ms.')
+  expect(out.replaceAll('\n', ' ')).toContain(
+    'With none, a job fails or reads a stale value with unlucky timing, at a lag of 597ms.',
+  )
   expect(out).toMatch(/The first job of app that failed:\n.* n0 +PUT \S+ +200\n✗ .* n1 +GET secret\/data\/app-1 +404\n/)
   expect(out).not.toContain('With active-only, a job')
   expect(await compare(file, 'none')).not.toContain('The first job')

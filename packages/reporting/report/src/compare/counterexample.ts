@@ -19,15 +19,18 @@ export function formatCounterexample(row: ComparedMitigation, style: TextStyle):
       ? []
       : wrapText(`${text}: above ${formatDuration(limit)}, ${risk}.`, textWidth(style))
   }
-  const text = `With ${mitigation.name}, a job goes wrong ${describeCondition(row)}, ${describeLag(counterexample)}.`
-  return [...wrapText(text, textWidth(style)), ...formatHarmedJob(counterexample, style)]
+  const text = `With ${mitigation.name}, a job fails or reads a stale value ${describeCondition(row)}, ${describeLag(counterexample)}.`
+  const timing = row.weakness === 'outage' ? ' Its start is chosen to meet the outage, whatever its arrival says.' : ''
+  return [...wrapText(text + timing, textWidth(style)), ...formatHarmedJob(counterexample, style)]
 }
 
 function describeLag({ lag, scenario }: Counterexample): string {
   const model = scenario.lag.default
   const begins = model.kind === 'sampled' ? model.spikes?.every : undefined
-  const from = begins === undefined ? '' : ` from ${(begins / MICROS_PER_SECOND).toFixed(3)}s on`
-  return lag > SEARCHED_LAG_MAX ? `if a standby applies no writes${from}` : `at a lag of ${formatDuration(lag)}${from}`
+  const from = begins === undefined ? '' : `, beginning at ${formatTime(begins)}`
+  const isEven = scenario.lag.links.length === 0 && model.kind === 'sampled' && model.distribution.dist === 'constant'
+  const kind = isEven ? 'a lag of' : 'an uneven lag of up to'
+  return lag > SEARCHED_LAG_MAX ? `if a standby applies no writes${from}` : `at ${kind} ${formatDuration(lag)}${from}`
 }
 
 /** Repeats both runs, and formats the first job that is harmed although the same job of the control is not. */
@@ -42,10 +45,21 @@ function formatHarmedJob({ scenario, control, client, ignoresStale }: Counterexa
     if (at !== -1) harmedAnyway.splice(at, 1)
     return at === -1
   }
+  const jobs: FinishedJob[] = []
   runWorkload(scenario, {
     observe,
-    onJob: (job) => onJob(isHarmed(job) && isNew(job) ? job : { ...job, outcome: 'right' }),
+    onJob(job) {
+      jobs.push(job)
+      onJob(isHarmed(job) && isNew(job) ? job : { ...job, outcome: 'right' })
+    },
   })
   const [first] = list()
-  return first === undefined ? [] : formatWrongJob(first, Infinity, style)
+  if (first === undefined) return []
+  const other = jobs.find((job) => job !== first.job && job.began <= first.job.ended && job.ended > first.job.began)
+  const overlap =
+    other &&
+    `It overlaps with a job of ${other.client} that runs from ${formatTime(other.began)} to ${formatTime(other.ended)}.`
+  return [...formatWrongJob(first, Infinity, style), ...(overlap ? wrapText(overlap, textWidth(style)) : [])]
 }
+
+const formatTime = (time: number): string => `${(time / MICROS_PER_SECOND).toFixed(3)}s`

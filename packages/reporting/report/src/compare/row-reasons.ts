@@ -47,7 +47,7 @@ const DOUBTS = {
   expiry: 'a token may expire before its job ends',
   preflight: 'a standby may answer the request for the KV version with a 403, which is not retried',
   'write-peak': WEAKNESSES['write-peak'].reason,
-  'too-many-schedules': `the jobs have over ${SCHEDULES_MAX} schedules to test (compare fewer or shorter flows)`,
+  'too-many-schedules': `the jobs have over ${SCHEDULES_MAX} schedules to test (use fewer requests or faults)`,
 } as const
 
 /** Returns why the row's limit is unknown. */

@@ -1,6 +1,6 @@
 /** Tests the parts of the search for a lag limit that the table of limits cannot show. */
 
-import { findLagLimit, getUnchanged, rateOf } from '@fourtwelve/comparison'
+import { findLagLimit, getUnchanged, prepareWorkload, rateOf } from '@fourtwelve/comparison'
 import { describe, expect, it } from 'vitest'
 import { findLimitOfOneJob } from '../../dist/lag-limits/lag-limit.js'
 import { listSlowerVariants } from '../../dist/lag-limits/pauses.js'
@@ -55,6 +55,14 @@ describe('the sample of a file', () => {
     expect(rateOf({ clients: sample.clients })).toBe(rateOf(sample))
     expect(sample.clients[0].flowsMax).toBeGreaterThanOrEqual(100)
     expect(getUnchanged(sample).clients).toEqual(load(file, { duration: '10s' }).clients)
+  })
+
+  it('lasts at most 750 s on a live cluster', () => {
+    const file = load(jobs([], { client: { arrival: { rate: '1/min' } } }), { duration: '1h' })
+    expect(prepareWorkload(file, [], undefined, true).scenario).toMatchObject({
+      duration: 750 * S,
+      clients: file.clients,
+    })
   })
 
   it('is not made so long that its given data expires', () => {
