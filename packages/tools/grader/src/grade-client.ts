@@ -9,6 +9,7 @@ import { TRIAL_NAMES, type TrialName } from '@fourtwelve/report'
 import { count, systemError, UserError } from '@fourtwelve/text'
 import type { Words } from './client-process.ts'
 import { Baselines } from './effects/baselines.ts'
+import { showName } from './effects/difference.ts'
 import type { Recording } from './effects/recording.ts'
 import { findUnrepeated, listPositions } from './gateway/positions.ts'
 import { readChanges, type Change } from './harm/changes.ts'
@@ -256,6 +257,10 @@ const leaveUnexercised = (reason: string, run: Run | null): CompletedTrial => ({
 function judgeBaseline(run: Run, words: Words): Verdict {
   const { length } = run.ending.exchanges
   if (run.ending.until === 'stale') return { result: 'fail', reason: explainUnusableRun(run, words) ?? '', met: [] }
+  if (run.unfollowed !== null) {
+    const reason = `${showName(run.unfollowed)} was redirected to a normalized path, and not repeated there. Correct the path.`
+    return { result: 'fail', reason, met: [] }
+  }
   const sent = length === 0 ? 'It sent no request to VAULT_ADDR.' : `It sent ${count(length, 'request')}.`
   const badEnd = describeBadEnd(run.ending)
   return {

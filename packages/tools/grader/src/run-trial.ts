@@ -5,7 +5,7 @@
  */
 
 import { removeRedirectMark, writeRedirect, type HttpResponse, type ProxyOptions } from '@fourtwelve/http'
-import { formatDuration, milliseconds } from '@fourtwelve/protocol'
+import { formatDuration, milliseconds, type NodeId } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AlwaysWatch, hasPolled } from './always-command.ts'
@@ -13,6 +13,7 @@ import type { ClientProcess } from './client-process.ts'
 import type { Difference } from './effects/difference.ts'
 import { Recorder, type Recording } from './effects/recording.ts'
 import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
+import { PathRedirects } from './gateway/path-redirects.ts'
 import { createLocator } from './gateway/positions.ts'
 import type { Stage } from './gateway/stage.ts'
 import { removeWaitWarning } from './gateway/write-wait.ts'
@@ -47,6 +48,8 @@ export interface Run {
    * example by sealing the cluster.
    */
   readonly breakdown: string | null
+  /** Names a request whose redirect to a normalized path the client did not follow before it exited. */
+  readonly unfollowed: string | null
   readonly ending: Ending
   readonly recording: Recording
   readonly output: string
@@ -106,6 +109,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   }
   const until = setup.until === null ? null : new UntilWatch(setup.until, ended, companion)
   const recorder = new Recorder()
+  const redirects = new PathRedirects()
   const limit = formatDuration(milliseconds(timeoutMs))
   const overdue =
     until === null ? `It was still running after ${limit}, and was ended.` : `--until had not succeeded after ${limit}.`
@@ -122,6 +126,8 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   let queue: Promise<unknown> = Promise.resolve()
   const errors: unknown[] = []
   let active = stage.first
+  // During an election, keep sending to the former active node, as a load balancer does.
+  const findActive = async (): Promise<NodeId> => (active = (await stage.findActive()) ?? active)
   let client: ClientProcess | undefined
   setup.receive((received, forward, peer) => {
     const request = removeRedirectMark(received)
@@ -131,6 +137,8 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (isClosing) await ended
         if (isOver) return
         if (log.all.length >= REQUESTS_MAX) return end(`It sent ${REQUESTS_MAX.toLocaleString('en-US')} requests.`)
+        const relayed = await redirects.relay(request, async () => forward(stage.backendOf(await findActive())))
+        if (relayed !== undefined) return respond(relayed)
         await until?.checkBeforeAnswer()
         if (until?.state === 'stale') return end(null)
         const described = { ...log.describe(request, at), hasCertificate: Boolean(peer.certificate) }
@@ -152,8 +160,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         const arrival = isWithdrawn ? log.withdraw(listed) : listed
         if (arrival.position !== null) awaited.delete(arrival.position)
         const send: Send = async ({ node, fault, rewrite, isWrong } = {}) => {
-          // During an election, keep sending to the former active node, as a load balancer does.
-          if (node === undefined) active = (await stage.findActive()) ?? active
+          if (node === undefined) await findActive()
           const response =
             fault === 'redirect'
               ? writeRedirect(setup.address, request, arrival.attempt)
@@ -230,5 +237,6 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   // Drop the recorded bodies and output to save memory, unless this is a baseline, which later runs are compared with.
   const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: [] }
   const errorLine = client?.readErrorLine() ?? null
-  return { outcomes: run.judge(ending), breakdown, ending, recording: kept, output, errorLine, durationMs }
+  const unfollowed = code === null ? null : redirects.findUnfollowed(log.all)
+  return { outcomes: run.judge(ending), breakdown, unfollowed, ending, recording: kept, output, errorLine, durationMs }
 }
