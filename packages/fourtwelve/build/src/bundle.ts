@@ -151,7 +151,8 @@ async function bundle(
     platform: 'node',
     external: new RegExp(`^(${external.join('|')})(/|$)`),
     plugins: [withoutPageBuild, withMsgpackr, ...plugins],
-    checks: { circularDependency: false },
+    // A user who installs a clone can do nothing about these warnings, and the bundle is correct despite them.
+    checks: { circularDependency: false, ineffectiveChunkOptimization: false },
   })
   const written = await build.write({ dir: join(TO, 'dist'), comments: { legal: true, jsdoc: false }, ...output })
   return written.output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))

@@ -13,7 +13,7 @@ import { toReady, writeReadyFile } from '../../cluster/ready-file.ts'
 import { withCluster } from '../../cluster/with-cluster.ts'
 import type { Io } from '../../terminal/io.ts'
 
-export interface GradeServer {
+interface GradeServer {
   readonly stage: Stage
   /** The TLS certificate and key that the gateway presents to the client, or undefined for plain HTTP. */
   readonly tls: GradeOptions['tls']

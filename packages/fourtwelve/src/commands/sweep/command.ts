@@ -238,7 +238,7 @@ const POINT_SECONDS = 0.3
 /** A sweep with more points than this first prints how long it will take. */
 const QUICK_POINTS_MAX = 2_000
 /** The most points that a sweep may start with on one machine, because their results stay in memory. */
-export const POINTS_MAX = 50_000
+const POINTS_MAX = 50_000
 
 const countPoints = ({ values }: Axis): number => (isList(values) ? values : nextValues(values, [])).length
 
