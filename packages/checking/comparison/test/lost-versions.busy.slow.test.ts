@@ -1,6 +1,6 @@
 /** The computed risk that a job loses its saved version agrees with long runs of the same jobs. */
 
-import { dryRun, findLagLimit } from '@fourtwelve/comparison'
+import { findLagLimit } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'

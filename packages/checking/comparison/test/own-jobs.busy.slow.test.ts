@@ -4,7 +4,6 @@ import {
   applyMitigation,
   compareMitigations,
   countOutdated,
-  dryRun,
   findLagLimit,
   listDefaultMitigations,
   parseMitigation,

@@ -20,7 +20,7 @@ function restoreClient({ name, scheduled, flowsMax, flow }, workload) {
 }
 
 function checkRequests({ name, flow }, { clients }) {
-  const dropPauses = ({ pause: _, longerPauses: __, ...request }) => request
+  const dropPauses = ({ pause: _pause, longerPauses: _longer, ...request }) => request
   const written = clients.find((client) => client.name === name)
   if (name !== 'the.steps') expect(flow.map(dropPauses)).toEqual(written.flow.map(dropPauses))
 }

@@ -6,7 +6,7 @@ import { findJobTime } from './arrivals.ts'
 import { usesReplicatedValue } from './interrupted-jobs.ts'
 import { listLagStartsOfOneJob } from './lag-starts.ts'
 import { sharesIndex } from './learned-index.ts'
-import { refute, type LimitSearch } from './limit-test.ts'
+import { refute, type Doubt, type LimitSearch } from './limit-test.ts'
 import { mayRetryOnStoppedNode } from './outages.ts'
 import { createPlainTest } from './overlaps.ts'
 import { ON_STANDBY, restrictRoute } from './routes.ts'
@@ -18,8 +18,6 @@ import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
 import { losesVersionWithoutLag } from './write-peaks.ts'
-
-export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'too-many-schedules'
 
 /** Returns why the limit is unknown, or null if it is known. */
 export async function findDoubt(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<Doubt | null> {

@@ -1,4 +1,4 @@
-/** Finds the highest lag at which all jobs work in all schedules. The README of this folder describes the search. */
+/** Finds the highest lag at which all jobs work in all schedules. The package's README describes the search. */
 
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import { findDoubt } from './doubts.ts'

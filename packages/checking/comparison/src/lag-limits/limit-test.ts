@@ -2,7 +2,6 @@
 
 import { micros, type Micros } from '@fourtwelve/protocol'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
-import type { Doubt } from './doubts.ts'
 import { removeLag } from '../measuring/dry-run.ts'
 import { countOutdated, selectClients, type JobTotals } from '../measuring/results.ts'
 import type { RunWorkload } from '../measuring/sample.ts'
@@ -22,6 +21,8 @@ export type Weakness =
   | 'own-jobs'
   | 'overlap'
   | 'write-peak'
+
+export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'too-many-schedules'
 
 export interface FoundLimit {
   readonly limit: LagLimit
@@ -44,7 +45,7 @@ export interface Counterexample {
   readonly ignoresStale: boolean
 }
 
-export interface TestTraits {
+interface TestTraits {
   readonly weakness: Weakness
   /** A lag above which the test may pass again, so that it must also be tried below this lag. */
   readonly hiddenAbove?: Micros | undefined

@@ -13,7 +13,7 @@ import { findOneWayTime, findTraced, findWriteBefore, routeFirstJob, traceSchedu
 import type { Job, Outage, Schedule, TracedRequest } from './schedule.ts'
 import { WAIT_MAX } from './short-tokens.ts'
 
-/** Lets each outage begin where the test's lag starts, because a node that is cut off lacks the writes from there on. */
+/** Lets each outage begin where the test's lag starts, because a node that is cut off lacks all later writes. */
 export const listOutagesAtLagStart = (scenario: Scenario, test: ScheduleTest): readonly ScheduleTest[] =>
   placeOutages(scenario, test, [0], ({ lagsFrom = 0 }) => lagsFrom, dropRepeats)
 

@@ -81,8 +81,8 @@ export async function conflictsWithItself(workload: Scenario, own: ClientLoad, {
 }
 
 /**
- * Lowers a limit until the conflicting jobs of a client cannot overlap. An overlap does not prove a failure, so the limit
- * is unknown instead if the jobs can overlap at the file's own lag. A client that writes to the same path always can.
+ * Lowers a limit until the conflicting jobs of a client cannot overlap. An overlap does not prove a failure, so the
+ * limit is unknown instead if they can overlap at the file's own lag, or if another client writes to the same path.
  */
 export async function avoidOverlaps(
   scenario: Scenario,

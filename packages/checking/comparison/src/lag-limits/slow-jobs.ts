@@ -67,7 +67,7 @@ function listDoubleWaits(scenario: Scenario, client: ClientLoad): readonly Chang
   })
 }
 
-/** Times each request's retries so that one comes just before the standby has caught up, and the next as late as it can. */
+/** Times the retries so that one comes just before the standby has caught up, and the next as late as it can. */
 function retryLate(schedule: Schedule, client: ClientLoad, lag: Micros): Schedule {
   const waits = listWaits(withRetry(CLIENT_PRESETS[client.mitigation], client.retry).retry)
   if (waits.every(({ min, max }) => min === max)) return schedule

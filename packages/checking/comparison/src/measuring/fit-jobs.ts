@@ -23,13 +23,13 @@ export const RATE_MAX = 10_000
 /** `fitJobs` aims for at least the jobs that arrive in this time, so that an overloaded node visibly falls behind. */
 const RUN_TIME_MIN: Micros = seconds(5)
 /**
- * Jobs are rare if their sample takes longer than this. Rare built-in jobs are compressed toward this time, because they
- * do not affect each other. The jobs of a file never are.
+ * Jobs are rare if their sample takes longer than this. Rare built-in jobs are compressed toward this time, because
+ * they do not affect each other. The jobs of a file never are.
  */
 const SPARSE_RUN_TIME: Micros = seconds(500)
 /** A sample is not made longer than a year. */
 const RUN_TIME_MAX: Micros = seconds(365 * 86_400)
-/** A round, in which a changing lag takes all its values, is sped up if it would outlast both this time and the jobs. */
+/** A round, in which a changing lag takes all its values, is sped up if it outlasts both this time and the jobs. */
 const ROUND_TIME_MAX: Micros = seconds(3_600)
 /** With a changing lag or stalls, this time takes the place of RUN_TIME_MIN. */
 export const CHANGING_LAG_TIME: Micros = seconds(50)

@@ -44,7 +44,7 @@ function asReleased(parsed: Scenario): object {
 /** The digests of later formats are of the sample. Their releases sized a file's sample like that of a built-in job. */
 const listSamples = (sample: Workload, { duration }: Scenario): readonly Scenario[] =>
   [sample, fitJobs({ ...getUnchanged(sample), duration, isBuiltIn: true })].map(
-    ({ unchanged: _, isBuiltIn: __, skipsIdleTime: ___, ...released }) => released,
+    ({ unchanged: _unchanged, isBuiltIn: _isBuiltIn, skipsIdleTime: _skips, ...released }) => released,
   )
 
 interface Work {
