@@ -76,8 +76,9 @@ export async function advise(task: AdviceTask, send: (message: AdviceMessage) =>
   try {
     const read = readWorkload(task.advise)
     if ('problems' in read) return send({ problem: read.problems.join('\n') })
-    if (task.needsFacts) send({ facts: await findFacts(read.scenario) })
-    send({ advice: await findAdvice(read.scenario, (runs) => send({ runs }), read.written) })
+    const simulate = shareRuns(simulateWorkload)
+    if (task.needsFacts) send({ facts: await findFacts(read.scenario, simulate) })
+    send({ advice: await findAdvice(read.scenario, (runs) => send({ runs }), read.written, simulate) })
   } catch (error) {
     send({ problem: error instanceof Error ? error.message : String(error) })
   }
@@ -87,12 +88,13 @@ export async function findAdvice(
   scenario: Workload,
   onRun?: (runs: number) => void,
   written?: Scenario,
+  simulate: typeof simulateWorkload = simulateWorkload,
 ): Promise<PageAdvice> {
   let runs = 0
   const run = shareRuns((workload) => {
     runs += 1
     onRun?.(runs)
-    return simulateWorkload(workload)
+    return simulate(workload)
   })
   const mitigations = listDefaultMitigations(scenario)
   const comparison = await compareMitigations(scenario, {
@@ -115,18 +117,18 @@ export async function findAdvice(
   })
 }
 
-export async function findFacts(workload: Workload): Promise<Facts> {
+export async function findFacts(workload: Workload, run: typeof simulateWorkload = simulateWorkload): Promise<Facts> {
   const { error } = dryRun(workload)
   // Faults can add to the lag on the page's axis, so a limit on that axis would promise too much.
   const hasLimits = error === null && !hasFaults(workload)
-  const evidence = await checkEvidence(workload, { getUnmitigated: () => simulateRun(workload, 0, simulateWorkload) })
+  const evidence = await checkEvidence(workload, { getUnmitigated: () => simulateRun(workload, 0, run) })
   const facts: Partial<Record<AnswerKey, AnswerFacts>> = {}
   for (const { key, mitigation: name } of listAnswers(workload.server.dialect)) {
     const mitigation = parseMitigation(name)
     if ('error' in mitigation) throw new Error(mitigation.error)
     const changed = tryMitigation(mitigation, workload)
     if ('reason' in changed) continue
-    const found = hasLimits ? await findLagLimit(changed, { run: simulateWorkload, allowsStale: true }) : null
+    const found = hasLimits ? await findLagLimit(changed, { run, allowsStale: true }) : null
     const row = { mitigation, limit: found === null || found.isLimitUnknown === true ? null : found.limit }
     const judged = applyGaps(row, workload, evidence)
     const limit = row.limit !== null && judged.isUnconfirmed === true ? 'unconfirmed' : judged.limit
