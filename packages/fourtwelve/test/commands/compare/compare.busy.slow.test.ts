@@ -176,15 +176,14 @@ describe('compare', () => {
     expect(out).toMatch(/fail even without lag.*raise\s+max_versions/s)
   })
 
-  it('tells how to keep the rate of rare jobs that fail only in its denser sample', async () => {
+  it('keeps the rate of rare jobs, which would exceed their quota in a denser sample', async () => {
     const quota = { put: 'sys/quotas/rate-limit/all', body: { rate: 5, interval: '60s' } }
     const job = { name: 'job', arrival: { rate: '2/min' }, routing: 'active-only', flow: [{ get: 'sys/mounts' }] }
     const files = { 'ci.yaml': JSON.stringify({ duration: '10s', given: { requests: [quota] }, clients: [job] }) }
     const argv = ['compare', 'ci.yaml', '--jobs', '1', '--runs', '1', '--only', 'none']
     const { code, out } = await command(argv, { files })
-    expect(code).toBe(2)
-    expect(out).not.toContain('Correct the workload')
-    expect((await command([...argv, '--set', /duration=\w+/.exec(out)[0]], { files })).code).toBe(0)
+    expect(code).toBe(0)
+    expect(out).toMatch(/✓ none.*any lag/)
   })
 
   it('reads the situation from a file, and adds up repeated flags', async () => {

@@ -35,7 +35,7 @@ import { explainChoice, listAlternatives } from './advice-reasons.ts'
 import { listWarnings } from './advice-warnings.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
-import { describeCapacity, describeRaisedRate } from './load-text.ts'
+import { describeCapacity } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
 import { describeCondition, explainUnknownLimit } from './row-reasons.ts'
 import { needsRepair } from './unhealthy-lag.ts'
@@ -223,7 +223,7 @@ function explainRefusal({ failsWithoutLag: totals, scenario }: ComparisonReport)
   const advice =
     findMainError(totals).startsWith('404') && losesVersionWithoutLag(scenario)
       ? 'Later writes can remove the version that a job reads: raise max_versions.'
-      : (describeRaisedRate(scenario) ?? 'Correct the workload first: `run --verbose` shows each request.')
+      : 'Correct the workload first: `run --verbose` shows each request.'
   return `${totals.failed} of ${count(totals.jobs, 'job')} fail even without lag. ${cause} ${advice}`
 }
 

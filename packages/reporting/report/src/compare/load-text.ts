@@ -1,7 +1,6 @@
 /** Says how many jobs a mitigation allows, and why an overloaded one is not safe. */
 
 import {
-  dryRun,
   estimateBusy,
   estimateCapacity,
   getSituation,
@@ -11,7 +10,6 @@ import {
   type MitigationResult,
   type Workload,
 } from '@fourtwelve/comparison'
-import { formatDuration, seconds } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { getCores, hasOwnServiceTimes } from '@fourtwelve/scenario'
 import type { ComparisonReport } from './comparison-report.ts'
@@ -37,20 +35,6 @@ const BUSY_WITH_QUEUE = 0.5
 const BUSY_WITH_GROWING_QUEUE = 0.9
 /** A simulated rate of at least this share of the stated rate counts as equal, because job intervals are rounded. */
 const SAME_RATE = 0.99
-/** `describeRaisedRate` suggests a duration in which about this many jobs arrive, which is enough for a verdict. */
-const JOBS_AT_OWN_RATE = 200
-
-/**
- * Tells the user how to keep the file's rate, if `compare` has raised it to get enough jobs. Returns null if the rate
- * was not raised, or if a job also fails alone.
- */
-export function describeRaisedRate(workload: Workload): string | null {
-  const rate = rateOf(workload) ?? 0
-  const isRaised = SAME_RATE * (rateOf({ clients: workload.clients }) ?? 0) > rate
-  if (!isRaised || dryRun(workload).error !== null) return null
-  const duration = formatDuration(seconds(60 * Math.round(JOBS_AT_OWN_RATE / rate / 60)))
-  return `These jobs are rare, so compare ran them at a higher rate, which may be the cause. To keep their rate, add \`--set duration=${duration}\`.`
-}
 
 /** Returns the load up to which the simulated jobs wait at a node about as long as real ones would. */
 function findSimulatedLoad(workload: Workload): number {
