@@ -13,7 +13,7 @@ const LIMITS_WHEN_SLOW = { attempts: 2, timeout: 5 }
 const UNTIMED_STEPS_MAX = 100_000_000
 
 const slowPatterns = new Set<string>()
-/** Jobs often read the same value, so each pattern keeps the result of its last match under a timeout. */
+/** Jobs often read the same value, so each pattern caches the last match for which it needed a timeout. */
 const lastResults = new Map<string, { readonly text: string; readonly isMatch: boolean }>()
 let sandbox: { readonly script: Script; readonly context: Context } | undefined
 

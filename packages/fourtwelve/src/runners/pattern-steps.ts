@@ -20,7 +20,7 @@ export function estimateSteps(pattern: string, length: number): number {
     } else if (atom === ')') {
       const ways = group.earlier + group.current
       group = outer.pop() ?? group
-      // The required repeats count too, because a group can match without using up any text.
+      // A quantifier's minimum counts too, because a group can repeat without using up any text.
       group.current *= Math.max(1, least) * (optional + 1) * ways ** (least + optional)
     } else if (atom === '|') group = { earlier: group.earlier + group.current, current: 1 }
     else group.current *= optional + 1

@@ -72,7 +72,7 @@ function* enumerate(scenario: Scenario, client: ClientLoad, group: Group): Gener
     const { sent = 0, ended = 0 } = write ?? {}
     // The lag starts just after the write is sent, so that the standby has everything that was committed before.
     const lagsFrom = sent === 0 ? 0 : Math.min(sent + 1, ended)
-    // Until then, the node makes no difference. The requests stay on the active node, so their times are as traced.
+    // Requests before the start of the lag stay on the active node, so that they keep the times of the trace.
     const counts = own.map((job) => requests.filter((one) => one.job === job && one.sent < sent).length)
     const weakness = blame(scenario, client, group, write)
     const seen = new Set<string>()

@@ -63,7 +63,7 @@ export interface ScheduleTest extends TestTraits {
   readonly schedule: (lag: Micros) => Schedule
 }
 
-/** A test without a schedule plans random jobs. */
+/** A limit test has either a schedule, or a `plan` that returns a scenario with random jobs. */
 export type LimitTest = ScheduleTest | (TestTraits & { readonly plan: (lag: Micros) => Scenario })
 
 export interface LimitSearch {
@@ -86,7 +86,7 @@ export const planControl = (planned: Scenario): Scenario =>
     }),
   )
 
-/** Returns null if the test passes at this lag. */
+/** Runs a test at one lag, and returns its counterexample, or null if the test passes. */
 export async function refute(
   test: LimitTest,
   lag: Micros,

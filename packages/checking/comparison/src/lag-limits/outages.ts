@@ -17,7 +17,7 @@ import { WAIT_MAX } from './short-tokens.ts'
 export const listOutagesAtLagStart = (scenario: Scenario, test: ScheduleTest): readonly ScheduleTest[] =>
   placeOutages(scenario, test, [0], ({ lagsFrom = 0 }) => lagsFrom, dropRepeats)
 
-/** Keeps the last of equal faults, which leaves the jobs the most time before it. */
+/** Keeps only the last of several equal faults, so that jobs have time for their requests before that fault. */
 const dropRepeats = (faults: readonly TimedFault[]): readonly TimedFault[] => [
   ...new Map(faults.map((row) => [JSON.stringify([row.fault, row.for]), row])).values(),
 ]
@@ -54,7 +54,7 @@ export function listOutagesAtRequests(
   })
 }
 
-/** Returns tests in which a moment of the schedule comes after each of these shares of each fault's duration. */
+/** Delays a test's jobs until `findMoment` falls into each fault. A share of 0 is its start, and 1 its end. */
 function placeOutages(
   scenario: Scenario,
   test: ScheduleTest,

@@ -1,4 +1,4 @@
-/** A schedule runs a few of the user's jobs with their unchanged requests, and fixes all that chance would decide. */
+/** A schedule runs a few of the user's jobs with their unchanged requests, at chosen times and on chosen nodes. */
 
 import { clusterOf, micros, nodeId, type Micros } from '@fourtwelve/protocol'
 import { constantLag, quantileOf, type Distribution, type LagPlan } from '@fourtwelve/runtime-contract'
@@ -22,7 +22,7 @@ export interface Schedule {
   readonly scenario: Scenario
   /** The jobs of each client are listed in the order of their starts. */
   readonly jobs: readonly Job[]
-  /** Only the writes that are committed from this time on lag. The default is 0. */
+  /** The lag applies only to the writes that are committed at or after `lagsFrom`. The default is 0. */
   readonly lagsFrom?: number
   /** By default, all links have the same lag. */
   readonly planLag?: (lag: Micros) => LagPlan
@@ -94,7 +94,7 @@ export function staysWith(job: Job, other: Job | undefined): boolean {
   return job === other || (routing.kind === 'sticky' && (job.nth - other.nth) % (sessions ?? Infinity) === 0)
 }
 
-/** The long delay of a client is this quantile of its distribution. */
+/** The scenario with a slow network takes this quantile of the delay between a client and a node. */
 const SLOW_NETWORK = 0.99
 
 /**
@@ -118,7 +118,7 @@ export function fixDelays(scenario: Scenario): readonly [Scenario, ...Scenario[]
 export const findOneWayTime = ({ network }: Scenario): number => Math.ceil(quantileOf(network.client)(0))
 
 export interface TracedRequest {
-  /** The job, and the request's index in its flow, are absent for a step and for an `OtherWrite`. */
+  /** `job` has sent the request, which has the index `at` in its flow. A step or an `OtherWrite` has neither. */
   job?: Job | undefined
   at?: number
   readonly sent: number

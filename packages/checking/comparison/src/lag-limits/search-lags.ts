@@ -33,7 +33,7 @@ export function listLimitsToTry(limit: LagLimit, hiddenAbove: number = 0): reado
 
 export const chooseLag = (limit: LagLimit): Micros => (limit === 'any' ? STUCK : micros(limit * JUST_BELOW))
 
-/** Returns the highest limit that is not enough, and the lowest one that is. */
+/** Returns the highest limit that `isEnough` rejects, and the lowest one that it accepts. */
 export function splitLimits(isEnough: IsEnough): readonly [tooLow: Micros, enough: LagLimit] {
   return [STEPS.findLast((step) => !isEnough(step)) ?? micros(0), STEPS.find((step) => isEnough(step)) ?? 'any']
 }

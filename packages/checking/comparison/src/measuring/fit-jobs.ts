@@ -165,7 +165,7 @@ export function spreadJobs(scenario: Workload, { jobs: jobsMin, rate, time: want
   const round = measureRound(lag)
   const time = extendToWholeRounds(timeMin, round)
   const presentRate = rateOf({ clients: scenario.clients }) ?? rate
-  // Jobs that arrive at random can overlap at any rate, but evenly spaced ones must keep theirs.
+  // Jobs that arrive at random can overlap at any rate, but evenly spaced jobs overlap less at a lower rate.
   const atOwnRate = Math.round((time * presentRate) / MICROS_PER_SECOND)
   const isEven = scenario.isBuiltIn !== true && scenario.clients.some(({ arrival }) => arrival.kind === 'constant-rate')
   const keepsRate = isEven && atOwnRate <= RUN_JOBS_MAX

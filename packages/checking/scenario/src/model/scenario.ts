@@ -225,7 +225,7 @@ export interface ClientLoad {
   readonly sendsHigherIndex?: true
   /** Keeps the retries of a request on the node of its first attempt. Only `compare` sets it, to test a lag limit. */
   readonly retriesOnSameNode?: true
-  /** These jobs replace the client's arrivals. They are listed in the order of their starts. */
+  /** If `scheduled` is set, the client runs exactly these jobs, which are listed in the order of their starts. */
   readonly scheduled?: readonly ScheduledJob[]
   /** The requests that each job sends. There is at least one. */
   readonly flow: readonly FlowRequest[]

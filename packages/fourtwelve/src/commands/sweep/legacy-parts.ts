@@ -41,7 +41,7 @@ function asReleased(parsed: Scenario): object {
   return JSON.parse(text) as object
 }
 
-/** The digests of later formats are of the sample. Their releases sized a file's sample like that of a built-in job. */
+/** Lists the samples that a digest of formats 2 to 4 may describe. Those formats size a file like a built-in job. */
 const listSamples = (sample: Workload, { duration }: Scenario): readonly Scenario[] =>
   [sample, fitJobs({ ...getUnchanged(sample), duration, isBuiltIn: true })].map(
     ({ unchanged: _unchanged, isBuiltIn: _isBuiltIn, skipsIdleTime: _skips, ...released }) => released,
