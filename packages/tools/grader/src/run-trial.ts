@@ -237,6 +237,6 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   // Drop the recorded bodies and output to save memory, unless this is a baseline, which later runs are compared with.
   const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: [] }
   const errorLine = client?.readErrorLine() ?? null
-  const unfollowed = code === null ? null : redirects.findUnfollowed(log.all)
+  const unfollowed = code === null ? null : redirects.findUnfollowed()
   return { outcomes: run.judge(ending), breakdown, unfollowed, ending, recording: kept, output, errorLine, durationMs }
 }

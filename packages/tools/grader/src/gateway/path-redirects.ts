@@ -3,9 +3,8 @@
  * and it comes before the rate limit and any lag. So the trials see only the request that follows it.
  */
 
-import { API_PREFIX, readTarget, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
+import { readTarget, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
 import { unescape } from 'node:querystring'
-import type { Exchange } from './exchanges.ts'
 
 const REMEMBERED_MAX = 1_000
 /** Vault 2 refuses a path with this status instead of normalizing it. The trials see that request like any other. */
@@ -15,8 +14,8 @@ const nameTarget = (method: string, target: string): string =>
   `${method} ${unescape(target.replace(/^\/v1\/|\?.*/g, ''))}`
 
 export class PathRedirects {
-  /** Maps the method and path that a redirect calls for to those that the client has sent. */
-  readonly #sent = new Map<string, string>()
+  /** Maps the method and normalized path of each unfollowed redirect to the method and original path. */
+  readonly #unfollowed = new Map<string, string>()
 
   /** Returns the server's response if the path must be normalized, or undefined if the request belongs to the trial. */
   async relay(
@@ -24,16 +23,17 @@ export class PathRedirects {
     forward: () => Promise<HttpResponse | null>,
   ): Promise<HttpResponse | null | undefined> {
     const read = readTarget(target)
+    this.#unfollowed.delete(nameTarget(method, target))
     if (read.kind !== 'unclean') return undefined
     const response = await forward()
     if (response?.status === REFUSED) return undefined
-    if (this.#sent.size < REMEMBERED_MAX) this.#sent.set(nameTarget(method, read.location), nameTarget(method, target))
+    if (this.#unfollowed.size < REMEMBERED_MAX)
+      this.#unfollowed.set(nameTarget(method, read.location), nameTarget(method, target))
     return response
   }
 
   /** Returns a request that never reached its normalized path, such as a POST that was repeated as a GET. */
-  findUnfollowed(exchanges: readonly Exchange[]): string | null {
-    const reached = new Set(exchanges.map(({ method, path }) => nameTarget(method, API_PREFIX + path)))
-    return [...this.#sent].find(([clean]) => !reached.has(clean))?.[1] ?? null
+  findUnfollowed(): string | null {
+    return this.#unfollowed.values().next().value ?? null
   }
 }

@@ -16,6 +16,8 @@ export interface LoggedRequest {
   /** The HTTP method. `method` and `path` are both empty if the entry stands for a refused connection. */
   readonly method: string
   readonly path: string
+  /** A server redirects a path such as `secret//app` to this path. */
+  normalizedPath?: string
   /** The query, the namespace and the token distinguish requests to the same path. */
   scope?: readonly string[]
   node: string | null
@@ -26,8 +28,8 @@ export interface LoggedRequest {
   note: string
   isStale: boolean
   /**
-   * Whether the program is expected to retry the request. That is the case if it got no response, a 307 or a 5xx, or if
-   * a lagging node or a planned fault rejected it.
+   * Whether the program is expected to retry the request. That is the case if it got no response, a redirect or a 5xx,
+   * or if a lagging node or a planned fault rejected it.
    */
   hasFailed: boolean
   /** Whether the request needs a Vault feature that fourtwelve does not simulate. */
@@ -131,10 +133,11 @@ function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly L
  * failure. Failed health checks are ignored.
  */
 export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | undefined =>
-  log.findLast(
-    (request) =>
-      request.hasFailed && request.path !== HEALTH_PATH && !log.some((other) => makesUpFor(request, other, log)),
-  )
+  log.findLast((request) => {
+    if (!request.hasFailed) return false
+    const failed = { ...request, path: request.normalizedPath ?? request.path }
+    return failed.path !== HEALTH_PATH && !log.some((other) => makesUpFor(failed, other, log))
+  })
 
 /** A 404 for a read and any status of a health check count as successes, because a client does not retry them. */
 const hasSucceeded = (request: LoggedRequest): boolean =>

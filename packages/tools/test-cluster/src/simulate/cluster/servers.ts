@@ -14,6 +14,7 @@ import {
   errorResponse,
   listNodeHeaders,
   listRankedNodes,
+  readTarget,
   removeRedirectMark,
   RESPONSE_TIMEOUT_MS,
   type HttpRequest,
@@ -51,7 +52,7 @@ export interface Servers {
   observe(record: HistoryRecord): void
 }
 
-const REDIRECT_TO_ACTIVE = 307
+const REDIRECTS: ReadonlySet<number> = new Set([301, 307])
 /**
  * The load balancer's response for a node that is down. The body is HTML rather than JSON, as from a real load
  * balancer.
@@ -62,6 +63,8 @@ const BAD_GATEWAY: HttpResponse = {
   body: '<h1>502 Bad Gateway</h1>\n',
 }
 const CLIENT = { address: '127.0.0.1', port: 50_000, peer: { closedAt: null } } as const
+
+const readPath = (target: string): string => target.replace(/^\/v1\//, '').replace(/\?.*/, '')
 
 /**
  * Creates the servers of the nodes and the load balancer. `wake` is called whenever the program has something to react
@@ -113,7 +116,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
   const end = (logged: LoggedRequest, status: number | null, note = ''): void => {
     if (!open.delete(logged)) return
     Object.assign(logged, { endedAt: simulation.now(), status, note: logged.note || note })
-    logged.hasFailed ||= status === null || status >= 500
+    logged.hasFailed ||= status === null || status >= 500 || REDIRECTS.has(status)
     wake()
   }
 
@@ -129,7 +132,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
         if (reply.status === 200 || reply.status === 204) logged.executedAt = reply.t
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
-          logged.hasFailed = isBehind(reply) || reply.status === REDIRECT_TO_ACTIVE
+          logged.hasFailed = isBehind(reply)
           logged.isUnsupported = reply.unsupported !== undefined
           if (!isWrite(logged) && result.kind === 'reply') logged.fields = readFields(result.value.reply.body)
           logged.note =
@@ -215,8 +218,10 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       timedOut: () => errorResponse(504, 'no response in time'),
       handle(received, send) {
         const request = removeRedirectMark(received)
-        const logged = begin(request.method, request.target.replace(/^\/v1\//, '').replace(/\?.*/, ''), node)
+        const logged = begin(request.method, readPath(request.target), node)
         current = logged
+        const target = readTarget(request.target)
+        if (target.kind === 'unclean') logged.normalizedPath = readPath(target.location)
         logged.scope = readScope(request)
         if (isWrite(logged)) logged.fields = readFields(request.body)
         if (!sockets.has(socket)) end(logged, null, 'the connection was closed')
