@@ -372,3 +372,21 @@ Requests:
     await expect(simulate(options as SimulateOptions, () => 0)).rejects.toThrow(message)
   })
 })
+
+test('a timer fires while the program retries a refused connection without a pause', async () => {
+  const status = await simulate({ limits: { requests: 400 } }, async ({ address, kill, restart }) => {
+    await kill('n1')
+    setTimeout(() => void restart('n1'), 50)
+    for (;;) {
+      const answered = await new Promise((resolve) => {
+        http
+          .get(`${address('n1')}/v1/sys/seal-status`, (response) => {
+            response.resume().on('end', () => resolve(response.statusCode))
+          })
+          .on('error', () => setImmediate(resolve))
+      })
+      if (answered !== undefined) return answered
+    }
+  })
+  expect(status).toBe(200)
+})

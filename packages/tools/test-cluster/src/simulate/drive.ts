@@ -80,7 +80,7 @@ export async function drive(run: Run): Promise<string | null> {
     const endless = explainLimit(run)
     if (endless !== null) return endless
     // Requests that end at once, such as refused ones, also keep the event loop busy. They must not count as polling.
-    if (!isAtRest && servers.log.length > requestsBefore) continue
+    if (!isAtRest && servers.log.length > requestsBefore && !isRetryingUntilTimer(run)) continue
     const real = operation ?? io.findPeer()
     if (real === null && (servers.open.size > 0 || timers.nextDue() !== null)) {
       wait = null
@@ -118,11 +118,20 @@ export async function endRun({ sockets, io, loop, timers }: Run): Promise<void> 
 const explainEndless = (what: string, limit: string): string =>
   `the program does not end: ${what}. Limit its retries, or raise limits.${limit}.`
 
-function explainLimit({ servers: { log }, timers, limits }: Run): string | null {
+const isSendingWithoutPause = ({ servers: { log }, limits }: Run): boolean =>
+  log.at(-1)?.sentAt === log.at(-Math.min(INSTANT_REQUESTS, limits.requests))?.sentAt
+
+/** Real time would pass during endless retries, so timers may fire once the program has used half of its requests. */
+const isRetryingUntilTimer = (run: Run): boolean =>
+  run.servers.log.length > run.limits.requests / 2 && isSendingWithoutPause(run) && run.timers.nextDue() !== null
+
+function explainLimit(run: Run): string | null {
+  const { servers, timers, limits } = run
   if (timers.fired() > limits.timers) return explainEndless(`${limits.timers} timers have fired`, 'timers')
-  if (log.length <= limits.requests) return null
-  const isInstant = log.at(-1)?.sentAt === log.at(-Math.min(INSTANT_REQUESTS, limits.requests))?.sentAt
-  const hint = isInstant ? ` It sends them without a pause, so no time passes: set latency, such as '5ms'.` : ''
+  if (servers.log.length <= limits.requests) return null
+  const hint = isSendingWithoutPause(run)
+    ? ` It sends them without a pause, so no time passes: set latency, such as '5ms'.`
+    : ''
   return explainEndless(`it has sent ${limits.requests} requests`, 'requests') + hint
 }
 
