@@ -3,6 +3,7 @@
 export { parseScenario, readScenarioValue, type ParseOptions } from './parse/parse-scenario.ts'
 export { findLinksWithoutLag } from './parse/cluster-links.ts'
 export { findProgramWarnings } from './parse/program-warnings.ts'
+export { findStorageWarnings, listStorageWarnings } from './parse/storage-warnings.ts'
 export { findIgnoredFeatures } from './parse/version-warnings.ts'
 export {
   createLagParser,

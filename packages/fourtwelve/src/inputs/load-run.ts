@@ -5,6 +5,7 @@ import {
   findIgnoredFeatures,
   findLinksWithoutLag,
   findProgramWarnings,
+  findStorageWarnings,
   interpretScenario,
   type ReadText,
 } from '@fourtwelve/scenario'
@@ -26,7 +27,11 @@ export function loadRun(
     readText,
     warn,
     hasLagFlag: lag !== undefined,
-    findWarnings: [findProgramWarnings, findLinksWithoutLag, ...(isReal ? [] : [findIgnoredFeatures])],
+    findWarnings: [
+      findProgramWarnings,
+      findLinksWithoutLag,
+      ...(isReal ? [] : [findIgnoredFeatures, findStorageWarnings]),
+    ],
   })
   if ('scenario' in loaded) return { scenario: interpret(loaded.scenario) }
   if (lag === undefined) return loaded

@@ -33,7 +33,7 @@ export interface VaultConfig {
   readonly storage: string | null
   /** The files do not settle which storage is used. `server` then has integrated storage, on which lag does harm. */
   readonly isStorageGuessed: boolean
-  /** All nodes share a storage that has no model in this dialect, such as PostgreSQL, so `server` has another one. */
+  /** This flag is true if `server` simulates another storage in place of a shared one, such as PostgreSQL. */
   readonly isSharedStorageReplaced: boolean
   /** The servers' container image, as far as the files for Kubernetes state or imply it. */
   readonly image: ServerImage | null
@@ -210,7 +210,7 @@ export function readVaultConfig(
     server = setValue(server, ['switches', 'storage'], 'consul')
     if (isSharedStorageReplaced)
       warnings.add(
-        `Vault Enterprise does not support the storage ${storage}, so Vault on Consul is assumed, where lag does little harm. If you run OpenBao, add --dialect openbao, because its standbys can return stale values.`,
+        `Vault Enterprise does not support the storage ${storage}, so Vault on Consul is assumed, where lag does little harm. OpenBao's standbys can return stale values: if you run it, add --dialect openbao to the command that reads your server's configuration.`,
       )
   }
   const listeners = combineListeners(Array.from(byListener.values(), (own) => asObject(own['listener'])))

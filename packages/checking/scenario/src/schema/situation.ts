@@ -98,7 +98,7 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
     listNames(GUESSES, 0)
       .optional()
       .describe(
-        'For compare: the facts that `import` had to guess, such as `edition`. The advice mentions these guesses.',
+        'The facts that `import` had to guess, such as `edition`. The advice of `compare` mentions these guesses.',
       ),
   ),
 }

@@ -21,6 +21,7 @@ import {
   isTableFull,
   type ComparisonReport,
 } from '@fourtwelve/report'
+import { listStorageWarnings } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
@@ -209,6 +210,7 @@ function print(report: ComparisonReport, { json, csv, markdown, all, only, verbo
           ? comparisonMarkdown(report)
           : comparisonText(report, textStyle(io.stdout, io.env), { rows, isVerbose: verbose === true })
   io.stdout.write(text)
-  if (csv === true)
-    for (const sentence of groupByReason('Not applicable', report.notApplicable)) say(io.stderr, sentence)
+  if (csv !== true) return
+  for (const sentence of groupByReason('Not applicable', report.notApplicable)) say(io.stderr, sentence)
+  for (const warning of listStorageWarnings(report.scenario)) say(io.stderr, `warning: ${warning}`)
 }

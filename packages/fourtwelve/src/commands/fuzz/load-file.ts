@@ -5,6 +5,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/proto
 import {
   findIgnoredFeatures,
   findProgramWarnings,
+  findStorageWarnings,
   readScenarioValue,
   type ReadText,
   type Scenario,
@@ -41,7 +42,7 @@ export function loadFile(path: string, set: readonly Setting[], io: Io): LoadedF
     seed: null,
     readText,
     warn,
-    findWarnings: [findProgramWarnings, findIgnoredFeatures],
+    findWarnings: [findProgramWarnings, findIgnoredFeatures, findStorageWarnings],
   })
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded

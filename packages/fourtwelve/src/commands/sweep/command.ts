@@ -26,7 +26,7 @@ import {
   type SweepHead,
   type SweepPoint,
 } from '@fourtwelve/report'
-import { PARTS } from '@fourtwelve/scenario'
+import { listStorageWarnings, PARTS } from '@fourtwelve/scenario'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
@@ -135,6 +135,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const origin = { ...others[0], [axis.name]: first }
   const { name: workload, scenario, written } = load(origin, (warning) => fileWarnings.push(warning))
   checkGiven(scenario)
+  fileWarnings.push(...listStorageWarnings(scenario).map((warning) => `warning: ${warning}`))
   // The highest values are loaded first, so that an invalid one is refused before any point is simulated.
   for (const { name, values } of over) load({ ...origin, [name]: isList(values) ? Math.max(...values) : values.to })
 

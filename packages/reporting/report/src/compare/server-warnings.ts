@@ -4,20 +4,16 @@
  */
 
 import { explainForwarding, getSituation, type Workload } from '@fourtwelve/comparison'
+import { listStorageWarnings } from '@fourtwelve/scenario'
 
 export function listServerWarnings(workload: Workload): readonly string[] {
   const forwarding = explainForwarding(workload)
   if (forwarding !== null) return [forwarding]
   const { guessed = [] } = getSituation(workload)
   const { dialect, switches } = workload.server
-  if (dialect !== 'vault')
-    return guessed.includes('shared-storage')
-      ? ['Integrated storage is simulated in place of yours, which may return far fewer stale values.']
-      : []
+  if (dialect !== 'vault') return listStorageWarnings(workload)
   return [
-    guessed.includes('shared-storage') &&
-      switches.storage === 'consul' &&
-      'This verdict assumes Vault on Consul in place of your storage. OpenBao can return stale values: if you run it, import again with --dialect openbao.',
+    ...listStorageWarnings(workload),
     guessed.includes('edition') &&
       'Vault Enterprise is a guess: for OpenBao, import again with --dialect openbao. Only Vault Community, the default of its chart, needs no change.',
     guessed.includes('storage') &&
