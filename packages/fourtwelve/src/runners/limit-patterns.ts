@@ -9,20 +9,22 @@ const ATTEMPT_MS_MAX = 200
 const USUAL_LIMITS = { attempts: 5, timeout: ATTEMPT_MS_MAX }
 /** A pattern that has been too slow gets less time for later texts, so that a run with many jobs still ends soon. */
 const LIMITS_WHEN_SLOW = { attempts: 2, timeout: 5 }
-/** A match that cannot take more steps runs without a timeout, because Node.js starts a thread for each timeout. */
+/** A match of at most this many steps runs without a timeout, because Node.js starts a thread for each timeout. */
 const UNTIMED_STEPS_MAX = 100_000_000
+const CACHED_TEXTS_MAX = 100
 
 const slowPatterns = new Set<string>()
-/** Jobs often read the same value, so each pattern caches the last match for which it needed a timeout. */
-const lastResults = new Map<string, { readonly text: string; readonly isMatch: boolean }>()
+/** Jobs often read the same values, so each pattern caches the matches for which it needed a timeout. */
+const caches = new Map<string, Map<string, boolean>>()
 let sandbox: { readonly script: Script; readonly context: Context } | undefined
 
 /** Limits the time of every pattern that a scenario applies in this thread. */
 export const limitPatterns = (): void => setPatternTest(testInTime)
 
 function testInTime(pattern: string, text: string): boolean | null {
-  const last = lastResults.get(pattern)
-  if (last?.text === text) return last.isMatch
+  const cache = caches.get(pattern) ?? new Map<string, boolean>()
+  const cached = cache.get(text)
+  if (cached !== undefined) return cached
   if (estimateSteps(pattern, text.length) <= UNTIMED_STEPS_MAX) return new RegExp(pattern).test(text)
   const { attempts, timeout } = slowPatterns.has(pattern) ? LIMITS_WHEN_SLOW : USUAL_LIMITS
   sandbox ??= { script: new Script('new RegExp(pattern).test(text)'), context: createContext() }
@@ -30,7 +32,8 @@ function testInTime(pattern: string, text: string): boolean | null {
   for (let attempt = 0; attempt < attempts; attempt++) {
     try {
       const isMatch = script.runInContext(Object.assign(context, { pattern, text }), { timeout }) === true
-      lastResults.set(pattern, { text, isMatch })
+      if (cache.size >= CACHED_TEXTS_MAX) cache.clear()
+      caches.set(pattern, cache.set(text, isMatch))
       return isMatch
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error

@@ -35,9 +35,9 @@ test.each([
   `^${'(a|a)'.repeat(40)}$`,
   `^${'a?'.repeat(40)}$`,
   `^${'a*'.repeat(8)}$`,
-])('%s gets a timeout, except for a repetition of its last text', (pattern) => {
-  const texts = ['b', 'b', 'c'].map((letter) => letter.repeat(40))
-  expect(texts.map((text) => usesTimeout(pattern, text))).toEqual([true, false, true])
+])('%s gets a timeout, except for a text that it has matched before', (pattern) => {
+  const texts = ['b', 'b', 'c', 'b'].map((letter) => letter.repeat(40))
+  expect(texts.map((text) => usesTimeout(pattern, text))).toEqual([true, false, true, false])
 })
 
 test('a simple pattern gets a timeout on a long text', () => {
