@@ -15,6 +15,8 @@ it.each([
   [cli(400, 'vault request paths must be canonical and not relative'), 'path-not-canonical'],
   ['Error: Precondition Failed', 'index-not-present'],
   ['Error: Precondition Failed\n    at read (/app/client.js:1:2)', 'index-not-present'],
+  ['Error: Precondition Failed Vault', 'index-not-present'],
+  ['Error: Precondition Failed https://vault.example.com:8200/v1/secret/data/app', 'index-not-present'],
   ['Error: Precondition failed: the list is empty', ''],
   ['etcdserver: lease expired', '?other'],
   [cli(400, 'invalid lease ID'), 'no-lease-to-renew'],

@@ -65,7 +65,7 @@ const STATUS = new RegExp(
     String.raw`(?<=^|[\n\r])(?=[3-5]\d\d(?:\s|$))(?:(?=30[78] (?:-> )?https?:)|(?<=http_code\}[^]{0,600}))(\d{3})`,
     String.raw`(?:hvac\.exceptions\.|(?<![\w.])(?=InvalidPath|VaultDown))(\w{1,40})`,
     // Some clients print only the reason phrase. Other phrases, such as `Not Found`, are common outside of HTTP.
-    String.raw`(?<=^|Error: )(Precondition Failed)(?=[\n\r"']| at |\s?$)`,
+    String.raw`(?<=^|Error: )(Precondition Failed)(?=[\n\r"']| at | Vault\b| https?:| /v1/|\s?$)`,
   ].join('|'),
   'gi',
 )
