@@ -1,6 +1,7 @@
 /** Faults, as brackets below the lanes of their nodes. */
 
 import type { JSX } from 'preact'
+import { formatTime } from '../frame/format.ts'
 import type { Geometry } from '../timeline/geometry.ts'
 import { FLAG_WIDTH, flagTop } from '../timeline/shapes.tsx'
 import type { Story } from '../timeline/story.ts'
@@ -48,8 +49,7 @@ function placeBrackets(recording: Recording, geometry: Geometry, story: Story): 
     if (lane === undefined) return []
     const [left, right] = [Math.max(0, geometry.x(began)), Math.min(geometry.width, geometry.x(ended))]
     if (right <= left) return []
-    const seconds = Number(((ended - began) / 1000).toFixed(1))
-    const text = `${node} ${present} for ${seconds} s`
+    const text = `${node} ${present} for ${formatTime(Math.round(ended - began))}`
     const textAt = placeText(left, right, textWidth(text, SIZE), geometry)
     const offsets = lane === geometry.lanes.at(-1) ? BELOW_LAST : OFFSETS
     const boxes = offsets.map((offset) => ({
