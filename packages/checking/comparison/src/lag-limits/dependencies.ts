@@ -142,7 +142,7 @@ export function listLinkedClients({ clients }: Scenario, some: readonly ClientLo
   return clients.filter((client) => firstWriters.has(findFirstWriter(client, clients)))
 }
 
-/** Returns the linked clients, or all clients if the jobs of those fail without the others. */
+/** Returns the clients that are linked to `client`, or all clients if the linked ones fail alone. */
 export function listNeededClients(scenario: Scenario, client: ClientLoad): readonly ClientLoad[] {
   const clients = listLinkedClients(scenario, [client])
   const isEnough = clients.length === scenario.clients.length || dryRun({ ...scenario, clients }).error === null

@@ -53,7 +53,7 @@ interface TestTraits {
   readonly isPossible?: (lag: Micros) => boolean | Promise<boolean>
   /** Whether stale reads are ignored, because the jobs are allowed to miss the write that the test adds. */
   readonly countsOnlyFailures?: boolean
-  /** Whether a failure counts only if a standby answers a request, because the jobs may also just collide. */
+  /** With this flag, a failure counts only if a standby has answered, because jobs can also collide without lag. */
   readonly needsStandby?: boolean
   /** Whether real jobs may never have the test's timing. A failure then makes the limit unknown instead of lower. */
   readonly isHypothetical?: boolean

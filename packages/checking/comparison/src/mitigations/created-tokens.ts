@@ -1,4 +1,4 @@
-/** The form that the mitigation `batch` takes if jobs create their tokens instead of logging in. */
+/** Applies the mitigation `batch` to jobs that create their tokens instead of logging in. */
 
 import { selectPrograms } from '@fourtwelve/client'
 import { formatDuration, isSuccessStatus, micros, type JsonObject, type JsonValue } from '@fourtwelve/protocol'

@@ -128,7 +128,7 @@ const row = (name: string, address: string, note: string): Row => ({
 const rowLines = ({ start, note }: Row, { columns }: TextStyle): readonly string[] =>
   wrapText(note, columns - start.length).map((line, at) => (at === 0 ? start : ' '.repeat(start.length)) + line)
 
-/** A fixture may be written for either product, whichever dialect the cluster has. */
+/** These are the ready lines of both products' dev servers, because a fixture may wait for either. */
 export const DEV_SERVER_READY: string = `
 For test fixtures that wait for the log of a dev server:
 ==> Vault server started! Log data will stream in below:

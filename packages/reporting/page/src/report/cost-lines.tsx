@@ -1,4 +1,4 @@
-/** Line charts of what a mitigation costs over the range of a sweep. */
+/** Draws what a mitigation costs over the range of a sweep. */
 
 import type { JSX } from 'preact'
 import { formatShare, formatTime } from '../frame/format.ts'

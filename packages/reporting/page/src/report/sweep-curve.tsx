@@ -1,4 +1,4 @@
-/** The charts of one row of a sweep, and the axis that all rows share. */
+/** Draws the charts of one row of a sweep, and the axis that all rows share. */
 
 import type { JSX } from 'preact'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'

@@ -20,7 +20,8 @@ export function formatCounterexample(row: ComparedMitigation, style: TextStyle):
       : wrapText(`${text}: above ${formatDuration(limit)}, ${risk}.`, textWidth(style))
   }
   const text = `With ${mitigation.name}, a job fails or reads a stale value ${describeCondition(row)}, ${describeLag(counterexample)}.`
-  const timing = row.weakness === 'outage' ? ' Its start is chosen to meet the outage, whatever its arrival says.' : ''
+  const timing =
+    row.weakness === 'outage' ? ' Its start is chosen to coincide with the outage, whatever its arrival says.' : ''
   return [...wrapText(text + timing, textWidth(style)), ...formatHarmedJob(counterexample, style)]
 }
 

@@ -240,7 +240,7 @@ interface LagRangeJson {
   } | null
   /** `doubt` describes the further run that makes the pass unchecked, and is null if there is none. */
   readonly doubt: { readonly lag: string; readonly text: string; readonly repro: string | null } | null
-  /** The warning says which lags the run has seen, if a threshold was judged at no others. */
+  /** The warning says which lags the run has seen, if its jobs or a threshold were judged at no others. */
   readonly warning: string | null
 }
 

@@ -1,4 +1,4 @@
-/** The result of a sweep as CSV, with a line for each mitigation at each point. */
+/** Formats a sweep as CSV, with a line for each mitigation at each point. */
 
 import { FIGURE_COLUMNS } from '../compare/comparison-json.ts'
 import { formatCsv } from '../escape.ts'

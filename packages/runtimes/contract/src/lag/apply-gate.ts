@@ -56,7 +56,7 @@ export interface ApplyGate {
   skip(through: WalIndex): void
   /** Sets an extra delay that is added to the lag of all waiting and future commits. */
   delay(by: Micros): void
-  /** Sets a second such delay, which belongs to the standby instead of its link. */
+  /** Sets an extra delay for all waiting and future commits. The delay belongs to the standby instead of its link. */
   slow(by: Micros): void
 }
 

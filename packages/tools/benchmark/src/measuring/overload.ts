@@ -14,7 +14,7 @@ export const DELAY_MS_MAX = 20
 const LATE_SHARE_MAX = 0.1
 /** One stall of up to this many milliseconds is no overload, unless it delays most of the work. */
 const SHORT_STALL_MS_MAX = 1000
-/** A short stall may always delay this much work, because in a short run, even that can be most of it. */
+/** A short stall may always delay this many jobs or probes, because a short run has few of them. */
 const EXCUSED_MIN = 10
 /** The p99 may be delayed twice as much as the median, because even a quiet machine delays some jobs. */
 const P99_DELAY_MS_MAX = 2 * DELAY_MS_MAX
@@ -44,7 +44,7 @@ export const isOverloaded = (delays: Latencies): boolean => (delays.percentile(5
 
 export interface MachineLoad {
   readonly isOverloaded: boolean
-  /** The p99 of the delays is 0 unless it is above `DELAY_MS_MAX`. */
+  /** This field is the p99 of the delays, or 0 if that p99 is at most `DELAY_MS_MAX`. */
   readonly p99DelayMs: number
 }
 
