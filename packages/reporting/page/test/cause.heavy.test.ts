@@ -132,3 +132,9 @@ it.each(['vault', 'openbao'] as const)('on %s, exactly the rescues that name 5xx
       rescue.includes('5xx'),
     )
 })
+
+it('gives a short fault the same milliseconds in the heading and on the timeline', () => {
+  const data = run(`${READER}faults: [{ at: 380ms, for: 40ms, do: kill, target: n1 }]`)
+  expect(readHeading(data)).toMatch(/^n1 was down for 40 ms\./)
+  expect(renderPage(APP_MARK, data)).toContain('>n1 is down for 40 ms</text>')
+})
