@@ -104,3 +104,19 @@ test.each([
   const listed = stepWith([{ at: 'data.keys', real: ['${a}', '${root}'], ours }])
   expect((await send([created, listed], 0)).repeated).toHaveLength(reasons)
 })
+
+test.each([
+  ['token not found', 'No token found with this accessor', 1],
+  ['token not found', 'invalid accessor', 1],
+  ['bad token', 'invalid accessor', 1],
+  ['invalid accessor', 'bad token', 0],
+  ['invalid accessor', 'No token found with this accessor', 0],
+])('if Vault says "%s" about a limited token, our "%s" has %i reasons', async (real, ours, reasons) => {
+  const created = { ...stepWith([], { status: 200, body: { auth: { num_uses: 1 } } }), step: { save: { a: 'auth' } } }
+  const asked = {
+    ...stepWith([{ at: 'answer', real, ours }], { status: 400, body: real }),
+    step: { request: { body: { accessor: '${a}' } } },
+    ours: { status: 400, body: ours },
+  }
+  expect((await send([created, asked], 0)).repeated).toHaveLength(reasons)
+})

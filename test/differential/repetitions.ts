@@ -73,6 +73,8 @@ function listLimitedTokens(steps: readonly StepOutcome[]): readonly string[] {
 }
 
 const TOKEN_NOT_FOUND = /invalid accessor|bad token|token not found|No token found/
+/** Vault hides a used-up token first, and removes its accessor later. */
+const ACCESSOR_NOT_FOUND = /invalid accessor|No token found/
 
 /** Returns whether the whole difference is that only Vault lists or finds a token with one of these placeholders. */
 function isKnownOnlyToVault(
@@ -87,11 +89,9 @@ function isKnownOnlyToVault(
       real.filter((key) => ours.includes(key) || !namesToken(key)),
       ours,
     )
-  return (
-    namesToken(result.step.request.body) &&
-    TOKEN_NOT_FOUND.test(JSON.stringify(result.ours.body)) &&
-    !TOKEN_NOT_FOUND.test(JSON.stringify(result.real.body))
-  )
+  const isSaidOnlyByUs = (text: RegExp): boolean =>
+    text.test(JSON.stringify(result.ours.body)) && !text.test(JSON.stringify(result.real.body))
+  return namesToken(result.step.request.body) && [TOKEN_NOT_FOUND, ACCESSOR_NOT_FOUND].some(isSaidOnlyByUs)
 }
 
 /** The names of the fields that hold a number of seconds. */
