@@ -46,7 +46,10 @@ interface TimerOptions {
 }
 
 export interface Timers {
-  /** Moves a timer that the program is creating into simulated time. */
+  /**
+   * Moves a timer that the program is starting into simulated time. The object may have been adopted before, because
+   * newer versions of Node.js reuse a socket's cleared timer.
+   */
   adopt(timeout: NodeTimeout): void
   /**
    * Fires the timer that drives all timeouts of undici, if a real request has left it running on the real clock. The
@@ -88,6 +91,9 @@ const SOCKET_CODE = /^node:(?:net|_http|internal\/stream_base)/
  */
 const FETCH_CALLBACKS = new WeakSet<object>()
 
+/** A timer is no longer parked once it is cleared, even if code outside the program has reused it since. */
+const isParked = (timeout: NodeTimeout): boolean => !timeout._destroyed && timeout._idleTimeout === PARKED_MS
+
 export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerOptions): Timers {
   const pending = new Map<NodeTimeout, Timer>()
   let fired = 0
@@ -96,12 +102,12 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     const due = micros(now() + timer.delay)
     timer.due = due
     after(timer.delay, () => {
-      if (pending.get(timeout) === timer && timer.due === due && !timeout._destroyed) fire(timeout, timer)
+      if (pending.get(timeout) === timer && timer.due === due && isParked(timeout)) fire(timeout, timer)
     })
   }
 
   const adopt = (timeout: NodeTimeout, isNew = true): void => {
-    if (pending.has(timeout) || typeof timeout._idleTimeout !== 'number') return
+    if (typeof timeout._idleTimeout !== 'number') return
     const { callers, owner } = findOrigin(timeout)
     // A connection that was opened before the run, such as one to a database, keeps its idle timeout on the real clock.
     if (owner === 'socket' && !isNew) return
@@ -111,6 +117,8 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     const delay = micros(Math.trunc(delayMs) * MICROS_PER_MS)
     const timer: Timer = { delayMs, delay, context, callers, owner, isBorrowed, due: now() }
     timeout._idleTimeout = PARKED_MS
+    // Only a new object is still linked to itself. Any other must be started again for its parked delay to apply.
+    if (timeout._idleNext !== timeout) runOutside(() => timeout.refresh())
     pending.set(timeout, timer)
     schedule(timeout, timer)
   }
@@ -136,7 +144,7 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
   }
 
   const listPending = (): readonly (readonly [NodeTimeout, Timer])[] => {
-    for (const timeout of pending.keys()) if (timeout._destroyed) pending.delete(timeout)
+    for (const timeout of pending.keys()) if (!isParked(timeout)) pending.delete(timeout)
     return [...pending]
   }
 
@@ -153,7 +161,7 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     const timer = pending.get(timeout)
     if (timer === undefined) adopt(timeout, false)
     else schedule(timeout, timer)
-    return proceed()
+    return pending.has(timeout) ? timeout : proceed()
   })
 
   return {
