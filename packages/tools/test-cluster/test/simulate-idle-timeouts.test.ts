@@ -1,7 +1,8 @@
 /** A socket's idle timeout follows simulated time, even if Node.js uses the same timer object for it again. */
 
+import { AsyncResource } from 'node:async_hooks'
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { connect, Socket } from 'node:net'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { simulate } from '@fourtwelve/test-cluster/fixture'
 import { expect, test } from 'vitest'
@@ -55,4 +56,18 @@ test('real time fires neither a replaced timeout, nor one that is restarted afte
     await stall()
   })
   expect(times).toEqual([10, 60])
+})
+
+test("the program's activity restarts a timeout that other code has moved to the real clock", async () => {
+  const socket = new Socket()
+  const setTimeoutOutside = AsyncResource.bind(() => socket.setTimeout(60_000))
+  const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === 'timeout')
+  await listTimeouts(async () => {
+    socket.setTimeout(500)
+    const timer = setTimeoutOutside()[key]
+    const startedAt = timer._idleStart
+    await stall()
+    socket._unrefTimer()
+    expect(timer._idleStart).toBeGreaterThan(startedAt)
+  }).finally(() => socket.destroy())
 })

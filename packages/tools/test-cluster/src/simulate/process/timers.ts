@@ -158,6 +158,7 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
   intercept(undo, Object.getPrototypeOf(sample) as NodeTimeout, 'refresh', (timeout, _, proceed) => {
     // A cleared timer has no callback. If it had already fired, Node.js would start it again only to call nothing.
     if (timeout._onTimeout == null) return timeout
+    if (!isParked(timeout)) pending.delete(timeout)
     const timer = pending.get(timeout)
     if (timer === undefined) adopt(timeout, false)
     else schedule(timeout, timer)
