@@ -14,7 +14,7 @@ const UNTIMED_STEPS_MAX = 100_000_000
 const CACHED_TEXTS_MAX = 100
 
 const slowPatterns = new Set<string>()
-/** Jobs often read the same values, so each pattern caches the matches for which it needed a timeout. */
+/** A match that runs under a timeout is slow to start, so its result is cached by pattern and by text. */
 const caches = new Map<string, Map<string, boolean>>()
 let sandbox: { readonly script: Script; readonly context: Context } | undefined
 

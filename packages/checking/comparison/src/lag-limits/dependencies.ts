@@ -142,7 +142,10 @@ export function listLinkedClients({ clients }: Scenario, some: readonly ClientLo
   return clients.filter((client) => firstWriters.has(findFirstWriter(client, clients)))
 }
 
-/** Returns the clients that are linked to `client`, or all clients if the linked ones fail alone. */
+/**
+ * Returns `client` and the clients that share hand-overs with it. If their jobs fail without the scenario's other
+ * clients, returns all clients.
+ */
 export function listNeededClients(scenario: Scenario, client: ClientLoad): readonly ClientLoad[] {
   const clients = listLinkedClients(scenario, [client])
   const isEnough = clients.length === scenario.clients.length || dryRun({ ...scenario, clients }).error === null

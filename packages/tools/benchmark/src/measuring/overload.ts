@@ -44,7 +44,7 @@ export const isOverloaded = (delays: Latencies): boolean => (delays.percentile(5
 
 export interface MachineLoad {
   readonly isOverloaded: boolean
-  /** This field is the p99 of the delays, or 0 if that p99 is at most `DELAY_MS_MAX`. */
+  /** Only 1% of the work has waited longer than this. A wait of up to `DELAY_MS_MAX` counts as 0. */
   readonly p99DelayMs: number
 }
 

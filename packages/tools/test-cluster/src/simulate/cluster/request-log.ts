@@ -16,7 +16,7 @@ export interface LoggedRequest {
   /** The HTTP method. `method` and `path` are both empty if the entry stands for a refused connection. */
   readonly method: string
   readonly path: string
-  /** A server redirects a path such as `secret//app` to this path. */
+  /** If the server has redirected `secret//app` to `secret/app`, this field holds the second path. */
   normalizedPath?: string
   /** The query, the namespace and the token distinguish requests to the same path. */
   scope?: readonly string[]
