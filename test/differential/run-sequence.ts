@@ -5,7 +5,7 @@ import { compareAnswers, isSuccess, withoutOwnWarnings, type Difference } from '
 import { normalize, runName } from './normalize.ts'
 import { findRow } from './listed/row.ts'
 import type { Referee } from './referees.ts'
-import { resetsOf } from './resets.ts'
+import { resetServer } from './resets.ts'
 import { fillRequest, textAt, type Saved, type Sequence, type Step, type StepRequest } from './sequence.ts'
 import type { Answer, Server } from './server.ts'
 
@@ -75,8 +75,8 @@ export async function runSequence(servers: Servers, sequence: Sequence): Promise
     if (isSuccess(theirs) !== isSuccess(own)) break
     if (theirs.status === 202 && step.request.path.includes('revoke')) await sleep(REVOCATION_WAIT_MS)
   }
-  for (const step of resetsOf(result.map((one) => one.step)))
-    await Promise.all([left, right].map((one) => one.server.send(fillRequest(step.request, one.saved) ?? step.request)))
+  const sent = result.map(({ step }) => step)
+  await Promise.all([left, right].map(({ server, saved }) => resetServer(server, sent, saved)))
   return result
 }
 

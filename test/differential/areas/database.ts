@@ -4,7 +4,7 @@ import type { JsonObject } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { DURATION, fields, oneOf, step, type Area } from './area.ts'
 
-const MOUNT = '${run}-db'
+export const MOUNT = '${run}-db'
 const NAME = fc.constantFrom('app', 'job')
 const CONNECTION: JsonObject = {
   plugin_name: 'postgresql-database-plugin',
