@@ -20,6 +20,15 @@ export {
   type RealCluster,
 } from '@fourtwelve/benchmark/servers/raft-cluster'
 
+/**
+ * These options start a single node that a test can seal or restore. Vault 1.19 deadlocks if autopilot is updating its
+ * state at that moment. A single node needs no such updates, so their interval is longer than any test.
+ */
+export const SEALABLE_NODE = {
+  standbys: 0,
+  raft: () => ({ performance_multiplier: '1', autopilot_update_interval: '24h', autopilot_reconcile_interval: '24h' }),
+}
+
 /** Starts a proxy for the current test on a free port, and returns its URL once it answers for an unsealed Vault. */
 export async function startServer(writeCommand: (address: string) => readonly string[]) {
   const address = `127.0.0.1:${await freePort()}`

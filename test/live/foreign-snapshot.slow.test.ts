@@ -8,7 +8,7 @@ import { startCluster } from 'fourtwelve'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
 import { createFolder } from '../kit/folders.ts'
-import { startRealCluster, VAULT } from '../kit/real-servers.ts'
+import { SEALABLE_NODE, startRealCluster, VAULT } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { restore, save, type Access } from '../kit/snapshots.ts'
@@ -34,7 +34,7 @@ async function serveVault(...flags: readonly string[]) {
 }
 
 async function startRealVault(): Promise<Vault> {
-  const cluster = await startRealCluster(VAULT, { standbys: 0, raft: () => ({ performance_multiplier: '1' }) })
+  const cluster = await startRealCluster(VAULT, SEALABLE_NODE)
   onTestFinished(() => cluster.stop())
   const { addresses, active, unsealKey } = cluster
   return { addresses, url: active.address, token: active.token, unsealKey }

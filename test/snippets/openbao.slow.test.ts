@@ -9,7 +9,7 @@ import { buildGoProgram, writeNewClient } from '../../bench/dist/accuracy/openba
 import { build, HVAC, whyNot } from '../clients/clients.ts'
 import { saveFile } from '../kit/folders.ts'
 import { startTool } from '../kit/programs.ts'
-import { ask, BAO, planListener, startRealCluster, startServer } from '../kit/real-servers.ts'
+import { ask, BAO, planListener, SEALABLE_NODE, startRealCluster, startServer } from '../kit/real-servers.ts'
 import { send } from '../kit/requests.ts'
 import { eventually } from '../kit/waiting.ts'
 import { lacks, shouldSkip } from '../kit/skip.ts'
@@ -216,11 +216,7 @@ ${servers.map((server, at) => `  server n${at} ${new URL(server).host} inter 200
 
   test('cannot be unsealed through a listener that forwards', async () => {
     const { address, hcl } = await planListener(SNIPPETS.baoMissingHeaderForward.text)
-    await using alone = await startRealCluster(BAO, {
-      standbys: 0,
-      hcl: () => hcl,
-      raft: () => ({ performance_multiplier: '1' }),
-    })
+    await using alone = await startRealCluster(BAO, { ...SEALABLE_NODE, hcl: () => hcl })
     await ask(alone.active, 'POST', 'sys/seal')
     const { errors } = await startTool([BAO, 'operator', 'unseal', 'abcd'], { BAO_ADDR: address }).ended
     expect(errors).toContain('Code: 503')
