@@ -11,8 +11,9 @@ import spawn from 'cross-spawn'
 import { constants } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
+import { CpuQueueWatch } from './cpu-queue.ts'
 import { findErrorLine } from './error-line.ts'
-import { createMarker, trackProcessTree } from './process-tree.ts'
+import { createMarker, readProcess, trackProcessTree } from './process-tree.ts'
 import { killIfOrphaned } from './watchdog.ts'
 
 export type Words = readonly [file: string, ...rest: string[]]
@@ -30,6 +31,11 @@ export interface ClientProcess {
   isAlive(): boolean
   /** Returns the command line of each running process of the command. The list is empty except on Linux. */
   listProcesses(): readonly (readonly string[])[]
+  /**
+   * Returns a running total of the time that the grader and the processes from the last `listProcesses` have spent in
+   * the queue for a CPU.
+   */
+  readQueuedMs(): number
   /** Stops the command and the processes that it started, and returns the end of its output. */
   stop(): Promise<string>
   /**
@@ -78,6 +84,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   const closed = new Promise((resolve) => child.once('close', resolve))
   const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
   const tree = trackProcessTree(child, marker, true)
+  const cpuQueue = new CpuQueueWatch()
   const kill = (): void => tree.signal('SIGKILL')
   // This listener goes first, because the command must be dead before other exit listeners restore or remove its files.
   process.prependOnceListener('exit', kill)
@@ -88,7 +95,12 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
       child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']))
     }),
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),
-    listProcesses: () => tree.listCommandLines(),
+    listProcesses() {
+      const pids = tree.listPids()
+      cpuQueue.watch([process.pid, ...pids])
+      return pids.flatMap((pid) => readProcess(pid, 'cmdline').map((text) => text.split('\0')))
+    },
+    readQueuedMs: () => cpuQueue.readTotalMs(),
     readPrinted: () => printed.map(({ text }) => text),
     readErrorLine: () => findErrorLine(cleanOutput(output)),
     async stop() {

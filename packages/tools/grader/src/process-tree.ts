@@ -17,8 +17,8 @@ export interface ProcessTree {
   signal(name: NodeJS.Signals): void
   /** Returns whether a process that the command has started is known to be running. */
   hasSurvivors(): boolean
-  /** Returns the command line of each running process of the command. The list is empty except on Linux. */
-  listCommandLines(): readonly (readonly string[])[]
+  /** Returns the ID of each running process of the command. The list is empty except on Linux. */
+  listPids(): readonly number[]
 }
 
 /**
@@ -56,8 +56,7 @@ export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup
       process.platform === 'linux'
         ? listMarked(marker).length > 0
         : [...descendants].some((each) => sendSignal(each, 0)),
-    listCommandLines: () =>
-      listMarked(marker).flatMap((each) => readProcess(each, 'cmdline').map((text) => text.split('\0'))),
+    listPids: () => listMarked(marker),
   }
 }
 
@@ -113,7 +112,8 @@ function readProcesses(file: 'stat' | 'environ'): readonly (readonly [pid: numbe
     .flatMap((name) => readProcess(Number(name), file).map((text) => [Number(name), text] as const))
 }
 
-function readProcess(pid: number, file: 'stat' | 'environ' | 'cmdline'): readonly string[] {
+/** Returns the text of `/proc/PID/<file>` as a list of one, or an empty list if the file cannot be read. */
+export function readProcess(pid: number, file: 'stat' | 'environ' | 'cmdline' | 'schedstat'): readonly string[] {
   try {
     return [readFileSync(`/proc/${pid}/${file}`, 'latin1')]
   } catch {

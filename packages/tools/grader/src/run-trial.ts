@@ -129,9 +129,10 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   // During an election, keep sending to the former active node, as a load balancer does.
   const findActive = async (): Promise<NodeId> => (active = (await stage.findActive()) ?? active)
   let client: ClientProcess | undefined
+  const readQueuedMs = (): number => client?.readQueuedMs() ?? 0
   setup.receive((received, forward, peer) => {
     const request = removeRedirectMark(received)
-    const at = now()
+    const [at, totalQueuedMs] = [now(), readQueuedMs()]
     return new Promise<HttpResponse | null>((respond) => {
       const handle = async (): Promise<void> => {
         if (isClosing) await ended
@@ -141,7 +142,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (relayed !== undefined) return respond(relayed)
         await until?.checkBeforeAnswer()
         if (until?.state === 'stale') return end(null)
-        const described = { ...log.describe(request, at), hasCertificate: Boolean(peer.certificate) }
+        const described = { ...log.describe(request, at, totalQueuedMs), hasCertificate: Boolean(peer.certificate) }
         const isTarget = described.attempt === 1 && described.position !== null && targets.has(described.position)
         // Check `--always` before responding: if the client blanked its secret after an error, the secret is still
         // blank now.
@@ -171,7 +172,11 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
                   )
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
           const answer = { node: node ?? active, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
-          const exchange = log.add(arrival, response, { ...answer, isLost: fault === 'lose' })
+          const exchange = log.add(arrival, response, {
+            ...answer,
+            totalQueuedMs: readQueuedMs(),
+            isLost: fault === 'lose',
+          })
           recorder.add(exchange, request, response)
           respond(fault === 'lose' ? null : response)
           return exchange

@@ -57,6 +57,8 @@ export interface Arrival {
   readonly waitMs: number
   /** The sum of the waits of all attempts so far. */
   readonly waitedMs: number
+  /** The part of `waitedMs` that the client or the gateway spent in the queue for a CPU. */
+  readonly queuedMs: number
   /** The number of retries so far that waited less than WAIT_MS_MIN. */
   readonly hastyRetries: number
 }
@@ -64,6 +66,8 @@ export interface Arrival {
 export interface Exchange extends Arrival {
   /** When the client stopped waiting: it got the response, or it closed the connection. */
   readonly answeredAt: number
+  /** The value of `ClientProcess.readQueuedMs` at the response. */
+  readonly totalQueuedMs: number
   /** The client closed the connection before the response, as it does after a timeout of its own. */
   readonly isAbandoned: boolean
   /** The HTTP status, or 0 if the response was cut off or lost. */
@@ -107,6 +111,7 @@ export interface Position {
 interface Answer {
   readonly node: NodeId
   readonly at: number
+  readonly totalQueuedMs?: number
   readonly isAbandoned: boolean
   /** The node has answered, but the client does not get the response. */
   readonly isLost?: boolean
@@ -199,7 +204,7 @@ export class ExchangeLog {
     return this.#isAtRisk || [...this.#unrepeated.values()].some(({ length }) => length > 0)
   }
 
-  describe({ method, target, headers }: HttpRequest, at: number): Arrival {
+  describe({ method, target, headers }: HttpRequest, at: number, totalQueuedMs = 0): Arrival {
     const [url = '', query = ''] = target.split('?')
     // The head of a request has a character for each byte, and some clients send UTF-8 without escapes.
     const path = Buffer.from(url.replace(/^\/v1\//, ''), 'latin1').toString('utf8')
@@ -211,6 +216,7 @@ export class ExchangeLog {
     )
     const [previous = null] = place === -1 ? [] : failed.splice(place, 1)
     const waitMs = previous === null ? 0 : Math.max(0, at - previous.answeredAt)
+    const queuedMs = Math.min(waitMs, Math.max(0, totalQueuedMs - (previous?.totalQueuedMs ?? 0)))
     const position = previous !== null ? previous.position : STATUS_PATH.test(path) ? null : this.#locator.take(key)
     this.#isAtRisk = previous !== null || position !== null
     return {
@@ -237,6 +243,7 @@ export class ExchangeLog {
       attempt: (previous?.attempt ?? 0) + 1,
       waitMs,
       waitedMs: (previous?.waitedMs ?? 0) + waitMs,
+      queuedMs: (previous?.queuedMs ?? 0) + queuedMs,
       hastyRetries: previous === null ? 0 : previous.hastyRetries + Number(waitMs < WAIT_MS_MIN),
     }
   }
@@ -250,7 +257,8 @@ export class ExchangeLog {
     return { ...arrival, position: null, isWithdrawn: true }
   }
 
-  add(arrival: Arrival, response: HttpResponse | null, { node, at, isAbandoned, isLost, isWrong }: Answer): Exchange {
+  add(arrival: Arrival, response: HttpResponse | null, answer: Answer): Exchange {
+    const { node, at, totalQueuedMs = 0, isAbandoned, isLost, isWrong } = answer
     const body = parseBody(response?.body ?? null)
     const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
     const errors = fieldOf(body, 'errors')
@@ -262,6 +270,7 @@ export class ExchangeLog {
     const seen: Exchange = {
       ...arrival,
       answeredAt: at,
+      totalQueuedMs,
       isWrong: false,
       isAbandoned,
       status: isLost === true ? 0 : (response?.status ?? 0),

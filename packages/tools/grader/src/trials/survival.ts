@@ -7,7 +7,14 @@
 import { formatWait, nameRequest } from '@fourtwelve/report'
 import { isFailure, isRenewal, isStored, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Ending, RequestVerdict, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
-import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
+import {
+  describeBadEnd,
+  describeHammering,
+  describeRetries,
+  isHammering,
+  isWaitUnknown,
+  noteLogins,
+} from './verdicts.ts'
 
 /** A request that was targeted with a fault, and all of the client's attempts to send it. */
 export interface Hit {
@@ -135,6 +142,8 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
   }
   if (retry !== undefined && isDropped)
     return conclude('fail', `Its retry of ${request} got a ${retry.status}. ${ignored}`)
+  if (retry !== undefined && isWaitUnknown(retry))
+    return conclude('not-exercised', 'The machine was too busy to time its waits. Grade it again.')
   if (retry !== undefined)
     return conclude('pass', `It got through after ${describeRetries(attempts)}.${noteLogins(attempts)}`)
   if (hasSucceeded && isRenewal(attempts[0]))

@@ -161,6 +161,7 @@ export function startProgram(code: string, surroundings: Surroundings): [ClientP
     exited,
     isAlive: () => isRunning,
     listProcesses: () => client.processes,
+    readQueuedMs: () => 0,
     stop: async () => (end(null), printed.join('').trim()),
     readPrinted: () => printed,
     readErrorLine: () => findErrorLine(printed.join('').trim()),
