@@ -29,12 +29,12 @@ export interface ClientProcess {
    * other systems a command that exited with 0 is assumed to have left one running.
    */
   isAlive(): boolean
-  /** Returns the command line of each running process of the command. The list is empty except on Linux. */
-  listProcesses(): readonly (readonly string[])[]
   /**
-   * Returns a running total of the time that the grader and the processes from the last `listProcesses` have spent in
-   * the queue for a CPU.
+   * Returns the command line of each running process of the command, and starts to watch those processes for
+   * `readQueuedMs`. The list is empty except on Linux.
    */
+  listProcesses(): readonly (readonly string[])[]
+  /** Returns a running total of the time that the grader and the command have spent in the queue for a CPU. */
   readQueuedMs(): number
   /** Stops the command and the processes that it started, and returns the end of its output. */
   stop(): Promise<string>
@@ -97,7 +97,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),
     listProcesses() {
       const pids = tree.listPids()
-      cpuQueue.watch([process.pid, ...pids])
+      cpuQueue.watch(pids)
       return pids.flatMap((pid) => readProcess(pid, 'cmdline').map((text) => text.split('\0')))
     },
     readQueuedMs: () => cpuQueue.readTotalMs(),

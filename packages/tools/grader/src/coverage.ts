@@ -13,8 +13,8 @@ const FULL: Coverage = { coverage: 'full', untested: null }
 const partly = (untested: string): Coverage => ({ coverage: 'partial', untested })
 
 /**
- * Finds a request that was chosen for a fault but could not be tested, because the program did not send it or ended
- * before retrying it. Requests beyond the limit of `--positions` do not count, nor do undecided ones.
+ * Finds a request that was chosen for a fault but could not be tested, for example because the program did not send
+ * it. Requests beyond the limit of `--positions` do not count, nor do undecided ones.
  */
 export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTrial['outcomes'][number] | undefined =>
   outcomes.find(

@@ -6,6 +6,7 @@
  * really waits.
  */
 
+import { readdirSync, statSync } from 'node:fs'
 import { readProcess } from './process-tree.ts'
 
 const NANOS_PER_MS = 1e6
@@ -14,21 +15,33 @@ const PROCESSES_MAX = 16
 
 export class CpuQueueWatch {
   #totalMs = 0
-  /** The last reading of each watched process, by its ID. */
+  /** The last reading of each watched process, by its ID. The grader comes first. */
   #readings = new Map<number, number>()
 
-  /** Watches these processes from now on, in place of the earlier ones. */
+  /** From now on, watches the grader and those of the client's processes that can have sent the current request. */
   watch(pids: readonly number[]): void {
     this.readTotalMs()
-    this.#readings = takeReadings(pids.slice(0, PROCESSES_MAX))
+    this.#readings = takeReadings([process.pid, ...pids.filter(hasSocket).slice(0, PROCESSES_MAX)])
   }
 
-  /** Returns the sum of the times that all processes have spent in the queue while they were watched. */
+  /** Returns the total delay so far. The client's processes queue in parallel, so only the slowest of them counts. */
   readTotalMs(): number {
     const readings = takeReadings([...this.#readings.keys()])
-    for (const [pid, ms] of readings) this.#totalMs += Math.max(0, ms - (this.#readings.get(pid) ?? ms))
+    const [grader = 0, ...client] = Array.from(readings, ([pid, ms]) => ms - (this.#readings.get(pid) ?? ms))
+    this.#totalMs += grader + Math.max(0, ...client)
     this.#readings = readings
     return this.#totalMs
+  }
+}
+
+/** The standard streams do not count, because Node.js connects them to a child process with sockets. */
+function hasSocket(pid: number): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).some(
+      (fd) => Number(fd) > 2 && statSync(`/proc/${pid}/fd/${fd}`, { throwIfNoEntry: false })?.isSocket() === true,
+    )
+  } catch {
+    return false
   }
 }
 

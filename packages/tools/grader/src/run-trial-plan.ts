@@ -13,7 +13,7 @@ import { isAnswered, type Exchange, type Position } from './gateway/exchanges.ts
 import { choosePositions } from './gateway/positions.ts'
 import type { Run } from './run-trial.ts'
 import type { Ending, RequestVerdict, TrialPlan, Verdict } from './trials/trial.ts'
-import { BEYOND_LIMIT, describeBadEnd } from './trials/verdicts.ts'
+import { BEYOND_LIMIT, describeBadEnd, TOO_BUSY } from './trials/verdicts.ts'
 
 export interface CompletedTrial {
   readonly verdict: Verdict
@@ -55,7 +55,9 @@ export async function runTrialPlan(plan: TrialPlan, limit: number, runOnce: RunO
   if (second === null) return null
   const durationMs = first.durationMs + second.durationMs
   if (second.run?.breakdown != null) return { ...second, untestable: first.untestable, durationMs }
-  const counted = second.outcomes.filter(({ result, reason }) => result === 'fail' || reason === BEYOND_LIMIT)
+  const counted = second.outcomes.filter(
+    ({ result, reason }) => result === 'fail' || [BEYOND_LIMIT, TOO_BUSY].includes(reason),
+  )
   if (second.verdict.result !== 'fail' && counted.length === 0) return { ...first, durationMs }
   const byPosition = new Map([...first.outcomes, ...counted].map((outcome) => [outcome.position, outcome]))
   const outcomes = [...byPosition.values()].toSorted((a, b) => a.position.number - b.position.number)

@@ -57,7 +57,7 @@ export interface Arrival {
   readonly waitMs: number
   /** The sum of the waits of all attempts so far. */
   readonly waitedMs: number
-  /** The part of `waitedMs` that the client or the gateway spent in the queue for a CPU. */
+  /** The time that the client and the gateway spent in the queue for a CPU during those waits, up to `waitedMs`. */
   readonly queuedMs: number
   /** The number of retries so far that waited less than WAIT_MS_MIN. */
   readonly hastyRetries: number

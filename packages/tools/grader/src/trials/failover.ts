@@ -7,9 +7,10 @@ import { LONG_LAG_MS } from '@fourtwelve/report'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
+import { WAITED_MS } from './pushback.ts'
 import { createSurvivalRun, type Hit } from './survival.ts'
 import type { RequestVerdict, Send, Trial } from './trial.ts'
-import { ONLY_STATUS, WAITED_MS } from './verdicts.ts'
+import { ONLY_STATUS } from './verdicts.ts'
 
 /** How long to wait for a new active node. This is far more than an election needs, even on a busy machine. */
 const ELECTION_MS_MAX = 30_000

@@ -7,7 +7,14 @@ import type { Exchange } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 import { createSurvivalRun } from './survival.ts'
 import type { Trial } from './trial.ts'
-import { ONLY_STATUS, WAITED_MS } from './verdicts.ts'
+import { ONLY_STATUS } from './verdicts.ts'
+
+/**
+ * The total time that a client must wait between its retries before a rejected request gets through. It is a little
+ * less than 1 s, the default interval of a Vault quota. Only the client's own waits count, not the elapsed time, so
+ * that a slow server does not help the client pass.
+ */
+export const WAITED_MS = 950
 
 interface Pushback {
   readonly status: number

@@ -7,14 +7,7 @@
 import { formatWait, nameRequest } from '@fourtwelve/report'
 import { isFailure, isRenewal, isStored, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Ending, RequestVerdict, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
-import {
-  describeBadEnd,
-  describeHammering,
-  describeRetries,
-  isHammering,
-  isWaitUnknown,
-  noteLogins,
-} from './verdicts.ts'
+import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins, TOO_BUSY } from './verdicts.ts'
 
 /** A request that was targeted with a fault, and all of the client's attempts to send it. */
 export interface Hit {
@@ -71,9 +64,27 @@ export function createSurvivalRun(
     judge: (ending) =>
       Array.from(hits.values(), (hit) => {
         const outcome = judgeHit(hit, ending, positions)
-        return fault.amend?.(outcome, hit) ?? outcome
+        const amended = fault.amend?.(outcome, hit) ?? outcome
+        const isUnknown = amended.result === 'pass' && isWaitUnknown(hit, fault)
+        return isUnknown ? { ...amended, result: 'not-exercised', reason: TOO_BUSY } : amended
       }),
   }
+}
+
+/** A client can need this much CPU time between a response and its retry without having waited at all. */
+const TURNAROUND_MS_MAX = 30
+
+/**
+ * Returns whether the queue for a CPU explains the gaps between a request's attempts, and the fault would have gone on
+ * without that delay. This does not prove a failure, because time in the queue can overlap a real wait.
+ */
+function isWaitUnknown(hit: Hit, fault: Fault): boolean {
+  const retry = hit.attempts.find(({ previous }) => previous === hit.met.at(-1))
+  if (retry === undefined) return false
+  const { at, queuedMs, attempt } = retry
+  const waitedMs = retry.waitedMs - queuedMs
+  if (waitedMs >= Math.min(queuedMs, (attempt - 1) * TURNAROUND_MS_MAX)) return false
+  return fault.isLasting?.(retry, hit) === false && fault.isLasting({ ...retry, at: at - queuedMs, waitedMs }, hit)
 }
 
 /** The minimum time that a daemon must be watched after a failed renewal before it can fail for not retrying it. */
@@ -142,8 +153,6 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
   }
   if (retry !== undefined && isDropped)
     return conclude('fail', `Its retry of ${request} got a ${retry.status}. ${ignored}`)
-  if (retry !== undefined && isWaitUnknown(retry))
-    return conclude('not-exercised', 'The machine was too busy to time its waits. Grade it again.')
   if (retry !== undefined)
     return conclude('pass', `It got through after ${describeRetries(attempts)}.${noteLogins(attempts)}`)
   if (hasSucceeded && isRenewal(attempts[0]))

@@ -57,7 +57,7 @@ export interface TrialPlan {
   readonly untestable?: string | undefined
   /**
    * `sequel` tests some requests again under another fault, unless this plan has failed. Only its failures and the
-   * requests beyond its limits count.
+   * requests that it could not test because of a limit or a busy machine count.
    */
   readonly sequel?: TrialPlan | undefined
   /** Prepares one run of the client. The server has just been reset when this is called. */

@@ -7,6 +7,7 @@ import type { Ending } from './trial.ts'
 
 export const BEYOND_LIMIT = 'This request was not tested, because a trial tests only a limited number of requests.'
 export const NO_STANDBY = 'The cluster has no standby: leave out --standbys 0.'
+export const TOO_BUSY = 'It got too little CPU time to show whether it waits.'
 export const ONLY_STATUS = 'It only asked for the status of a node.'
 
 /**
@@ -16,23 +17,6 @@ export const ONLY_STATUS = 'It only asked for the status of a node.'
 const HASTY_RETRIES_MAX = 8
 
 export const isHammering = ({ hastyRetries }: Exchange): boolean => hastyRetries >= HASTY_RETRIES_MAX
-
-/**
- * The total time that a client must wait between its retries before a rejected request gets through. It is a little
- * less than 1 s, the default interval of a Vault quota. Only the client's own waits count, not the elapsed time, so
- * that a slow server does not help the client pass.
- */
-export const WAITED_MS = 950
-
-/** A client can need this much CPU time between a response and its retry without having waited at all. */
-const TURNAROUND_MS_MAX = 30
-
-/**
- * Returns whether the gaps between a request's attempts were long enough to outlast a fault, but a busy machine can
- * explain them. The client may then have waited or not, because time in the queue for a CPU can overlap a real wait.
- */
-export const isWaitUnknown = ({ waitedMs, queuedMs, attempt }: Exchange): boolean =>
-  waitedMs >= WAITED_MS && queuedMs > waitedMs / 2 && waitedMs - queuedMs < (attempt - 1) * TURNAROUND_MS_MAX
 
 /**
  * Returns a sentence that says how the client's run failed, such as `It exited with 1.`, or null if the run succeeded.
