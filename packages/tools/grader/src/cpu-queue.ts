@@ -10,12 +10,12 @@ import { readdirSync, statSync } from 'node:fs'
 import { readProcess } from './process-tree.ts'
 
 const NANOS_PER_MS = 1e6
-/** The limit keeps a measurement short, because the gateway takes two for each request. */
+/** Only this many of the client's processes are watched, because each one costs two file reads per request. */
 const PROCESSES_MAX = 16
 
 export class CpuQueueWatch {
   #totalMs = 0
-  /** The last reading of each watched process, by its ID. The grader comes first. */
+  /** Maps each watched process ID to its time in the CPU queue when it was last read. The grader comes first. */
   #readings = new Map<number, number>()
 
   /** From now on, watches the grader and those of the client's processes that can have sent the current request. */
@@ -34,7 +34,7 @@ export class CpuQueueWatch {
   }
 }
 
-/** The standard streams do not count, because Node.js connects them to a child process with sockets. */
+/** Returns whether a process has an open socket other than its standard streams, which Node.js creates as sockets. */
 function hasSocket(pid: number): boolean {
   try {
     return readdirSync(`/proc/${pid}/fd`).some(
@@ -45,7 +45,7 @@ function hasSocket(pid: number): boolean {
   }
 }
 
-/** The second number of `schedstat` is the time in the queue. */
+/** The second number of `schedstat` is the time that a process has waited for a CPU, in nanoseconds. */
 const takeReadings = (pids: readonly number[]): Map<number, number> =>
   new Map(
     pids.flatMap((pid) =>

@@ -57,7 +57,7 @@ export interface Arrival {
   readonly waitMs: number
   /** The sum of the waits of all attempts so far. */
   readonly waitedMs: number
-  /** The time that the client and the gateway spent in the queue for a CPU during those waits, up to `waitedMs`. */
+  /** This is how long the client and the gateway queued for a CPU between the attempts. It is at most `waitedMs`. */
   readonly queuedMs: number
   /** The number of retries so far that waited less than WAIT_MS_MIN. */
   readonly hastyRetries: number
@@ -66,7 +66,7 @@ export interface Arrival {
 export interface Exchange extends Arrival {
   /** When the client stopped waiting: it got the response, or it closed the connection. */
   readonly answeredAt: number
-  /** The value of `ClientProcess.readQueuedMs` at the response. */
+  /** This is how long the client and the gateway had queued for a CPU in this run when the response was sent. */
   readonly totalQueuedMs: number
   /** The client closed the connection before the response, as it does after a timeout of its own. */
   readonly isAbandoned: boolean
