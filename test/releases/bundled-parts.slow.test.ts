@@ -22,6 +22,7 @@ test.each([
   ['d63bf17', [WITH_WAIT]],
   ['6f13d49', [WITH_WAIT]],
   ['7cb5acf', []],
+  ['5adfc4a', []],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')

@@ -35,6 +35,7 @@ test.each([
   'd63bf17',
   '6f13d49',
   '7cb5acf',
+  '5adfc4a',
 ])('the data of %s opens whole, and can be used', async (release) => {
   const dataDir = unpackDataDir(release)
   const cluster = await startCluster({ dataDir, standbys: 2 })

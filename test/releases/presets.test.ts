@@ -21,6 +21,7 @@ test.each([
   ['d63bf17', '1.6.0'],
   ['6f13d49', '1.7.0'],
   ['7cb5acf', '1.8.0'],
+  ['5adfc4a', '1.9.0'],
 ])('the presets of %s have their names, or those with -%s', (release, version) => {
   for (const [name, policy] of Object.entries<ClientPolicy>(JSON.parse(readReleased(release, 'presets.json'))))
     expect(expandFormula(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name]), name).toEqual({

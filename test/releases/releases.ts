@@ -16,6 +16,7 @@ export const RELEASES = [
   'd63bf17',
   '6f13d49',
   '7cb5acf',
+  '5adfc4a',
 ]
 
 export const readReleased = (release: string, name: string) =>
