@@ -81,7 +81,13 @@ const OFTEN_ENOUGH = 0.1
  * Only `fuzz --wide` draws these switches, because adding a switch or value would change the scenario of every existing
  * seed.
  */
-const NOT_DRAWN: ReadonlySet<string> = new Set(['failover', 'kv_preflight', 'new_kv2_mount', 'alias_metadata'])
+const NOT_DRAWN: ReadonlySet<string> = new Set([
+  'failover',
+  'kv_preflight',
+  'new_kv2_mount',
+  'alias_metadata',
+  'standby_writes',
+])
 
 export const isDrawnByAll = (name: string, value: string): boolean => !NOT_DRAWN.has(name) && value !== 'accepted'
 

@@ -88,7 +88,7 @@ describe('over many seeds', () => {
   const all = JSON.stringify(MANY)
 
   // The seeds of earlier releases keep their scenarios, so later switches are not drawn.
-  const LATER = ['failover', 'kv_preflight', 'new_kv2_mount', 'alias_metadata']
+  const LATER = ['failover', 'kv_preflight', 'new_kv2_mount', 'alias_metadata', 'standby_writes']
   it.each(Object.keys(SWITCHES).filter((name) => !LATER.includes(name)))(
     'the switch %s is turned in some and left in most',
     (name) => {

@@ -21,6 +21,11 @@ export const SWITCHES = {
     values: ['off', 'on'],
     help: 'Whether standbys on Consul check the index in a token and return needless 412s, as they did before Vault 1.10.5.',
   },
+  // HashiCorp documents `tried-first`, but the list of paths that Vault Enterprise forwards untried is closed source.
+  standby_writes: {
+    values: ['tried-first', 'forwarded'],
+    help: 'Whether a standby runs a write on its own data until it has to store something, or forwards the write at once.',
+  },
   token_create: {
     values: ['rpc', 'forward'],
     help: 'Whether a standby creates a service token through an RPC to the active node, or forwards the whole request.',

@@ -30,7 +30,7 @@ export const REVOCATION_IS_FINAL: Invariant = {
         const other = found === null ? 'not-applicable' : checkByReplies(found, acknowledged, call, reply, facts)
         const revoked = revokedToken(call)
         // An OpenBao standby acknowledges the revocation of a token that it does not know yet, and revokes nothing.
-        const isSure = facts.dialect.writes === 'forwarded' || revoked === call.token
+        const isSure = facts.switches.standby_writes === 'forwarded' || revoked === call.token
         if (revoked !== undefined && isSuccess(reply) && isSure) acknowledged.add(revoked, call, reply, facts)
         return combine(own, other)
       },

@@ -291,7 +291,7 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
  * than storage. Neither is a request that would generate an RSA key, which takes long and always has to be written.
  */
 const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, mount: Mount, spec: PathSpec): boolean =>
-  dialectOf(node.config).writes === 'tried-first' &&
+  node.config.switches.standby_writes === 'tried-first' &&
   (spec.triedFirst === true || !mount.type.endsWith('system')) &&
   findNewRsaBits(node, http, now) === 0
 
