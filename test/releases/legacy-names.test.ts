@@ -63,10 +63,12 @@ test('`sample`, and a trace without `changes_every`, load with a warning', async
   })
 })
 
-test('an upgraded history has no field that format 3 lacks', () => {
+test('an upgraded history has no field that format 3 lacks, except for a later switch', () => {
   const current = listFields(parseLines(readReleased('d0990ee', 'history.ndjson')))
   const upgraded = listFields(parseLines(readReleased('32c340d', 'history.ndjson')).map(createHistoryUpgrader()))
-  expect(upgraded.filter((field: string) => !current.includes(field))).toEqual([])
+  expect(upgraded.filter((field: string) => !current.includes(field))).toEqual([
+    expect.stringContaining('.switches.standby_writes'),
+  ])
 })
 
 test('one file can have runs of both formats', async () => {

@@ -68,3 +68,20 @@ test('a sweep continues in another release, and says so', async () => {
   expect(JSON.parse(out)).toEqual(part)
   expect(err).toContain('an earlier release')
 })
+
+test.each(
+  ['de84f95', '5adfc4a'].flatMap((release) => [
+    ['fuzz scenario.yaml --seeds 1..1', release, 'fuzz-file.part'],
+    ['fuzz --seeds 1..2 --shard 1/2', release, 'fuzz-1.part'],
+  ]),
+)('`%s` runs the seeds of an unfinished part of %s again', async (line, release, name) => {
+  const part = { ...JSON.parse(readReleased(release, name)), finished: false, operations: 999_999 }
+  const fresh = await runOnFiles(release, `${line} --jobs 1 --json`)
+  expect(JSON.parse(await continuePart(release, line, JSON.stringify(part)))).toEqual(JSON.parse(fresh.out))
+})
+
+test('a merged fuzz keeps the format of its oldest part, and names that part', async () => {
+  const fresh = (await runOnFiles('5adfc4a', 'fuzz --seeds 1..2 --shard 2/2 --jobs 1 --json')).out
+  const { code, out, err } = await runOnFiles('5adfc4a', 'merge fresh fuzz-1.part --json', { fresh })
+  expect([code, JSON.parse(out).version, err]).toEqual([0, 1, expect.stringContaining('began part 1, so')])
+})

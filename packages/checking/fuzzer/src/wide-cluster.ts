@@ -6,10 +6,13 @@ import { isDrawnByAll } from './generate-cluster.ts'
 import { GIVEN } from './generate-script.ts'
 
 const TURNED_SHARE = 0.2
+/** The switches that are newer than `--wide` are drawn last, so that a seed keeps its values of the other switches. */
+const DRAWN_LAST: readonly string[] = ['standby_writes']
+const IN_DRAWING_ORDER = Object.entries(SWITCHES).toSorted(([a], [b]) => DRAWN_LAST.indexOf(a) - DRAWN_LAST.indexOf(b))
 
 /** Returns the server settings with a random selection of switches set to values that are used only with `--wide`. */
 export function addWideSwitches(dice: Dice, server: JsonObject = {}): JsonObject {
-  const turned = Object.entries(SWITCHES).flatMap(([name, { values }]) => {
+  const turned = IN_DRAWING_ORDER.flatMap(([name, { values }]) => {
     const usual = name === 'failover' ? 'quick' : values[0]
     const left = values.filter((value) => value !== usual && !isDrawnByAll(name, value))
     return left.length > 0 && dice.happens(TURNED_SHARE) ? [[name, dice.pick(left)] as const] : []

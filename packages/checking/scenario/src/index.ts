@@ -33,7 +33,6 @@ export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
 export { describeFault, describeFaultRow } from './run/describe-fault.ts'
 export {
-  acceptsErrors,
   checksContent,
   EXPECT_KEYS,
   listStatedKeys,
@@ -110,7 +109,7 @@ export {
   scaleServiceTimes,
   SERVICE_TIMES,
 } from './model/service-times.ts'
-export { applyStatedSituation, findOwner, getWrittenName, statesClients } from './model/situation.ts'
+export { applyStatedSituation, findOwner, getWrittenName } from './model/situation.ts'
 export type { Exchange } from './evaluate/judge-read.ts'
 export { statesRetry, withRetry } from './model/retry-override.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'

@@ -1,5 +1,6 @@
 /** The result of a sweep as a part that can be saved and joined. */
 
+import { getLegacySwitches, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { SWEEP_MODEL, sweepJson, type SweepHead, type SweepJson, type SweepPoint } from '@fourtwelve/report'
 import { PARTS, type Scenario } from '@fourtwelve/scenario'
 import { z } from 'zod'
@@ -38,12 +39,16 @@ const row = z.object({
   model: z.int().min(1).exactOptional(),
 })
 
+// A scenario is not validated in depth, because only the page runs it.
+const scenario = z
+  .custom<Scenario>((value) => isJsonObject(value as JsonValue) && isJsonObject((value as JsonObject)['server']))
+  .transform(({ server, ...others }) => ({
+    ...others,
+    server: { ...server, switches: { ...getLegacySwitches(server.dialect), ...server.switches } },
+  }))
+
 const runs = z.object({
-  // The scenarios are not validated in depth, because only the page runs them.
-  scenarios: z.record(
-    z.string(),
-    z.custom<Scenario>((value) => typeof value === 'object' && value !== null),
-  ),
+  scenarios: z.record(z.string(), scenario),
   points: z.record(
     z.string(),
     z.object({ scenario: z.string(), lag: z.number().min(0).optional(), mitigation: z.string(), command: z.string() }),
@@ -53,7 +58,7 @@ const runs = z.object({
 const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
-  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]),
   release: z.string().exactOptional(),
   earlier_digests: z.array(z.string()).exactOptional(),
   workload: z.string(),

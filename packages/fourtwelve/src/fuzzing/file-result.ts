@@ -6,10 +6,11 @@
 import { addFileTotals, type FileTotals } from '@fourtwelve/fuzzer'
 import { PLANNED_FAULTS } from '@fourtwelve/scenario'
 import { z } from 'zod'
-import { PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
+import { findOldestVersion, PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
 import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
 
-export const FILE_RESULT_VERSION = 7
+/** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
+export const FILE_RESULT_VERSION = 8
 
 export interface FileFinding {
   readonly seed: number
@@ -29,13 +30,10 @@ export interface FileFinding {
 export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
   /**
-   * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. Format 4 has the
-   * same fields, but its runs apply the file's `client` and `balancing`, and its shrinking lowers the lag first.
-   * The runs of format 5 also apply `server.version`, `cores` and the claims of jobs. Those of format 6 also keep to
-   * `max_wait`, read from Consul without delay, and accept no error for a field that must be absent. Format 7 has the
-   * same fields, and `CORRECTIONS` in commands/fuzz/resume.ts lists how its runs differ.
+   * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. The later formats
+   * have the same fields, and differ in how their seeds were run.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   readonly name: string
   readonly mutant: string | null
@@ -73,8 +71,7 @@ export function addSeeds(result: FileResult, more: SeedCounts): FileResult {
 export function joinFileResults([first, ...others]: readonly [FileResult, ...(readonly FileResult[])]): FileResult {
   const findings = [first, ...others].flatMap(({ finding }) => finding ?? [])
   const finding = findings.toSorted((a, b) => a.seed - b.seed)[0] ?? null
-  // A result with seeds of an older format keeps that format, so that it is never taken for one of today's meaning.
-  const { version } = others.reduce((oldest, part) => (part.version < oldest.version ? part : oldest), first)
+  const version = findOldestVersion(first, others)
   return { ...others.reduce(addSeeds, first), version, shard: null, finding }
 }
 
@@ -83,7 +80,7 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2, 3, 4, 5, 6, 7]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),

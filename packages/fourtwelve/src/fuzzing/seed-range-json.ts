@@ -7,7 +7,10 @@
 
 import type { FuzzFinding, SeedRun } from '@fourtwelve/fuzzer'
 import { z } from 'zod'
-import { PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
+import { findOldestVersion, PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
+
+/** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
+export const SEED_RANGE_VERSION = 2
 
 export type SeedFinding = Omit<FuzzFinding, 'kind' | 'stillViolated'>
 
@@ -21,7 +24,8 @@ interface Violations {
 
 export interface SeedRangeJson extends Part {
   readonly kind: 'fuzz'
-  readonly version: 1
+  /** Both formats have the same fields. */
+  readonly version: 1 | 2
   /** The name of the injected mutant, or null for the unmodified node. */
   readonly mutant: string | null
   /** The whole range of seeds, across all shards. */
@@ -83,6 +87,7 @@ export function joinSeedRanges([first, ...others]: readonly [
   const findings = [first, ...others].flatMap(({ finding }) => finding ?? [])
   return {
     ...others.reduce(addCounts, first),
+    version: findOldestVersion(first, others),
     shard: null,
     finding: findings.toSorted((a, b) => a.seed - b.seed)[0] ?? null,
   }
@@ -93,6 +98,7 @@ const count = z.int().min(0)
 const seedRange: z.ZodType<SeedRangeJson> = z.object({
   kind: z.literal('fuzz'),
   ...PART_FIELDS,
+  version: z.literal([1, 2]),
   mutant: z.string().nullable(),
   seeds: z.object({ from: count, to: count }),
   scenarios: count,

@@ -1,7 +1,9 @@
 /** Rebuilds a bundled scenario as an earlier release worded it, so that the digest of that release can be computed. */
 
+import { DEFAULT_SWITCHES } from '@fourtwelve/protocol'
 import type { Given, Scenario } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import LEGACY_WORDINGS from './legacy-wordings.json' with { type: 'json' }
 
 /**
@@ -19,11 +21,23 @@ interface LegacyWording {
   readonly addedCheck?: string
 }
 
+/**
+ * Removes the `keys` that have their default value. Any other value stays, because it means that the file has changed.
+ */
+export const dropDefaults = (values: object, keys: readonly string[], defaults: object): object =>
+  Object.fromEntries(
+    Object.entries(values).filter(
+      ([key, value]) => !keys.includes(key) || !isDeepStrictEqual(value, Reflect.get(defaults, key)),
+    ),
+  )
+
 /** Returns the scenario as earlier releases parsed it, and a copy for each earlier wording of a bundled file. */
-export function listWordings(parsed: Scenario, path: string): readonly Scenario[] {
+export function listWordings(parsed: Scenario, path: string): readonly object[] {
   const { statedSwitches: _, ...scenario } = parsed
+  const switches = dropDefaults(scenario.server.switches, ['standby_writes'], DEFAULT_SWITCHES)
+  const server = { ...scenario.server, switches }
   const wordings = LEGACY_WORDINGS.filter(({ file }) => file === basename(path))
-  return [scenario, ...wordings.map((wording) => reword(scenario, wording))]
+  return [scenario, ...wordings.map((wording) => reword(scenario, wording))].map((one) => ({ ...one, server }))
 }
 
 function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: LegacyWording): Scenario {

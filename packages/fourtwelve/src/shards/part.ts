@@ -73,6 +73,10 @@ function parseFile({ path, text }: PartFile): unknown {
   throw new UserError(`${path} is not JSON: name a file from --save or --json`)
 }
 
+/** A joined result with seeds of an older format keeps that format, so that it is never taken for a current one. */
+export const findOldestVersion = <P extends Part>(first: P, others: readonly P[]): P['version'] =>
+  others.reduce((oldest, part) => (part.version < oldest.version ? part : oldest), first).version
+
 export const listDigests = ({ digest, earlier_digests = [] }: Part): readonly string[] => [digest, ...earlier_digests]
 
 /**

@@ -15,7 +15,7 @@ import type { Switches } from './switches.ts'
 import type { ClusterId, ClusterName, Epoch, LinkId, NodeId, Term, WalIndex } from './wal.ts'
 import type { ServeInfo } from './vault-reply.ts'
 
-export const HISTORY_VERSION = 5
+export const HISTORY_VERSION = 6
 
 export type HistoryRecord =
   | RunRecord

@@ -166,6 +166,7 @@ export {
   addLegacyRecordFields,
   createHistoryUpgrader,
   downgradeRecord,
+  getLegacySwitches,
   LEGACY_HISTORY_VERSION,
   LEGACY_RECORD,
   type LegacyRecord,

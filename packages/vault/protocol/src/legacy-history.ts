@@ -1,13 +1,27 @@
 /**
- * Upgrades histories of the formats 2 to 4, and converts records back to format 2. Release 0.1.0 wrote format 2, which
+ * Upgrades histories of the formats 2 to 5, and converts records back to format 2. Release 0.1.0 wrote format 2, which
  * differs from format 3 in names only.
  */
 
 import { HISTORY_VERSION, type HistoryRecord } from './history.ts'
 import { LEGACY_SWITCHES, type LEGACY_SWITCH_NAMES } from './legacy-names.ts'
 import { addLegacyFields, downgradeNames, upgradeValue, type LegacyFields, type Renames } from './legacy-renames.ts'
+import type { Switches } from './switches.ts'
 
 export const LEGACY_HISTORY_VERSION = 2
+
+/** Returns the switches that 1.9.0 and older did not store, with the values that describe how those releases ran. */
+export const getLegacySwitches = (dialect: unknown): Pick<Switches, 'standby_writes'> => ({
+  standby_writes: dialect === 'openbao' ? 'tried-first' : 'forwarded',
+})
+
+function upgradeRun(run: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const { dialect, switches } = run
+  // Invalid switches stay as they are, so that the reader reports them.
+  const isMapping = typeof switches === 'object' && switches !== null && !Array.isArray(switches)
+  const completed = isMapping ? { ...getLegacySwitches(dialect), ...switches } : switches
+  return { ...run, version: HISTORY_VERSION, switches: completed }
+}
 
 const RECORD_KEYS = {
   by: 'servedBy',
@@ -40,7 +54,7 @@ const WITHOUT_SWITCHES: Renames = {
 export const LEGACY_RECORD: Renames = {
   keys: RECORD_KEYS,
   inside: { ...WITHOUT_SWITCHES.inside, switches: LEGACY_SWITCHES },
-  upgrade: (record) => (record['kind'] === 'run' ? { ...record, version: HISTORY_VERSION } : record),
+  upgrade: (record) => (record['kind'] === 'run' ? upgradeRun(record) : record),
 }
 
 type Keys = typeof RECORD_KEYS & typeof TOKEN_KEYS & typeof FACT_KEYS & typeof LEGACY_SWITCH_NAMES
@@ -59,10 +73,8 @@ type Widened<T> = T extends string
 /** A record that can be read by the names of either format. */
 export type LegacyRecord = Widened<HistoryRecord>
 
-/**
- * Format 3 lacks some switches, which then have their defaults. Formats 3 and 4 lack the optional `keys` of replies.
- */
-const VERSIONS_WITH_FEWER_FIELDS: readonly unknown[] = [3, 4]
+/** These formats lack some switches, and formats 3 and 4 also lack the optional `keys` of replies. */
+const VERSIONS_WITH_FEWER_FIELDS: readonly unknown[] = [3, 4, 5]
 
 /**
  * Returns a function that upgrades the records of a history, which it must get in order. Each run can have its own
@@ -74,7 +86,7 @@ export function createHistoryUpgrader(): (record: unknown) => unknown {
     if (typeof record === 'object' && record !== null && 'kind' in record && record.kind === 'run') {
       const version = 'version' in record ? record.version : null
       isLegacy = version === LEGACY_HISTORY_VERSION
-      if (VERSIONS_WITH_FEWER_FIELDS.includes(version)) return { ...record, version: HISTORY_VERSION }
+      if (VERSIONS_WITH_FEWER_FIELDS.includes(version)) return upgradeRun(record)
     }
     return isLegacy ? upgradeValue(record, LEGACY_RECORD) : record
   }

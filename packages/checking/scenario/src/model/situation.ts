@@ -8,7 +8,7 @@ export const applyStatedSituation = (scenario: Scenario): Scenario =>
   statesClients(scenario) ? applySituation(scenario) : scenario
 
 /** Returns whether the file has a top-level `client` or `balancing`. */
-export const statesClients = ({ situation = USUAL_SITUATION }: Scenario): boolean =>
+const statesClients = ({ situation = USUAL_SITUATION }: Scenario): boolean =>
   situation.programs.length > 0 || situation.balancing !== null
 
 export function applySituation(scenario: Scenario): Scenario {

@@ -61,10 +61,7 @@ interface FileOptions extends PrintOptions {
   readonly mutant: string | null
 }
 
-/**
- * The release since which each seed has generated the same conditions. Results that `--save` wrote in this release or a
- * later one can therefore be resumed.
- */
+/** The release since which each seed has generated the same conditions. It is the salt of the digests. */
 const SEEDS_SINCE = '1.2.0'
 const PROGRESS_INTERVAL_MS = 250
 /** A seed that simulates more jobs than this can take long, so the user gets a warning. */
@@ -81,7 +78,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     kind: 'fuzz-file',
     version: FILE_RESULT_VERSION,
     command: writeCommand(path, options),
-    digest: digestScenario(stated.file, scenario, SEEDS_SINCE),
+    digest: digestScenario(stated, scenario, SEEDS_SINCE),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
     earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SEEDS_SINCE)),
   } as const
@@ -103,9 +100,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     finding: null,
   }
   const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
-  let result = resume(saved.earlier, start, stated.scenario, (warning) =>
-    say(io.stderr, `warning: ${options.save} ${warning}`),
-  )
+  let result = resume(saved.earlier, start, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
   const warnings = [
     ...describeSkippedChecks(scenario, false),
     ...listLagWarnings(scenario),

@@ -8,7 +8,6 @@ import {
   findStorageWarnings,
   readScenarioValue,
   type ReadText,
-  type Scenario,
   type Setting,
 } from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
@@ -28,7 +27,7 @@ interface LoadedFile {
    * The file with the user's own thresholds, even if they check nothing. The digest of a saved part is computed from
    * it, so that parts from earlier releases still match.
    */
-  readonly stated: { readonly file: JsonObject; readonly scenario: Scenario }
+  readonly stated: JsonObject
 }
 
 /** Throws UserError if the file cannot be read or is invalid. */
@@ -56,7 +55,7 @@ export function loadFile(path: string, set: readonly Setting[], io: Io): LoadedF
   const value = readScenarioValue('text' in read ? read.text : '', set)
   const { lag: ownLag, ...file } = resolveTraces(prepareFile(value, scenario), dirname(path))
   const stated = scenario.expect.thresholds.length === 0 ? file : { ...file, expect: value['expect'] ?? null }
-  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag, stated: { file: stated, scenario } }
+  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag, stated }
 }
 
 /**

@@ -8,10 +8,18 @@ import { digestOf } from '../../shards/digest.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
+import { say } from '../../terminal/say.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
 import { printSeedRange, type SeedRangePrintOptions } from '../../fuzzing/print-seed-range.ts'
+import { resume } from './resume.ts'
 import { runInOrder } from './run-in-order.ts'
-import { addSeed, lowestViolatingSeed, SEED_RANGE_FORMAT, type SeedRangeJson } from '../../fuzzing/seed-range-json.ts'
+import {
+  addSeed,
+  lowestViolatingSeed,
+  SEED_RANGE_FORMAT,
+  SEED_RANGE_VERSION,
+  type SeedRangeJson,
+} from '../../fuzzing/seed-range-json.ts'
 import { generateDraft, type Failover } from '../../fuzzing/shrink-finding.ts'
 import { formatTaskFlags } from '../../fuzzing/task-flags.ts'
 import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
@@ -32,20 +40,24 @@ interface SeedRangeOptions extends SeedRangePrintOptions {
   readonly dialect: DialectName
 }
 
-/**
- * Without `--wide`, each seed has generated the same scenario since this release, so later releases can continue its
- * saved parts.
- */
+/** These are the salts of the digests. Changing one would make the saved parts of earlier releases unusable. */
 const SEEDS_SINCE = '1.0.0'
 const WIDE_SEEDS_SINCE = '1.2.0'
+
+/** Returns the digest of the first seed's scenario as 1.9.0 generated it, which is without `standby_writes`. */
+function digestSeeds(options: SeedRangeOptions): string {
+  const draft = generateDraft(options.seeds.from, null, options)
+  const released = JSON.stringify(draft, (key, value: unknown) => (key === 'standby_writes' ? undefined : value))
+  return digestOf(JSON.parse(released) as object, options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE)
+}
 
 export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<ExitCode> {
   const { mutant, save, seeds, shard } = options
   const start: SeedRangeJson = {
     kind: 'fuzz',
-    version: 1,
+    version: SEED_RANGE_VERSION,
     command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${formatTaskFlags(options)}`,
-    digest: digestOf(generateDraft(seeds.from, null, options), options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE),
+    digest: digestSeeds(options),
     shard,
     finished: false,
     mutant,
@@ -58,7 +70,7 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
     finding: null,
   }
   const saved = openSavedPart(save, start, SEED_RANGE_FORMAT)
-  let range = saved.earlier ?? start
+  let range = resume(saved.earlier, start, (warning) => say(io.stderr, `warning: ${save} ${warning}`))
   if (!range.finished) {
     const line = startProgressLine(io, 'fuzzing random scenarios')
     exitAtSignal(io, () => line.end())

@@ -5,10 +5,10 @@ import { joinWords, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
-import { FILE_RESULT_FORMAT, FILE_RESULT_VERSION, joinFileResults, type FileResult } from '../../fuzzing/file-result.ts'
+import { FILE_RESULT_FORMAT, FILE_RESULT_VERSION, joinFileResults } from '../../fuzzing/file-result.ts'
 import { printFileResult } from '../../fuzzing/file-text.ts'
 import { outOption } from '../../fuzzing/finding-file.ts'
-import { joinSeedRanges, SEED_RANGE_FORMAT } from '../../fuzzing/seed-range-json.ts'
+import { joinSeedRanges, SEED_RANGE_FORMAT, SEED_RANGE_VERSION } from '../../fuzzing/seed-range-json.ts'
 import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
 import { sweepData } from '../../page/comparison-data.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
@@ -86,11 +86,14 @@ function mergeParts(
     }
     case 'fuzz-file': {
       const parts = parseAllParts(files, FILE_RESULT_FORMAT)
-      warnOfOlderSearches(parts, io)
+      warnOfOlderSearches(parts, FILE_RESULT_VERSION, io)
       return printFileResult(joinFileResults(parts), options, io)
     }
-    case 'fuzz':
-      return printSeedRange(joinSeedRanges(parseAllParts(files, SEED_RANGE_FORMAT)), options, io)
+    case 'fuzz': {
+      const parts = parseAllParts(files, SEED_RANGE_FORMAT)
+      warnOfOlderSearches(parts, SEED_RANGE_VERSION, io)
+      return printSeedRange(joinSeedRanges(parts), options, io)
+    }
   }
 }
 
@@ -116,6 +119,7 @@ const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = {
   7: '1.6.0',
   8: '1.7.0',
   9: '1.8.0',
+  10: '1.9.0',
 }
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
@@ -131,13 +135,9 @@ function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   )
 }
 
-/** In all formats of `fuzz FILE` up to this one, a seed gives the same runs. */
-const LAST_EQUAL_FORMAT = 3
-
-function warnOfOlderSearches(parts: readonly FileResult[], io: Io): void {
-  const older = parts.filter(({ version }) => version < FILE_RESULT_VERSION)
-  const meanings = new Set(parts.map(({ version }) => Math.max(LAST_EQUAL_FORMAT, version)))
-  if (meanings.size > 1) warnOfParts(older, 'results', io)
+function warnOfOlderSearches(parts: readonly Part[], current: number, io: Io): void {
+  const older = parts.filter(({ version }) => version < current)
+  warnOfParts(older, 'results', io)
 }
 
 function warnOfParts(parts: readonly Part[], content: 'curves' | 'results', io: Io): void {

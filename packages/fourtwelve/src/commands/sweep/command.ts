@@ -154,7 +154,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   }
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 10,
+    version: 11,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',

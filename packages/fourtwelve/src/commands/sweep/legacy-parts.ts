@@ -1,12 +1,11 @@
 /** Lets a sweep continue from a part of 1.3.0 or older, whose digest includes the version of that release. */
 
-import { isDeepStrictEqual } from 'node:util'
 import { fitJobs, getUnchanged, type Workload } from '@fourtwelve/comparison'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { SweepHead } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import { digestOf } from '../../shards/digest.ts'
-import { listWordings } from '../../shards/legacy-scenarios.ts'
+import { dropDefaults, listWordings } from '../../shards/legacy-scenarios.ts'
 import { listDigests, type Part } from '../../shards/part.ts'
 
 /** The releases that have written each `version` of a part. */
@@ -17,18 +16,8 @@ const RELEASES: Readonly<Record<number, readonly string[]>> = {
   4: ['1.3.0'],
 }
 const LATER_SETTINGS = ['dialect', 'listener']
-const LATER_SWITCHES = ['kv_preflight', 'new_kv2_mount', 'alias_metadata', 'failover']
+const LATER_SWITCHES = ['kv_preflight', 'new_kv2_mount', 'alias_metadata', 'failover', 'standby_writes']
 const SWITCH_DEFAULTS = { ...DEFAULT_SERVER_CONFIG.switches, failover: 'real' }
-
-/**
- * Removes the `keys` that have their default value. Any other value stays, because it means that the file has changed.
- */
-const dropDefaults = (values: object, keys: readonly string[], defaults: object): object =>
-  Object.fromEntries(
-    Object.entries(values).filter(
-      ([key, value]) => !keys.includes(key) || !isDeepStrictEqual(value, Reflect.get(defaults, key)),
-    ),
-  )
 
 /** The digest of format 1 is of the file as release 1.0.0 parsed it. */
 function asReleased(parsed: Scenario): object {

@@ -187,7 +187,7 @@ function part(place: number, seeds: readonly number[]): string {
   const invariant = 'one-leader-per-term'
   return JSON.stringify({
     kind: 'fuzz',
-    version: 1,
+    version: 2,
     command: 'fourtwelve fuzz --seeds 1..10',
     digest: '1',
     shard: { place, of: 2 },

@@ -295,7 +295,7 @@ describe('--mitigation', () => {
 
   it.each(['active-only', 'new-token-forwarding'])('passes with %s, which cures the jobs', async (mitigation) => {
     const result = await fuzzJson(text, '--seeds', '1..3', '--mitigation', mitigation)
-    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 7, mitigation })
+    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 8, mitigation })
   })
 
   it('refutes child-batch without lag, because the second request of its login can overtake the first', async () => {

@@ -3,7 +3,6 @@
 import { listMitigations, tryMitigation } from '@fourtwelve/comparison'
 import { interpretScenario, parseScenario, parseServeConfig } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
-import { resume } from '../../../dist/commands/fuzz/resume.js'
 import { loadRun } from '../../../dist/inputs/load-run.js'
 import { NO_WRONG_JOBS, runJson, writeLogins } from './files.ts'
 
@@ -55,47 +54,6 @@ test.each([
   const listAccepted = (scenario) =>
     listMitigations(written).flatMap((one) => ('reason' in tryMitigation(one, scenario) ? [] : one.name))
   expect(listAccepted(interpretScenario(written))).toEqual(expect.arrayContaining(listAccepted(written)))
-})
-
-test.each([
-  ['server: { version: 1.9.4+ent }', 4, false, 0, /ignored the file's `server.version`.*run again/],
-  ['server: { version: 1.9.4+ent }', 4, true, 9, /name a new file/],
-  ['server: { version: 1.9.4+ent }', 5, false, 9, /^$/],
-  ['server: { version: 1.15.0+ent }', 4, false, 9, /^$/],
-  ['steps: [{ node: n0, get: sys/auth }]', 4, false, 0, /expect no status/],
-  ['steps: [{ node: n0, get: sys/auth, expect: { body: { a: null } } }]', 5, false, 0, /absent fields/],
-  ['server: { switches: { storage: consul } }', 5, false, 0, /consul/],
-  ['server: { switches: { storage: consul } }', 6, false, 9, /^$/],
-  ['client: go', 4, false, 9, /^$/],
-  ['client: go', 3, false, 0, /`client`/],
-])('with %j, a part of fuzz in format %i (finished: %s) keeps %i seeds', (keys, version, finished, seeds, warning) => {
-  const warnings = []
-  const earlier = { version, finished, seeds_run: 9, faults: [], finding: null }
-  const resumed = resume(earlier, { version: 7, seeds_run: 0 }, parse(writeJobs(keys)), (text) => warnings.push(text))
-  expect([resumed.seeds_run, warnings.join()]).toEqual([seeds, expect.stringMatching(warning)])
-})
-
-const writeStep = (keys: string) => writeJobs(`steps: [{ node: n0, ${keys} }]`)
-
-test.each([
-  ['', writeJobs(''), { mitigation: 'batch' }],
-  ['', writeJobs('', 'go, retry: { max: 5 }'), {}],
-  ['', writeJobs('', 'hvac-retry'), {}],
-  ['', writeStep('post: auth/token/create, expect: { body: { auth.policies: [root] } }'), {}],
-  ['faults', writeJobs(''), { faults: ['step-down'] }],
-  ['faults', writeJobs('steps: [{ kill: n0 }]'), {}],
-  ['faults', writeStep('put: sys/step-down'), {}],
-  ['`retry`', writeJobs('', 'hvac-retry, retry: { max: 5 }'), {}],
-  ['mapping', writeStep('get: a, expect: { body: { data: [{ a: 1, b: 2 }] } }'), {}],
-  ['`batch`', writeStep('post: auth/token/create'), { mitigation: 'batch+go' }],
-  ['`max_writes_per_second`', writeJobs('server: { max_writes_per_second: 5 }'), {}],
-  ['namespace', writeStep('post: team/auth/token/create'), {}],
-])('a part of fuzz from 1.8.0 starts again only if a correction concerns it: %# %s', (reason, text, flags) => {
-  const warnings = []
-  const earlier = { version: 6, finished: false, seeds_run: 9, faults: [], finding: null, ...flags }
-  const resumed = resume(earlier, { version: 7, seeds_run: 0 }, parse(text), (warning) => warnings.push(warning))
-  expect(resumed).toMatchObject({ version: 7, seeds_run: reason === '' ? 9 : 0 })
-  expect(warnings).toEqual(reason === '' ? [] : [expect.stringContaining(reason)])
 })
 
 function serve(text: string, set = []) {

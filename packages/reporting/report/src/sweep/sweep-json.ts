@@ -20,8 +20,9 @@ export interface SweepJson {
    * Format 9 has rows of model 6, in which waits keep to `max_wait`, and a standby on Consul sees every write.
    * Format 10 has rows of model 7, in which a failover adds no lag, `retry` changes a preset's formula, and `batch`
    * and the limits on writes also apply to the tokens that jobs create.
+   * Format 11 has rows of model 8, in which a Vault standby tries a write before it forwards it.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
   readonly release?: string
   /** The command that repeats the sweep. It is the same for all shards. */
@@ -70,7 +71,7 @@ export type SweepRow = FigureRow &
   }
 
 /** Raise this number when a release corrects how points are sampled or computed, so that saved points get a mark. */
-export const SWEEP_MODEL = 7
+export const SWEEP_MODEL = 8
 
 /** The load of a row from 1.3.0 or older lacks forwarding and standbys, and can be too high or too low. */
 const hasLoadOfEachNode = (row: SweepRow): boolean => row.standby_busy !== undefined

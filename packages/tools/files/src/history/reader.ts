@@ -148,7 +148,7 @@ function exact(value: unknown): unknown {
   return number <= Number.MAX_SAFE_INTEGER ? Number(number) : number
 }
 
-/** A missing switch has its default: the behavior of servers before the switch existed. */
+/** Gives each missing switch its default. */
 const withAllSwitches = (run: RunRecord): RunRecord => ({
   ...run,
   switches: { ...DEFAULT_SERVER_CONFIG.switches, ...run.switches },
