@@ -1,6 +1,6 @@
 /** Rebuilds a bundled scenario as an earlier release worded it, so that the digest of that release can be computed. */
 
-import { DEFAULT_SWITCHES } from '@fourtwelve/protocol'
+import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { Given, Scenario } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -34,7 +34,7 @@ export const dropDefaults = (values: object, keys: readonly string[], defaults: 
 /** Returns the scenario as earlier releases parsed it, and a copy for each earlier wording of a bundled file. */
 export function listWordings(parsed: Scenario, path: string): readonly object[] {
   const { statedSwitches: _, ...scenario } = parsed
-  const switches = dropDefaults(scenario.server.switches, ['standby_writes'], DEFAULT_SWITCHES)
+  const switches = dropDefaults(scenario.server.switches, ['standby_writes'], DEFAULT_SERVER_CONFIG.switches)
   const server = { ...scenario.server, switches }
   const wordings = LEGACY_WORDINGS.filter(({ file }) => file === basename(path))
   return [scenario, ...wordings.map((wording) => reword(scenario, wording))].map((one) => ({ ...one, server }))
