@@ -1,16 +1,22 @@
 /** Describes a path of the API, including which nodes handle its operations (docs/vault/requests.md#where-handled). */
 
-import type { CryptoPort, JsonObject, KeySource } from '@fourtwelve/protocol'
+import type { CryptoPort, DialectName, JsonObject, KeySource } from '@fourtwelve/protocol'
 import type { PluginContext, StorageReader } from './context.ts'
 import type { FieldTable } from './fields.ts'
 import type { Outcome } from './outcome.ts'
 
 export interface OperationSpec<Context, Result> {
   /**
-   * `any`: every node handles it, on its own state. `active`: it writes, so a standby forwards it. `shared`: every node
-   * checks the request, and a standby calls the active node for what is to be written.
+   * `any`: every node handles it, on its own state. `active`: it may write, so a standby runs it until it does, and then
+   * forwards the request. `shared`: every node checks the request, and a standby calls the active node for what is to
+   * be written.
    */
   readonly on: 'any' | 'active' | 'shared'
+  /**
+   * A standby checks the token and its policies, and then forwards the request without running the handler: in every
+   * dialect, or only in the named one. The servers' sources mark such an operation with `ForwardPerformanceStandby`.
+   */
+  readonly alwaysForward?: true | DialectName
   /** Makes an operation `active` for a request that has to write, such as the one that creates a missing key. */
   readonly writesIf?: (context: Context) => boolean
   readonly handle: (context: Context) => Result

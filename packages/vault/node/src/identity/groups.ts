@@ -43,7 +43,7 @@ const groupPath = (path: string, find: Find): PathSpec => ({
 })
 
 export const GROUPS_PATHS: readonly PathSpec[] = [
-  { path: 'group', fields: FIELDS, operations: { write: { on: 'active', handle: write } } },
+  { path: 'group', fields: FIELDS, operations: { write: { on: 'active', alwaysForward: true, handle: write } } },
   { path: 'group/id', operations: { list: { on: 'any', handle: listIds } } },
   { path: 'group/name', operations: { list: { on: 'any', handle: listNames } } },
   groupPath('group/id/:id', byId),

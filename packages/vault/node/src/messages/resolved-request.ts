@@ -134,10 +134,6 @@ export interface PathTraits extends InputTraits {
   readonly revokes?: true
   /** The response contains no stored data, so it does not wait for a commit. */
   readonly skipsCommitWait?: true
-  /**
-   * An OpenBao standby runs the handler of this `sys/` path until it tries to write, as it does for all other mounts.
-   */
-  readonly triedFirst?: true
   /** A standby forwards every request for this path without checking the token. */
   readonly alwaysForward?: true
   /** Servers older than this version treat the path as `alwaysForward`. */

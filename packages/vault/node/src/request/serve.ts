@@ -33,7 +33,6 @@ import { complete, forward } from '../peers/calls.ts'
 import { REVOCATION_PENDING, type PresentedToken } from '../records/token-entry.ts'
 import { errorReply } from '../response/reply.ts'
 import { respond, respondWith } from '../response/respond.ts'
-import { findNewRsaBits } from '../router/new-rsa-bits.ts'
 import { noteReads } from '../state/accessed-keys.ts'
 import {
   conditionError,
@@ -58,7 +57,7 @@ import { pathHelp } from './path-help.ts'
 import { checkRateLimit } from './rate-limit.ts'
 import { FROM_CLIENT, resolveRequest, type RoutedRequest } from './resolve.ts'
 import { validateStruct } from './struct-fields.ts'
-import { unlessReadOnly, unlessWriting } from './try-handler.ts'
+import { isAlwaysForwarded, isTriedFirst, unlessReadOnly, unlessWriting } from './try-handler.ts'
 
 /** Handles a request that a client sent directly to this node. Vault checks the rate limit before anything else. */
 export function receiveRequest(turn: Turn, id: RequestId, http: VaultRequest, mayLackWrites = false): void {
@@ -232,7 +231,7 @@ function checkSyntax({ operation, http }: ResolvedRequest): Decision | null {
 
 /**
  * Runs the handler of the request's path, and responds with its outcome. A request without a handler gets a 404 or 405.
- * A standby forwards an operation that needs the active node, and a secondary sends replicated writes to its primary.
+ * A standby forwards the request if the handler comes to write, and a secondary sends replicated writes to its primary.
  */
 export function handle(turn: Turn, received: RoutedRequest, token: PresentedToken | null, sudo: boolean): void {
   const { node } = turn
@@ -260,8 +259,8 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
   const context = { turn, request, mount, path, params, data, token, sudo }
   const run = (): Outcome => noteReads(turn, () => operation.handle(context))
   const on = operation.writesIf?.(context) === true ? 'active' : operation.on
-  if (on === 'active' && node.role !== 'active') {
-    const tried = isTriedFirst(turn, http, mount, spec) ? unlessWriting(run) : null
+  if (node.role !== 'active' && (on === 'active' || isAlwaysForwarded(node, operation))) {
+    const tried = isTriedFirst(turn, http, operation) ? unlessWriting(run) : null
     return tried === null ? forward(turn, received, 'write') : complete(turn, request, tried)
   }
   const tooLong = on === 'any' ? null : pathSizeError(path)
@@ -284,16 +283,6 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
   }))
   if (error !== null) respondWith(turn, request, error)
 }
-
-/**
- * Whether a standby tries a handler that may write, as OpenBao does. If the handler ends without a write, its result is
- * final (docs/openbao.md#without-headers). Most handlers of `sys/` are not tried, because they change more
- * than storage. Neither is a request that would generate an RSA key, which takes long and always has to be written.
- */
-const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, mount: Mount, spec: PathSpec): boolean =>
-  node.config.switches.standby_writes === 'tried-first' &&
-  (spec.triedFirst === true || !mount.type.endsWith('system')) &&
-  findNewRsaBits(node, http, now) === 0
 
 /** Returns the request's path without its namespace, which is how Vault's errors quote it. */
 const pathInNamespace = (node: NodeState, request: ResolvedRequest): string =>

@@ -1,6 +1,23 @@
 /** Runs a handler on a node that may not be allowed to write what the handler wants to write. */
 
-import { ReadOnlyStorage, WriteOnStandby } from '../state/turn.ts'
+import { dialectOf, type VaultRequest } from '@fourtwelve/protocol'
+import type { OperationSpec } from '../backend/path-spec.ts'
+import { findNewRsaBits } from '../router/new-rsa-bits.ts'
+import type { NodeState } from '../state/node-state.ts'
+import { ReadOnlyStorage, WriteOnStandby, type Turn } from '../state/turn.ts'
+
+export const isAlwaysForwarded = ({ config }: NodeState, { alwaysForward }: OperationSpec): boolean =>
+  alwaysForward === true || alwaysForward === dialectOf(config).name
+
+/**
+ * Returns whether a standby runs a handler that may write on its own data. If the handler ends without a write, its
+ * result is final (docs/vault/requests.md#tried-first). A request that would generate an RSA key is not tried, because
+ * the key takes long and always has to be written.
+ */
+export const isTriedFirst = ({ node, now }: Turn, http: VaultRequest, operation: OperationSpec): boolean =>
+  node.config.switches.standby_writes === 'tried-first' &&
+  !isAlwaysForwarded(node, operation) &&
+  findNewRsaBits(node, http, now) === 0
 
 /** Returns the result of `run`, or null if `run` tried to write on a standby. */
 export function unlessWriting<Result>(run: () => Result): Result | null {

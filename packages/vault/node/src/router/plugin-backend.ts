@@ -39,8 +39,8 @@ function adaptPath({ operations, exists, ...traits }: PluginPath): PathSpec {
   return exists === undefined ? spec : { ...spec, exists: (context) => exists(narrow(context)) }
 }
 
-function adaptOperation({ on, writesIf, handle }: PluginOperation<PluginContext, PluginOutcome>): OperationSpec {
-  const operation = { on, handle: (context: RequestContext) => callPlugin(context, handle) }
+function adaptOperation({ writesIf, handle, ...traits }: PluginOperation<PluginContext, PluginOutcome>): OperationSpec {
+  const operation = { ...traits, handle: (context: RequestContext) => callPlugin(context, handle) }
   return writesIf === undefined ? operation : { ...operation, writesIf: (context) => writesIf(narrow(context)) }
 }
 

@@ -93,10 +93,7 @@ export function writeBatch(turn: Turn, request: RequestId, writes: readonly KeyC
   return append(turn, request, changes)
 }
 
-/**
- * Thrown when a standby writes. That is a bug, unless the standby tries a request to see whether it writes, as OpenBao
- * does.
- */
+/** Thrown when a standby writes. That is a bug, unless the standby tries a request to see whether it writes. */
 export class WriteOnStandby extends Error {
   constructor({ id, role }: NodeState, what: string) {
     super(`${id} (${role}) tried to write ${what}: set \`on: 'active'\` in the path's operation`)

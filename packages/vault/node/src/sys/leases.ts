@@ -58,14 +58,14 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
     path: 'renew',
     subject: 'lease',
     fields: RENEW_FIELDS,
-    operations: { write: { on: 'active', handle: renew } },
+    operations: { write: { on: 'active', alwaysForward: 'openbao', handle: renew } },
   }),
   ...withId({
     path: 'revoke',
     subject: 'lease',
     fields: REVOKE_FIELDS,
     revokes: true,
-    operations: { write: { on: 'active', handle: revoke } },
+    operations: { write: { on: 'active', alwaysForward: 'openbao', handle: revoke } },
   }),
   ...['revoke-prefix', 'revoke-force'].map((name): PathSpec => ({
     path: `${name}/:prefix*`,
@@ -73,7 +73,13 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
     fields: name === 'revoke-force' ? FORCE_FIELDS : PREFIX_FIELDS,
     sudo: true,
     revokes: true,
-    operations: { write: { on: 'active', handle: (context) => revokePrefix(context, name === 'revoke-force') } },
+    operations: {
+      write: {
+        on: 'active',
+        alwaysForward: 'openbao',
+        handle: (context) => revokePrefix(context, name === 'revoke-force'),
+      },
+    },
   })),
 ]
 
@@ -92,7 +98,10 @@ export const LEASES_PATHS: readonly PathSpec[] = [
     operations: { write: { on: 'any', handle: lookUp }, list: { on: 'any', handle: list } },
   },
   { path: 'leases/lookup/:prefix*', operations: { list: { on: 'any', handle: list } } },
-  { path: 'leases/tidy', operations: { write: { on: 'active', handle: () => TIDY_STARTED } } },
+  {
+    path: 'leases/tidy',
+    operations: { write: { on: 'active', alwaysForward: 'openbao', handle: () => TIDY_STARTED } },
+  },
   {
     path: 'leases/count',
     fields: TYPE_FIELDS,
@@ -162,7 +171,7 @@ function revoke(context: RequestContext): Outcome {
   const named = leaseOf(context)
   if (named === null) return NO_ID
   const { found } = named
-  return revokeAll(context, found === undefined ? [] : [frameOfLease(found.key, found.lease)])
+  return revokeAll(context, found === undefined ? null : [frameOfLease(found.key, found.lease)])
 }
 
 /** Without a `/` at the end, the prefix may be the id of a lease. A forced revocation ignores `sync`. */
@@ -173,25 +182,31 @@ function revokePrefix(context: RequestContext, isForced: boolean): Outcome {
   if (found !== undefined) return revokeAll(context, [frameOfLease(found.key, found.lease)], isForced)
   const { namespace } = context.mount
   const path = namespace + withTrailingSlash(prefix)
-  return revokeAll(context, namespaceOver(node, path) === namespace ? leasesUnder(node.store, path, now) : [], isForced)
+  const hasLeases = namespaceOver(node, path) === namespace && node.store.count(LEASE_PREFIX + path) > 0
+  return revokeAll(context, hasLeases ? leasesUnder(node.store, path, now) : null, isForced)
 }
 
+/** If `roots` is null, this node knows no lease to revoke, so even a standby reports a success. */
 function revokeAll(
   context: RequestContext,
-  roots: Iterable<NonNullable<RevokeJob['root']> | null>,
+  roots: Iterable<NonNullable<RevokeJob['root']> | null> | null,
   isForced = false,
 ): Outcome {
   const { turn, request, data } = context
-  if (!canRevoke(turn.node)) return TOO_MANY_REVOCATIONS
   const sync = isForced || (fieldsOf(data, REVOKE_FIELDS).sync ?? true)
+  if (roots === null) return sync ? { kind: 'done' } : QUEUED
+  if (turn.node.role !== 'active') return { kind: 'forward' }
+  if (!canRevoke(turn.node)) return TOO_MANY_REVOCATIONS
   const job = createCleanupJob([], roots[Symbol.iterator](), sync ? request : null)
   if (sync) {
     startJob(turn, job)
     return { kind: 'later' }
   }
   turn.node.revocations.push(job)
-  return { kind: 'plain', status: 202, body: null }
+  return QUEUED
 }
+
+const QUEUED: Outcome = { kind: 'plain', status: 202, body: null }
 
 /** Reports the leases that an engine failed to revoke. The list is always empty, because no revocation fails here. */
 function irrevocable({ data }: RequestContext, none: JsonObject): Outcome {

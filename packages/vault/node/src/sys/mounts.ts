@@ -28,7 +28,6 @@ export const MOUNT_PATHS: readonly PathSpec[] = [
   tablePath('mounts', 'secret'),
   {
     path: 'mounts/:path*/tune',
-    triedFirst: true,
     inject: true,
     fields: TUNE_FIELDS,
     operations: {
@@ -38,7 +37,6 @@ export const MOUNT_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'mounts/:path*',
-    triedFirst: true,
     enables: 'secret',
     inject: true,
     fields: MOUNT_FIELDS,
@@ -51,7 +49,6 @@ export const MOUNT_PATHS: readonly PathSpec[] = [
   tablePath('auth', 'auth'),
   {
     path: 'auth/:path*/tune',
-    triedFirst: true,
     inject: true,
     sudo: true,
     fields: TUNE_FIELDS,
@@ -62,7 +59,6 @@ export const MOUNT_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'auth/:path*',
-    triedFirst: true,
     enables: 'auth',
     inject: true,
     sudo: true,

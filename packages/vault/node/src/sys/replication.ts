@@ -46,13 +46,20 @@ export const REPLICATION_PATHS: readonly PathSpec[] = [
   statusPath('replication/dr/status', drStatus),
   {
     path: 'replication/performance/secondary/promote',
-    operations: { write: { on: 'active', handle: (context) => changeRole(context, 'secondary', { mode: 'primary' }) } },
+    operations: {
+      write: {
+        on: 'active',
+        alwaysForward: true,
+        handle: (context) => changeRole(context, 'secondary', { mode: 'primary' }),
+      },
+    },
   },
   {
     path: 'replication/performance/primary/demote',
     operations: {
       write: {
         on: 'active',
+        alwaysForward: true,
         handle: (context) => changeRole(context, 'primary', { mode: 'secondary', primary: null }),
       },
     },
@@ -60,7 +67,7 @@ export const REPLICATION_PATHS: readonly PathSpec[] = [
   {
     path: 'replication/performance/secondary/update-primary',
     fields: PRIMARY_FIELDS,
-    operations: { write: { on: 'active', handle: updatePrimary } },
+    operations: { write: { on: 'active', alwaysForward: true, handle: updatePrimary } },
   },
   {
     path: FILTER_PATH,

@@ -70,8 +70,8 @@ function enableDevice(context: RequestContext): Outcome {
     null
   if (error !== null) return errorOutcome(400, error)
   const device: AuditDevice = { path, type: 'file', description, options, local, salt: randomUuid(turn.crypto) }
-  if (options['skip_test'] !== 'true') writeEntry(turn, device, testEntry(randomUuid(turn.crypto)))
   put(context, auditKey(path), device)
+  if (options['skip_test'] !== 'true') writeEntry(turn, device, testEntry(randomUuid(turn.crypto)))
   return { kind: 'done' }
 }
 

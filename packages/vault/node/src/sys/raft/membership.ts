@@ -12,7 +12,9 @@ const FIXED = quietly('a node joins its own cluster, at once')
 export const MEMBERSHIP_PATHS: readonly PathSpec[] = [
   {
     path: 'storage/raft/autopilot/configuration',
-    operations: { read: { on: 'any', handle: onRaft(() => ({ kind: 'data', data: AUTOPILOT })) } },
+    operations: {
+      read: { on: 'any', alwaysForward: 'openbao', handle: onRaft(() => ({ kind: 'data', data: AUTOPILOT })) },
+    },
   },
 ]
 

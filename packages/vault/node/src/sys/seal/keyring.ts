@@ -25,7 +25,10 @@ export const KEYRING_PATHS: readonly PathSpec[] = [
   {
     path: 'rotate/config',
     fields: CONFIG_FIELDS,
-    operations: { read: { on: 'any', handle: readConfig }, write: { on: 'active', handle: writeConfig } },
+    operations: {
+      read: { on: 'any', handle: readConfig },
+      write: { on: 'active', alwaysForward: true, handle: writeConfig },
+    },
   },
 ]
 

@@ -90,7 +90,7 @@ export const CONNECTION_PATHS: readonly PathSpec[] = [
   {
     path: 'rotate-root/:name',
     fields: { name: readString },
-    operations: { write: { on: 'active', handle: forName('name', rotate, 'any') } },
+    operations: { write: { on: 'active', alwaysForward: true, handle: forName('name', rotate, 'any') } },
   },
 ]
 
