@@ -47,9 +47,10 @@ export function loginOutcome({ turn, mount, path }: RequestContext, login: Login
   // Examples of display names are `userpass-ann`, `corp-users-ann` and `approle`.
   const displayName = (nameIn('auth', mount).replaceAll('/', '-') + login.displayName).replace(/-$/, '')
   const { groups = null, aliasMetadata: metadata = null } = login
+  const limits = limitsOf(turn.node.config, mount)
   return {
     kind: 'login',
-    draft: { type, namespace: mount.namespace, path, displayName, meta, parameters, alias, metadata, groups },
+    draft: { type, namespace: mount.namespace, path, displayName, meta, parameters, limits, alias, metadata, groups },
   }
 }
 
@@ -112,9 +113,8 @@ interface LoginPlan {
 
 function planLogin({ node, now }: Turn, draft: LoginDraft, entityId: string): LoginPlan | ErrorResult {
   if (entityOf(node, entityId)?.disabled === true) return errorOutcome(403, 'permission denied')
-  const { type, namespace, path, displayName, meta, parameters, alias } = draft
+  const { type, namespace, path, displayName, meta, parameters, limits } = draft
   const { ttl, period, explicitMaxTtl, maxTtl, numUses } = parameters
-  const limits = limitsOf(node.config, mountWithAccessor(node, alias.mountAccessor) ?? null)
   const grant = calculateTtl(limits, { backendTtl: ttl, backendMaxTtl: maxTtl, period, explicitMaxTtl, now })
   if (grant.kind === 'past-max') return errorOutcome(500, NEGATIVE_MAX_TTL)
   const isService = type === 'service'

@@ -31,6 +31,7 @@ export function issueSecret(context: RequestContext, { data, internal, ttl, maxT
     internal,
     ttl,
     maxTtl,
+    limits: limitsOf(context.turn.node.config, context.mount),
     path: context.path.replace(/\/$/, ''),
     owner: isBatch ? entry.parent : entry.saltedId,
     latest: isBatch ? expireTimeOf(entry) : null,
@@ -47,8 +48,8 @@ export function storeSecret(turn: Turn, request: RequestId, secret: NewSecret): 
   const { path, owner, latest, data, internal, maxTtl } = secret
   const rejection = ownerRejection(turn, owner)
   if (rejection !== null) return rejection
-  const mount = mountOver(node, `${path}/`) ?? null
-  const grant = calculateTtl(limitsOf(node.config, mount), { backendTtl: secret.ttl, backendMaxTtl: maxTtl, now })
+  const mount = mountOver(node, `${path}/`)
+  const grant = calculateTtl(secret.limits, { backendTtl: secret.ttl, backendMaxTtl: maxTtl, now })
   if (grant.kind === 'past-max') return wrappedErrorOutcome(500, NEGATIVE_MAX_TTL)
   const wanted = clampMicros(now + grant.ttl * MICROS_PER_SECOND)
   const expireTime = latest !== null && latest < wanted ? latest : wanted

@@ -1,25 +1,20 @@
 /** What a standby calls the active node for (docs/vault/requests.md#rpc), and what it gets back. Plain data. */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
-import type { ErrorResult, SecretResult, TokenParameters } from '@fourtwelve/vault-sdk'
+import type { ErrorResult, SecretResult, TokenParameters, TtlLimits } from '@fourtwelve/vault-sdk'
 import type { LoginAlias, Metadata } from '../records/entity.ts'
 import type { LoginFailures } from '../records/locked-user.ts'
-import type { TokenType } from '../records/token-entry.ts'
+import type { NewToken, TokenType } from '../records/token-entry.ts'
 
 /** What only the active node can do for a standby that has checked everything else (docs/vault/requests.md#rpc). */
 export type ActiveCall =
-  /** Create a child token. The active node checks the parent again (docs/vault/requests.md#rpc). */
+  /** Store a child token as the node that handled the request has built it. */
   | {
       readonly kind: 'create-token'
-      /** The token role from `create/:role_name`, or an empty string. */
-      readonly role: string
+      readonly token: NewToken
+      readonly warnings: readonly string[]
+      /** The salted id of the caller's token, which must still be valid, even if the new token is an orphan. */
       readonly parent: string
-      /** Path of the token's namespace. */
-      readonly namespace: string
-      readonly path: string
-      readonly orphan: boolean
-      readonly sudo: boolean
-      readonly data: JsonObject
       /** The alias whose entity the token gets instead of its parent's entity, if any. */
       readonly alias: LoginAlias | null
       /** In a secondary, the id of the alias's entity, if the primary had to store it first. */
@@ -54,6 +49,8 @@ export interface LoginDraft extends LoginIdentity {
   readonly displayName: string
   readonly meta: Readonly<Record<string, string>>
   readonly parameters: TokenParameters
+  /** The TTLs of the auth mount, as the node that handled the login knows them. */
+  readonly limits: TtlLimits
   /** In a secondary, the id of the user's entity, if the primary had to store it first. */
   readonly entityId?: string
 }
@@ -70,6 +67,8 @@ export interface NewSecret {
   readonly internal: JsonObject
   readonly ttl: number
   readonly maxTtl: number
+  /** The TTLs of the mount, as the node that created the secret knows them. */
+  readonly limits: TtlLimits
 }
 
 export interface Wrapping {

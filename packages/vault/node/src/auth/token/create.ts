@@ -1,8 +1,8 @@
 /**
  * `auth/token/create`, `create-orphan` and `create/:role_name` (docs/vault/tokens.md#token-create).
  *
- * Invariant: a standby checks everything on its own state, and can seal a batch token itself. For a service token or a
- * new entity it needs the active node, which checks the request again.
+ * Invariant: the node that handles the request builds the token from its own state, and can seal a batch token itself.
+ * For a service token or a new entity, a standby needs the active node, which stores the token unchanged.
  */
 
 import {
@@ -19,10 +19,9 @@ import type { PathSpec } from '../../backend/path-spec.ts'
 import type { ActiveCall, ActiveResult } from '../../messages/active-call.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import type { RequestId } from '../../messages/resolved-request.ts'
-import { mountAt, type Mount } from '../../mounts/mount.ts'
-import { entityOf, findEntityId, type LoginAlias } from '../../records/entity.ts'
+import { mountAt } from '../../mounts/mount.ts'
+import { entityOf, findEntityId } from '../../records/entity.ts'
 import { isSecondary } from '../../records/replication-role.ts'
-import type { TokenEntry } from '../../records/token-entry.ts'
 import { admitWrite, OVERLOADED_BY_TOKENS } from '../../state/overload.ts'
 import type { Turn } from '../../state/turn.ts'
 import { policyKey, tokenKey } from '../../storage/keys.ts'
@@ -32,7 +31,7 @@ import { limitsOf } from '../../tokens/ttl.ts'
 import { ensureEntity } from '../login.ts'
 import { CREATE_FIELDS } from './create-request.ts'
 import { hasUnstoredToken } from './lookup.ts'
-import { planToken, type Planned, type TokenPlan } from './plan-token.ts'
+import { DUPLICATE_ID, planToken } from './plan-token.ts'
 import { findTokenRole } from './token-roles.ts'
 
 /** `create-orphan` needs no sudo, because a policy must grant that path separately. */
@@ -65,82 +64,73 @@ export const CREATE_PATHS: readonly PathSpec[] = [
 
 type CreateCall = Extract<ActiveCall, { readonly kind: 'create-token' }>
 
+interface CreatePath {
+  readonly orphan?: boolean
+  /** The token role from `create/:role_name`. */
+  readonly role?: string
+}
+
 const NO_PARENT = errorOutcome(400, 'parent token lookup failed: no parent found')
 
-function create(context: RequestContext, { orphan = false, role = '' }: Partial<CreateCall>): Outcome {
+function create(context: RequestContext, { orphan = false, role: roleName = '' }: CreatePath): Outcome {
   if (hasUnstoredToken(context)) return NO_PARENT
   const { turn, request, mount, path, sudo, data } = context
+  const { node, now } = turn
   const { namespace } = mount
   const parent = tokenOf(context).entry
-  const checked = { role, parent: parent.saltedId, namespace, path, orphan, sudo, data }
-  const plan = planCall(turn, parent, mount, checked)
-  if (plan.kind === 'error') return plan
-  const alias = plan.alias === null ? null : aliasOn(mount, plan.alias)
-  const entityId = alias === null ? plan.token.entityId : findEntityId(turn.node, alias)
-  const isActive = turn.node.role === 'active'
-  // Only the primary stores a new entity, and the token stays in this cluster.
-  const needsPrimary = entityId === null && isSecondary(turn.node)
-  if (isActive && !needsPrimary) {
-    const writes = plan.token.type === 'service' || entityId === null
-    return writes && !admitWrite(turn) ? OVERLOADED_BY_TOKENS : grantPlanned(turn, request.id, plan, mount)
-  }
-  if (isActive || plan.token.type === 'service')
-    return { kind: 'call-active', call: { kind: 'create-token', ...checked, alias } }
-  return entityId === null ? { kind: 'forward' } : grantTo(turn, request.id, plan, entityId)
-}
-
-const aliasOn = ({ accessor }: Mount, name: string): LoginAlias => ({ mountAccessor: accessor, name })
-
-/** Creates a planned token. This must run on the active node, because the token's entity may be new. */
-function grantPlanned(turn: Turn, request: RequestId, plan: Planned, mount: Mount): GrantedToken | ErrorResult {
-  const entityId =
-    plan.alias === null ? plan.token.entityId : ensureEntity(turn, request, aliasOn(mount, plan.alias), null)
-  return grantTo(turn, request, plan, entityId)
-}
-
-function grantTo(
-  turn: Turn,
-  request: RequestId,
-  { alias, token, warnings }: Planned,
-  entityId: string,
-): GrantedToken | ErrorResult {
-  return alias !== null && entityOf(turn.node, entityId)?.disabled === true
-    ? errorOutcome(403, 'entity from given entity alias is disabled')
-    : grantToken(turn, request, entityId === token.entityId ? token : { ...token, entityId }, warnings)
-}
-
-/** Creates a token for a call to the active node, and repeats the checks on that node's own state. */
-export function createToken(turn: Turn, request: RequestId, call: CreateCall): ActiveResult {
-  const parent = findBySaltedId(turn.node, turn.now, call.parent)
-  if (parent.kind !== 'found') return NO_PARENT
-  const mount = mountAt(turn.node, `${call.namespace}auth/token/`)
-  if (mount === undefined) return errorOutcome(400, 'auth token mount accessor not found')
-  const plan = planCall(turn, parent.token.entry, mount, call)
-  if (plan.kind === 'error') return plan
-  return call.entityId === undefined
-    ? grantPlanned(turn, request, plan, mount)
-    : grantTo(turn, request, plan, call.entityId)
-}
-
-function planCall(
-  { node, crypto, now }: Turn,
-  parent: TokenEntry,
-  mount: Mount,
-  { namespace, path, orphan, sudo, data, role: roleName }: Omit<CreateCall, 'kind' | 'alias'>,
-): TokenPlan {
-  const { store, config } = node
   const role = roleName === '' ? null : findTokenRole(node, namespace, roleName)
   if (role === undefined) return errorOutcome(400, `unknown role ${roleName}`)
-  return planToken(parent, data, {
+  const plan = planToken(parent, data, {
     role,
     path,
     orphan,
     sudo,
     now,
     namespace,
-    limits: limitsOf(config, mount),
-    policyExists: (name) => name === 'root' || store.has(policyKey(namespace, name)),
-    // A token that is being revoked counts, because a new one under its id would be revoked with it.
-    idTaken: (id) => store.has(tokenKey(crypto.saltedId(id))),
+    limits: limitsOf(node.config, mount),
+    policyExists: (name) => name === 'root' || node.store.has(policyKey(namespace, name)),
+    idTaken: (id) => isIdTaken(turn, id),
   })
+  if (plan.kind === 'error') return plan
+  const { token, warnings } = plan
+  const alias = plan.alias === null ? null : { mountAccessor: mount.accessor, name: plan.alias }
+  const call: CreateCall = { kind: 'create-token', token, warnings, parent: parent.saltedId, alias }
+  const entityId = alias === null ? token.entityId : findEntityId(node, alias)
+  const isActive = node.role === 'active'
+  // Only the primary stores a new entity, and the token stays in this cluster.
+  const needsPrimary = entityId === null && isSecondary(node)
+  if (isActive && !needsPrimary) {
+    const writes = token.type === 'service' || entityId === null
+    return writes && !admitWrite(turn) ? OVERLOADED_BY_TOKENS : grant(turn, request.id, call)
+  }
+  if (isActive || token.type === 'service') return { kind: 'call-active', call }
+  return entityId === null ? { kind: 'forward' } : grant(turn, request.id, call)
+}
+
+/** A token that is being revoked counts, because a new one under its id would be revoked with it. */
+const isIdTaken = ({ node, crypto }: Turn, id: string): boolean => node.store.has(tokenKey(crypto.saltedId(id)))
+
+/** Creates a token, and the entity of its alias if that is new. A standby can only seal a batch token. */
+function grant(turn: Turn, request: RequestId, call: CreateCall): GrantedToken | ErrorResult {
+  const { token, warnings, alias } = call
+  if (alias === null) return grantToken(turn, request, token, warnings)
+  const entityId = call.entityId ?? ensureEntity(turn, request, alias, null)
+  return entityOf(turn.node, entityId)?.disabled === true
+    ? errorOutcome(403, 'entity from given entity alias is disabled')
+    : grantToken(turn, request, { ...token, entityId }, warnings)
+}
+
+/**
+ * Stores the token of a call on the active node. The token's role, policies and TTLs are not checked again
+ * (docs/vault/requests.md#rpc).
+ */
+export function createToken(turn: Turn, request: RequestId, call: CreateCall): ActiveResult {
+  const { node, now } = turn
+  const { namespace, customId } = call.token
+  if (findBySaltedId(node, now, call.parent).kind !== 'found') return NO_PARENT
+  const mount = mountAt(node, `${namespace}auth/token/`)
+  // The token's namespace may have been deleted, or replaced by one in which the alias's mount does not exist.
+  if (mount === undefined || (call.alias !== null && call.alias.mountAccessor !== mount.accessor))
+    return errorOutcome(400, 'auth token mount accessor not found')
+  return customId !== null && isIdTaken(turn, customId) ? errorOutcome(400, DUPLICATE_ID) : grant(turn, request, call)
 }

@@ -1,8 +1,7 @@
 /**
  * What `auth/token/create` decides before it creates a token: Vault's checks, in their order
  * (docs/vault/tokens.md#token-create).
- * Invariant: nothing is written, and the first error ends it. The same parent, body and state give the same plan, so a
- * standby can plan before the active node does it again.
+ * Invariant: nothing is written, and the first error ends it.
  */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
@@ -31,9 +30,9 @@ export interface CreateOptions {
   readonly role: TokenRole | null
 }
 
-export type TokenPlan = Planned | ErrorResult
+type TokenPlan = Planned | ErrorResult
 
-export interface Planned {
+interface Planned {
   readonly kind: 'planned'
   /** The token has its parent's entity, or none if it is an orphan. `alias` overrides that entity. */
   readonly token: NewToken
@@ -171,8 +170,10 @@ function idError(id: string, options: CreateOptions): string | null {
   if (id.startsWith('hvs.')) return "custom token ID cannot have the 'hvs.' prefix"
   if (id.startsWith('s.')) return "custom token ID cannot have the 's.' prefix"
   if (id.includes('.')) return "custom token ID cannot have a '.' in the value"
-  return options.idTaken(id) ? 'cannot create a token with a duplicate ID' : null
+  return options.idTaken(id) ? DUPLICATE_ID : null
 }
+
+export const DUPLICATE_ID = 'cannot create a token with a duplicate ID'
 
 function displayNameOf(request: CreateRequest): string {
   if (request.displayName === '') return 'token'

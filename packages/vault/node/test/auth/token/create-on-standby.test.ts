@@ -59,7 +59,10 @@ describe('auth/token/create on a standby', () => {
     expect(rest).toEqual([])
     expect(sent).toMatchObject({
       to: 'n0',
-      message: { kind: 'call', what: { kind: 'create-token', path: 'auth/token/create', orphan: false, sudo: true } },
+      message: {
+        kind: 'call',
+        what: { kind: 'create-token', token: { path: 'auth/token/create', policies: ['default'], ttl: 3600 } },
+      },
     })
     expect(JSON.stringify(sent)).not.toContain(rootToken)
   })
