@@ -12,6 +12,7 @@ import { foundInBody, LOOKUP, revokedToken } from '../calls/path-checks.ts'
 import { provesTokenAccepted, whyNotAccepted, whyStateIsUnknown } from '../calls/reply-evidence.ts'
 import { counterexample, entryWritten, nameToken, served } from '../checking/counterexample.ts'
 import { combine, type CheckResult, type CheckResults, type Invariant } from '../checking/invariant.ts'
+import { ExpiryChanges } from '../facts/expiry-changes.ts'
 import type { RunFacts } from '../facts/run-facts.ts'
 import { AcknowledgedRevocations, whyRevocationIsKnown } from '../facts/acknowledged-revocations.ts'
 
@@ -20,23 +21,42 @@ export const REVOCATION_IS_FINAL: Invariant = {
   statement: 'A node that has applied a revocation never accepts the token again.',
   start(facts) {
     const acknowledged = new AcknowledgedRevocations()
+    const changes = new ExpiryChanges()
+    let isStateKnown = false
     return {
-      call: (call) => acknowledged.observe(call),
+      call(call) {
+        acknowledged.observe(call)
+        if (!isStateKnown) changes.observe(call)
+      },
       reply(call, reply) {
+        isStateKnown ||= reply.applied !== undefined
         if (reply.applied !== undefined) return checkByState(call, reply, reply.applied, facts)
         acknowledged.addIndex(call, reply, facts)
         const own = checkByReplies(call.token, acknowledged, call, reply, facts)
         const found = foundInBody(call, reply)
         const other = found === null ? 'not-applicable' : checkByReplies(found, acknowledged, call, reply, facts)
         const revoked = revokedToken(call)
-        // An OpenBao standby acknowledges the revocation of a token that it does not know yet, and revokes nothing.
-        const isSure = facts.switches.standby_writes === 'forwarded' || revoked === call.token
-        if (revoked !== undefined && isSuccess(reply) && isSure) acknowledged.add(revoked, call, reply, facts)
+        if (revoked !== undefined && isSuccess(reply) && provesRevocation(revoked, call, changes, facts))
+          acknowledged.add(revoked, call, reply, facts)
         return combine(own, other)
       },
       renumber: () => acknowledged.clear(),
     }
   },
+}
+
+/**
+ * Returns whether a success proves that the token is revoked. A standby also reports a success, and revokes nothing, if
+ * it lacks the token or the renewal that keeps it valid (docs/vault/requests.md#tried-first). Vault's standbys cannot
+ * lack a token that has an index, because they check that index first (docs/vault/requests.md#tokens-in-bodies).
+ */
+function provesRevocation(token: TokenRecord, call: CallRecord, changes: ExpiryChanges, facts: RunFacts): boolean {
+  const { standby_writes, edition, storage } = facts.switches
+  if (token === call.token || facts.asksForActive(call)) return true
+  if (standby_writes === 'forwarded' || edition === 'community') return true
+  if (!facts.clocksAgree) return false
+  if (storage === 'consul') return true
+  return facts.dialect.newToken === 'behind' && token.type === 'service' && !changes.mayEndLate(token)
 }
 
 function checkByReplies(

@@ -1,4 +1,4 @@
-import { walIndex, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
+import { DEFAULT_SWITCHES, walIndex, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
 import { describe, test } from 'vitest'
 import { checking } from '../checking.ts'
 import { call, clientReply, commit, entry, indexValue, N0, N1, N2, renumber, reply, run } from '../history.ts'
@@ -120,6 +120,34 @@ describe('revocation-is-final with replies only', () => {
     expectViolated([...revoke({}, { path: 'auth/token/revoke', ...inBody }), ...use(200, FORWARD)])
     const lookup = { path: 'auth/token/lookup', method: 'POST', ...inBody, ...FORWARD }
     expectViolated([...revoke(), ...use(200, lookup)])
+  })
+
+  describe('a revocation by another token', () => {
+    const inBody = (bodyToken: CallRecord['token'], more: Partial<CallRecord> = {}) =>
+      revoke({}, { path: 'auth/token/revoke', ...OTHER_TOKEN, bodyToken, ...more }).slice(1)
+    const SHORT = { type: 'short', id: 't1' } as const
+    const withSwitches = (switches: object) => run({ switches: { ...DEFAULT_SWITCHES, ...switches } })
+    const accepted = use(200, { ...FORWARD, token: SHORT })
+
+    test('proves nothing for a token without an index, which the standby may lack', () => {
+      expectNotExercised([run(), ...inBody(SHORT), ...accepted])
+    })
+
+    test('proves nothing for a renewed token, which may have expired on the standby', () => {
+      const renewal = [
+        call(1, 100, N0, { method: 'POST', path: 'auth/token/renew-self', token: T1 }),
+        clientReply(1, 105, 200),
+      ]
+      expectNotExercised([run(), ...renewal, ...inBody(T1), ...use(200, FORWARD)])
+      expectViolated([run(), ...renewal, ...inBody(T1, FORWARD), ...use(200, FORWARD)])
+    })
+
+    test.each([{ standby_writes: 'forwarded' }, { storage: 'consul' }])(
+      'counts for every token with %j',
+      (switches) => {
+        expectViolated([withSwitches(switches), ...inBody(SHORT), ...accepted])
+      },
+    )
   })
 
   test('ignores replies that may come from an older state', () => {
