@@ -4,7 +4,7 @@ import type { JsonObject } from '@fourtwelve/protocol'
 import type { PluginContext, Storage, StorageKey, StorageReader } from './context.ts'
 import { readString, type FieldTable } from './fields.ts'
 import type { Content, Outcome } from './outcome.ts'
-import type { PathSpec } from './path-spec.ts'
+import type { OperationSpec, PathSpec } from './path-spec.ts'
 
 export type NamedHandler<Context = PluginContext, Result = Outcome> = (context: Context, name: string) => Result
 
@@ -42,6 +42,8 @@ export interface EntryPaths<T, Context, Result> {
   /** Returns the `data` of the response to a read. */
   readonly show: (entry: T, context: Context, name: string) => JsonObject
   readonly write: NamedHandler<Context, Result | Content>
+  /** Says which standbys forward a write of an entry without trying it. */
+  readonly writeTraits?: Pick<OperationSpec<Context, Result>, 'alwaysForward'>
   /** By default, deletes the entry and nothing else. */
   readonly remove?: NamedHandler<Context, Result | Content>
 }
@@ -65,7 +67,7 @@ export function defineEntries<T extends object, Context extends Captured, Result
       open(context).put(entries.key(name), entry)
       return { kind: 'done' }
     },
-    paths({ path, fields, show, write, remove = (context, name) => entries.store(context, name, null) }) {
+    paths({ path, fields, show, write, writeTraits, remove = (context, name) => entries.store(context, name, null) }) {
       const [directory = '', param = ''] = path.split('/:')
       const read: NamedHandler<Context, Content> = (context, name) => {
         const entry = entries.named(context, name)
@@ -91,7 +93,7 @@ export function defineEntries<T extends object, Context extends Captured, Result
           exists: (context) => open(context).has(entries.key(context.params[param] ?? '')),
           operations: {
             read: { on: 'any', handle: forName(param, read, nameCase) },
-            write: { on: 'active', handle: forName(param, write, nameCase) },
+            write: { on: 'active', ...writeTraits, handle: forName(param, write, nameCase) },
             delete: { on: 'active', handle: forName(param, remove, nameCase) },
           },
         },

@@ -14,9 +14,10 @@ export interface OperationSpec<Context, Result> {
   readonly on: 'any' | 'active' | 'shared'
   /**
    * A standby checks the token and its policies, and then forwards the request without running the handler: in every
-   * dialect, or only in the named one. The servers' sources mark such an operation with `ForwardPerformanceStandby`.
+   * dialect, only in the named one, or only in Vault from this version on. The servers' sources mark such an operation
+   * with `ForwardPerformanceStandby`.
    */
-  readonly alwaysForward?: true | DialectName
+  readonly alwaysForward?: true | DialectName | readonly [major: number, minor: number, patch?: number]
   /** Makes an operation `active` for a request that has to write, such as the one that creates a missing key. */
   readonly writesIf?: (context: Context) => boolean
   readonly handle: (context: Context) => Result

@@ -16,15 +16,19 @@ import { createGroup, groupsIn, groupWithId, storeGroup } from './groups.ts'
 const FIELDS = { id: readString, name: readString, mount_accessor: readString, canonical_id: readString } as const
 
 export const GROUP_ALIASES_PATHS: readonly PathSpec[] = [
-  { path: 'group-alias', fields: FIELDS, operations: { write: { on: 'active', handle: write } } },
+  {
+    path: 'group-alias',
+    fields: FIELDS,
+    operations: { write: { on: 'active', alwaysForward: [1, 19], handle: write } },
+  },
   { path: 'group-alias/id', operations: { list: { on: 'any', handle: list } } },
   {
     path: 'group-alias/id/:id',
     fields: FIELDS,
     operations: {
       read: { on: 'any', handle: read },
-      write: { on: 'active', handle: write },
-      delete: { on: 'active', handle: remove },
+      write: { on: 'active', alwaysForward: [1, 19], handle: write },
+      delete: { on: 'active', alwaysForward: [1, 19], handle: remove },
     },
   },
 ]

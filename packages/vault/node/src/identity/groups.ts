@@ -37,8 +37,8 @@ const groupPath = (path: string, find: Find): PathSpec => ({
   fields: FIELDS,
   operations: {
     read: { on: 'any', handle: (context) => readGroup(context, find(context)) },
-    write: { on: 'active', handle: write },
-    delete: { on: 'active', handle: (context) => remove(context, find(context)) },
+    write: { on: 'active', alwaysForward: [1, 19], handle: write },
+    delete: { on: 'active', alwaysForward: [1, 19], handle: (context) => remove(context, find(context)) },
   },
 })
 

@@ -5,9 +5,13 @@ import type { OperationSpec } from '../backend/path-spec.ts'
 import { findNewRsaBits } from '../router/new-rsa-bits.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { ReadOnlyStorage, WriteOnStandby, type Turn } from '../state/turn.ts'
+import { isVersionAtLeast } from '../state/version.ts'
 
-export const isAlwaysForwarded = ({ config }: NodeState, { alwaysForward }: OperationSpec): boolean =>
-  alwaysForward === true || alwaysForward === dialectOf(config).name
+export function isAlwaysForwarded({ config }: NodeState, { alwaysForward }: OperationSpec): boolean {
+  const { name } = dialectOf(config)
+  if (typeof alwaysForward === 'object') return name === 'vault' && isVersionAtLeast(config, ...alwaysForward)
+  return alwaysForward === true || alwaysForward === name
+}
 
 /**
  * Returns whether a standby runs a handler that may write on its own data. If the handler ends without a write, its

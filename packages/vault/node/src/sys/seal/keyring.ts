@@ -21,7 +21,12 @@ const CONFIG_FIELDS = {
 
 export const KEYRING_PATHS: readonly PathSpec[] = [
   { path: 'key-status', inject: true, operations: { read: { on: 'any', handle: readStatus } } },
-  { path: 'rotate', inject: true, sudo: true, operations: { write: { on: 'active', handle: rotate } } },
+  {
+    path: 'rotate',
+    inject: true,
+    sudo: true,
+    operations: { write: { on: 'active', alwaysForward: 'vault', handle: rotate } },
+  },
   {
     path: 'rotate/config',
     fields: CONFIG_FIELDS,

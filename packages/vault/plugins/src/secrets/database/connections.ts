@@ -81,6 +81,7 @@ export const CONNECTION_PATHS: readonly PathSpec[] = [
     fields: { ...FIELDS, ...DETAIL_FIELDS },
     show,
     write,
+    writeTraits: { alwaysForward: [1, 19, 1] },
   }),
   {
     path: 'reset/:name',
