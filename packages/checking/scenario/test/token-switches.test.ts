@@ -20,6 +20,7 @@ function check(server: object, steps: readonly object[], values = {}) {
   return result
 }
 
+// The rule is docs/vault/requests.md#kv-preflight.
 test.each([
   ['412', {}, 412],
   ['403', {}, 403],

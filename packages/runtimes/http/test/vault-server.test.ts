@@ -289,6 +289,7 @@ describe('headers', () => {
     expect(lastRequest().token).toBeNull()
   })
 
+  // The rule is docs/vault/http.md#request-headers.
   test('every value of X-Vault-Index counts, in a header of its own or after a comma', async () => {
     const lines = [
       'GET /v1/sys/mounts HTTP/1.1',

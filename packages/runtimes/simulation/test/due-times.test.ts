@@ -101,6 +101,7 @@ const anyRun = fc.record({
   steps: fc.array(anyStep, { maxLength: 25, size: 'max' }),
 })
 
+// The rule is docs/vault/replication.md#due-time.
 test('a standby applies each entry at its commit time plus the lag, or as soon as it can know of the commit', () => {
   fc.assert(
     fc.property(anyRun, ({ seed, standbys, failover, lagsMs, steps }) => {

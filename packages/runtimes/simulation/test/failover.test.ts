@@ -92,6 +92,8 @@ function crashTimes(failover: Switches['failover']) {
   return times.toSorted((a, b) => a - b)
 }
 
+// The rules are docs/vault/failover.md#election, docs/vault/failover.md#failover-timeline and
+// docs/vault/failover.md#quick-failover.
 describe('after a crash', () => {
   // Two independent timers of hashicorp/raft give a median of 10.3 s.
   test('the later of two survivors decides, after one to three timeouts', () => {
@@ -138,6 +140,8 @@ describe('after a crash', () => {
   })
 })
 
+// The rules are docs/vault/failover.md#step-down, docs/vault/failover.md#finding and
+// docs/vault/failover.md#quick-failover.
 describe('a step-down', () => {
   test('completes writes that have begun, and holds new ones for half a second', () => {
     const cluster = start({ flushMs: 10 })
@@ -202,6 +206,7 @@ describe('a step-down', () => {
   })
 })
 
+// The rule is docs/vault/failover.md#second-step-down.
 describe('a second step-down', () => {
   function stepDownTwice(gapMs: number, options = {}) {
     const cluster = start(options)
@@ -251,6 +256,7 @@ describe('a second step-down', () => {
 })
 
 // The expected responses are those of Vault 1.19.0 and 2.0.1, except that their standbys return 429 instead of 473.
+// The rule is docs/vault/system.md#cut-off.
 describe.each(['real', 'quick'] as const)('sys/health of a standby, with the %s timing', (failover) => {
   function startVersion(config: Partial<ServerConfig> = {}) {
     const cluster = start({ failover, config: { version: '1.19.0+ent', ...config } })

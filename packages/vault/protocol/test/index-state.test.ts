@@ -38,6 +38,7 @@ describe('the test vector (docs/vault/formats.md#test-vectors)', () => {
   const HEADER =
     'djE6OWY4MmUwM2ItNzFmYi05N2E2LTljNWEtNDZmYTY3MTVkNmU0OjEwMDA6MDo2NTI0MjhkZTY3MjM2YWExMzRjODY4MjM4MzllMWUzMjA5MTkwYmNlZTNlOGIwOGNmMWIwM2E0NGUzMGRiODJh'
 
+  // The rule is docs/vault/formats.md#index-header-format.
   test('encodes to the same bytes', () => {
     expect(encode(CLUSTER, 1000, 0)).toBe(HEADER)
     expect(HEADER).toHaveLength(148)

@@ -163,6 +163,7 @@ describe('commit', () => {
   })
 })
 
+// The rule is docs/vault/replication.md#commit-before-reply.
 describe('no dirty reads', () => {
   test('on the active node: a response waits until the state that it shows is committed', () => {
     const group = new NodeGroup()

@@ -1,7 +1,7 @@
 /** A leased secret through a performance standby (docs/vault/secrets.md#lease-owners). */
 
 import { expect, test } from 'vitest'
-import { errorsIn, NodeGroup, post, tokenIn } from '../node-group.ts'
+import { errorsIn, NodeGroup, post, tokenIn, withConfig } from '../node-group.ts'
 import { SETUP } from '../../../plugins/test/secrets/database/database-mount.ts'
 
 const given = [
@@ -45,4 +45,19 @@ test('nor does a token whose revocation is in progress', () => {
   group.settle()
   const response = group.responseTo(id)
   expect([response?.reply.status, response?.reply.body?.['errors']]).toEqual(INVALID_TOKEN)
+})
+
+// The rule is docs/vault/replication.md#index-on-responses.
+test.each([
+  ['renew', 'off', true],
+  ['revoke', 'off', false],
+  ['revoke', 'on', true],
+] as const)('sys/leases/%s with index_on_revoke: %s returns an index: %s', (action, index_on_revoke, hasIndex) => {
+  const group = new NodeGroup({ given, config: withConfig({ index_on_revoke }) })
+  const json = { lease_id: group.ask(0, 'GET', 'database/creds/app').reply.body.lease_id }
+  group.catchUp()
+  const id = group.begin(1, group.request('PUT', `sys/leases/${action}`, { json }))
+  group.catchUp()
+  const { reply, served } = group.responseTo(id)
+  expect([served.lastWritten, reply.index !== null]).toEqual([group.active.raft.log.lastIndex, hasIndex])
 })

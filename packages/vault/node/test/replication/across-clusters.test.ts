@@ -1,3 +1,5 @@
+/** What a client can take from one cluster to another (docs/vault/replication.md#performance-replication). */
+
 import { decodeIndexState, type IndexState, type JsonObject } from '@fourtwelve/protocol'
 import { describe, expect, it } from 'vitest'
 import { post, withConfig } from '../node-group.ts'
@@ -101,6 +103,7 @@ describe('X-Vault-Index in another cluster', () => {
     expect([statusOf(clusters, 'east/n0', { index }), statusOf(clusters, 'west/n0', { index })]).toEqual([412, 200])
   })
 
+  // The rule is docs/vault/replication.md#secondary-index.
   it('of a write through the secondary has the index of the primary, too', () => {
     const clusters = started()
     const { reply } = clusters.ask('west/n1', 'POST', SECRET, write('second'))
@@ -111,6 +114,7 @@ describe('X-Vault-Index in another cluster', () => {
   })
 })
 
+// The rules are docs/vault/replication.md#secondary-writes and docs/vault/replication.md#secondary-logins.
 describe('a write at a secondary', () => {
   it('waits for its copy for two seconds, and then warns', () => {
     const clusters = started()
@@ -168,6 +172,7 @@ describe('a write at a secondary', () => {
   })
 })
 
+// The rule is docs/vault/replication.md#secondary-logins.
 describe('a token of a secondary for a new entity', () => {
   it.each(['west/n0', 'west/n1'])('is created there, after the primary has created the entity: %s', (node) => {
     const clusters = started()
@@ -181,6 +186,7 @@ describe('a token of a secondary for a new entity', () => {
   })
 })
 
+// The rule is docs/vault/replication.md#paths-filter.
 describe('a paths filter', () => {
   it('hides a mount from the secondary, until it is deleted', () => {
     const clusters = started()
@@ -201,6 +207,7 @@ describe('a paths filter', () => {
   })
 })
 
+// The rule is docs/vault/replication.md#performance-promotion.
 describe('a promotion', () => {
   it('makes the secondary the primary, and the former primary follows it', () => {
     const clusters = started()
@@ -226,6 +233,7 @@ describe('a promotion', () => {
   })
 })
 
+// The rule is docs/vault/system.md#replication-status.
 describe('sys/replication/performance/status', () => {
   it('has the indexes that operators compare', () => {
     const clusters = started()

@@ -94,6 +94,7 @@ describe('on the active node', () => {
     },
   )
 
+  // The rule is docs/vault/replication.md#community-edition.
   test('community returns no index', () => {
     const group = new NodeGroup({ config: withConfig({ edition: 'community' }) })
     for (const ordinal of [0, 1]) {

@@ -75,12 +75,14 @@ describe('one value', () => {
     expect(statusOf(group, [missing], 0)).toBe(404)
   })
 
+  // The rule is docs/vault/requests.md#active-node-412.
   test('an index beyond the head returns 412 on the active node too', () => {
     const group = new NodeGroup()
     const ahead = valueOf(group.active.raft.log.lastIndex + 1)
     expect(statusOf(group, [ahead], 0)).toBe(412)
   })
 
+  // The rule is docs/vault/replication.md#commit-before-reply.
   test('a 412 never waits: not for a quorum on the active node, and not for the replication lag', () => {
     const group = new NodeGroup()
     group.begin(0, group.request('POST', 'secret/data/a', { json: { data: {} } }))
@@ -96,6 +98,7 @@ describe('one value', () => {
   })
 })
 
+// The rule is docs/vault/requests.md#bad-index-header.
 describe('an invalid value', () => {
   const bad: readonly (readonly [string, string])[] = [
     ['malformed', 'garbage'],
@@ -124,6 +127,7 @@ describe('an invalid value', () => {
   })
 })
 
+// The rule is docs/vault/requests.md#several-index-headers.
 describe('several values', () => {
   test('by default all must be applied, in any order', () => {
     const group = new NodeGroup()
@@ -200,6 +204,7 @@ test('community: every index is accepted', () => {
   for (const ordinal of [0, 1]) expect(statusOf(group, ['garbage', valueOf(10_000)], ordinal)).toBe(404)
 })
 
+// The rule is docs/vault/replication.md#consul-storage.
 test('consul: the index state counts, which lags behind what reads return', () => {
   const group = new NodeGroup({ config: withConfig({ storage: 'consul' }) })
   const { missing } = oneBehind(group)

@@ -65,6 +65,7 @@ describe('a new token on a lagging standby', () => {
     expect(lookupSelf(group, token).served).toMatchObject({ servedBy: 'n1', forwarded: null })
   })
 
+  // The rules are docs/vault/requests.md#lease-missing and docs/vault/replication.md#token-index.
   test('with a custom id has no index: 403, then 500 between entry and lease, then 200', () => {
     const group = new NodeGroup()
     const before = group.active.raft.log.lastIndex
@@ -162,6 +163,7 @@ describe('step by step', () => {
     expect(lookupSelf(group, fresh(group)).reply.status).toBe(200)
   })
 
+  // The rule is docs/vault/requests.md#old-epoch.
   test('an index of an earlier epoch is ignored; one of the same or a later epoch is compared', () => {
     const group = new NodeGroup()
     for (const node of [group.active, group.node(1)]) {
@@ -214,6 +216,7 @@ test('invalid_token_text: one-error returns the error from before 1.16 for an un
   expect(errorsIn(lookupSelf(group, 'unknown'))).toEqual(['permission denied'])
 })
 
+// The rule is docs/vault/requests.md#token-on-login-path.
 describe('a token with a login', () => {
   const group = (replication: Parameters<typeof withConfig>[1]): NodeGroup =>
     new NodeGroup({ config: withConfig({}, replication), given: givenUser() })

@@ -93,6 +93,7 @@ describe('a write through a standby', () => {
   })
 })
 
+// The rule is docs/vault/replication.md#forwarded-reply-wait.
 describe('a forwarded request', () => {
   test('waits for the log head of the active node, even for a read', () => {
     const group = new NodeGroup({ config: withConfig({}, BY_HEADER) })
@@ -209,6 +210,7 @@ describe('many waits', () => {
   })
 })
 
+// The rule is docs/vault/requests.md#forwarding-failure.
 describe('a lost connection', () => {
   test('redirects the client of a forwarded request to the active node', () => {
     const group = new NodeGroup()
@@ -284,6 +286,7 @@ describe('a lost connection', () => {
   })
 })
 
+// The rule is docs/vault/requests.md#forwarding-failure.
 describe('timeouts', () => {
   const config = withConfig({}, {}, { max_request_duration: seconds(5) })
 
@@ -324,6 +327,7 @@ describe('timeouts', () => {
   })
 })
 
+// The rule is docs/vault/requests.md#forwarding-failure.
 test('without an active node every request to a standby returns 500', () => {
   const group = new NodeGroup()
   group.node(1).raft.leader = null

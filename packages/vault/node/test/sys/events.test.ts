@@ -46,6 +46,7 @@ test('a node limits its subscribers, and the namespaces of each', () => {
   expect(subscribe(0)).toBe(503)
 })
 
+// The rule is docs/vault/events.md#subscribing.
 test.each([
   ['1.16.3+ent', 307],
   ['1.17.6+ent', 307],
@@ -65,4 +66,25 @@ test.each([
   expect(clusters.ask('east/n0', 'GET', PATH, WEBSOCKET).reply.status).toBe(101)
   const { reply, served } = clusters.ask('west/n0', 'GET', PATH, WEBSOCKET)
   expect([reply.status, served.unsupported !== undefined]).toEqual([status, status === 400])
+})
+
+// The rule is docs/vault/events.md#subscribing.
+test('a plain standby redirects a subscription', () => {
+  const group = new NodeGroup({ config: withConfig({}, {}, { disable_performance_standby: true }) })
+  expect(group.ask(1, 'GET', PATH, WEBSOCKET).reply).toMatchObject({ status: 307, redirectTo: 'n0' })
+})
+
+// The rules are docs/vault/events.md#policies and docs/vault/events.md#delivery.
+test('a standby sends an event before it applies the write, and until it applies a revocation', () => {
+  const group = new NodeGroup()
+  const token = tokenIn(group.ask(0, 'POST', 'auth/token/create', { json: {} }))
+  group.catchUp()
+  group.ask(1, 'GET', PATH, { ...WEBSOCKET, token })
+  group.ask(0, 'POST', 'auth/token/revoke', { json: { token } })
+  group.ask(0, 'POST', 'secret/data/a', { json: { data: {} } })
+  expect(listMetadata(group)).toMatchObject([{ path: 'secret/data/a' }])
+  expect(group.ask(1, 'GET', 'secret/data/a').reply.status).toBe(404)
+  group.catchUp()
+  group.ask(0, 'POST', 'secret/data/b', { json: { data: {} } })
+  expect(group.notices.map(({ notice }) => notice.kind)).toEqual(['event', 'end'])
 })

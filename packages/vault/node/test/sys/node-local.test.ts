@@ -18,6 +18,7 @@ const ask = (role: Role, path: string, query: Record<string, string | readonly s
   return node.send(vaultRequest('GET', path, { query }))
 }
 
+// The rule is docs/vault/system.md#health.
 describe('sys/health', () => {
   it('returns the state of an active node and its last WAL index, without an envelope', () => {
     const { status, body } = ask('active', 'sys/health')
@@ -98,6 +99,7 @@ const askIn = (condition: NodeCondition, role: Role, path: string, query: Record
 }
 const ROLES: readonly Role[] = ['active', 'performance-standby', 'standby']
 
+// The rule is docs/vault/system.md#health.
 describe('sys/health in a condition', () => {
   it.each<[NodeCondition, Record<string, string>, number]>([
     ['sealed', {}, 503],

@@ -58,6 +58,7 @@ describe('a snapshot', () => {
     expect(group.node(0).raft.log.lastIndex).toBe(lastIndex)
   })
 
+  // The rule is docs/vault/system.md#raft-snapshot.
   it('comes from the active node: a standby redirects there', () => {
     const group = new NodeGroup()
     expect(group.ask(1, 'GET', SNAPSHOT).reply).toMatchObject({ status: 307, redirectTo: 'n0' })

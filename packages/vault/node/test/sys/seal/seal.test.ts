@@ -15,6 +15,7 @@ const unseal = (body: JsonObject): VaultReply => node.ask('PUT', 'sys/unseal', b
 const rejection = (status: number, error: string): object => ({ status, body: { errors: [error] } })
 const WRONG_KEY = Buffer.alloc(32).toString('base64')
 
+// The rule is docs/vault/system.md#seal-status.
 describe('sys/seal', () => {
   it('seals the node until the unseal key is given, in base64 or hexadecimal', () => {
     const key = firstUnsealKey(node.crypto)
@@ -142,6 +143,19 @@ describe('sys/init', () => {
     group.live(seconds(60))
     expect(unsealed).toContain(group.activeOrdinal)
     expect(group.ask(group.elect(), 'PUT', 'cubbyhole/a', { json: { n: 1 }, token }).reply.status).toBe(204)
+  })
+
+  // The rule is docs/vault/system.md#uninitialized-start.
+  it('makes the standbys join, and each of them needs its own unsealing', () => {
+    const group = new NodeGroup({ standbys: 2, config: withConfig({}, {}, { starts_uninitialized: true }) })
+    const askHealth = (): number[] => [0, 1, 2].map((node) => group.ask(node, 'GET', 'sys/health').reply.status)
+    expect(askHealth()).toEqual([501, 501, 501])
+    const created = group.ask(0, 'PUT', 'sys/init', { json: KEYS }).reply
+    group.catchUp()
+    for (const key of part(created, 'keys') as readonly string[])
+      for (const node of [0, 1]) group.ask(node, 'PUT', 'sys/unseal', { json: { key } })
+    group.catchUp()
+    expect(askHealth()).toEqual([200, 473, 503])
   })
 
   it('is noticed by a standby that was away and gets a snapshot', () => {

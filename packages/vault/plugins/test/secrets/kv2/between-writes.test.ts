@@ -43,6 +43,7 @@ const json = (value: object): { body: { kind: 'json'; value: never } } => ({
 })
 
 describe('a standby between the writes of one request', () => {
+  // The rule is docs/vault/secrets.md#kv2-writes.
   it('never returns a version before its data is applied', () => {
     const write = vaultRequest('POST', 'secret/data/a', json({ data: { x: 1 } }))
     expect(readsBetweenWrites([write, write]).map(({ status }) => status)).toEqual([404, 200, 200, 200])
