@@ -54,6 +54,7 @@ export class TwoClusters {
   readonly rootToken: string
   readonly #nodes = new Map<NodeId, NodeState>()
   readonly #wakes = new Map<NodeId, Micros>()
+  readonly notices: Extract<Effect, { readonly kind: 'notify' }>[] = []
   readonly #replies = new Map<number, ServedReply>()
   #queue: { readonly to: NodeId; readonly event: NodeEvent }[] = []
   /** What the primary has sent, and the lag between the clusters still hides. */
@@ -228,6 +229,8 @@ export class TwoClusters {
       }
       case 'reply':
         return void this.#replies.set(effect.id, effect.response)
+      case 'notify':
+        return void this.notices.push(effect)
       case 'wake':
         return void this.#wakes.set(id, effect.at)
       case 'continue':

@@ -5,7 +5,7 @@ import { TwoClusters } from '../replication/two-clusters.ts'
 const WEBSOCKET = { isWebSocket: true, query: { json: 'true' } } as const
 const PATH = 'sys/events/subscribe/kv*'
 
-const listMetadata = (group: NodeGroup): Record<string, string>[] =>
+const listMetadata = (group: NodeGroup | TwoClusters): Record<string, string>[] =>
   group.notices.flatMap(({ notice }) =>
     notice.kind === 'event'
       ? [(notice.body as { data: { event: { metadata: Record<string, string> } } }).data.event.metadata]
@@ -87,4 +87,15 @@ test('a standby sends an event before it applies the write, and until it applies
   group.catchUp()
   group.ask(0, 'POST', 'secret/data/b', { json: { data: {} } })
   expect(group.notices.map(({ notice }) => notice.kind)).toEqual(['event', 'end'])
+})
+
+// The rule is docs/vault/events.md#delivery.
+test('a secondary sends events only for the writes that stay in its cluster', () => {
+  const clusters = new TwoClusters([], withConfig({}))
+  clusters.ask('west/n0', 'POST', 'sys/mounts/here', { body: { type: 'kv', local: true } })
+  clusters.ask('west/n0', 'GET', PATH, WEBSOCKET)
+  for (const node of ['east/n0', 'west/n0'])
+    expect(clusters.ask(node, 'POST', 'secret/data/a', { body: { data: {} } }).reply.status).toBe(200)
+  clusters.ask('west/n0', 'POST', 'here/a', { body: { v: 1 } })
+  expect(listMetadata(clusters)).toMatchObject([{ path: 'here/a' }])
 })
