@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { errorsIn, NodeGroup, tokenIn, withConfig } from '../node-group.ts'
-import { TwoClusters } from '../replication/two-clusters.ts'
+import { SECOND, TwoClusters } from '../replication/two-clusters.ts'
 
 const WEBSOCKET = { isWebSocket: true, query: { json: 'true' } } as const
 const PATH = 'sys/events/subscribe/kv*'
@@ -92,6 +92,7 @@ test('a standby sends an event before it applies the write, and until it applies
 // The rule is docs/vault/events.md#delivery.
 test('a secondary sends events only for the writes that stay in its cluster', () => {
   const clusters = new TwoClusters([], withConfig({}))
+  clusters.wait(SECOND)
   clusters.ask('west/n0', 'POST', 'sys/mounts/here', { body: { type: 'kv', local: true } })
   clusters.ask('west/n0', 'GET', PATH, WEBSOCKET)
   for (const node of ['east/n0', 'west/n0'])
