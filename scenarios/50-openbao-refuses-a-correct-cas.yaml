@@ -1,5 +1,5 @@
-# A standby of OpenBao tries a write itself, and forwards it only when it comes to store something. It checks cas
-# before that, against the version that it has.
+# A standby of OpenBao, like one of Vault (scenario 63), tries a write itself, and forwards it only when it comes to
+# store something. It checks cas before that, against the version that it has.
 question: Why does OpenBao refuse a write whose cas is the current version?
 answer:
   A lagging standby compares cas with its own stale version of the secret, and returns 400 without forwarding the write.

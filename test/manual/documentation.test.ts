@@ -102,7 +102,7 @@ function keyTable(...path: readonly string[]): Table {
 /** The numbers of the scenarios under each heading. */
 const TOPICS: Readonly<Record<string, readonly number[]>> = {
   'New tokens and logins': [1, 5, 9, 17, 33, 54, 57, 58, 59, 60],
-  'Stale reads': [3, 4, 6, 12, 20, 35, 49, 53],
+  'Stale reads': [3, 4, 6, 12, 20, 35, 49, 53, 63],
   'Retries, forwarding and routing': [2, 10, 11, 16, 29, 55, 61, 62],
   'Batch tokens': [7, 8, 13, 39, 41, 56],
   'Lifetimes of tokens and leases': [18, 38, 40, 42],

@@ -103,6 +103,8 @@ test.each([
   ['{ delete: secret/data/a }, { get: secret/data/a }', ['secret/data/a']],
   ['{ post: secret/data/a }, { get: secret/data/a, expect: { status: [200, 404] } }', ['secret/data/a']],
   ['{ post: secret/data/a }, { get: secret/data/a }', undefined],
+  ['{ post: secret/data/a, body: { data: {} } }, { delete: secret/data/a }', ['secret/data/a']],
+  ['{ post: secret/data/a, body: { data: {} } }, { patch: secret/data/a, body: { data: {} } }', undefined],
   ['{ delete: cubbyhole/a }, { get: cubbyhole/a }', undefined],
   ['{ get: auth/approle/role/a }, { post: auth/approle/role/a }', undefined],
 ])('of %s, no response shows an old value of %j', (flow, paths) => {
@@ -138,7 +140,7 @@ test('the shipped scenarios that stay inside the sandbox can be run', () => {
       return []
     }
   })
-  expect(runnable.join(' ')).toBe('01 03 05 06 07 08 10 11 12 13 14 15 16 20 29 33 35 36 38 41 49 50 51 53 57 58')
+  expect(runnable.join(' ')).toBe('01 03 05 06 07 08 10 11 12 13 14 15 16 20 29 33 35 36 38 41 49 50 51 53 57 58 63')
 })
 
 test.each([
@@ -149,6 +151,11 @@ test.each([
     'post: auth/token/create, body: { policies: [default] }, save: { tok: auth.client_token }',
     'get: auth/token/lookup-self, token: tok',
     [],
+  ],
+  [
+    'post: auth/token/create, body: { policies: [default] }, save: { acc: auth.accessor }',
+    'post: auth/token/revoke-accessor, body: { accessor: "${acc}" }',
+    ['auth/token/revoke-accessor'],
   ],
 ])('of the hand-over from { %s } to { %s }, no response shows a miss of %j', (write, read, paths) => {
   const writer = `{ name: a, arrival: once, flow: [{ ${write}, hand_over: it }] }`
