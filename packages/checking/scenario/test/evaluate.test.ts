@@ -178,7 +178,8 @@ describe('a job', () => {
     ['misses its write of the same value', 'right', 1, { own: [write()], read: RED }],
     ["misses another job's write of the same value", 'missed-hand-over', 1, { handed: [write()], read: RED }],
     ['misses both writes', 'missed-hand-over', 1, { own: [write()], handed: [write()] }],
-    ['has a handed value accepted', 'right', 0, { handed: [write()], submitsHanded: true }],
+    ['gets a result for a handed value', 'right', 0, { handed: [write()], submitsHanded: true, read: RED }],
+    ['gets an empty success for a handed value', 'missed-hand-over', 1, { handed: [write()], submitsHanded: true }],
     [
       'has a handed value refused',
       'missed-hand-over',
@@ -230,6 +231,11 @@ describe('a request of a flow', () => {
   ])('divides the work for %s between the active node and the standby', (_, rest, active, standby) => {
     const { onActive, onStandby } = record(exchange(rest))
     expect([onActive.get(''), onStandby.get('n1')].map(omitZeros)).toEqual([active, standby])
+  })
+
+  it('prefers a success that wrote to one that did nothing', () => {
+    const { example } = record(...[0, 7, 9, 0].map((lastWritten) => exchange({ lastWritten })))
+    expect(example.served.lastWritten).toBe(7)
   })
 
   it('keeps its first success and rejection, and counts each status but 412', () => {

@@ -26,7 +26,10 @@ const NO_WORK: NodeWork = { handled: 0, refused: 0, begun: 0, forwarded: 0, rece
 const REDIRECT = 307
 
 export interface FlowStep {
-  /** The first successful attempt. Null if there was none. */
+  /**
+   * The first successful attempt that wrote, or else the first successful one, or null. A write is preferred, because a
+   * lagging standby can accept a deletion without writing.
+   */
   example: Exchange | null
   /** Holds the first attempt that did not succeed, such as one with an expected 404, or null if there was none. */
   rejection: Exchange | null
@@ -38,6 +41,8 @@ export interface FlowStep {
   stale: number
   /** The number of stale reads that lacked a write which their job depends on. */
   missed: number
+  /** The status of the first attempt that `missed` counts, or null if there was none. */
+  missedStatus: number | null
   /** The number of responses with each status, without the refusals of a node that is behind. */
   readonly statuses: Map<number, number>
   /** The slowest live operation that missed its `within`, with the number of such operations, or null if none did. */
@@ -69,17 +74,20 @@ export class FlowSteps {
 
   record(client: string, position: number, exchange: Exchange, isActive: (node: NodeId) => boolean): void {
     const step = this.find(client, position)
-    if (exchange.reply.status < 300) step.example ??= exchange
-    else step.rejection ??= exchange
     const { status } = exchange.reply
+    const isFirstWrite = exchange.served.lastWritten > 0 && step.example?.served.lastWritten === 0
+    if (status >= 300) step.rejection ??= exchange
+    else if (step.example === null || isFirstWrite) step.example = exchange
     if (!isBehind(exchange.reply)) step.statuses.set(status, (step.statuses.get(status) ?? 0) + 1)
     recordWork(step, exchange, isActive)
   }
 
-  recordStale(client: string, position: number, isMissed: boolean): void {
+  recordStale(client: string, position: number, status: number, isMissed: boolean): void {
     const step = this.find(client, position)
     step.stale += 1
-    if (isMissed) step.missed += 1
+    if (!isMissed) return
+    step.missed += 1
+    step.missedStatus ??= status
   }
 
   recordMissedLimit(client: string, position: number, missed: MissedLimit): void {
@@ -98,6 +106,7 @@ export class FlowSteps {
       onStandby: new Map(),
       stale: 0,
       missed: 0,
+      missedStatus: null,
       statuses: new Map(),
       missedLimit: null,
     })

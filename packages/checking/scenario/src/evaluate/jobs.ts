@@ -35,6 +35,9 @@ export interface FinishedJob {
   readonly failure?: string | undefined
 }
 
+const hasResult = ({ reply: { status, body } }: Exchange): boolean =>
+  status < 300 && (body?.['data'] ?? body?.['auth'] ?? body?.['wrap_info'] ?? null) !== null
+
 /** Records what a running job has done so far, and tracks its outcome. */
 export class JobRecord {
   readonly #client: string
@@ -72,8 +75,9 @@ export class JobRecord {
    * retries, was as expected.
    *
    * `submitsHanded` says whether the request sends a value that another job handed over, such as a ciphertext. If a
-   * node accepts such a value, it has all that this job needs from the other, so the read does not count as a missed
-   * hand-over.
+   * node returns a result for such a value, it has all that this job needs from the other, so the read does not count
+   * as a missed hand-over. A success alone is not enough, because a standby also accepts the revocation of a token
+   * that it lacks.
    */
   operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean, submitsHanded: boolean = false): void {
     this.#operations.push(end.operation)
@@ -86,7 +90,7 @@ export class JobRecord {
     }
     if (exchange.served.lastWritten > 0) return void this.#written.push(exchange)
     const own = judgeRead(exchange, this.#written)
-    const handed = submitsHanded && exchange.reply.status < 300 ? 'fresh' : judgeRead(exchange, this.#handedOver)
+    const handed = submitsHanded && hasResult(exchange) ? 'fresh' : judgeRead(exchange, this.#handedOver)
     if (own !== 'fresh' || handed !== 'fresh') this.missedWrites += 1
     if (own === 'old' || (own === 'same-value' && this.#isStrict)) this.#worsen('old-value')
     if (handed !== 'fresh') this.#worsen('missed-hand-over')

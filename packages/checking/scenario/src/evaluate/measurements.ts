@@ -121,6 +121,7 @@ export class Measurements {
           this.flowSteps.recordStale(
             client,
             position,
+            reply.status,
             job.listWrites().some((write) => missesWrite(served, write.served)),
           )
       }
