@@ -43,9 +43,16 @@ function stepKind(request: RecordedRequest): StepKind {
 }
 
 function stepWords(request: RecordedRequest, kind: StepKind, written: ReadonlySet<string>): string {
-  const old = kind !== 'old' ? '' : request.missed?.kind === 'hand-over' ? ': missed hand-over' : ': stale value'
+  const old = kind === 'old' ? `: ${nameHarm(request)}` : ''
   if (request.attempt > 1) return `tries again${old}`
   return `${actionOf(request, written)}${old}`
+}
+
+/** A lagging standby that accepts a deletion or a revocation returns no stale value, but changes nothing. */
+function nameHarm({ method, path, missed }: RecordedRequest): string {
+  const isRemoval = method === 'DELETE' || (method !== 'GET' && /\/(?:(?:un)?delete\/|destroy|revoke)/.test(path))
+  if (isRemoval) return 'no effect'
+  return missed?.kind === 'hand-over' ? 'missed hand-over' : 'stale value'
 }
 
 function actionOf(request: RecordedRequest, written: ReadonlySet<string>): string {
