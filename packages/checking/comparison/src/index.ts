@@ -110,6 +110,7 @@ export {
 } from './snippets/index.ts'
 export { CLUSTER_COSTS, type ClusterCosts } from './measuring/service-times.ts'
 export { findDependencies } from './lag-limits/dependencies.ts'
+export { findUnforwardedWrite } from './measuring/tried-writes.ts'
 export { needsAccessChange } from './lag-limits/access-changes.ts'
 export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'
 export { hasStandbyReads } from './mitigations/standby-reads.ts'

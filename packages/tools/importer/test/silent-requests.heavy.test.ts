@@ -82,11 +82,10 @@ test('deletions that standbys accept are reported and simulated, and each is in 
     [node, send(ci, { at: at + 50, operation: 'delete', path: `secret data/tmp/${name}` })],
   ])
   const imported = await importTexts(...logs)
-  // A simulated Vault standby forwards every deletion, so only OpenBao's simulation shows the loss.
-  expect(imported).toMatchObject({ lagCount: { certain: 0 }, silent: [{ isSimulated: false }] })
+  expect(imported).toMatchObject({ lagCount: { certain: 0 }, silent: [{ isSimulated: true }] })
   expect(countJobs(imported)).toEqual({ ci: JOBS })
   const files = Object.fromEntries(logs.map((text, node) => [`n${node}`, text]))
-  const words = ['import', ...Object.keys(files), '--output', 'mine.yaml', '--dialect', 'openbao']
+  const words = ['import', ...Object.keys(files), '--output', 'mine.yaml']
   expect((await command(words, { files })).out).toMatch(/warning: Standbys accepted 16 of [^]*failed silently\.\n$/)
   const { out } = await command([...words, '--verbose'], { files })
   expect(out).toMatch(/DELETE secret\/data\/tmp\/\* +16 of 24 +yes/)

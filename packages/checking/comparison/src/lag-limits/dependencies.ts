@@ -1,4 +1,7 @@
-/** Finds out which reads of a job depend on which writes, by comparing the storage keys that the requests touch. */
+/**
+ * Finds out which reads of a job depend on which writes, by comparing the storage keys that the requests touch. A write
+ * counts as a read too, if a standby that lacks an earlier write answers it instead of forwarding it.
+ */
 
 import { isReadMethod, micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
@@ -13,8 +16,11 @@ import {
   type Measurements,
   type Scenario,
 } from '@fourtwelve/scenario'
+import { lagEverywhere, replaceLag } from './hostile-lags.ts'
+import { chooseLag } from './search-lags.ts'
 import { dryRun, planDryRun } from '../measuring/dry-run.ts'
 import type { JobStep } from '../measuring/job-steps.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 /**
@@ -24,7 +30,12 @@ import type { Workload } from '../workloads/workload.ts'
 interface Dependency {
   readonly write: number
   readonly read: number
+  /** This field is present if `read` is itself a write, and says what a standby that lacks `write` does with it. */
+  readonly tried?: TriedResult
 }
+
+/** A `refused` write fails its job. A `lost` write gets a response that the job accepts, but changes nothing. */
+type TriedResult = 'refused' | 'lost'
 
 interface HandedDependency extends Dependency {
   /**
@@ -51,6 +62,7 @@ export interface Dependencies {
 
 const RECORDED = new WeakMap<Scenario, Measurements['flowSteps']>()
 let lastRun: { readonly key: string; readonly flowSteps: Measurements['flowSteps'] } | null = null
+const TRIED = new WeakMap<Measurements['flowSteps'], Map<string, TriedResult | null>>()
 
 /** Runs each job once on a standby. The last run is kept, because most mitigations do not change it. */
 function recordSteps(scenario: Scenario): Measurements['flowSteps'] {
@@ -61,6 +73,43 @@ function recordSteps(scenario: Scenario): Measurements['flowSteps'] {
   if (lastRun?.key !== key) lastRun = { key, flowSteps: runWorkload(planned).measurements.flowSteps }
   RECORDED.set(scenario, lastRun.flowSteps)
   return lastRun.flowSteps
+}
+
+/** Identifies a request by its client and its index in that client's flow. */
+type Place = readonly [client: ClientLoad, at: number]
+
+/**
+ * Returns what a lagging standby does with the write `later`, or null if it forwards that write, or if the two requests
+ * do not write the same storage key.
+ */
+function findTriedResult(scenario: Scenario, later: Place, earlier: Place): TriedResult | null {
+  const flowSteps = recordSteps(scenario)
+  const [second, first] = [later, earlier].map(([{ name }, at]) => flowSteps.find(name, at).example?.served)
+  if (scenario.server.switches.standby_writes === 'forwarded' || !second?.lastWritten || !first?.lastWritten)
+    return null
+  if (!sharesKey(second, first) || listSteps(scenario, later[0])[later[1]]?.kind !== 'write') return null
+  const known = TRIED.get(flowSteps) ?? new Map<string, TriedResult | null>()
+  TRIED.set(flowSteps, known)
+  const key = `${later[1]} ${later[0].name}`
+  if (!known.has(key)) known.set(key, tryOnStuckStandby(scenario, later))
+  return known.get(key) ?? null
+}
+
+/**
+ * Runs each job once, and sends only one request to a standby, which applies nothing. That request has the root token,
+ * because the standby would refuse a new token before it tries the write.
+ */
+function tryOnStuckStandby(scenario: Scenario, [{ name }, position]: Place): TriedResult | null {
+  const planned = eachClient(sendToStandby(planDryRun(scenario)), (client) => ({
+    ...client,
+    routing: { kind: 'active-only' },
+    flow: client.flow.map((request, at) =>
+      client.name === name && at === position ? { ...request, token: { kind: 'root' } } : { ...request, node: null },
+    ),
+  }))
+  const { measurements } = runWorkload(replaceLag(planned, lagEverywhere(chooseLag('any')), micros(0)))
+  if (measurements.flowSteps.find(name, position).missed === 0) return null
+  return measurements.value({ name: 'failed_jobs', client: name }, { kind: 'count' }) > 0 ? 'refused' : 'lost'
 }
 
 const KNOWN = new WeakMap<Scenario, readonly Dependencies[]>()
@@ -77,11 +126,13 @@ export function findDependencies(scenario: Scenario): readonly Dependencies[] {
   const findExample = ({ name }: ClientLoad, at: number): Exchange | null => flowSteps.find(name, at).example
   const pair = (writer: ClientLoad, reader: ClientLoad): readonly Dependency[] =>
     reader.flow.flatMap((reading, read) =>
-      writer.flow.flatMap((writing, write) =>
-        isReadBack(reading, writing) || isReadOf(findExample(reader, read), findExample(writer, write))
-          ? [{ write, read }]
-          : [],
-      ),
+      writer.flow.flatMap((writing, write) => {
+        if (writer === reader && write >= read) return []
+        if (isReadBack(reading, writing) || isReadOf(findExample(reader, read), findExample(writer, write)))
+          return [{ write, read }]
+        const tried = findTriedResult(scenario, [reader, read], [writer, write])
+        return tried === null ? [] : [{ write, read, tried }]
+      }),
     )
   const listHanded = (reader: ClientLoad): readonly HandedDependency[] => {
     const chain = listChain(reader, clients)
@@ -101,7 +152,7 @@ export function findDependencies(scenario: Scenario): readonly Dependencies[] {
     })
   }
   const found = clients.map((client) => ({
-    own: pair(client, client).filter(({ write, read }) => write < read),
+    own: pair(client, client),
     handed: listHanded(client),
   }))
   KNOWN.set(scenario, found)
@@ -124,8 +175,11 @@ export function findSharedReads(scenario: Scenario, reader: ClientLoad): readonl
       writer.flow.flatMap((writing, write) => {
         if (!reusesSession && [reading, writing].every(({ path }) => path.includes('${session}'))) return []
         const { example, rejection } = flowSteps.find(reader.name, read)
+        // The schedules of a client's own jobs in a row already test the writes to their fixed paths.
         const isShared =
-          isReadBack(reading, writing) || isReadOf(example ?? rejection, flowSteps.find(writer.name, write).example)
+          isReadBack(reading, writing) ||
+          isReadOf(example ?? rejection, flowSteps.find(writer.name, write).example) ||
+          (writer !== reader && findTriedResult(scenario, [reader, read], [writer, write]) !== null)
         return isShared ? [{ writer, write, read, canFailJob: removes || usesAnswer(reading) }] : []
       }),
     )

@@ -1,8 +1,14 @@
 /** What the jobs of one or more runs did, and the figures that compare mitigations. */
 
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
-import { micros, sumBy, type Micros } from '@fourtwelve/protocol'
-import { isUncheckedStep, type ClientLoad, type CountName, type ScenarioRun } from '@fourtwelve/scenario'
+import { isReadMethod, micros, sumBy, type Micros } from '@fourtwelve/protocol'
+import {
+  isUncheckedStep,
+  type ClientLoad,
+  type CountName,
+  type FlowRequest,
+  type ScenarioRun,
+} from '@fourtwelve/scenario'
 import { addRejections, countRejections, NO_REJECTIONS, type Rejections } from './logged-requests.ts'
 import { estimateLoad, type Load } from './node-load.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -21,6 +27,11 @@ export interface JobTotals extends Load {
   readonly missedSecretReads: number
   /** The reads that lacked a write which their job depends on, even where the value happened to be the same. */
   readonly missedWrites: number
+  /**
+   * Maps the name of a request other than a GET or LIST to the status with which a node answered it, although the node
+   * lacked a write that the job depends on. The field is absent if no node did so.
+   */
+  readonly staleAnswers?: Readonly<Record<string, number>> | undefined
   /** The counts of jobs and stale reads for each client, by its name. */
   readonly clients: Readonly<Record<string, JobCounts>>
   /** With rare stalls, shares and times come from runs with and without stalls, each by its weight. */
@@ -82,6 +93,8 @@ export const NO_JOBS: JobTotals = {
 
 const LAG_PERCENTILES: readonly number[] = Array.from({ length: 20 }, (_, at) => 5 * at + 2.5)
 
+export const nameRequest = ({ method, path }: FlowRequest): string => `${method} ${path}`
+
 export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | null }, workload: Workload): JobTotals {
   const { measurements, fingerprint = null } = run
   const { topology, clients } = workload
@@ -104,11 +117,18 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
   const rejections: Record<string, number> = {}
   for (const { status, reason, count } of clients.flatMap(({ name }) => measurements.rejections(name)))
     rejections[`${status} ${reason}`] = (rejections[`${status} ${reason}`] ?? 0) + count
+  const staleAnswers = clients.flatMap(({ name, flow }) =>
+    flow.flatMap((request, at) => {
+      const status = isReadMethod(request.method) ? null : measurements.flowSteps.find(name, at).missedStatus
+      return status === null ? [] : [[nameRequest(request), status] as const]
+    }),
+  )
   const counts = measurements.counts()
   const lags = nodesOfTopology(topology).map((node) => measurements.replicationLag.of(node))
   return {
     ...Object.values(ofClients).reduce(addCounts, NO_JOBS),
     missedWrites: measurements.missedWrites(),
+    staleAnswers: staleAnswers.length === 0 ? undefined : Object.fromEntries(staleAnswers),
     ...estimateLoad(measurements, workload),
     clients: ofClients,
     times: [...measurements.jobTimes().sorted()].filter(Number.isFinite).map(micros),
@@ -135,6 +155,7 @@ export function addTotals(a: JobTotals, b: JobTotals): JobTotals {
   return {
     ...addCounts(a, b),
     missedWrites: a.missedWrites + b.missedWrites,
+    staleAnswers: a.staleAnswers === undefined ? b.staleAnswers : { ...b.staleAnswers, ...a.staleAnswers },
     activeLoad: average('activeLoad'),
     standbyLoad: average('standbyLoad'),
     jobRate: average('jobRate'),

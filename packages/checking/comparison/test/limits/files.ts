@@ -94,6 +94,12 @@ const SHARED_DATA = [
   ['a lock beside another lock', lockBeside(OTHER_LOCK), 'any'],
   ['a lock beside a slow reader', lockBeside([{ get: PUT.put, pause: '70s' }]), 'any'],
   ['a lock that another client takes, too', lockBeside([{ ...TAKE, pause: '30s' }, RELEASE]), 'unknown shared-data'],
+  [
+    'a lock that two clients take, each with its own index',
+    lockBeside([{ ...TAKE, pause: '2s' }, RELEASE]),
+    'unknown shared-data',
+    { mitigation: 'conditional-forward' },
+  ],
   ['a lock that is held', loop(IS_FREE, TAKE, { ...RELEASE, pause: '500ms' }), '1s shared-data'],
   ['a lock that is released at once', loop(IS_FREE, TAKE, RELEASE), '1s shared-data'],
   ["a check of a lock's metadata", loop({ ...IS_FREE, get: RELEASE.delete }, TAKE, RELEASE), '1s shared-data'],

@@ -30,6 +30,7 @@ import {
 /** Calls a rule for the first client of a scenario. */
 const forFirst = (rule, scenario) => rule(scenario, scenario.clients[0])
 const DELETE = { ...READ, method: 'DELETE' }
+const CREATE = { ...WRITE, path: 'secret/data/new' }
 
 describe('dependencies', () => {
   it.each([
@@ -38,6 +39,9 @@ describe('dependencies', () => {
     ['a read that must find nothing', [DELETE, { ...READ_MISSING, path: READ.path }], [{ write: 0, read: 1 }]],
     ['no read before the write', [READ, READ, WRITE], []],
     ['no read of another secret', [WRITE, READ_OTHER], []],
+    ['a deletion of a new secret', [CREATE, { ...DELETE, path: CREATE.path }], [{ write: 0, read: 1, tried: 'lost' }]],
+    ['a patch of a new secret', [CREATE, { ...CREATE, method: 'PATCH' }], [{ write: 0, read: 1, tried: 'refused' }]],
+    ['no deletion of an old secret', [WRITE, DELETE], []],
     ['no second write', [WRITE, WRITE], []],
     ['no use of a new token', [LOGIN, { ...READ, path: 'auth/token/lookup-self', token: RENEW.token }], []],
   ])('within a job include %s', (_, flow, own) => {

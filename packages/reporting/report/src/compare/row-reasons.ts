@@ -1,7 +1,8 @@
-/** Says why a row of the table has no tick, although no job in its sample failed or read a stale value. */
+/** Says why a row of the table has no tick, if its shares of failed and stale jobs do not explain that. */
 
 import {
   findNeededLimit,
+  findUnforwardedWrite,
   isBaseline,
   isOverloaded,
   judge,
@@ -11,7 +12,7 @@ import {
   type Workload,
 } from '@fourtwelve/comparison'
 import { joinWords } from '@fourtwelve/text'
-import { formatDuration } from '@fourtwelve/protocol'
+import { formatDuration, isSuccessStatus } from '@fourtwelve/protocol'
 
 /** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
 const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly condition: string }>> = {
@@ -59,8 +60,19 @@ export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): 
 /** Returns what goes wrong above the row's limit. */
 export const explainLimit = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].reason
 
+function explainUnforwardedWrite({ totals }: ComparedMitigation, workload: Workload): string | null {
+  const write = findUnforwardedWrite(totals, workload)
+  if (write === null) return null
+  const node = workload.topology.length === 1 ? 'standby' : 'node'
+  const tries = `a lagging ${node} tries ${write.request} on its own data`
+  return isSuccessStatus(write.status)
+    ? `${tries}, returns ${write.status}, and changes nothing (counted as stale)`
+    : `${tries}, and returns ${write.status} instead of forwarding it`
+}
+
 function findReason(result: ComparedMitigation, workload: Workload): string | null {
   const verdict = judge(result, workload)
+  if (verdict === 'not-enough') return explainUnforwardedWrite(result, workload)
   if (verdict === 'by-luck') return explainLimit(result)
   return verdict === 'unconfirmed' && result.isLimitUnknown === true ? explainUnknownLimit(result) : null
 }

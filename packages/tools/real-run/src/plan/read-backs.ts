@@ -1,6 +1,6 @@
 /**
  * Finds the reads whose staleness cannot be judged on a real cluster, because the response does not show whether it
- * includes the write that the job depends on.
+ * includes the write that the job depends on. A deletion or revocation that a standby can lose counts as such a read.
  */
 
 import { findDependencies } from '@fourtwelve/comparison'
@@ -54,9 +54,11 @@ export function listUnjudgedReads(
         return write === undefined || read === undefined || isJudged(write, read, isOwn) ? [] : [read.template.path]
       }
       const unjudged: UnjudgedReads = {
-        old_value_jobs: own.flatMap(({ write, read }) => check(client.flow[write], read, true)),
-        missed_hand_over_jobs: handed.flatMap(({ writer, write, read, isByValue }) =>
-          isByValue ? [] : check(chain[writer]?.flow[write], read, false),
+        old_value_jobs: own.flatMap(({ write, read, tried }) =>
+          tried === 'refused' ? [] : check(client.flow[write], read, true),
+        ),
+        missed_hand_over_jobs: handed.flatMap(({ writer, write, read, isByValue, tried }) =>
+          tried === 'refused' || (isByValue && tried !== 'lost') ? [] : check(chain[writer]?.flow[write], read, false),
         ),
       }
       return [client.name, unjudged]
