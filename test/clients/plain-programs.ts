@@ -25,7 +25,7 @@ export interface Job {
   readonly dialect: 'vault' | 'openbao'
   /**
    * Whether the program does more between its write and its read: it logs in with a new secret ID, deletes a new
-   * secret, and creates a token for another program.
+   * secret, and revokes a new token by its accessor.
    */
   readonly hasDependentWrites: boolean
 }
@@ -35,29 +35,34 @@ const DEPENDENT_WRITES = {
 client.auth.approle.login("web", secret_id, use_token=False)
 client.secrets.kv.v2.create_or_update_secret("temporary", {"a": "b"})
 client.secrets.kv.v2.delete_latest_version_of_secret("temporary")
-client.auth.token.create(policies=["default"])`,
+client.auth.token.revoke_accessor(client.auth.token.create(policies=["default"])["auth"]["accessor"])`,
   curl: String.raw`api() { path=$1; shift; call -H "X-Vault-Token: $token" "$@" "$VAULT_ADDR/v1/$path"; }
 created=$(api auth/approle/role/web/secret-id -d '{}')
 id=$(echo "$created" | sed 's/.*"secret_id":"\([^"]*\).*/\1/')
 api auth/approle/login -d '{"role_id":"web","secret_id":"'"$id"'"}' >/dev/null
 api secret/data/temporary -d '{"data":{"a":"b"}}' >/dev/null
 api secret/data/temporary -X DELETE
-api auth/token/create -d '{"policies":["default"]}' >/dev/null`,
+created=$(api auth/token/create -d '{"policies":["default"]}')
+accessor=$(echo "$created" | sed 's/.*"accessor":"\([^"]*\).*/\1/')
+api auth/token/revoke-accessor -d '{"accessor":"'"$accessor"'"}'`,
   cli: `id=$(vault write -f -field=secret_id auth/approle/role/web/secret-id)
 vault write auth/approle/login role_id=web secret_id="$id" >/dev/null
 vault kv put secret/temporary a=b
 vault kv delete secret/temporary
-vault token create -policy=default >/dev/null`,
+accessor=$(vault token create -policy=default -field=token_accessor)
+vault token revoke -accessor "$accessor"`,
   go: `id := must(client.Logical().Write("auth/approle/role/web/secret-id", nil)).Data["secret_id"]
   must(client.Logical().Write("auth/approle/login", map[string]any{"role_id": "web", "secret_id": id}))
   must(client.Logical().Write("secret/data/temporary", map[string]any{"data": map[string]any{"a": "b"}}))
   must(client.Logical().Delete("secret/data/temporary"))
-  must(client.Auth().Token().Create(&api.TokenCreateRequest{Policies: []string{"default"}}))`,
+  created := must(client.Auth().Token().Create(&api.TokenCreateRequest{Policies: []string{"default"}}))
+  must(0, client.Auth().Token().RevokeAccessor(created.Auth.Accessor))`,
   node: `const { secret_id } = (await call('POST', 'auth/approle/role/web/secret-id', {})).data
 await call('POST', 'auth/approle/login', { role_id: 'web', secret_id })
 await call('POST', 'secret/data/temporary', { data: { a: 'b' } })
 await call('DELETE', 'secret/data/temporary')
-await call('POST', 'auth/token/create', { policies: ['default'] })`,
+const { accessor } = (await call('POST', 'auth/token/create', { policies: ['default'] })).auth
+await call('POST', 'auth/token/revoke-accessor', { accessor })`,
 }
 
 const writeMore = (language: keyof typeof DEPENDENT_WRITES, job?: Job): string =>

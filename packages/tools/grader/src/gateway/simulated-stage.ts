@@ -53,7 +53,7 @@ export function createSimulatedStage(
   return {
     dialect: running.dialect,
     isRealFailover,
-    triesWrites: true,
+    testsWrites: true,
     rootToken: running.rootToken(),
     first,
     standbys: running.control.nodes.filter((node) => node !== first && clusterOf(node) === cluster),

@@ -10,10 +10,10 @@ export interface Stage {
   readonly dialect: Dialect
   readonly isRealFailover: boolean
   /**
-   * Whether a standby checks a write against its own data before it forwards the write. If not, a response that is
-   * marked as a forwarded write does not show what a standby would have done.
+   * Whether a write that is sent to a standby gets the response of a standby, with either value of `standby_writes`. If
+   * not, the active node executes every write, so a forwarded write does not show what a standby would have done.
    */
-  readonly triesWrites: boolean
+  readonly testsWrites: boolean
   /** The server's root token, which stays valid after a reset. */
   readonly rootToken: string | null
   /** The node that is active after a reset. */

@@ -96,7 +96,7 @@ export async function withRealStage<Result>(
     const result = await use({
       dialect: dialectOf(config),
       isRealFailover: false,
-      triesWrites: false,
+      testsWrites: false,
       rootToken,
       first,
       standbys,

@@ -1,6 +1,6 @@
 /**
  * In the trial `own-write`, each request after a write goes to a standby that has not applied that write. The standby
- * forwards, refuses or answers the request by its own rules.
+ * forwards, refuses or answers the request by its own rules, and may acknowledge a write without storing anything.
  */
 
 import type { NodeId } from '@fourtwelve/protocol'
@@ -73,7 +73,7 @@ function startRun(
   extra: ReadonlySet<Position | null>,
 ): TrialRun {
   const { stage } = context
-  const { triesWrites } = stage
+  const { testsWrites } = stage
   const catchUpPoints = new Set(exposures.flatMap(({ applied }) => applied ?? []))
   /** The client's writes that the standby has not applied. */
   let lacked: Exchange[] = []
@@ -99,7 +99,7 @@ function startRun(
       // A request cannot depend on a write that was acknowledged only after the request began.
       const writes = lacked.filter(({ answeredAt }) => answeredAt <= at)
       const isWrong = (exchange: Exchange): boolean => {
-        const text = describeWrongAnswer(exchange, { standby, writes, triesWrites })
+        const text = describeWrongAnswer(exchange, { standby, writes, testsWrites })
         if (text !== null) problems.set(position, { text, revocation: findMissedRevocation(exchange, writes) })
         return text !== null
       }
@@ -116,14 +116,14 @@ function startRun(
       if (leftOut.has(hit.position)) return { ...outcome, reason: BEYOND_LIMIT, isUnaffected: false }
       const problem = problems.get(hit.position)
       if (problem !== undefined) return judgeWrongAnswer(outcome, hit, problem)
-      return hit.met.length === 0 && isForwarded(hit.attempts[0]) ? judgeForwarded(hit, triesWrites) : outcome
+      return hit.met.length === 0 && isForwarded(hit.attempts[0]) ? judgeForwarded(hit, testsWrites) : outcome
     },
   })
 }
 
-function judgeForwarded({ position, attempts }: Hit, triesWrites: boolean): RequestVerdict {
+function judgeForwarded({ position, attempts }: Hit, testsWrites: boolean): RequestVerdict {
   const [first] = attempts
-  if (!triesWrites && first.served.forwarded === 'write') {
+  if (!testsWrites && first.served.forwarded === 'write') {
     const reason = `--real-server cannot test ${nameRequest(first.key, position.occurrence)} on a standby.`
     return { position, result: 'not-exercised', reason, met: [] }
   }

@@ -12,18 +12,20 @@ export interface Lack {
   readonly standby: NodeId
   /** The client's writes that the standby lacks, and that were acknowledged before the request began. */
   readonly writes: readonly Exchange[]
-  /** Whether the standby has tried the request on its own data, even if the request stores something. */
-  readonly triesWrites: boolean
+  /** Whether the response is that of a standby even for a request that stores something. */
+  readonly testsWrites: boolean
 }
 
 /** Returns what is wrong with a response, as the end of a sentence about its request, or null if nothing is. */
-export function describeWrongAnswer(exchange: Exchange, { standby, writes, triesWrites }: Lack): string | null {
+export function describeWrongAnswer(exchange: Exchange, { standby, writes, testsWrites }: Lack): string | null {
   const { served, status, path, position } = exchange
   const usual = position?.usual
   if (usual === undefined || served.servedBy !== standby) return null
   const missed = writes.findLast((write) => missesWrite(served, write.served))
   if (missed !== undefined && usual.kind !== 'login' && !hasWritten(usual)) {
-    if (missed.path === path && isReading(usual)) return 'returned a stale value'
+    // A standby that lacks both the creation and the deletion of a secret gives the right 404.
+    const isAbsent = status === 404 && usual.status === 404
+    if (missed.path === path && isReading(usual) && !isAbsent) return 'returned a stale value'
     // A write to another path can change a storage key, such as a role, without changing what the request returns.
     if (status !== usual.status || exchange.bodyHash !== usual.bodyHash) return `missed its write to ${missed.path}`
   }
@@ -31,7 +33,7 @@ export function describeWrongAnswer(exchange: Exchange, { standby, writes, tries
   if (isRefusedBy(standby, exchange)) return `got a ${status} from a standby without ${lacked}`
   if (!isSuccessStatus(status)) return null
   if (usual.status >= 400) return `got a ${status} instead of a ${usual.status} from a standby without ${lacked}`
-  if (triesWrites && usual.kind === 'write' && hasWritten(usual) && !hasWritten(exchange))
+  if (testsWrites && usual.kind === 'write' && hasWritten(usual) && !hasWritten(exchange))
     return `got a ${status} from a standby, which stored nothing`
   const change = hasOtherTerms(exchange, usual) ? writes.findLast((write) => configures(write, path)) : undefined
   return change === undefined ? null : `missed its write to ${change.path}`

@@ -19,6 +19,8 @@ const FLAGS = {
   dialect: { ...TEXT, default: 'vault' },
   standbys: { ...TEXT, default: '2' },
   failover: { ...TEXT, default: 'quick' },
+  /** The switch `standby_writes`, which `grade` takes with `--set`. */
+  'standby-writes': TEXT,
   positions: { ...TEXT, default: '20' },
   timeout: { ...TEXT, default: '60' },
   config: { ...TEXT, default: '{}' },
@@ -55,7 +57,7 @@ export async function gradeCase(
       {
         dialect,
         standbys: Number(flags.standbys),
-        switches: { failover: flags.failover },
+        switches: { failover: flags.failover, standby_writes: flags['standby-writes'] },
         config: JSON.parse(flags.config),
       },
       JSON.parse(flags.requests),

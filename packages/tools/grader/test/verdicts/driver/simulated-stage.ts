@@ -99,7 +99,7 @@ export function createSimulatedStage(options: object, requests: readonly object[
   return {
     dialect: dialectOf(settings.config),
     isRealFailover: settings.config.switches.failover === 'real',
-    triesWrites: true,
+    testsWrites: true,
     rootToken: 'root',
     first,
     standbys,
