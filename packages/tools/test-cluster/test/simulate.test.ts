@@ -49,6 +49,18 @@ describe('the cluster', () => {
     })
   })
 
+  test('names a deletion that a standby has ignored, unless standbys forward each write at once', async () => {
+    const deleteNew = (options: SimulateOptions) =>
+      simulate({ lag: '1s', route: ['active', 'n1'], ...options }, async ({ url, token, readCommitted }) => {
+        const headers = { 'X-Vault-Token': token }
+        await fetch(`${url}/v1/secret/data/new`, { method: 'POST', headers, body: '{"data":{"a":1}}' })
+        await fetch(`${url}/v1/secret/data/new`, { method: 'DELETE', headers })
+        expect(readCommitted('secret/data/new')).toBeNull()
+      })
+    await expect(deleteNew({})).rejects.toThrow('n1  DELETE secret/data/new  204 stale read, stored nothing')
+    await deleteNew({ switches: { standby_writes: 'forwarded' } })
+  })
+
   test.each<[SimulateOptions, string]>([
     [{ route: ['n2', 'active'] }, 'n2 n0 n2'],
     [{ balancer: 'plain' }, 'n0 n0 n0'],

@@ -1,12 +1,11 @@
 /** Lists the first requests that lag affected or may have, in the columns that `simulate` uses for a failed run. */
 
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import type { AffectedRequest } from '@fourtwelve/test-cluster'
+import { describeStaleRead, type AffectedRequest } from '@fourtwelve/test-cluster'
 import { showControlCharacters, wrapText } from '@fourtwelve/text'
 
 const EFFECTS = {
   rejected: 'node is behind',
-  stale: 'stale read',
   denied: 'due to lag',
   'stale-token': 'stale token or policy',
   unchecked: null,
@@ -43,7 +42,8 @@ function formatRows(requests: readonly AffectedRequest[], width: number): readon
   return requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken }) => {
     const time = formatTime(sentAt).padStart(formatTime(last.sentAt).length)
     const before = `  ${String(number).padStart(String(last.number).length)}  ${time}  ${node}  ${method} `
-    const remarks = [EFFECTS[effect], hasRootToken ? 'root token' : null, times > 1 ? `${times} times` : null]
+    const named = effect === 'stale' ? describeStaleRead(method) : EFFECTS[effect]
+    const remarks = [named, hasRootToken ? 'root token' : null, times > 1 ? `${times} times` : null]
     const after = `  ${status} ${remarks.filter((remark) => remark !== null).join(', ')}`.trimEnd()
     const room = Math.max(PATH_LENGTH_MIN, width - before.length - after.length)
     return before + shortenMiddle(showControlCharacters(path), room) + after

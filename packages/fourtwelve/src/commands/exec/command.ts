@@ -19,6 +19,8 @@ Examples:
 
 Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, how many reads were stale, and how many got a 403 that the active node would not have returned. It also counts the other requests that reached a standby that was behind. If the command fails, exec lists the first requests.
 
+A lagging standby can also refuse or ignore a write, which counts as a stale read. --balancer worst-case sends every write to the active node, so send writes to an address in FOURTWELVE_STANDBYS to test that.
+
 The command gets these environment variables:
   VAULT_ADDR             the address of n0, the active node; with --balancer, the load balancer's address
   VAULT_TOKEN            the root token

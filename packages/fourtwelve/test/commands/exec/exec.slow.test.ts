@@ -171,6 +171,19 @@ fourtwelve: 4 requests, 0 got a 412, 1 stale read
 `)
 })
 
+test.each([
+  ['tried-first', '400\n', 'n1  POST secret/data/new  400 stale read, stored nothing'],
+  ['forwarded', '200\n', '0 stale reads'],
+])('reports the check-and-set of a new secret on a standby with standby_writes=%s', (value, status, line) => {
+  const text = `${SEND}
+    await send(active, 'secret/data/new', { data: { a: 1 } })
+    const body = { data: { a: 2 }, options: { cas: 1 } }
+    console.log((await send(process.env.FOURTWELVE_STANDBYS, 'secret/data/new', body)).status)
+    process.exit(3)`
+  const { out, err } = exec(...LAGGING, '--set', `switches.standby_writes=${value}`, ...script(text))
+  expect([out, err]).toEqual([status, expect.stringContaining(line)])
+})
+
 const POLICY = `const writePolicy = (path) =>
   send(active, 'sys/policies/acl/app', { policy: 'path "' + path + '" { capabilities = ["read"] }' });
   const create = async (body) => (await (await send(active, 'auth/token/create', { policies: ['app'], ...body })).json()).auth.client_token;`

@@ -8,6 +8,7 @@ import { formatClockTime, formatDuration, LONG_RUN, type HistoryRecord, type Mic
 import { describeLag, type LagModel } from '@fourtwelve/runtime-contract'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { showControlCharacters } from '@fourtwelve/text'
+import { describeStaleRead } from '../cluster/stale-read.ts'
 import type { LoggedRequest } from './cluster/request-log.ts'
 import { isNodeFault, WORST_CASE } from './conditions/conditions.ts'
 import type { SimulateOptions } from './options/options.ts'
@@ -148,12 +149,11 @@ function listEvents({ log, events, endedAt }: FailedRun): readonly string[] {
 function listCells({ number, node, method, path, status, endedAt, note, isStale }: LoggedRequest): readonly string[] {
   const outcome = status ?? (endedAt === null ? 'no response yet' : 'no response:')
   // Remove the heading, such as "1 error occurred:", that Vault puts before a list of errors.
-  const reason = isStale
-    ? 'stale read'
-    : note
-        .replace(/^\d+ errors? occurred:\s+\* /, '')
-        .replaceAll(/\s+/g, ' ')
-        .trim()
+  const error = note
+    .replace(/^\d+ errors? occurred:\s+\* /, '')
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+  const reason = isStale ? describeStaleRead(method) : error
   const request = nameRequest(method, path)
   return [String(number), `${node ?? '-'}  ${request}  ${outcome} ${shorten(reason, NOTE_LENGTH_MAX)}`.trimEnd()]
 }

@@ -61,6 +61,7 @@ export interface SimulatedRequest {
   readonly status: number | null
   /**
    * Whether the request was a stale read: the node had not yet applied an acknowledged write to the data that was read.
+   * That includes a write which a standby has refused or ignored because of its outdated data.
    */
   readonly stale: boolean
 }
