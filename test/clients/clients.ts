@@ -220,6 +220,6 @@ export const cleanEnvironment = (): NodeJS.ProcessEnv => ({
 export const runEveryday = (client: Client, cluster: NodeJS.ProcessEnv): Promise<string> =>
   start(client.run, { ...cleanEnvironment(), ...cluster, CLIENT_TASK: 'everyday' })
 
-async function start([file, ...rest]: Command, env: NodeJS.ProcessEnv): Promise<string> {
+export async function start([file, ...rest]: Command, env: NodeJS.ProcessEnv): Promise<string> {
   return (await promisify(execFile)(file, rest, { env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 16 * 1024 * 1024 })).stdout
 }

@@ -11,6 +11,17 @@ function expandFormula({ retry, ...policy }: ClientPolicy): object {
   return { ...policy, retry: { kind: 'listed', statuses, retryServerErrors, retryAfter, waits: listWaits(retry) } }
 }
 
+/** Returns the preset with the suffix of that release or of the next one that has such a name, or else today's. */
+function findPreset(name: string, version: string): ClientPolicy {
+  const [legacy = name] = Object.keys(CLIENT_PRESETS)
+    .filter((other) => other.replace(/-\d+\.\d+\.\d+$/, '') === name && other !== name)
+    .filter((other) => compareNames(other, `${name}-${version}`) >= 0)
+    .toSorted(compareNames)
+  return CLIENT_PRESETS[legacy]
+}
+
+const compareNames = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true })
+
 test.each([
   ['d0990ee', '1.0.0'],
   ['16d3840', '1.1.0'],
@@ -22,9 +33,9 @@ test.each([
   ['6f13d49', '1.7.0'],
   ['7cb5acf', '1.8.0'],
   ['5adfc4a', '1.9.0'],
-])('the presets of %s have their names, or those with -%s', (release, version) => {
+])('the presets of %s have their names, or those with -%s or a later suffix', (release, version) => {
   for (const [name, policy] of Object.entries<ClientPolicy>(JSON.parse(readReleased(release, 'presets.json'))))
-    expect(expandFormula(CLIENT_PRESETS[`${name}-${version}`] ?? CLIENT_PRESETS[name]), name).toEqual({
+    expect(expandFormula(findPreset(name, version)), name).toEqual({
       ...expandFormula(policy),
       help: expect.any(String),
     })
@@ -43,5 +54,21 @@ steps:
   - { node: n1, get: sys/mounts, mitigation: ${mitigation}, expect: ${status} }
 `
   const { code, out, err } = await runOnFiles('d0990ee', 'run file', { file })
+  expect(code, out + err).toBe(0)
+})
+
+test.each([
+  ['java-retry', 200],
+  ['java-retry-1.9.0', 400],
+])('a login with %s gets a %i from a standby that lacks the user for a moment', async (mitigation, status) => {
+  const file = `question: Does the client repeat a rejected login?
+topology: { standbys: 1 }
+lag: 400ms
+given: { users: { other: { password: pw } } }
+steps:
+  - { node: n0, post: auth/userpass/users/new, body: { password: pw }, expect: 204 }
+  - { node: n1, post: auth/userpass/login/new, token: none, body: { password: pw }, mitigation: ${mitigation}, expect: ${status} }
+`
+  const { code, out, err } = await runOnFiles('5adfc4a', 'run file', { file })
   expect(code, out + err).toBe(0)
 })

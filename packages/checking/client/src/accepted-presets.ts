@@ -1,5 +1,5 @@
 /**
- * All client presets that a scenario may name: the current ones, and the legacy ones from release 1.0.0. The help text,
+ * All client presets that a scenario may name: the current ones, and the legacy ones from earlier releases. The help text,
  * the manual and the fuzzer use only the current ones.
  */
 

@@ -13,6 +13,8 @@ export interface ClientPolicy {
      */
     readonly unmetIndex?: true
   }
+  /** The requests with one of these methods, or whose path matches this regular expression, are retried after any error. */
+  readonly retriesAnyError?: { readonly methods: readonly Method[]; readonly path: string }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy
   /** The values of `X-Vault-Inconsistent`. OpenBao's clients send them with every request, even without an index. */
@@ -74,6 +76,8 @@ interface RetriedErrors {
   readonly statuses: readonly (number | 'lost')[]
   /** Retry after 429, after 500 and above except 501, and without a response: the default of go-retryablehttp. */
   readonly retryServerErrors: boolean
+  /** Retry after every status from 300 up. `policyFor` sets this for the requests of `retriesAnyError`. */
+  readonly retryAllErrors?: true
   /** If this rule is omitted, the client ignores the header Retry-After. */
   readonly retryAfter?: RetryAfterRule
 }

@@ -6,7 +6,7 @@
 
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 import { NO_TIMEOUT, type ClientPolicy, type IndexPolicy, type RetryPolicy } from './client-policy.ts'
-import { FAST_RETRY, JAVA_RETRY, retryLikeRuby, retryLikeUrllib3 } from './library-retries.ts'
+import { FAST_RETRY, JAVA_RETRIES, retryLikeRuby, retryLikeUrllib3 } from './library-retries.ts'
 
 export type CurrentPreset = VaultPreset | OpenBaoPreset
 
@@ -214,7 +214,11 @@ export const CURRENT_PRESETS: Readonly<Record<CurrentPreset, ClientPolicy & { re
     retry: retryLikeRuby(20),
   },
 
-  'java-retry': { help: 'vault-java-driver with withRetries: five retries within 5 s.', ...LIBRARY, retry: JAVA_RETRY },
+  'java-retry': {
+    help: 'vault-java-driver with withRetries: five retries within 5 s, also of a rejected login.',
+    ...LIBRARY,
+    ...JAVA_RETRIES,
+  },
 
   // The Go client with MaxRetries 40, MinRetryWait 50 ms, MaxRetryWait 1 s, retryablehttp.DefaultBackoff, and a
   // CheckRetry that accepts only 412.

@@ -71,6 +71,7 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
   const isThrottled = status === 429 || status === 503
   const isRetried =
     retry.statuses.includes(status) ||
+    (retry.retryAllErrors === true && (status === 'lost' || status >= 300)) ||
     (retry.retryServerErrors && isServerError(status)) ||
     (retry.retryAfter === 'urllib3' && asked !== null && (isThrottled || status === 413))
   const own = isRetried && number <= retry.max ? computeWait(retry, number, unit) : null
@@ -83,13 +84,19 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
 const readRetryAfter = (header: string | undefined): Micros | null =>
   header !== undefined && /^\d{1,9}$/.test(header) ? seconds(Number(header)) : null
 
-/** Returns the policy for one request, without the retries that `neverRetries` rules out for it. */
+/** Returns the policy for one request, after applying `retriesAnyError` and `neverRetries`. */
 export function policyFor(
   policy: ClientPolicy,
-  { method, index }: Pick<VaultRequest, 'method' | 'index'>,
+  { method, index, path = '' }: Pick<VaultRequest, 'method' | 'index'> & { readonly path?: string },
 ): ClientPolicy {
-  const { retry, neverRetries } = policy
-  if (neverRetries === undefined || retry.kind === 'none') return policy
+  const { retry, neverRetries, retriesAnyError } = policy
+  if (retry.kind === 'none') return policy
+  if (
+    retriesAnyError !== undefined &&
+    (retriesAnyError.methods.includes(method) || new RegExp(retriesAnyError.path).test(path))
+  )
+    return { ...policy, retry: { ...retry, retryAllErrors: true } }
+  if (neverRetries === undefined) return policy
   if (neverRetries.methods?.includes(method) === true) return { ...policy, retry: { kind: 'none' } }
   if (neverRetries.unmetIndex !== true || index.length === 0) return policy
   return { ...policy, retry: { ...retry, statuses: retry.statuses.filter((status) => status !== 412) } }

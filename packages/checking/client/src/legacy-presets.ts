@@ -1,6 +1,6 @@
 /**
- * Provides the original versions of the client presets that have changed since release 1.0.0, under names such as
- * `go-1.0.0` (docs/upgrading.md#presets-of-100).
+ * Provides the earlier versions of the client presets that have changed. A name such as `go-1.0.0` has the last
+ * release in which the preset behaved that way (docs/upgrading.md#presets-of-100).
  */
 
 import type { ClientPolicy } from './client-policy.ts'
@@ -22,15 +22,19 @@ const RETRIES_OF_1_0_0 = {
 } as const
 
 type ChangedPreset = keyof typeof RETRIES_OF_1_0_0
-export type LegacyPreset = `${ChangedPreset}-1.0.0`
+export type LegacyPreset = `${ChangedPreset}-1.0.0` | 'java-retry-1.9.0'
 type LegacyPresets = Readonly<Record<LegacyPreset, ClientPolicy & { readonly help: string }>>
 
-export function deriveLegacyPresets(current: Readonly<Record<ChangedPreset, ClientPolicy>>): LegacyPresets {
+export function deriveLegacyPresets(
+  current: Readonly<Record<ChangedPreset | 'java-retry' | 'none', ClientPolicy>>,
+): LegacyPresets {
   const entries = Object.entries(RETRIES_OF_1_0_0).map(([name, earlier]) => {
     const policy = current[name as ChangedPreset]
     if (policy.retry.kind === 'none') throw new Error(`the preset ${name} must retry`)
     const { retryAfter: _, ...retry } = policy.retry
     return [`${name}-1.0.0`, { ...policy, retry: { ...retry, ...earlier }, help: `${name} as in release 1.0.0.` }]
   })
-  return Object.fromEntries(entries) as LegacyPresets
+  const retry = { ...current['java-retry'].retry, statuses: [412, 500, 502, 503, 'lost'] }
+  const java = { ...current.none, retry, help: 'java-retry as in release 1.9.0.' }
+  return { ...Object.fromEntries(entries), 'java-retry-1.9.0': java } as LegacyPresets
 }

@@ -1,7 +1,7 @@
 /** Defines the retry policies of the libraries whose waits double or stay the same. */
 
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
-import type { RetryPolicy } from './client-policy.ts'
+import type { ClientPolicy, RetryPolicy } from './client-policy.ts'
 
 type ExponentialRetry = Extract<RetryPolicy, { kind: 'exponential' }>
 
@@ -42,15 +42,36 @@ export const retryLikeRuby = (attempts: number): RetryPolicy => ({
 export const FAST_RETRY: RetryPolicy = retryWithDoubling(40, milliseconds(50), seconds(1))
 
 /**
- * The retry policy of `withRetries(5, 1000)` in vault-java-driver: five retries, 1 s apart. The driver does not retry a
- * 429 (docs/reference/clients.md#pitfalls).
+ * The paths that vault-java-driver has a method for, other than a plain read, list or write. Mounts and database
+ * credentials are left out, because a program may as well reach them with `logical()`, which retries less.
  */
-export const JAVA_RETRY: RetryPolicy = {
-  kind: 'exponential',
-  statuses: [412, 500, 502, 503, 'lost'],
-  retryServerErrors: false,
-  max: 5,
-  base: seconds(1),
-  factor: 1,
-  cap: null,
+const JAVA_METHODS = [
+  'auth/.+/login(?:/|$)',
+  'auth/token/(?:create(?:/|$)|(?:lookup|renew|revoke)-self$)',
+  'sys/wrapping/',
+  'sys/leases/(?:renew|revoke)',
+  '(?:delete|undelete|destroy)/',
+]
+
+/**
+ * Models `withRetries(5, 1000)` in vault-java-driver 6.2.1, which repeats a call that throws: five times, 1 s apart.
+ * A read, list or write returns a 4xx other than 412 as a value, and the other methods throw after any error
+ * (docs/reference/clients.md#java-retries). The driver follows no redirect.
+ */
+export const JAVA_RETRIES: Pick<ClientPolicy, 'retry' | 'retriesAnyError' | 'followRedirects'> = {
+  retry: {
+    kind: 'exponential',
+    statuses: [301, 307, 412, 500, 501, 502, 503, 504, 'lost'],
+    retryServerErrors: false,
+    max: 5,
+    base: seconds(1),
+    factor: 1,
+    cap: null,
+  },
+  // A namespace or a mount can come before these paths, but what follows `data/` or `metadata/` is a secret's name.
+  retriesAnyError: {
+    methods: ['DELETE'],
+    path: `^(?:(?!data/|metadata/)[^/]+/)*(?:${JAVA_METHODS.join('|')})`,
+  },
+  followRedirects: 0,
 }

@@ -236,7 +236,8 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     preset: 'none',
     // The driver creates a new HttpClient for each request, unless its VaultConfig supplies one.
     keepsConnection: false,
-    snippets: { 'java-retry': ['javaRetry'] },
+    // `grade` prints only the first snippet, because the second one fails its trial `bad-login`.
+    snippets: { 'java-retry': ['javaRetry', 'javaLoginRetry'] },
     best: { retry: 'java-retry' },
     fixes: ['new-token', 'long-lag'],
   },

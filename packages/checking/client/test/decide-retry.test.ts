@@ -70,7 +70,12 @@ describe('decide for the Go client with DefaultConfig', () => {
 describe('decide after a redirect', () => {
   const redirected = { number: 1, elapsed: START, status: 307, redirect: { to: nodeId(0), followed: 0 } } as const
 
-  it.each(Object.entries(CLIENT_PRESETS))('makes %s send the request to the new node', (_, policy) => {
+  it('makes java-retry retry instead, because the driver follows no redirect', () => {
+    expect(decide(CLIENT_PRESETS['java-retry'], redirected, 0)).toEqual({ kind: 'retry', after: 1_000_000 })
+  })
+
+  const following = Object.entries(CLIENT_PRESETS).filter(([name]) => name !== 'java-retry')
+  it.each(following)('makes %s send the request to the new node', (_, policy) => {
     expect(decide(policy, redirected, 0)).toEqual({ kind: 'redirect', to: 'n0' })
   })
 

@@ -2,7 +2,9 @@
 
 import type { Snippet } from './snippet.ts'
 
-export const FRAMEWORK_SNIPPETS: Readonly<Record<'ansibleRetry' | 'javaRetry' | 'springProxy', Snippet>> = {
+export const FRAMEWORK_SNIPPETS: Readonly<
+  Record<'ansibleRetry' | 'javaRetry' | 'javaLoginRetry' | 'springProxy', Snippet>
+> = {
   // The snippet lists the statuses, because a plain number of retries would not retry a 429. Ansible's lookups read the
   // variable under `vars`, and its modules read `module_defaults`.
   ansibleRetry: {
@@ -21,6 +23,11 @@ module_defaults:
   javaRetry: {
     where: 'Java, after the login, because it would repeat a wrong password',
     text: '// Needs vault-java-driver 6.2.1. Earlier ones return a 412 as empty data.\nvault.withRetries(5, 1000);',
+    tested: 'with vault-java-driver 6.2.1',
+  },
+  javaLoginRetry: {
+    where: 'Java, before the login, to retry the login too',
+    text: '// With this, one login with a wrong password locks the user out.\nloginVault.withRetries(5, 1000);',
     tested: 'with vault-java-driver 6.2.1',
   },
   springProxy: {
