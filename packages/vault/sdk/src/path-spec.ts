@@ -7,9 +7,9 @@ import type { Outcome } from './outcome.ts'
 
 export interface OperationSpec<Context, Result> {
   /**
-   * `any`: every node handles it, on its own state. `active`: it may write, so a standby runs it until it does, and then
-   * forwards the request. `shared`: every node checks the request, and a standby calls the active node for what is to
-   * be written.
+   * `any`: every node handles it, on its own state. `active`: it may write, so a standby runs it until it does, and
+   * then forwards the request. `shared`: every node checks the request, and a standby calls the active node for what is
+   * to be written.
    */
   readonly on: 'any' | 'active' | 'shared'
   /**

@@ -1,7 +1,7 @@
 /** The paths of the model: one entry for each path that plans use. */
 
 import type { JsonObject, JsonValue, Method, VaultRequest } from '@fourtwelve/protocol'
-import type { Moment } from './token-validity.ts'
+import { find, type Moment } from './token-validity.ts'
 import { status, type Expected } from './expected.ts'
 import {
   expectedCreation,
@@ -36,8 +36,10 @@ export interface AllowedRequest {
 }
 
 export interface PathModel {
-  /** Only the active node handles it. */
+  /** Whether the request may write, which only the active node can do. */
   readonly changes: boolean
+  /** Whether a successful request has something to store. Absent: it always has. */
+  readonly stores?: (allowed: AllowedRequest) => boolean
   readonly namesToken?: true
   readonly needsSudo?: true
   /** Decides between the capabilities `update` and `create`. Absent: always `update`. */
@@ -48,18 +50,24 @@ export interface PathModel {
 const READS = { changes: false } as const
 const CHANGES = { changes: true } as const
 const NO_CONTENT = status(204)
+/** A request that changes a secret succeeds without a write if the node has no such secret. */
+const CHANGES_SECRET: PathModel = {
+  ...CHANGES,
+  stores: ({ moment, request }) => secretExists(moment, request),
+  reply: () => NO_CONTENT,
+}
 
 /** By method and path. `*` is one segment. */
 const PATHS: Readonly<Record<string, PathModel>> = {
   'GET secret/data/*': { ...READS, reply: readSecret },
   'POST secret/data/*': { ...CHANGES, exists: secretExists, reply: writeSecret },
-  'DELETE secret/data/*': { ...CHANGES, reply: () => NO_CONTENT },
+  'DELETE secret/data/*': { ...CHANGES_SECRET, stores: hasCurrentVersion },
   'GET secret/metadata/*': { ...READS, reply: readMetadata },
-  'DELETE secret/metadata/*': { ...CHANGES, reply: () => NO_CONTENT },
+  'DELETE secret/metadata/*': CHANGES_SECRET,
   'LIST secret/metadata': { ...READS, reply: listSecrets },
-  'POST secret/delete/*': { ...CHANGES, reply: () => NO_CONTENT },
-  'POST secret/undelete/*': { ...CHANGES, reply: () => NO_CONTENT },
-  'POST secret/destroy/*': { ...CHANGES, reply: () => NO_CONTENT },
+  'POST secret/delete/*': CHANGES_SECRET,
+  'POST secret/undelete/*': CHANGES_SECRET,
+  'POST secret/destroy/*': CHANGES_SECRET,
   'GET auth/token/lookup-self': { ...READS, reply: expectedLookupSelf },
   'POST auth/token/lookup': { ...READS, namesToken: true, reply: expectedLookup },
   'POST auth/token/create': { ...READS, reply: (allowed) => expectedCreation(allowed, false) },
@@ -67,7 +75,12 @@ const PATHS: Readonly<Record<string, PathModel>> = {
   'POST auth/token/renew-self': { ...CHANGES, reply: (allowed) => expectedRenewal(allowed, 'own') },
   'POST auth/token/renew': { ...CHANGES, namesToken: true, reply: (allowed) => expectedRenewal(allowed, 'named') },
   'POST auth/token/revoke-self': { ...CHANGES, reply: (allowed) => expectedRevocation(allowed, 'own') },
-  'POST auth/token/revoke': { ...CHANGES, namesToken: true, reply: (allowed) => expectedRevocation(allowed, 'named') },
+  'POST auth/token/revoke': {
+    ...CHANGES,
+    namesToken: true,
+    stores: ({ moment, named }) => find(moment, named).kind === 'alive',
+    reply: (allowed) => expectedRevocation(allowed, 'named'),
+  },
   'POST auth/token/revoke-orphan': {
     ...CHANGES,
     needsSudo: true,
@@ -98,14 +111,22 @@ function secretExists({ state }: Moment, { path }: VaultRequest): boolean {
   return secretIn(state, nameIn(path)) !== null
 }
 
+const isGone = ({ destroyed, deletionTime }: StoredSecret['versions'][string], now: number): boolean =>
+  destroyed || (deletionTime !== null && deletionTime <= now)
+
+function hasCurrentVersion({ moment: { state, now }, request: { path } }: AllowedRequest): boolean {
+  const secret = secretIn(state, nameIn(path))
+  const version = secret?.versions[secret.currentVersion]
+  return version !== undefined && !isGone(version, now)
+}
+
 function readSecret({ moment: { state, now }, request: { path, query } }: AllowedRequest): Expected {
   const secret = secretIn(state, nameIn(path))
   const number = Number(query['version'] ?? secret?.currentVersion ?? 0)
   const version = secret?.versions[number]
   if (secret === null || version === undefined) return status(404, { errors: [] })
   const metadata = { ...versionFields(version), version: number, custom_metadata: null }
-  const isGone = version.destroyed || (version.deletionTime !== null && version.deletionTime <= now)
-  if (isGone) return status(404, { data: { data: null, metadata } })
+  if (isGone(version, now)) return status(404, { data: { data: null, metadata } })
   const data = versionIn(state, nameIn(path), number)
   // A deletion removes the data before the metadata.
   return data === null ? status(500) : status(200, { data: { data: data as JsonObject, metadata } })

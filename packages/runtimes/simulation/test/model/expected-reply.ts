@@ -82,8 +82,12 @@ function replyToPath(
   if (!capabilities.has(needs)) return status(403)
   if (model === null) return status(404)
   if (model.needsSudo === true && !capabilities.has('sudo')) return status(403)
-  if (model.changes && moment.role !== 'active') return FORWARD
-  return model.reply({ ...caller, moment, request, sudo: capabilities.has('sudo') })
+  const allowed = { ...caller, moment, request, sudo: capabilities.has('sudo') }
+  const reply = model.reply(allowed)
+  if (!model.changes || moment.role === 'active') return reply
+  // A standby answers a write itself if it finds nothing to store (docs/vault/requests.md#tried-first).
+  const stores = reply.kind !== 'forward' && reply.status < 300 && (model.stores?.(allowed) ?? true)
+  return stores || moment.config.switches.standby_writes === 'forwarded' ? FORWARD : reply
 }
 
 function namedToken({ body }: VaultRequest): string {

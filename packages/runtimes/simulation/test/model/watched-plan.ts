@@ -80,8 +80,9 @@ function handlingOf(event: NodeEvent): EventHandling | null {
 
 /** Plans with only those switches that the model supports. */
 function modeled(plan: Plan): Plan {
-  const { token_create, lease_entry, forwarded_reply_wait, index_on_revoke, epoch_on_restore } = plan.switches ?? {}
-  const known = { token_create, lease_entry, forwarded_reply_wait, index_on_revoke, epoch_on_restore }
+  const { standby_writes, token_create, lease_entry, forwarded_reply_wait, index_on_revoke, epoch_on_restore } =
+    plan.switches ?? {}
+  const known = { standby_writes, token_create, lease_entry, forwarded_reply_wait, index_on_revoke, epoch_on_restore }
   const switches = Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined))
   // A node counts failed logins in memory, not in the log. The model has no requests that wait for a failover.
   return { ...plan, switches: { ...switches, user_lockout: 'off', failover: 'quick' } }

@@ -259,7 +259,9 @@ export function handle(turn: Turn, received: RoutedRequest, token: PresentedToke
   const context = { turn, request, mount, path, params, data, token, sudo }
   const run = (): Outcome => noteReads(turn, () => operation.handle(context))
   const on = operation.writesIf?.(context) === true ? 'active' : operation.on
-  if (node.role !== 'active' && (on === 'active' || isAlwaysForwarded(node, operation))) {
+  if (on === 'any' && node.role !== 'active' && isAlwaysForwarded(node, operation))
+    return forward(turn, received, 'always')
+  if (on === 'active' && node.role !== 'active') {
     const tried = isTriedFirst(turn, http, operation) ? unlessWriting(run) : null
     return tried === null ? forward(turn, received, 'write') : complete(turn, request, tried)
   }

@@ -130,7 +130,7 @@ describe('the audit log', () => {
     const group = new NodeGroup({
       given: [post('sys/audit/file', { type: 'file', options: { file_path: 'discard' } })],
     })
-    group.ask(1, 'DELETE', 'secret/data/missing')
+    group.ask(1, 'POST', 'identity/entity/merge')
     expect(JSON.parse(group.auditLines.at(-1) ?? '')).toMatchObject({ type: 'response', forwarded_from: 'n1:8200' })
   })
 
