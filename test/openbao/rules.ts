@@ -339,6 +339,29 @@ const SECRETS: readonly Rule[] = [
     const { id } = (await stage.arrange('POST identity/entity', { name: stage.name })).body.data
     return stage.standby(`POST identity/entity/id/${id}`, { body: { policies: ['app'] } })
   }),
+  rule('a new group with a new member', BY_ACTIVE, async (stage) => {
+    await stage.twin.hold()
+    const { id } = (await stage.arrange('POST identity/entity', { name: stage.name })).body.data
+    return stage.standby('POST identity/group', { body: { name: stage.name, member_entity_ids: [id] } })
+  }),
+  rule('a merge of new entities', { status: 204, by: 'active' }, async (stage) => {
+    await stage.twin.hold()
+    const create = async (name: string) => (await stage.arrange('POST identity/entity', { name })).body.data.id
+    const body = { from_entity_ids: [await create(`${stage.name}-a`)], to_entity_id: await create(`${stage.name}-b`) }
+    return stage.standby('POST identity/entity/merge', { body })
+  }),
+  rule('a remount of a new mount', refused(400, 'no matching mount at "unmoved/"'), async (stage) => {
+    await stage.twin.hold()
+    await stage.arrange('POST sys/mounts/unmoved', { type: 'kv' })
+    return stage.standby('POST sys/remount', { body: { from: 'unmoved', to: stage.name } })
+  }),
+  rule(
+    'a renewal of an unknown lease',
+    refused(400, 'lease not found', 'active'),
+    caughtUp('PUT sys/leases/renew', { body: { lease_id: 'unknown' } }),
+  ),
+  rule('a tidy of secret IDs', { status: 202, by: 'active' }, caughtUp('POST auth/role/tidy/secret-id', { body: {} })),
+  rule('the configuration of autopilot', BY_ACTIVE, caughtUp('GET sys/storage/raft/autopilot/configuration')),
   rule('X-Vault-Wrap-TTL', BY_ACTIVE, caughtUp(SHARED, { wrapTtl: '60' })),
   rule('X-Vault-Wrap-TTL for a new key', BY_ACTIVE, async (stage) => {
     await stage.twin.hold()
@@ -679,6 +702,11 @@ const STATUS: readonly Rule[] = [
   ),
   rule('sys/seal-status', { status: 200, by: 'standby', hasIndex: false }, caughtUp('GET sys/seal-status')),
   rule('sys/ha-status', BY_ACTIVE, caughtUp('GET sys/ha-status')),
+  rule(
+    'an invalid policy',
+    refused(400, "'policy' parameter not supplied or empty"),
+    caughtUp('PUT sys/policies/acl/empty', { body: {} }),
+  ),
   rule('a read below sys/', BY_STANDBY, caughtUp('GET sys/policies/acl/app')),
   rule('sys/license/status', refused(404, listed('unsupported path')), caughtUp('GET sys/license/status')),
 ]
