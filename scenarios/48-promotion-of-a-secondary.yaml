@@ -2,7 +2,7 @@
 question: A performance secondary is promoted while jobs run. What fails, and for how long?
 answer:
   Writes to secrets fail in both clusters, from the demotion of the primary until the promotion of the secondary. Reads
-  continue to work. A write that has not reached the secondary before the demotion is lost, even though it was
+  continue to work. A write that the secondary has not applied by its promotion is lost, even though it was
   acknowledged, so stop all writers first. The output of the run lists the lost writes.
 duration: 20s
 cooldown: 5s

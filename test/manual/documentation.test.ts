@@ -41,7 +41,7 @@ import { README_COMMAND } from '../../bench/dist/speed/readme-command.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../../bench/dist/accuracy/twin-table.js'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
-import { FORWARDING_EXCEPTION_ROWS, PATH_ROWS } from './path-rows.ts'
+import { ALWAYS_FORWARDED_ROWS, FORWARDING_EXCEPTION_ROWS, PATH_ROWS } from './path-rows.ts'
 import { formatProbeSummary } from './probe-summary.ts'
 import { CODE_BLOCKS } from '../snippets/code-blocks.ts'
 
@@ -334,6 +334,7 @@ const TABLES: Readonly<Record<string, Table>> = {
   faults: [['Fault', 'What it does', 'Target', 'Parameters', 'Ended by', 'Method'], ...faultRows],
   distributions: [['`dist`', 'Parameters', 'Times'], ...distributionRows],
   paths: [['Prefix', 'Paths'], ...PATH_ROWS],
+  'always forwarded': [['Server', 'Method', 'Paths'], ...ALWAYS_FORWARDED_ROWS],
   'forwarding exceptions': [['A standby', 'Method', 'Paths'], ...FORWARDING_EXCEPTION_ROWS],
   switches: [
     ['Switch', 'Values', 'What it decides'],

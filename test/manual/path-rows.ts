@@ -1,5 +1,6 @@
 /** Derives the manual's tables of API paths from their declarations. */
 
+import { DIALECTS, type DialectName } from '@fourtwelve/protocol'
 import { listApiPaths } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 
@@ -7,7 +8,7 @@ const METHODS = { read: 'GET', list: 'LIST', write: 'POST', patch: 'PATCH', dele
 const HANDLING = {
   any: 'handles the request itself',
   shared: 'checks the request, and asks the active node to store the result',
-  active: 'forwards the request',
+  active: 'tries the request first',
 }
 
 /** The tables leave out the roots of mounts, and the path that returns an error for everything else below `secret/`. */
@@ -35,15 +36,33 @@ export const PATH_ROWS = mergeRows(
   PATHS.map(({ path }) => [`\`${PREFIX.exec(path)?.[0]}\``, dropLastParameters(path.replace(PREFIX, ''))]),
 )
 
-/** Lists the exceptions to the rule that a standby handles GET and LIST itself, and forwards the other methods. */
-export const FORWARDING_EXCEPTION_ROWS = mergeRows(
-  PATHS.flatMap(({ path, spec }) =>
-    Object.entries(METHODS).flatMap(([operation, method]) => {
-      const declared = spec.operations[operation]?.on
-      if (declared === undefined) return []
-      const actual = spec.alwaysForward === true ? 'active' : declared
-      const usual = method === 'GET' || method === 'LIST' ? 'any' : 'active'
-      return actual === usual ? [] : [[HANDLING[actual], method, dropLastParameters(path)]]
-    }),
+const OPERATIONS = PATHS.flatMap(({ path, spec }) =>
+  Object.entries(METHODS).flatMap(([name, method]) => {
+    const operation = spec.operations[name]
+    if (operation === undefined) return []
+    const alwaysForward = spec.alwaysForward ?? operation.alwaysForward
+    return [{ path: dropLastParameters(path), method, on: operation.on, alwaysForward }]
+  }),
+)
+
+const mergeInOrder = (rows: readonly string[][]): string[][] =>
+  mergeRows(rows).toSorted((a, b) => (a.join() < b.join() ? -1 : 1))
+
+/** Lists the exceptions to the rule that a standby handles GET and LIST itself, and tries the other methods first. */
+export const FORWARDING_EXCEPTION_ROWS = mergeInOrder(
+  OPERATIONS.flatMap(({ path, method, on, alwaysForward }) => {
+    const usual = method === 'GET' || method === 'LIST' ? 'any' : 'active'
+    return on === usual || alwaysForward === true ? [] : [[HANDLING[on], method, path]]
+  }),
+)
+
+function nameServers(alwaysForward: true | DialectName | readonly number[]): string {
+  if (alwaysForward === true) return 'Vault and OpenBao'
+  return typeof alwaysForward === 'string' ? DIALECTS[alwaysForward].product : `Vault since ${alwaysForward.join('.')}`
+}
+
+export const ALWAYS_FORWARDED_ROWS = mergeInOrder(
+  OPERATIONS.flatMap(({ path, method, alwaysForward }) =>
+    alwaysForward === undefined ? [] : [[nameServers(alwaysForward), method, path]],
   ),
-).toSorted((a, b) => (a.join() < b.join() ? -1 : 1))
+)
