@@ -1,6 +1,6 @@
 /** Lists the known errors of `explain` that concern logins, tokens and leases. */
 
-import { NOT_EXECUTED, type KnownError } from './known-error.ts'
+import { nearOrWithoutUrl, NOT_EXECUTED, type KnownError } from './known-error.ts'
 
 /**
  * Matches Vault's "permission denied" only at the start of an error message. The operating system uses the same words
@@ -19,6 +19,26 @@ const MISSING_TOKEN: KnownError = {
   retry: ['useless', 'Send a token. For a login, check the path and the namespace.'],
   scenario: null,
   page: 'docs/vault/auth.md#logins',
+}
+
+const BATCH_TOKEN_LIMIT: KnownError = {
+  name: 'batch-token-limit',
+  title: 'batch tokens cannot ...',
+  status: 400,
+  pattern:
+    /batch tokens cannot (?:be|create|have)|'token_type' cannot be 'batch'|cannot register a lease for a batch token|only supported by "service" type tokens/,
+  meaning: 'A batch token is not stored, so it lacks several features of a service token.',
+  causes: [
+    'The role or user limits the uses, or has a period: set token_num_uses=0 and token_period=0.',
+    'The new token would have the root policy, which it inherits from a root token: name other policies.',
+    'The new token has num_uses, period or explicit_max_ttl: remove that field.',
+    'The request renews or revokes a batch token, or uses its cubbyhole: leave it out.',
+    'A batch token creates a child token. Terraform does that, unless skip_child_token = true.',
+  ],
+  lag: ['no', 'Every node refuses this for a batch token.'],
+  retry: ['useless', 'Remove the cause, or use a service token.'],
+  scenario: '39-limits-of-batch-tokens',
+  page: 'docs/mitigations.md#batch-tokens',
 }
 
 /**
@@ -61,31 +81,19 @@ export const AUTH_ERRORS: readonly KnownError[] = [
     page: 'docs/vault/auth.md#jwt',
   },
   {
-    name: 'batch-token-limit',
-    title: 'batch tokens cannot ...',
-    status: 400,
-    pattern:
-      /batch tokens cannot (?:be|create|have)|'token_type' cannot be 'batch'|cannot register a lease for a batch token|only supported by "service" type tokens/,
-    meaning: 'A batch token is not stored, so it lacks several features of a service token.',
-    causes: [
-      'The role or user limits the uses, or has a period: set token_num_uses=0 and token_period=0.',
-      'The new token would have the root policy, which it inherits from a root token: name other policies.',
-      'The new token has num_uses, period or explicit_max_ttl: remove that field.',
-      'The request renews or revokes a batch token, or uses its cubbyhole: leave it out.',
-      'A batch token creates a child token. Terraform does that, unless skip_child_token = true.',
-    ],
-    lag: ['no', 'Every node refuses this for a batch token.'],
-    retry: ['useless', 'Remove the cause, or use a service token.'],
-    scenario: '39-limits-of-batch-tokens',
-    page: 'docs/mitigations.md#batch-tokens',
+    ...BATCH_TOKEN_LIMIT,
+    pattern: /batch tokens cannot (?:be(?= root)|have)|'token_type' cannot be 'batch'/,
+    near: nearOrWithoutUrl(/auth\/token\/create\/|\/(?:roles?|users)\//),
+    lag: ['possibly', 'Lag matters only if the role or user was just changed, and a standby lacks the change.'],
   },
+  BATCH_TOKEN_LIMIT,
   {
     name: 'policies-changed',
     title: 'policies have changed, not renewing',
     status: 500,
     pattern: /policies (?:on role \S{1,200} )?have changed, (?:not renewing|cannot renew)/,
     meaning: 'The user or role now has other policies than the token.',
-    lag: ['no', 'The active node decides about renewals.'],
+    lag: ['possibly', 'Lag matters only if the policies were just changed back, and a standby lacks that change.'],
     retry: ['useless', 'Log in again.'],
     scenario: '38-policy-added-to-user',
     page: 'docs/vault/tokens.md#token-renewal',
@@ -94,7 +102,8 @@ export const AUTH_ERRORS: readonly KnownError[] = [
     name: 'invalid-token',
     title: 'permission denied, invalid token',
     status: 403,
-    pattern: /permission denied.{0,80}?\* invalid token|(?:\* |")bad token|Errors: \* invalid token(?! [a-z])/,
+    pattern:
+      /permission denied.{0,80}?\* invalid token|(?:^|\* |"|Forbidden: )bad token|Errors: \* invalid token(?! [a-z])/,
     meaning: 'The node does not know the token. Usually it has expired, was revoked, or is from another cluster.',
     lag: [
       'possibly',
@@ -143,7 +152,7 @@ export const AUTH_ERRORS: readonly KnownError[] = [
       'The lease itself has expired or was revoked. Compare its age with its TTL.',
       'The lease is from another cluster or namespace.',
     ],
-    lag: ['possibly', 'Lag matters only when a standby looks up a lease that was just created.'],
+    lag: ['possibly', 'Lag matters only when a standby looks up or renews a lease that was just created.'],
     retry: ['useless', 'Request new credentials, and renew their token for as long as you use them.'],
     scenario: '42-credentials-after-the-token',
     page: 'docs/vault/secrets.md#lease-owners',

@@ -23,6 +23,8 @@ export interface KnownError {
    * precedence.
    */
   readonly isWrapper?: true
+  /** The words count only at the start of a message, because elsewhere they can be those of a service behind Vault. */
+  readonly beginsMessage?: true
   /** The error applies only if the request or the log line matches this pattern. */
   readonly near?: RegExp
   readonly meaning: string
@@ -35,6 +37,9 @@ export interface KnownError {
   /** The page of the manual that says more. */
   readonly page: string
 }
+
+/** Returns a pattern for `near` that also accepts a text which names no request, such as a message alone. */
+export const nearOrWithoutUrl = (path: RegExp): RegExp => new RegExp(String.raw`${path.source}|^(?![^]*/v1/)`)
 
 export const NO_REQUEST: KnownError['retry'] = ['none', "It is a line of the server's log, not a response."]
 export const NOT_EXECUTED: string = 'Nothing was executed'

@@ -12,6 +12,7 @@ import { BACKGROUND_WRITE, LOG_EVENTS } from './log-events.ts'
 import { OUTAGE_ERRORS, SERVER_CALL_FAILED } from './outage-errors.ts'
 import { EVENT_STREAM_FAILED, PROXY_UNAVAILABLE } from './proxy-errors.ts'
 import { REQUEST_ERRORS } from './request-errors.ts'
+import { STALE_DATA_ERRORS } from './stale-data-errors.ts'
 
 export const KNOWN_ERRORS: readonly KnownError[] = [
   EVENT_STREAM_FAILED,
@@ -27,6 +28,7 @@ export const KNOWN_ERRORS: readonly KnownError[] = [
   ...FORWARDING_ERRORS,
   ...OUTAGE_ERRORS,
   ...CONNECTION_ERRORS,
+  ...STALE_DATA_ERRORS,
   PROXY_UNAVAILABLE,
   SERVER_CALL_FAILED,
   ...ROUTINE_EVENTS,

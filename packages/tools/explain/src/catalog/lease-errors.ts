@@ -6,7 +6,7 @@ const describe = (
   error: Pick<KnownError, 'name' | 'title' | 'meaning' | 'retry'> & Partial<KnownError>,
 ): KnownError => ({
   status: 400,
-  lag: ['no', 'The active node decides about renewals.'],
+  lag: ['no', 'A standby that lags does not cause this.'],
   scenario: null,
   page: 'docs/vault/tokens.md#token-renewal',
   ...error,
@@ -63,6 +63,7 @@ export const LEASE_ERRORS: readonly KnownError[] = [
       'If it always happens at the same age, that is the maximum TTL, which no renewal extends.',
       'Otherwise the client renewed too late, or could not reach Vault in time.',
     ],
+    lag: ['possibly', 'Lag matters only if a standby lacks the last renewal, and sees the earlier end of the TTL.'],
     retry: GET_ANOTHER,
   }),
   describe({
@@ -70,6 +71,7 @@ export const LEASE_ERRORS: readonly KnownError[] = [
     title: 'past the max TTL, cannot renew',
     pattern: /past the max TTL, cannot renew|lease can only be renewed up to/,
     meaning: 'The token or lease has reached the maximum TTL of its role, its mount or the server.',
+    lag: ['possibly', 'Lag matters only if that maximum was just raised, and a standby lacks the change.'],
     retry: GET_ANOTHER,
   }),
   describe({
@@ -118,6 +120,7 @@ export const LEASE_ERRORS: readonly KnownError[] = [
     status: 500,
     pattern: /could not be found, not renewing|does not exist during renewal|error during renew: could not find role/,
     meaning: 'The role that issued the token or lease was deleted, and a renewal needs it.',
+    lag: ['possibly', 'Lag matters only if the role was just restored, and a standby lacks it.'],
     retry: ['useless', 'Restore the role, or use another one.'],
   }),
   describe({
@@ -133,10 +136,10 @@ export const LEASE_ERRORS: readonly KnownError[] = [
     // "token not found" matches only inside a Vault response, because clients print the same words when they have no
     // token to send.
     pattern:
-      /(?<=\* |\[["']|InvalidRequest: |Status 400[\w ]{0,12}: )token not found(?! [a-z])|token not found or fully used|parent token (?:not found|lookup failed)|invalid accessor|cannot renew lease, no valid associated token/,
+      /(?<=^|\* |\[["']|InvalidRequest: |Status 400[\w ]{0,12}: )token not found(?! [a-z])|token not found or fully used|parent token (?:not found|lookup failed)|invalid accessor|cannot renew lease, no valid associated token/,
     isGeneric: true,
     meaning: 'The token that the request names has expired, was revoked or used up, or is from another cluster.',
-    lag: ['possibly', 'Lag matters only when a standby looks up a token that was just created.'],
+    lag: ['possibly', 'Lag matters only when a standby looks up, renews or revokes a token that was just created.'],
     retry: ['useless', 'Unless the token is new, replace it.'],
     page: 'docs/vault/tokens.md#token-lookup',
   }),

@@ -3,7 +3,7 @@
  * date on a standby.
  */
 
-import { NOT_EXECUTED, type KnownError } from './known-error.ts'
+import { nearOrWithoutUrl, NOT_EXECUTED, type KnownError } from './known-error.ts'
 
 const KEY_MISSING: KnownError = {
   name: 'transit-key-missing',
@@ -27,8 +27,8 @@ const KEY_SETTING: KnownError = {
   meaning: "The node's copy of this transit key forbids the request. Check with `vault read transit/keys/NAME`.",
   lag: [
     'possibly',
-    'A standby lacks a setting that was just changed, such as deletion_allowed or exportable. An OpenBao standby ' +
-      'then refuses even writes itself. Try the active node.',
+    'A standby lacks a setting that was just changed, such as deletion_allowed or exportable. It then refuses ' +
+      'even a write itself. Try the active node.',
   ],
   retry: ['safe', `${NOT_EXECUTED}, but a retry helps only right after a change of the key's settings.`],
   scenario: null,
@@ -36,6 +36,7 @@ const KEY_SETTING: KnownError = {
 }
 
 export const TRANSIT_ERRORS: readonly KnownError[] = [
+  { ...KEY_MISSING, status: 500, pattern: /requested version for signing is higher than the latest key version/ },
   {
     ...KEY_MISSING,
     pattern:
@@ -45,18 +46,24 @@ export const TRANSIT_ERRORS: readonly KnownError[] = [
     ...KEY_MISSING,
     title: 'transit key or key version not found',
     pattern:
-      /no existing key named \S{1,200} could be found|could not delete key; not found|cannot set min (?:en|de)cryption version of \d{1,10}, latest key version is/,
+      /no existing key named \S{1,200} could be found|could not delete key; not found|cannot set min (?:en|de)cryption version of \d{1,10}, latest key version is|key version does not exist; latest|version does not exist or cannot be found/,
   },
   {
     ...KEY_MISSING,
     title: 'transit key not found',
-    pattern: /(?<=\* |\[")(?:key (?:"[^"]{1,200}" )?not found|invalid key name)/,
-    near: /\/v1\/\S{1,200}\/(?:keys\/\S{1,200}\/(?:rotate|trim)\b|backup\/)/,
+    pattern: /key (?:"[^"]{1,200}" )?not found|invalid key name/,
+    beginsMessage: true,
+    near: nearOrWithoutUrl(/\/v1\/\S{1,200}\/(?:keys\/\S{1,200}\/(?:rotate|trim)\b|backup\/)/),
   },
   {
     ...KEY_SETTING,
     pattern:
       /deletion is not allowed for this key|private key material is not exportable|minimum available version cannot be (?:set when|greater than)|version is disallowed by policy \(too old\)/,
+  },
+  {
+    ...KEY_SETTING,
+    pattern:
+      /requested version for \w{1,12} is less than the minimum|cannot set min encryption\/decryption values|cannot (?:generate|verify) HMAC: version is too old|version for export is below minimum/,
   },
   { ...KEY_SETTING, status: 500, pattern: /(?:exporting|plaintext backup) is disallowed on the policy/ },
 ]

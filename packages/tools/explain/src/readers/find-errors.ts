@@ -157,9 +157,12 @@ function keepSubjects(
  */
 function rank(found: readonly FoundError[], unrecognized: readonly UnrecognizedError[]): readonly FoundError[] {
   const told = found.filter(({ evidence }) => evidence === 'message').map(({ error }) => error)
-  const statuses = new Set(
-    [...told, ...unrecognized.filter(({ source }) => source !== 'other')].map(({ status }) => status),
-  )
+  const statuses = new Set([
+    ...found.flatMap(({ error, evidence, context }) =>
+      evidence === 'message' ? [error.status ?? context?.status] : [],
+    ),
+    ...unrecognized.filter(({ source }) => source !== 'other').map(({ status }) => status),
+  ])
   const isNews = ({ error, evidence }: FoundError): boolean =>
     evidence === 'status' ? !statuses.has(error.status) : evidence === 'message' || !told.includes(error)
   const place = ({ error, evidence }: FoundError): number =>

@@ -43,6 +43,12 @@ const BALANCER_STATUSES: ReadonlySet<number | null> = new Set([502, 503, 504])
 const SUPPOSITION =
   /\b(?:maybe|perhaps|possibly|probably|whether|unless|in case|check(?:ing)? if) (?:the |your |an? )?$/i
 const SUPPOSITION_REACH = 24
+/**
+ * Matches what precedes a message that has no status before it: the start of the text, a bullet, a JSON list, or the
+ * words with which a rotation or a renewal passes on the error of its engine.
+ */
+const BEFORE_MESSAGE = /(?:^\s?|\*\s|\["|(?:safe\sto\sretry\smanually|\(nil\)\serr):\s)$/
+const BEFORE_MESSAGE_REACH = 32
 const REVOCATION = /failed to revoke lease|maximum revoke attempts/
 const MARKUP = /<(?:!DOCTYPE|html|head|title|body|center|h1)\b/i
 const PROXY = /\b(?:nginx|openresty|envoy|istio|awselb|cloudflare|cloudfront|traefik|varnish|squid)\b/i
@@ -86,6 +92,7 @@ function findMatches(passage: Passage): readonly Match[] {
       const end = start + words.length
       if (taken[start] === 1 || taken[end - 1] === 1 || error.near?.test(findRequest(passage, start)) === false)
         continue
+      if (error.beginsMessage === true && !isStartOfMessage(passage, start)) continue
       if (SUPPOSITION.test(flat.slice(Math.max(0, start - SUPPOSITION_REACH), start))) continue
       // A log event claims the rest of its line, so that a detail there, such as "connection refused", is not reported
       // as a separate error.
@@ -94,6 +101,11 @@ function findMatches(passage: Passage): readonly Match[] {
     }
   }
   return matches.toSorted((a, b) => a.start - b.start)
+}
+
+function isStartOfMessage({ text, messages }: Passage, at: number): boolean {
+  const message = messages[countUpTo(messages, ({ start }) => start <= at) - 1]
+  return message?.start === at || BEFORE_MESSAGE.test(text.slice(Math.max(0, at - BEFORE_MESSAGE_REACH), at))
 }
 
 /**
