@@ -1,6 +1,6 @@
 /**
- * Sequences in the format of `test/fields/tour.ts`, with what that tour lacks: requests that succeed only because of the
- * change or deletion before them, and some reads.
+ * Sequences in the format of `test/fields/tour.ts`, with what that tour lacks: requests that succeed only because of
+ * the change or deletion before them, and some reads.
  */
 
 import { createKey, signToken } from '../../packages/vault/sdk/test/formats/jose/sign-token.ts'

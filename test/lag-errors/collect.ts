@@ -67,8 +67,8 @@ function runOnActive(nodes, sequence: Sequence) {
 }
 
 /**
- * Repeats a write in other forms, and takes each back. Returns the changes of those with another value in one field, and
- * of the object's deletion. Also returns the requests that update the object without one of its fields.
+ * Repeats a write in other forms, and takes each back. Returns the changes of those with another value in one field,
+ * and of the object's deletion. Also returns the requests that update the object without one of its fields.
  */
 function varyWrite(nodes, log, { request, spec, now, from, to }) {
   if (from === to || request.method !== 'POST' || request.token !== 'root') return { changes: [], updates: [] }
