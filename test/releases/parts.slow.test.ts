@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { generateDraft } from '../../packages/fourtwelve/dist/fuzzing/shrink-finding.js'
 import { createFolder } from '../kit/folders.ts'
 import { readReleased, RELEASES, runOnFiles } from './releases.ts'
 
@@ -84,4 +85,17 @@ test('a merged fuzz keeps the format of its oldest part, and names that part', a
   const fresh = (await runOnFiles('5adfc4a', 'fuzz --seeds 1..2 --shard 2/2 --jobs 1 --json')).out
   const { code, out, err } = await runOnFiles('5adfc4a', 'merge fresh fuzz-1.part --json', { fresh })
   expect([code, JSON.parse(out).version, err]).toEqual([0, 1, expect.stringContaining('began part 1, so')])
+})
+
+test('a part of `fuzz --wide` from 1.9.0 continues, although its first seed now draws `standby_writes`', async () => {
+  const part = JSON.stringify({
+    ...JSON.parse(readReleased('5adfc4a', 'fuzz-wide.part')),
+    command: 'npx fourtwelve fuzz --seeds 2..2 --wide',
+    seeds: { from: 2, to: 2 },
+    digest: '48f1fe1c',
+    finished: false,
+  })
+  expect(generateDraft(2, null, { dialect: 'vault', wide: true }).file.server.switches.standby_writes).toBe('forwarded')
+  const continued = await continuePart('5adfc4a', 'fuzz --wide --seeds 2..2', part)
+  expect(JSON.parse(continued)).toMatchObject({ version: 2, digest: '48f1fe1c', finished: true })
 })

@@ -1,4 +1,4 @@
-/** With `withRetries` before the login, the Java driver repeats a rejected login (docs/reference/clients.md#java-retries). */
+/** The Java driver's `withRetries` repeats a rejected login (docs/reference/clients.md#java-retries). */
 
 import { CLIENT_SNIPPETS as SNIPPETS } from '@fourtwelve/client'
 import type { TestCluster } from 'fourtwelve'

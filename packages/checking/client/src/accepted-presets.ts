@@ -1,6 +1,6 @@
 /**
- * All client presets that a scenario may name: the current ones, and the legacy ones from earlier releases. The help text,
- * the manual and the fuzzer use only the current ones.
+ * All client presets that a scenario may name: the current ones, and the legacy ones from earlier releases. The help
+ * text, the manual and the fuzzer use only the current ones.
  */
 
 import type { ClientPolicy } from './client-policy.ts'

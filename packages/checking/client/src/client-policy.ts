@@ -13,7 +13,7 @@ export interface ClientPolicy {
      */
     readonly unmetIndex?: true
   }
-  /** The requests with one of these methods, or whose path matches this regular expression, are retried after any error. */
+  /** A request is retried after any error if it has one of these methods, or its path matches this pattern. */
   readonly retriesAnyError?: { readonly methods: readonly Method[]; readonly path: string }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy

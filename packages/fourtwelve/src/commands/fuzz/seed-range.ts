@@ -1,7 +1,7 @@
 /** `fourtwelve fuzz --seeds A..B`: runs every seed of a range, or those of one shard. */
 
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
-import type { DialectName } from '@fourtwelve/protocol'
+import { isJsonObject, type DialectName } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { digestOf } from '../../shards/digest.ts'
@@ -47,8 +47,11 @@ const WIDE_SEEDS_SINCE = '1.2.0'
 /** Returns the digest of the first seed's scenario as 1.9.0 generated it, which is without `standby_writes`. */
 function digestSeeds(options: SeedRangeOptions): string {
   const draft = generateDraft(options.seeds.from, null, options)
-  const released = JSON.stringify(draft, (key, value: unknown) => (key === 'standby_writes' ? undefined : value))
-  return digestOf(JSON.parse(released) as object, options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE)
+  const server = draft.file.server ?? {}
+  const switches = isJsonObject(server['switches']) ? server['switches'] : {}
+  const { standby_writes: drawn, ...others } = switches
+  const file = drawn === undefined ? draft.file : { ...draft.file, server: { ...server, switches: others } }
+  return digestOf({ ...draft, file }, options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE)
 }
 
 export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<ExitCode> {

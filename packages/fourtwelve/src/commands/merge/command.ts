@@ -137,7 +137,7 @@ function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
 
 function warnOfOlderSearches(parts: readonly Part[], current: number, io: Io): void {
   const older = parts.filter(({ version }) => version < current)
-  warnOfParts(older, 'results', io)
+  if (new Set(parts.map(({ version }) => version)).size > 1) warnOfParts(older, 'results', io)
 }
 
 function warnOfParts(parts: readonly Part[], content: 'curves' | 'results', io: Io): void {
