@@ -43,7 +43,10 @@ async function send(twin: Twin, to: 'active' | 'standby', { request, save = {} }
 /** Holds the standby when it has all earlier writes, and serves each new mount of KV version 2. */
 async function holdCurrent(twin: Twin): Promise<void> {
   await twin.release()
-  const { body } = await twin.send('active', { method: 'GET', path: 'sys/mounts' })
+  const listMounts = { method: 'GET', path: 'sys/mounts' }
+  const { body, index } = await twin.send('active', listMounts)
+  // A real standby refreshes its caches after it has applied a write, and accepts the write's index only then.
+  await eventually(async () => expect((await twin.send('standby', { ...listMounts, index: [index] })).status).toBe(200))
   for (const [mount, { options }] of Object.entries(body.data)) {
     if (options?.version !== '2') continue
     const read = () => twin.send('standby', { method: 'GET', path: `${mount}config` })
