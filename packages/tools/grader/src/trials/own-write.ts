@@ -137,9 +137,10 @@ function judgeWrongAnswer(
   { text, revocation }: Problem,
 ): RequestVerdict {
   const [first] = attempts
-  // The comparison of effects ignores logins, so it does not notice that the client has accepted a wrong one.
-  const hasAcceptedLogin = first.kind === 'login' && attempts.every(({ isWrong }) => isWrong)
-  if (outcome.result === 'fail' || hasAcceptedLogin) {
+  // The comparison of effects ignores logins and new tokens, so it does not notice that the client has accepted a wrong
+  // one.
+  const hasAcceptedToken = (first.kind === 'login' || first.createsToken) && attempts.every(({ isWrong }) => isWrong)
+  if (outcome.result === 'fail' || hasAcceptedToken) {
     const reason = `${nameRequest(first.key, position.occurrence)} ${text}.`
     if (revocation === undefined) return { ...outcome, result: 'fail', reason, cause: 'no-index' }
     const note = `No index can prevent that: ${revocation.key} returns none.`

@@ -65,6 +65,9 @@ function hasOtherTerms(exchange: Exchange, { grant: usual }: Exchange): boolean 
 export const findMount = (path: string): string | undefined =>
   /^(?:sys\/(?:mounts\/)?)?((?:auth\/)?[^/]+)/.exec(path)?.[1]
 
+/** The renewal or revocation of one token does not change the policies or the TTL of the next. */
+const TOKEN_UPKEEP = /^auth\/token\/(?:renew|revoke)/
+
 /** Returns whether a write has changed the mount of `path`, or something in that mount. */
 const configures = (write: Exchange, path: string): boolean =>
-  isStored(write) && write.grant === null && findMount(write.path) === findMount(path)
+  isStored(write) && write.grant === null && !TOKEN_UPKEEP.test(write.path) && findMount(write.path) === findMount(path)
