@@ -70,8 +70,14 @@ export const CORRECT = [
   },
   {
     name: 'renames-and-cleans-up',
-    description: 'Takes a new name for each attempt, and deletes the name of a failed one.',
-    Client: RenamingClient,
+    description: 'Takes a new name for each attempt, and lets the active node delete the name of a failed one.',
+    Client: class extends RenamingClient {
+      /** A failed write returns no index, so only the active node is sure to know whether it was executed. */
+      send(url, call, headers = this.headers()) {
+        const isCleanup = call.path.startsWith('secret/metadata/accounts/')
+        return super.send(url, call, isCleanup ? { ...headers, 'X-Vault-Forward': 'active-node' } : headers)
+      }
+    },
   },
   { name: 'stores-a-token', description: 'Creates a child token, and stores it.', Client: TokenStoringClient },
   {

@@ -167,6 +167,12 @@ export const EFFECT_BUGS = [
     },
   },
   {
+    name: 'cleans-up-on-a-standby',
+    description: 'Deletes the secret of a failed write on any node, although a standby may lack that write.',
+    changes: 'data',
+    Client: RenamingClient,
+  },
+  {
     name: 'stores-undefined-token',
     description: 'Stores "undefined" instead of a token that it was refused.',
     changes: 'data',
