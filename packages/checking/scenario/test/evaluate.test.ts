@@ -233,9 +233,13 @@ describe('a request of a flow', () => {
     expect([onActive.get(''), onStandby.get('n1')].map(omitZeros)).toEqual([active, standby])
   })
 
-  it('prefers a success that wrote to one that did nothing', () => {
-    const { example } = record(...[0, 7, 9, 0].map((lastWritten) => exchange({ lastWritten })))
-    expect(example.served.lastWritten).toBe(7)
+  it('prefers a success that wrote to one that a lagging standby has lost', () => {
+    const steps = new FlowSteps()
+    for (const lastWritten of [0, 7, 9, 0]) {
+      steps.record('app', 0, exchange({ lastWritten }), () => false)
+      if (lastWritten === 0) steps.recordStale('app', 0, 204, true)
+    }
+    expect(steps.find('app', 0)).toMatchObject({ example: { served: { lastWritten: 7 } }, missedStatus: 204 })
   })
 
   it('keeps its first success and rejection, and counts each status but 412', () => {

@@ -65,6 +65,20 @@ const lockBeside = (flow) => together(client('app', [TAKE, RELEASE], EACH_MINUTE
 const TEMPORARY = [LOGIN, { put: IS_FREE.get, body: PUT.body }, { get: IS_FREE.get }, RELEASE]
 const quickly = (arrival) => ({ ...app(TEMPORARY, { arrival }), network: undefined })
 
+/**
+ * A standby that lacks a job's lock loses its release, which limits the lag to about the time for which the job holds
+ * the lock. The conflicts between jobs decide the limit only if standbys forward each write.
+ */
+const listLockRows = (name, file, tried, forwarded, options = {}) => [
+  [name, file, tried],
+  [
+    `${name}, if standbys forward each write`,
+    { ...file, server: { switches: { standby_writes: 'forwarded' } } },
+    forwarded,
+    options,
+  ],
+]
+
 const SHARED_DATA = [
   ...['active-only', 'disable-performance-standby'].flatMap((mitigation) => [
     [`a brief secret each hour, with ${mitigation}`, quickly({ rate: '1/h' }), 'any', { mitigation }],
@@ -86,13 +100,14 @@ const SHARED_DATA = [
     '20s shared-data',
     { failsAt: '30s' },
   ],
-  [
+  ...listLockRows(
     'a lock on a random network',
     { ...app([TAKE, RELEASE]), network: { client: { dist: 'uniform', min: '1ms', max: '150ms' } } },
+    '2ms timing',
     '200ms overlap',
-  ],
-  ['a lock beside another lock', lockBeside(OTHER_LOCK), 'any'],
-  ['a lock beside a slow reader', lockBeside([{ get: PUT.put, pause: '70s' }]), 'any'],
+  ),
+  ...listLockRows('a lock beside another lock', lockBeside(OTHER_LOCK), '10ms timing', 'any'),
+  ...listLockRows('a lock beside a slow reader', lockBeside([{ get: PUT.put, pause: '70s' }]), '10ms timing', 'any'),
   ['a lock that another client takes, too', lockBeside([{ ...TAKE, pause: '30s' }, RELEASE]), 'unknown shared-data'],
   [
     'a lock that two clients take, each with its own index',
@@ -100,19 +115,31 @@ const SHARED_DATA = [
     'unknown shared-data',
     { mitigation: 'conditional-forward' },
   ],
-  ['a lock that is held', loop(IS_FREE, TAKE, { ...RELEASE, pause: '500ms' }), '1s shared-data'],
-  ['a lock that is released at once', loop(IS_FREE, TAKE, RELEASE), '1s shared-data'],
-  ["a check of a lock's metadata", loop({ ...IS_FREE, get: RELEASE.delete }, TAKE, RELEASE), '1s shared-data'],
+  ...listLockRows(
+    'a lock that is held',
+    loop(IS_FREE, TAKE, { ...RELEASE, pause: '500ms' }),
+    '500ms timing',
+    '1s shared-data',
+  ),
+  ...listLockRows('a lock that is released at once', loop(IS_FREE, TAKE, RELEASE), '10ms timing', '1s shared-data'),
+  ...listLockRows(
+    "a check of a lock's metadata",
+    loop({ ...IS_FREE, get: RELEASE.delete }, TAKE, RELEASE),
+    '10ms timing',
+    '1s shared-data',
+  ),
   ['a secret that is deleted and restored', loop({ get: PUT.put }, { delete: PUT.put }, PUT), '1s shared-data'],
-  ['a lock that no job reads', loop(TAKE, PUT, { ...RELEASE, pause: '500ms' }), 'any'],
+  ...listLockRows('a lock that no job reads', loop(TAKE, PUT, { ...RELEASE, pause: '500ms' }), '500ms timing', 'any'),
   ['a lock on the active node', app([IS_FREE, TAKE, RELEASE], { ...LOOP, ...ACTIVE_ONLY }), 'any'],
-  ['a lock each second', app([TAKE, PUT, RELEASE]), '300ms shared-data', { failsAt: '600ms' }],
+  ...listLockRows('a lock each second', app([TAKE, PUT, RELEASE]), '20ms timing', '300ms shared-data', {
+    failsAt: '600ms',
+  }),
   [
     'a lock without standbys that serve',
     { ...app([TAKE, PUT, RELEASE]), server: { disable_performance_standby: true } },
     'any',
   ],
-  ['a lock each minute', app([TAKE, { ...RELEASE, pause: '10s' }], EACH_MINUTE), 'any'],
+  ...listLockRows('a lock each minute', app([TAKE, { ...RELEASE, pause: '10s' }], EACH_MINUTE), '10s timing', 'any'),
   [
     'a temporary policy each minute',
     app(TEMPORARY_POLICY, EACH_MINUTE),

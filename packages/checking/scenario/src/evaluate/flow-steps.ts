@@ -27,8 +27,8 @@ const REDIRECT = 307
 
 export interface FlowStep {
   /**
-   * The first successful attempt that wrote, or else the first successful one, or null. A write is preferred, because a
-   * lagging standby can accept a deletion without writing.
+   * The first successful attempt, or null if there was none. A later attempt that writes replaces one that did not, if
+   * lag may be the reason, as when a standby has accepted a deletion without writing.
    */
   example: Exchange | null
   /** Holds the first attempt that did not succeed, such as one with an expected 404, or null if there was none. */
@@ -75,7 +75,7 @@ export class FlowSteps {
   record(client: string, position: number, exchange: Exchange, isActive: (node: NodeId) => boolean): void {
     const step = this.find(client, position)
     const { status } = exchange.reply
-    const isFirstWrite = exchange.served.lastWritten > 0 && step.example?.served.lastWritten === 0
+    const isFirstWrite = step.missed > 0 && exchange.served.lastWritten > 0 && step.example?.served.lastWritten === 0
     if (status >= 300) step.rejection ??= exchange
     else if (step.example === null || isFirstWrite) step.example = exchange
     if (!isBehind(exchange.reply)) step.statuses.set(status, (step.statuses.get(status) ?? 0) + 1)
