@@ -324,6 +324,11 @@ const SECRETS: readonly Rule[] = [
     await stage.arrange(`PUT sys/policies/acl/${stage.name}`, { policy: APP_POLICY })
     return stage.standby(`DELETE sys/policies/acl/${stage.name}`)
   }),
+  rule('a removal of a new quota', { status: 204, by: 'active' }, async (stage) => {
+    await stage.twin.hold()
+    await stage.arrange(`POST sys/quotas/rate-limit/${stage.name}`, { rate: 1_000_000, path: 'transit/' })
+    return stage.standby(`DELETE sys/quotas/rate-limit/${stage.name}`)
+  }),
   rule('a removal of a new user', { status: 204, by: 'active' }, async (stage) => {
     await stage.twin.hold()
     await createUser(stage)

@@ -45,7 +45,7 @@ async function holdCurrent(twin: Twin): Promise<void> {
   await twin.release()
   const listMounts = { method: 'GET', path: 'sys/mounts' }
   const { body, index } = await twin.send('active', listMounts)
-  // A real standby refreshes its caches after it has applied a write, and accepts the write's index only then.
+  // A real standby can serve cached data after it has applied a write, so it must also accept the newest index.
   await eventually(async () => expect((await twin.send('standby', { ...listMounts, index: [index] })).status).toBe(200))
   for (const [mount, { options }] of Object.entries(body.data)) {
     if (options?.version !== '2') continue

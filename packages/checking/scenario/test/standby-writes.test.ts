@@ -99,6 +99,20 @@ describe('a standby tries a write first', () => {
     check({}, [onActive(create), CATCH_UP, HOLD, ...removeThrough('n0', remove, read, GONE)])
   })
 
+  test.each(['revoke', 'revoke-orphan', 'revoke-accessor', 'renew', 'renew-accessor'])(
+    'and returns 500 from %s if it has the token but not its lease',
+    (name) => {
+      const body = name.endsWith('accessor') ? ACCESSOR : { token: '${new}' }
+      const expect = { status: 500, served_by: 'n1', error: 'no lease entry found' }
+      check({ switches: { consistent_tokens: 'off' } }, [
+        { ...HOLD, after: 3 },
+        onActive({ ...NEW_TOKEN, save: { ...NEW_TOKEN.save, new: 'auth.client_token' } }),
+        { wait: '100ms' },
+        { node: 'n1', post: `auth/token/${name}`, body, expect },
+      ])
+    },
+  )
+
   test('and forwards a policy, unless the policy is invalid', () => {
     const write = (policy: string, status: number, served_by: string) => ({
       node: 'n1',
@@ -109,8 +123,12 @@ describe('a standby tries a write first', () => {
     check({}, [HOLD, write('path {', 400, 'n1'), write(READER, 200, 'n0')])
   })
 
-  test('and forwards the deletion of a policy or a user that it lacks, because the handler looks nothing up', () => {
-    const paths = { 'sys/policies/acl/new': { policy: READER }, 'auth/userpass/users/new': { password: 'pw' } }
+  test('and forwards the deletion of a policy, a user or a quota that it lacks, because the handler looks nothing up', () => {
+    const paths = {
+      'sys/policies/acl/new': { policy: READER },
+      'auth/userpass/users/new': { password: 'pw' },
+      'sys/quotas/rate-limit/new': { rate: 1000 },
+    }
     const steps = Object.entries(paths).flatMap(([path, body]) => [
       onActive({ put: path, body }),
       ...removeThrough('n0', { delete: path }, { get: path }, 404),

@@ -126,6 +126,7 @@ export function expectedRenewal(allowed: AllowedRequest, which: 'own' | 'named')
   const { moment, request, token, lease, named } = allowed
   const own: Found = token.numUses < 0 ? { kind: 'absent' } : { kind: 'alive', token, lease }
   const found = which === 'own' ? own : find(moment, named)
+  if (found.kind === 'no-lease') return status(500)
   if (found.kind !== 'alive' || found.token.type === 'batch') return status(400)
   const renewed = found.lease
   if (renewed === null || renewed.expireTime === null || !renewed.renewable) return status(400)
@@ -158,6 +159,7 @@ export function expectedRevocation(
 ): Expected {
   if (which === 'own') return status(token.type === 'batch' ? 400 : 204)
   const found = find(moment, named)
+  if (found.kind === 'no-lease') return status(500)
   if (which === 'orphan' && found.kind !== 'alive') return status(400)
   return status(found.kind === 'alive' && found.token.type === 'batch' ? 400 : 204)
 }

@@ -128,8 +128,9 @@ function limitedPath(node: NodeState, given: string): string | null {
   return path === mount.path ? path : path.slice(0, -1)
 }
 
+/** As in Vault, the deletion is written even if there is no such quota, so a standby always forwards it. */
 function deleteQuota(context: RequestContext): Outcome {
-  if (context.turn.node.store.has(keyOf(context))) put(context, keyOf(context), null)
+  put(context, keyOf(context), null)
   return { kind: 'done' }
 }
 

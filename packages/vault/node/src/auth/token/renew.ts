@@ -23,7 +23,7 @@ import type { Lease } from '../../records/lease.ts'
 import type { PresentedToken, TokenEntry } from '../../records/token-entry.ts'
 import type { NodeState } from '../../state/node-state.ts'
 import { tokenLeaseKey } from '../../storage/keys.ts'
-import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
+import { findToken, LEASE_MISSING, type TokenLookup } from '../../tokens/find-token.ts'
 import { authBlock } from '../../tokens/mint-token.ts'
 import { calculateTtl, limitsOf } from '../../tokens/ttl.ts'
 import { ACCESSOR_FIELDS, findOwnToken, forNamedAccessor, SELF_FIELDS, withoutReason } from './lookup.ts'
@@ -73,6 +73,8 @@ function renewByAccessor(context: RequestContext): Outcome {
 
 /** `increment` is in seconds, and 0 means that the client asks for no particular TTL. */
 function renewFound(context: RequestContext, lookup: TokenLookup, increment = 0): Outcome {
+  if (lookup.kind === 'lease-missing')
+    return wrappedErrorOutcome(500, `error looking up token to renew: ${LEASE_MISSING}`)
   if (lookup.kind !== 'found') return errorOutcome(400, 'token not found')
   if (lookup.token.entry.type === 'batch') return errorOutcome(400, 'batch tokens cannot be renewed')
   return renew(context, lookup.token, increment)

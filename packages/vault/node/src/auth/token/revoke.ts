@@ -3,13 +3,13 @@
  * (docs/vault/tokens.md#revocation). The response leaves when everything is revoked.
  */
 
-import { errorOutcome, fieldsOf, readString } from '@fourtwelve/vault-sdk'
+import { errorOutcome, fieldsOf, readString, wrappedErrorOutcome } from '@fourtwelve/vault-sdk'
 import { tokenOf, type RequestContext } from '../../backend/context.ts'
 import type { PathSpec } from '../../backend/path-spec.ts'
 import type { Outcome } from '../../messages/outcome.ts'
 import type { TokenEntry } from '../../records/token-entry.ts'
 import { canRevoke, TOO_MANY_REVOCATIONS } from '../../state/revoke-job.ts'
-import { findToken, type TokenLookup } from '../../tokens/find-token.ts'
+import { findToken, LEASE_MISSING, type TokenLookup } from '../../tokens/find-token.ts'
 import { startRevocation } from '../../tokens/revoke-tree.ts'
 import { ACCESSOR_FIELDS, forNamedAccessor, hasUnstoredToken } from './lookup.ts'
 
@@ -53,9 +53,7 @@ export const REVOKE_PATHS: readonly PathSpec[] = [
 
 /** An unknown token counts as revoked. */
 function revokeNamed(context: RequestContext): Outcome {
-  return forNamedToken(context, (lookup) =>
-    lookup.kind === 'found' ? revoke(context, lookup.token.entry) : { kind: 'done' },
-  )
+  return forNamedToken(context, (lookup) => revokeFound(context, lookup, { kind: 'done' }))
 }
 
 function revokeSelf(context: RequestContext): Outcome {
@@ -65,8 +63,14 @@ function revokeSelf(context: RequestContext): Outcome {
 function revokeByAccessor(context: RequestContext): Outcome {
   const unknown: Outcome = { kind: 'done', warnings: ['No token found with this accessor'] }
   return forNamedAccessor(context, { unknown }, (lookup) =>
-    lookup.kind === 'found' ? revoke(context, lookup.token.entry) : errorOutcome(400, 'token not found'),
+    revokeFound(context, lookup, errorOutcome(400, 'token not found')),
   )
+}
+
+/** A standby that has a token but not yet its lease returns an error, and not the response for an absent token. */
+function revokeFound(context: RequestContext, lookup: TokenLookup, ifAbsent: Outcome): Outcome {
+  if (lookup.kind === 'lease-missing') return wrappedErrorOutcome(500, LEASE_MISSING)
+  return lookup.kind === 'found' ? revoke(context, lookup.token.entry) : ifAbsent
 }
 
 /**
@@ -76,6 +80,8 @@ function revokeByAccessor(context: RequestContext): Outcome {
 function revokeAlone(context: RequestContext): Outcome {
   return forNamedToken(context, (lookup) => {
     if (!context.sudo) return errorOutcome(400, 'root or sudo privileges required to revoke and orphan')
+    if (lookup.kind === 'lease-missing')
+      return wrappedErrorOutcome(500, `error when looking up token to revoke: ${LEASE_MISSING}`)
     if (lookup.kind !== 'found') return errorOutcome(400, 'token to revoke not found')
     return revoke(context, lookup.token.entry, true)
   })
