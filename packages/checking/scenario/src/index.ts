@@ -110,7 +110,7 @@ export {
   SERVICE_TIMES,
 } from './model/service-times.ts'
 export { applyStatedSituation, findOwner, getWrittenName } from './model/situation.ts'
-export type { Exchange } from './evaluate/judge-read.ts'
+export { isBuiltFrom, type Exchange } from './evaluate/judge-read.ts'
 export { statesRetry, withRetry } from './model/retry-override.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'
 export {

@@ -1,9 +1,9 @@
-/** A standby tries a write on its own data first (docs/vault/requests.md#where-handled), which `compare` must show. */
+/** A standby tries a write on its own data first (docs/vault/requests.md#tried-first), which `compare` must show. */
 
 import { judge } from '@fourtwelve/comparison'
 import { comparisonText } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { compare } from '../../../checking/comparison/test/run-comparison.ts'
 import { CREATE_TOKEN, createFile, REVOKE, TRIED_WRITES } from './tried-writes.ts'
 
@@ -39,4 +39,38 @@ test("the revocation of another job's new token needs that job's index", async (
   const { text, verdicts } = await judgeRows(createFile([], { clients }), 'new-token-forwarding,writers-index')
   expect(verdicts).toEqual(['safe', 'not-enough'])
   expect(text).toContain('new-token-forwarding: a lagging standby tries POST auth/token/revoke-accessor')
+})
+
+test('the report names a renewal that a standby has refused', async () => {
+  const renew = { post: 'auth/token/renew-accessor', body: REVOKE.body }
+  const { text, verdicts } = await judgeRows(createFile([CREATE_TOKEN, renew]), 'new-token-forwarding')
+  expect(verdicts).toEqual(['not-enough'])
+  expect(text).toContain('a lagging standby tries POST auth/token/renew-accessor on its own data, and returns 400')
+})
+
+describe('a token that a standby builds (docs/vault/requests.md#rpc)', () => {
+  const ROLE = { put: 'auth/token/roles/app', body: { allowed_policies: ['ci'], token_explicit_max_ttl: '1m' } }
+  const FROM_ROLE = { post: 'auth/token/create/app' }
+  const withRole = (file) => ({ ...file, given: { ...file.given, requests: [ROLE] } })
+
+  test('is stale if the job has just changed its role', async () => {
+    const { verdicts } = await judgeRows(withRole(createFile([ROLE, FROM_ROLE])), 'active-only,new-token-forwarding')
+    expect(verdicts).toEqual(['safe', 'not-enough'])
+  })
+
+  test("misses another job's change to its role, unless the request has that job's index", async () => {
+    const routing = 'random'
+    const clients = [
+      { name: 'admin', arrival: { rate: '8/s' }, routing, flow: [{ ...ROLE, hand_over: 'role' }] },
+      { name: 'issuer', arrival: { per_hand_over: 1 }, routing, flow: [{ ...FROM_ROLE, after: 'role' }] },
+    ]
+    const { verdicts } = await judgeRows(withRole(createFile([], { clients })), 'new-token-forwarding,writers-index')
+    expect(verdicts).toEqual(['safe', 'not-enough'])
+  })
+
+  test('is not stale because one of its policies is new', async () => {
+    const policy = { put: 'sys/policies/acl/job-${session}', body: { policy: 'path "a" { capabilities = ["read"] }' } }
+    const create = { post: 'auth/token/create', body: { policies: ['job-${session}'] } }
+    expect((await judgeRows(createFile([policy, create]), 'new-token-forwarding')).verdicts).toEqual(['safe'])
+  })
 })

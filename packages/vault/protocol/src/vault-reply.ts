@@ -75,6 +75,11 @@ export interface ServeInfo {
    * (`stale-reads.ts`). Absent for a read on a node that cannot lack a write.
    */
   readonly keys?: readonly number[] | undefined
+  /**
+   * The digests of the keys from which a standby has built the token or secret that the active node then stored. A
+   * history does not keep them.
+   */
+  readonly builtFrom?: readonly number[] | undefined
   /** For a read in a performance secondary: how far `servedBy` had copied the log of the primary. */
   readonly primaryApplied?: WalIndex | undefined
   /** Whether `node` gave up waiting for replication before it responded (`best_effort_wal_wait_duration`). */

@@ -8,6 +8,7 @@ import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   findAwaited,
   findFirstWriter,
+  isBuiltFrom,
   listChain,
   namesUsedBy,
   type ClientLoad,
@@ -19,7 +20,7 @@ import {
 import { lagEverywhere, replaceLag } from './hostile-lags.ts'
 import { chooseLag } from './search-lags.ts'
 import { dryRun, planDryRun } from '../measuring/dry-run.ts'
-import type { JobStep } from '../measuring/job-steps.ts'
+import { isTriedStep, type JobStep } from '../measuring/job-steps.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -87,7 +88,7 @@ function findTriedResult(scenario: Scenario, later: Place, earlier: Place): Trie
   const [second, first] = [later, earlier].map(([{ name }, at]) => flowSteps.find(name, at).example?.served)
   if (scenario.server.switches.standby_writes === 'forwarded' || !second?.lastWritten || !first?.lastWritten)
     return null
-  if (!sharesKey(second, first) || listSteps(scenario, later[0])[later[1]]?.kind !== 'write') return null
+  if (!sharesKey(second, first) || !isTriedStep(listSteps(scenario, later[0])[later[1]])) return null
   const known = TRIED.get(flowSteps) ?? new Map<string, TriedResult | null>()
   TRIED.set(flowSteps, known)
   const key = `${later[1]} ${later[0].name}`
@@ -128,8 +129,9 @@ export function findDependencies(scenario: Scenario): readonly Dependencies[] {
     reader.flow.flatMap((reading, read) =>
       writer.flow.flatMap((writing, write) => {
         if (writer === reader && write >= read) return []
-        if (isReadBack(reading, writing) || isReadOf(findExample(reader, read), findExample(writer, write)))
-          return [{ write, read }]
+        const [second, first] = [findExample(reader, read), findExample(writer, write)]
+        const isBuilt = second !== null && first !== null && isBuiltFrom(second, first)
+        if (isReadBack(reading, writing) || isReadOf(second, first) || isBuilt) return [{ write, read }]
         const tried = findTriedResult(scenario, [reader, read], [writer, write])
         return tried === null ? [] : [{ write, read, tried }]
       }),

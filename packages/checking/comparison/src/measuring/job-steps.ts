@@ -28,6 +28,10 @@ export type JobStep =
   | { readonly kind: 'write'; readonly revokesToken?: boolean }
   | { readonly kind: 'renewal' | 'lease' | 'read' }
 
+/** Returns whether a standby tries the step, and forwards it if it writes. A `lease` can be the renewal of a lease. */
+export const isTriedStep = (step: JobStep | undefined): boolean =>
+  step?.kind === 'write' || step?.kind === 'renewal' || step?.kind === 'lease'
+
 const REVOCATION_PATH = /(?:^|\/)auth\/token\/revoke(?:-self|-accessor|-orphan)?\/?$/
 
 /** A step that never succeeded counts as a read, because rejecting it costs a node about as much as a read. */

@@ -1,9 +1,10 @@
 /**
  * Finds the writes of a sample that a lagging node has answered from its own data, instead of forwarding them
- * (docs/vault/requests.md#where-handled).
+ * (docs/vault/requests.md#tried-first).
  */
 
 import { dryRun } from './dry-run.ts'
+import { isTriedStep } from './job-steps.ts'
 import { nameRequest, type JobTotals } from './results.ts'
 import type { Workload } from '../workloads/workload.ts'
 
@@ -13,11 +14,14 @@ export interface UnforwardedWrite {
   readonly status: number
 }
 
-/** Returns the first such write, or null. A POST that stores nothing even without lag, such as a decryption, is none. */
+/**
+ * Returns the first write that a lagging node has answered itself, or null. A POST that never stores anything, such as
+ * a decryption, does not count as a write.
+ */
 export function findUnforwardedWrite({ staleAnswers }: JobTotals, workload: Workload): UnforwardedWrite | null {
   if (staleAnswers === undefined) return null
   const { jobs } = dryRun(workload)
-  const writes = workload.clients.flatMap(({ flow }, nth) => flow.filter((_, at) => jobs[nth]?.[at]?.kind === 'write'))
+  const writes = workload.clients.flatMap(({ flow }, nth) => flow.filter((_, at) => isTriedStep(jobs[nth]?.[at])))
   for (const request of writes.map(nameRequest)) {
     const status = staleAnswers[request]
     if (status !== undefined) return { request, status }

@@ -7,7 +7,7 @@
 
 import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import { judgeRead, type Exchange } from './judge-read.ts'
+import { hasResult, judgeBuilt, judgeRead, type Exchange } from './judge-read.ts'
 import { explainNewToken } from './explain-failure.ts'
 
 /**
@@ -34,9 +34,6 @@ export interface FinishedJob {
    */
   readonly failure?: string | undefined
 }
-
-const hasResult = ({ reply: { status, body } }: Exchange): boolean =>
-  status < 300 && (body?.['data'] ?? body?.['auth'] ?? body?.['wrap_info'] ?? null) !== null
 
 /** Records what a running job has done so far, and tracks its outcome. */
 export class JobRecord {
@@ -88,9 +85,11 @@ export class JobRecord {
       if (cause !== null) this.explainFailure(cause)
       return this.failed()
     }
-    if (exchange.served.lastWritten > 0) return void this.#written.push(exchange)
-    const own = judgeRead(exchange, this.#written)
-    const handed = submitsHanded && hasResult(exchange) ? 'fresh' : judgeRead(exchange, this.#handedOver)
+    const hasWritten = exchange.served.lastWritten > 0
+    const judge = hasWritten ? judgeBuilt : judgeRead
+    const own = judge(exchange, this.#written)
+    const handed = !hasWritten && submitsHanded && hasResult(exchange) ? 'fresh' : judge(exchange, this.#handedOver)
+    if (hasWritten) this.#written.push(exchange)
     if (own !== 'fresh' || handed !== 'fresh') this.missedWrites += 1
     if (own === 'old' || (own === 'same-value' && this.#isStrict)) this.#worsen('old-value')
     if (handed !== 'fresh') this.#worsen('missed-hand-over')

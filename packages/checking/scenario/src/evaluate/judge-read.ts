@@ -4,6 +4,8 @@ import {
   isEqualJson,
   isJsonObject,
   missesWrite,
+  NO_INDEX,
+  sharesKey,
   type JsonValue,
   type ServedReply,
   type VaultRequest,
@@ -41,6 +43,30 @@ export function judgeRead(read: Exchange, writes: readonly Exchange[]): ReadResu
   const isSame =
     last !== undefined && missed.every(({ request }) => request.path === path) && showsWrite(read, last.request)
   return isSame ? 'same-value' : 'old'
+}
+
+export const hasResult = ({ reply: { status, body } }: Exchange): boolean =>
+  status < 300 && (body?.['data'] ?? body?.['auth'] ?? body?.['wrap_info'] ?? null) !== null
+
+const POLICY_PATH = /(?:^|\/)sys\/polic(?:y|ies)\//
+
+/**
+ * Returns whether a standby has built a token or a leased secret from a role or a user that `write` changes
+ * (docs/vault/requests.md#rpc). A write with a result, such as a new secret ID, changes no such setting. Neither does a
+ * policy, because a token only names its policies.
+ */
+export const isBuiltFrom = ({ served }: Exchange, write: Exchange): boolean =>
+  served.builtFrom !== undefined &&
+  !hasResult(write) &&
+  !POLICY_PATH.test(write.request.path) &&
+  sharesKey({ ...served, keys: served.builtFrom }, write.served)
+
+/** Decides whether the standby had applied those of `writes` from which it has built its response. */
+export function judgeBuilt(built: Exchange, writes: readonly Exchange[]): ReadResult {
+  const isMissed = (write: Exchange): boolean =>
+    isBuiltFrom(built, write) &&
+    missesWrite({ ...built.served, lastWritten: NO_INDEX, keys: built.served.builtFrom }, write.served)
+  return writes.some(isMissed) ? 'old' : 'fresh'
 }
 
 function showsWrite({ reply }: Exchange, { method, body }: VaultRequest): boolean {

@@ -40,6 +40,7 @@ export function debugHeaders(served: ServeInfo): readonly string[] {
   if (served.forwarded !== null) headers.push('X-Fourtwelve-Forwarded', served.forwarded)
   if (served.unsupported !== undefined) headers.push('X-Fourtwelve-Unsupported', served.unsupported)
   if (served.keys !== undefined) headers.push('X-Fourtwelve-Keys', served.keys.join(','))
+  if (served.builtFrom !== undefined) headers.push('X-Fourtwelve-Built-From', served.builtFrom.join(','))
   if (served.primaryApplied !== undefined) headers.push('X-Fourtwelve-Primary-Applied', String(served.primaryApplied))
   if (served.waitTimedOut) headers.push('X-Fourtwelve-Wait-Timed-Out', 'true')
   addLegacyHeaders(headers, served)
@@ -52,6 +53,7 @@ export function parseDebugHeaders(node: NodeId, header: (name: string) => string
   const forwarded = header('x-fourtwelve-forwarded')
   const unsupported = header('x-fourtwelve-unsupported')
   const keys = header('x-fourtwelve-keys')
+  const builtFrom = header('x-fourtwelve-built-from')
   const isInSecondary = header('x-fourtwelve-primary-applied') !== undefined
   return {
     node,
@@ -64,6 +66,7 @@ export function parseDebugHeaders(node: NodeId, header: (name: string) => string
     lastWritten: walIndex(number('wrote')),
     waitTimedOut: header('x-fourtwelve-wait-timed-out') === 'true',
     ...(keys === undefined ? {} : { keys: keys.split(',').map(Number) }),
+    ...(builtFrom === undefined ? {} : { builtFrom: builtFrom.split(',').map(Number) }),
     ...(isInSecondary ? { primaryApplied: walIndex(number('primary-applied')) } : {}),
     ...(unsupported === undefined ? {} : { unsupported }),
   }

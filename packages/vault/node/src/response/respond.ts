@@ -94,6 +94,7 @@ export function respond(
     waitTimedOut: isLate,
   }
   if (keys !== undefined) served.keys = keys
+  if (request.builtFrom !== undefined) served.builtFrom = request.builtFrom
   if (primaryApplied !== undefined) served.primaryApplied = primaryApplied
   const complete =
     request.headers === undefined ? reply : { ...reply, headers: { ...reply.headers, ...request.headers } }
