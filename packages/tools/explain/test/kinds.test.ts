@@ -29,6 +29,10 @@ it.each([
   ['[WARN]  storage migration check error: error="dial tcp 10.0.0.1:8500: connection refused"', 'server-call-failed'],
   ['[INFO]  storage.raft: election won: tally=2', 'election-won'],
   [cli(400, 'token not found'), 'token-not-found'],
+  [
+    'WARNING! The following warnings were returned from Vault:\n\n  * No token found with this accessor',
+    'nothing-revoked',
+  ],
   ['Vault token not found in the environment', ''],
   [cli(500, 'node not active but active node not found'), 'no-active-node'],
   [cli(400, 'Vault is not initialized'), 'not-initialized'],

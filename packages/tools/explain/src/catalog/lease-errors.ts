@@ -144,6 +144,16 @@ export const LEASE_ERRORS: readonly KnownError[] = [
     page: 'docs/vault/tokens.md#token-lookup',
   }),
   describe({
+    name: 'nothing-revoked',
+    title: 'No token found with this accessor',
+    pattern: /No token found with this accessor/,
+    status: null,
+    meaning: 'Vault reported a success with this warning, but revoked nothing, because the node knows no such token.',
+    lag: ['possibly', 'If the token is new and a standby answered, the token is still valid.'],
+    retry: ['safe', 'Repeat the revocation on the active node.'],
+    page: 'docs/vault/requests.md#tried-first',
+  }),
+  describe({
     name: 'last-use',
     title: 'token had one use left',
     pattern: /token had one use left, so leased credentials were immediately revoked/,

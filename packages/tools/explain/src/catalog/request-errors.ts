@@ -249,7 +249,7 @@ export const REQUEST_ERRORS: readonly KnownError[] = [
     beginsMessage: true,
     meaning: 'The node does not know the entity or role that the request names, in this namespace.',
     lag: ['possibly', 'A standby returns this for one that was just created. Try the active node.'],
-    retry: ['safe', `${NOT_EXECUTED}, but a retry helps only if it is new.`],
+    retry: ['safe', `${NOT_EXECUTED}, but a retry helps only if the role or entity is new.`],
     scenario: null,
     page: 'docs/openbao.md#without-headers',
   },
