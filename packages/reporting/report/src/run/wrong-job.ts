@@ -114,10 +114,12 @@ interface ShownAttempt extends Attempt {
   readonly harmed: FinishedJob | null
 }
 
-const describeResponse = ({ call, reply, harmed }: ShownAttempt): string =>
-  harmed !== null && harmed.outcome !== 'failed'
-    ? `stale: ${reply?.servedBy ?? call.node} did not have the write yet`
-    : joinErrors(reply?.errors ?? [])
+function describeResponse({ call, reply, harmed }: ShownAttempt): string {
+  if (harmed === null || harmed.outcome === 'failed') return joinErrors(reply?.errors ?? [])
+  // A lost deletion or revocation gets a 204, except that a revocation by accessor gets a 200 with a warning.
+  const isLost = reply?.lastWritten === 0 && (reply.status === 204 || call.path.endsWith('/revoke-accessor'))
+  return `stale: ${reply?.servedBy ?? call.node} did not have the write yet${isLost ? ', and changed nothing' : ''}`
+}
 
 /**
  * Returns the table row for one attempt. In a narrow table, the error message goes below the row, and is omitted if the
