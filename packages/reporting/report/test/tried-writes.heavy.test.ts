@@ -68,6 +68,13 @@ describe('a token that a standby builds (docs/vault/requests.md#rpc)', () => {
     expect(verdicts).toEqual(['safe', 'not-enough'])
   })
 
+  test.each(['service', 'batch'])('is stale as a %s token if the job has just tuned its mount', async (type) => {
+    const tune = { post: 'sys/mounts/auth/token/tune', body: { default_lease_ttl: '1h' } }
+    const create = { post: 'auth/token/create', body: { policies: ['ci'], type } }
+    const { verdicts } = await judgeRows(createFile([tune, create]), 'active-only,new-token-forwarding')
+    expect(verdicts).toEqual(['safe', 'not-enough'])
+  })
+
   test('is not stale because one of its policies is new', async () => {
     const policy = { put: 'sys/policies/acl/job-${session}', body: { policy: 'path "a" { capabilities = ["read"] }' } }
     const create = { post: 'auth/token/create', body: { policies: ['job-${session}'] } }

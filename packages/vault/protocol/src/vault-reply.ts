@@ -76,8 +76,8 @@ export interface ServeInfo {
    */
   readonly keys?: readonly number[] | undefined
   /**
-   * The digests of the keys from which a standby has built the token or secret that the active node then stored. A
-   * history does not keep them.
+   * The digests of the keys from which a standby has built a token or a leased secret. A history does not keep
+   * them.
    */
   readonly builtFrom?: readonly number[] | undefined
   /** For a read in a performance secondary: how far `servedBy` had copied the log of the primary. */

@@ -7,7 +7,7 @@
 
 import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import { hasResult, judgeBuilt, judgeRead, type Exchange } from './judge-read.ts'
+import { hasResult, judgeBuilt, judgeResponse, type Exchange } from './judge-read.ts'
 import { explainNewToken } from './explain-failure.ts'
 
 /**
@@ -85,11 +85,10 @@ export class JobRecord {
       if (cause !== null) this.explainFailure(cause)
       return this.failed()
     }
-    const hasWritten = exchange.served.lastWritten > 0
-    const judge = hasWritten ? judgeBuilt : judgeRead
-    const own = judge(exchange, this.#written)
-    const handed = !hasWritten && submitsHanded && hasResult(exchange) ? 'fresh' : judge(exchange, this.#handedOver)
-    if (hasWritten) this.#written.push(exchange)
+    const own = judgeResponse(exchange, this.#written)
+    const isAccepted = submitsHanded && hasResult(exchange)
+    const handed = (isAccepted ? judgeBuilt : judgeResponse)(exchange, this.#handedOver)
+    if (exchange.served.lastWritten > 0) this.#written.push(exchange)
     if (own !== 'fresh' || handed !== 'fresh') this.missedWrites += 1
     if (own === 'old' || (own === 'same-value' && this.#isStrict)) this.#worsen('old-value')
     if (handed !== 'fresh') this.#worsen('missed-hand-over')

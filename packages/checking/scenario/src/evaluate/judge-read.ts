@@ -51,7 +51,7 @@ export const hasResult = ({ reply: { status, body } }: Exchange): boolean =>
 const POLICY_PATH = /(?:^|\/)sys\/polic(?:y|ies)\//
 
 /**
- * Returns whether a standby has built a token or a leased secret from a role or a user that `write` changes
+ * Returns whether a standby has built a token or a leased secret from a role, user or mount that `write` changes
  * (docs/vault/requests.md#rpc). A write with a result, such as a new secret ID, changes no such setting. Neither does a
  * policy, because a token only names its policies.
  */
@@ -67,6 +67,12 @@ export function judgeBuilt(built: Exchange, writes: readonly Exchange[]): ReadRe
     isBuiltFrom(built, write) &&
     missesWrite({ ...built.served, lastWritten: NO_INDEX, keys: built.served.builtFrom }, write.served)
   return writes.some(isMissed) ? 'old' : 'fresh'
+}
+
+/** Judges any response. The response to a write is stale only if a standby has built it from outdated data. */
+export function judgeResponse(exchange: Exchange, writes: readonly Exchange[]): ReadResult {
+  const built = judgeBuilt(exchange, writes)
+  return built === 'fresh' && exchange.served.lastWritten === NO_INDEX ? judgeRead(exchange, writes) : built
 }
 
 function showsWrite({ reply }: Exchange, { method, body }: VaultRequest): boolean {

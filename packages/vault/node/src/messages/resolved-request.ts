@@ -40,7 +40,7 @@ export interface ResolvedRequest {
    * dialect.
    */
   readonly isStateMissing: boolean
-  /** The digests of the keys that a standby had consulted when it called the active node for this request. */
+  /** The digests of the keys from which a standby has built the token or the leased secret of this request. */
   readonly builtFrom?: readonly number[]
   /** The feature that the request needs but that is not simulated, if any. */
   readonly unsupported: Unsupported | null

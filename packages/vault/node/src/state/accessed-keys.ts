@@ -46,7 +46,7 @@ export function noteChange({ node, changed }: Noting, { key, value }: KeyChange)
  * Returns whether this node can be missing an acknowledged write, as a standby or a node of a secondary cluster can.
  * With Consul storage, a standby cannot be behind its own active node, because they read the same storage.
  */
-const canLackWrite = (node: NodeState): boolean =>
+export const canLackWrite = (node: NodeState): boolean =>
   (node.role !== 'active' && node.config.switches.storage !== 'consul') || (node.others.length > 0 && isSecondary(node))
 
 /**
