@@ -1,3 +1,4 @@
+import type { ServeInfo } from '@fourtwelve/protocol'
 import type { NodeStatus } from '@fourtwelve/runtime-contract'
 import { createRealCrypto } from '@fourtwelve/live'
 import type { RandomStream } from '@fourtwelve/simulation'
@@ -19,12 +20,17 @@ const real = createRealCrypto(KEYS, (length) => {
   return source.bytes(length)
 })
 
+/** The digests of storage keys depend on ids, so only their number is compared. */
+const withoutDigests = (served: ServeInfo) => ({
+  ...served,
+  keys: served.keys?.length,
+  builtFrom: served.builtFrom?.length,
+})
+
 /** The results without ids. */
 const resultsOf = ({ results }: SimulatedPlan): unknown =>
   [...results].map(([id, result]) =>
-    result.kind === 'lost'
-      ? [id, result.reason]
-      : [id, result.value.reply.status, { ...result.value.served, keys: result.value.served.keys?.length }],
+    result.kind === 'lost' ? [id, result.reason] : [id, result.value.reply.status, withoutDigests(result.value.served)],
   )
 
 test('a plan has the same replies with fake and real cryptography', () => {
