@@ -28,7 +28,14 @@ test('--verbose prints the job that fails just above the limit', async () => {
 
 test('--verbose says that a limit comes from a computed risk', async () => {
   const take = { put: 'secret/data/lock', body: { options: { cas: 0 }, data: { a: 'b' } } }
-  const out = await compare(writeFile('100ms', take, { delete: 'secret/metadata/lock' }), 'none', '--verbose')
+  // If standbys forward each write, only the risk that two jobs overlap limits the lag.
+  const forwarded = '--set=server.switches.standby_writes=forwarded'
+  const out = await compare(
+    writeFile('100ms', take, { delete: 'secret/metadata/lock' }),
+    'none',
+    '--verbose',
+    forwarded,
+  )
   expect(out).toContain('The limit of none comes from a computed risk')
   expect(out).not.toContain('The first job')
 })

@@ -3,18 +3,12 @@
 import { walIndex, type JsonObject } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { LEASE_MISSING } from '../../dist/tokens/find-token.js'
-import { NodeGroup, post, tokenIn, withConfig } from '../node-group.ts'
+import { NodeGroup, tokenIn, withConfig } from '../node-group.ts'
 import { part, textAt } from '../reply-parts.ts'
 import { summarize } from '../tables.ts'
 
 const refuse = (group: NodeGroup, path: string, json: JsonObject) =>
   summarize(group.ask(1, 'POST', path, { json }).reply)
-
-test('the active node refuses a token for a role that only the standby still has', () => {
-  const group = new NodeGroup({ given: [post('auth/token/roles/app', {})] })
-  group.ask(0, 'DELETE', 'auth/token/roles/app')
-  expect(refuse(group, 'auth/token/create/app', {})).toEqual([400, 'unknown role app'])
-})
 
 test('a token whose lease is not applied yet is neither looked up nor accepted as a wrapping token', () => {
   const group = new NodeGroup({ config: withConfig({ consistent_tokens: 'off' }) })

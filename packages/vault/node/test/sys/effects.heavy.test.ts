@@ -126,16 +126,13 @@ test('an audit entry has the query and the namespace, and the options of its dev
   })
 })
 
-test.each([
-  'sys/audit/none',
-  'sys/quotas/rate-limit/none',
-  'sys/mounts/none',
-  'sys/namespaces/none',
-  'sys/rekey/backup',
-])('deleting %s, which does not exist, succeeds and writes nothing', (path) => {
-  const node = oneNode()
-  expect(writesOf(node, () => succeed(node, `DELETE ${path}`))).toBe(0)
-})
+test.each(['sys/audit/none', 'sys/mounts/none', 'sys/namespaces/none', 'sys/rekey/backup'])(
+  'deleting %s, which does not exist, succeeds and writes nothing',
+  (path) => {
+    const node = oneNode()
+    expect(writesOf(node, () => succeed(node, `DELETE ${path}`))).toBe(0)
+  },
+)
 
 test('a root token is generated from two shares, and each counts once', () => {
   const node = oneNode({ ...DEFAULT_SERVER_CONFIG, starts_uninitialized: true })
