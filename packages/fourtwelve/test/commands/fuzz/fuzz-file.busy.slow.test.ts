@@ -354,7 +354,7 @@ describe('--mitigation', () => {
     const merge = (other: string) => command(['merge', 'one', other], { files })
     expect((await merge('two')).out).toContain('npx fourtwelve run failures/a-1.yaml --mitigation go\n')
     expect((await merge('plain')).err).toContain('different commands')
-    expect(JSON.parse(files.plain).version).toBe(7)
+    expect(JSON.parse(files.plain).version).toBe(8)
     expect((await fuzz(text, ...first, '--mitigation', 'go')).out).toBe(files.one)
     expect((await fuzz(text, ...first)).err).toContain('has another result')
   })
