@@ -42,10 +42,14 @@ const row = z.object({
 // A scenario is not validated in depth, because only the page runs it.
 const scenario = z
   .custom<Scenario>((value) => isJsonObject(value as JsonValue) && isJsonObject((value as JsonObject)['server']))
-  .transform(({ server, ...others }) => ({
-    ...others,
-    server: { ...server, switches: { ...getLegacySwitches(server.dialect), ...server.switches } },
-  }))
+  .transform((saved) => {
+    const { dialect, switches } = saved.server
+    // The saved keys keep their order, so that a merged page equals the page of a single machine.
+    return {
+      ...saved,
+      server: { ...saved.server, switches: { ...switches, ...getLegacySwitches(dialect), ...switches } },
+    }
+  })
 
 const runs = z.object({
   scenarios: z.record(z.string(), scenario),
