@@ -21,13 +21,13 @@ test.each([...slow])('%s has the JSON fields and values of every release', { ret
   expect(missing).toEqual([])
 })
 
-test('fuzz --save continues a part of d0990ee', async () => {
+test('fuzz --save runs the seeds of a part of d0990ee again', async () => {
   const folder = createFolder('fourtwelve-release-')
   const [file, part] = [join(folder, 'part.json'), JSON.parse(readReleased('d0990ee', 'fuzz-1.part'))]
   writeFileSync(file, JSON.stringify({ ...part, finished: false }))
   const line = ['fuzz', '--seeds', '1..2', '--shard', '1/2', '--jobs', '1', '--save', file]
   expect(await runOnFiles('d0990ee', line)).toMatchObject({ code: 0 })
-  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject(part)
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ ...part, version: 2 })
 })
 
 test.each(RELEASES.slice(1))('sweep --save continues a part of %s, unless the file has changed', async (release) => {
