@@ -40,7 +40,9 @@ export function replayCounterexample({ limit, weakness, counterexample }, worklo
   if (!isPlain || losesIndex)
     return expect(countHarmed(scenario, counterexample)).toBeGreaterThan(countHarmed(control, counterexample))
   const clients = scenario.clients.map((client) => restoreClient(client, workload))
-  const replayed = { ...workload, clients, lag: scenario.lag, faults: scenario.faults, duration: scenario.duration }
+  // The search fixes a random delay of the network at one value of its range.
+  const { faults, duration, network } = scenario
+  const replayed = { ...workload, clients, lag: scenario.lag, faults, duration, network }
   const onActive = clients.map((client) => ({ ...client, scheduled: client.scheduled.map(moveToActive) }))
   expect(countHarmed(replayed, counterexample)).toBeGreaterThan(0)
   expect(countHarmed({ ...replayed, clients: onActive }, counterexample)).toBe(0)

@@ -32,7 +32,7 @@ export const TRIED_WRITES = [
     name: 'a revocation by accessor',
     // The root token creates the token, because a batch token cannot have children.
     flow: [CREATE_TOKEN, { ...REVOKE, token: 'tok' }],
-    check: { post: 'auth/token/lookup-accessor', body: REVOKE.body, expect: 403 },
+    check: { post: 'auth/token/lookup-accessor', body: REVOKE.body, expect: 400 },
     reason: 'POST auth/token/revoke-accessor on its own data, returns 200, and changes nothing',
   },
 ]

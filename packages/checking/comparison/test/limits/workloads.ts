@@ -43,7 +43,8 @@ const OTHER_WRITER = writer([WRITE])
 
 const PROXY = { mitigation: 'proxy-retry' }
 const GO = { mitigation: 'go' }
-const UNDOING = writer([WRITE, { ...DELETE, pause: 100 * MS }])
+const UNDO = [WRITE, { ...DELETE, pause: 100 * MS }]
+const UNDOING = writer(UNDO)
 const BRIEF_FLOW = [BRIEF_LOGIN, { ...OWN_READ, pause: 100 * MS }]
 const OF_SESSION = { path: 'secret/data/${session}' }
 
@@ -89,7 +90,11 @@ const FEW_JOBS = [
   ['a brief renewal through an Agent', ofJob([BRIEF_LOGIN, RENEW], { mitigation: 'agent-retry' }), '20s timing'],
   ['a long renewal through a Proxy', ofJob([LOGIN, { ...BRIEF_LOGIN, save: [] }, RENEW], PROXY), '45s timing'],
   ['a write that is undone', ofClients(client([READ, READ_OTHER]), UNDOING), '0s shared-data'],
-  ['a write that is undone, on the active node', ofClients(client([READ], ACTIVE_ONLY), UNDOING), 'any'],
+  [
+    'a write that is undone, on the active node',
+    ofClients(client([READ], ACTIVE_ONLY), writer(UNDO, ACTIVE_ONLY)),
+    'any',
+  ],
   ['two writes beside a reader of any value', ofClients(client(), writer([WRITE, WRITE])), 'any'],
 ]
 
