@@ -8,7 +8,7 @@ import { countUpTo } from './count-up-to.ts'
 import type { LoggedRequest, RequestDetails } from './logged-request.ts'
 import { OUTCOME } from './outcome.ts'
 
-/** A twin that follows its attempt within this many milliseconds is too prompt to be a retry. */
+/** If the active node logs a request within this many milliseconds of a standby, it was forwarded, not retried. */
 const PROMPT_TIME_MAX = 50
 /**
  * Ports do not identify a connection to one node if more than `shareMax` of the connections with a late twin also reach

@@ -39,6 +39,8 @@ export interface Operation {
   readonly variant?: Variant | undefined
   /** Whether the client asked for a wrapped response. */
   readonly isWrapped?: boolean | undefined
+  /** The token that the request issues can be used this many times. The field is absent if there is no limit. */
+  readonly tokenUses?: number | undefined
 }
 
 /**
@@ -79,8 +81,11 @@ export function readOperation(entry: JsonObject): Operation {
   const action = readAction(entry, engine, key)
   const variant = readVariant(entry, { action, namespace, engine, mount, key })
   const isWrapped = Number(request['wrap_ttl']) > 0 || isJsonObject(asObject(entry['response'])['wrap_info'])
+  const uses = Number(asObject(asObject(entry['response'])['auth'])['num_uses'])
+  const tokenUses =
+    (action === 'login' || action === 'child') && Number.isSafeInteger(uses) && uses > 0 ? uses : undefined
   // A check-and-set of a later version is always an update, but a standby that lacks the secret logs it as `create`.
-  return { action: variant === 'cas' ? 'update' : action, namespace, engine, mount, key, variant, isWrapped }
+  return { action: variant === 'cas' ? 'update' : action, namespace, engine, mount, key, variant, isWrapped, tokenUses }
 }
 
 function readVariant(entry: JsonObject, operation: Operation): Variant | undefined {

@@ -92,11 +92,13 @@ export class RowCodec {
     const { action, namespace, engine, mount, key, variant, isWrapped } = operation
     const caller = readCaller(entry, operation)
     const shortKey = this.#operations.size < DISTINCT_MAX ? key : key.replace(/\/.*|^[^/]*$/s, '/other')
-    const words = `${action} ${variant} ${isWrapped} ${namespace} ${engine} ${mount} ${shortKey}`
+    const tokenUses = this.#operations.size < DISTINCT_MAX ? operation.tokenUses : undefined
+    const words = `${action} ${variant} ${isWrapped} ${tokenUses} ${namespace} ${engine} ${mount} ${shortKey}`
     const operationAt = this.#operations.number(words, () => ({
       action,
       variant,
       isWrapped,
+      tokenUses,
       namespace: cleanPath(namespace),
       engine: cleanName(engine),
       mount: cleanPath(mount) || 'other',

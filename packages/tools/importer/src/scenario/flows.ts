@@ -155,7 +155,16 @@ function chooseRole({ kind }: Client, clients: readonly Client[]): Role {
   )
   const times = alike.map(({ pauses, leads }) => sumBy([...pauses, leads], (list) => Math.max(...list)))
   const ttl = kind.ttl === 0 ? 0 : Math.max(kind.ttl, Math.ceil(Math.max(...times) / 1_000) + TTL_MARGIN)
-  return { name: kind.role, isBatch: alike.every((client) => client.kind.isBatch), ttl }
+  return { name: kind.role, isBatch: alike.every((client) => client.kind.isBatch), ttl, uses: chooseUses(alike) }
+}
+
+/**
+ * Returns the logged limit on the uses of a role's tokens, or 0 if some have none. A flow can have more requests than
+ * any logged job, so the limit is raised to cover them.
+ */
+function chooseUses(clients: readonly Client[]): number {
+  const limits = clients.map(({ kind }) => findLogin(kind.steps)?.tokenUses ?? 0)
+  return limits.includes(0) ? 0 : Math.max(...limits, ...clients.map(({ kind }) => kind.steps.length - 1))
 }
 
 /**

@@ -32,6 +32,8 @@ export interface Role {
   readonly isBatch: boolean
   /** The TTL of the role's tokens in seconds, or 0 for the default. */
   readonly ttl: number
+  /** The role's tokens can be used this many times, or without a limit if the number is 0. */
+  readonly uses?: number
 }
 
 export class Setup {
@@ -134,7 +136,7 @@ export class Setup {
   }
 
   /** Returns the request that logs in. */
-  addRole({ namespace, mount, engine }: Operation, { name: logged, isBatch, ttl }: Role): JsonObject {
+  addRole({ namespace, mount, engine }: Operation, { name: logged, isBatch, ttl, uses = 0 }: Role): JsonObject {
     const type = findLoginType(engine)
     const path = this.addMount(namespace, mount, type)
     const name = this.#nameRole(path, logged)
@@ -142,6 +144,7 @@ export class Setup {
     const token = {
       token_policies: [POLICY],
       ...(ttl === 0 ? {} : { token_ttl: formatDuration(seconds(ttl)) }),
+      ...(uses === 0 ? {} : { token_num_uses: uses }),
       ...(isBatch ? { token_type: 'batch' } : {}),
     }
     const [role, post] = [`${path}/role/${name}`, `${path}/login`]

@@ -183,7 +183,9 @@ function writeStep(steps: readonly TypicalStep[], tied: TiedStep, role: Role, st
       // If the response is wrapped, this job never sees the new token, so its later steps use the job's own token.
       tokens.push(operation.isWrapped === true ? (tokens[0] ?? name) : name)
       if (unwrap !== null) return saveToken(unwrap, name, uses, namespace)
-      const body = action === 'child' ? {} : { body: { type: 'batch' } }
+      const sent = steps.filter(({ token }) => token === tokens.length - 1).length
+      const limit = operation.tokenUses === undefined ? {} : { body: { num_uses: Math.max(operation.tokenUses, sent) } }
+      const body = action === 'child' ? limit : { body: { type: 'batch' } }
       const standIn = engine === 'system' ? { comment: 'stands for the unwrap of a token', isSimilar: true } : {}
       return saveToken({ request: { post: ofTokens('create'), ...body }, ...standIn }, name, uses, namespace)
     }

@@ -2,7 +2,15 @@
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { SavedProbe } from '@fourtwelve/probe'
-import { formatDuration, seconds, sumBy, type DialectName, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  asText,
+  formatDuration,
+  seconds,
+  sumBy,
+  type DialectName,
+  type JsonObject,
+  type JsonValue,
+} from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { count } from '@fourtwelve/text'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
@@ -252,11 +260,13 @@ function writeClient(flow: Flow, duration: number, hasLog: boolean): readonly st
   const { reads, oldReads, missingReads, afterOwnWrite } = client.observed
   const ownWrite = afterOwnWrite > 0 && afterOwnWrite === oldReads + missingReads ? { own_write: true } : {}
   const observed = { jobs: countJobs(client), old_reads: oldReads, missing_reads: missingReads, ...ownWrite }
+  // `compare` recognizes imported jobs by `observed`, and does not advise them to create batch tokens.
+  const createsToken = lines.some(({ request }) => asText(request['post']).endsWith('auth/token/create'))
   return [
     ...(hasLog ? comment(describeClient(client), '  ') : []),
     `  - name: ${inline(client.name)}`,
     ...writeProgram(client),
-    ...(reads === 0 ? [] : [`    observed: ${inline(observed)}`]),
+    ...(reads === 0 && !createsToken ? [] : [`    observed: ${inline(observed)}`]),
     `    arrival: ${inline(writeArrival(flow, duration))}`,
     '    routing: random',
     '    flow:',
