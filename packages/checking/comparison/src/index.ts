@@ -109,7 +109,7 @@ export {
   writeWalWaitSnippet,
 } from './snippets/index.ts'
 export { CLUSTER_COSTS, type ClusterCosts } from './measuring/service-times.ts'
-export { findDependencies } from './lag-limits/dependencies.ts'
+export { findDependencies, findSharedReads } from './lag-limits/dependencies.ts'
 export { findUnforwardedWrite } from './measuring/tried-writes.ts'
 export { needsAccessChange } from './lag-limits/access-changes.ts'
 export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'

@@ -9,14 +9,23 @@ function countHarmed(scenario, { client, ignoresStale }) {
   return outcomes.filter((outcome) => (ignoresStale ? outcome === 'failed' : outcome !== 'right')).length
 }
 
-/** Takes only the schedule of a planned client, and its choice among the pauses that the file lists. */
-function restoreClient({ name, scheduled, flowsMax, flow }, workload) {
+/** Takes only the schedule of a planned client, and its choice among the times that the file lists. */
+function restoreClient({ name, scheduled, flowsMax, flow, arrival }, workload) {
   const written = workload.clients.find((client) => client.name === name)
   const restore = (request, at) => {
     expect(request.longerPauses ?? [0]).toContain(flow[at].pause - request.pause)
     return { ...request, node: null, pause: flow[at].pause }
   }
-  return { ...written, routing: { kind: 'active-only' }, scheduled, flowsMax, flow: written.flow.map(restore) }
+  for (const ahead of arrival.ahead ?? []) expect(written.arrival.ahead).toContain(ahead)
+  if ('ahead' in arrival) expect(arrival.count).toBeLessThanOrEqual(Math.ceil(written.arrival.count))
+  return {
+    ...written,
+    ...('ahead' in arrival && { arrival }),
+    routing: { kind: 'active-only' },
+    scheduled,
+    flowsMax,
+    flow: written.flow.map(restore),
+  }
 }
 
 function checkRequests({ name, flow }, { clients }) {
@@ -40,9 +49,9 @@ export function replayCounterexample({ limit, weakness, counterexample }, worklo
   if (!isPlain || losesIndex)
     return expect(countHarmed(scenario, counterexample)).toBeGreaterThan(countHarmed(control, counterexample))
   const clients = scenario.clients.map((client) => restoreClient(client, workload))
-  // The search fixes a random delay of the network at one value of its range.
-  const { faults, duration, network } = scenario
-  const replayed = { ...workload, clients, lag: scenario.lag, faults, duration, network }
+  // The search fixes a random delay of the network at one value of its range, and has its own seed.
+  const { faults, duration, network, seed } = scenario
+  const replayed = { ...workload, clients, lag: scenario.lag, faults, duration, network, seed }
   const onActive = clients.map((client) => ({ ...client, scheduled: client.scheduled.map(moveToActive) }))
   expect(countHarmed(replayed, counterexample)).toBeGreaterThan(0)
   expect(countHarmed({ ...replayed, clients: onActive }, counterexample)).toBe(0)

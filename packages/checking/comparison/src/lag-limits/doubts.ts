@@ -9,11 +9,13 @@ import { sharesIndex } from './learned-index.ts'
 import { refute, type Doubt, type LimitSearch } from './limit-test.ts'
 import { mayRetryOnStoppedNode } from './outages.ts'
 import { createPlainTest } from './overlaps.ts'
+import { listQuickestJobs, replaceClient } from './pauses.ts'
 import { ON_STANDBY, restrictRoute } from './routes.ts'
 import { planSchedule, routeFirstJob } from './schedule.ts'
 import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
 import { findRenewedTtl, WAIT_MAX } from './short-tokens.ts'
 import { dryRun } from '../measuring/dry-run.ts'
+import { hasStandbyReads } from '../mitigations/standby-reads.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
@@ -21,6 +23,7 @@ import { losesVersionWithoutLag } from './write-peaks.ts'
 
 /** Returns why the limit is unknown, or null if it is known. */
 export async function findDoubt(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<Doubt | null> {
+  if (assumesConsul(workload) && hasStandbyReads(workload)) return 'storage'
   if (limit === 0) return null
   if (await failsAfterRefusedPreflight(workload, limit, search)) return 'preflight'
   if (limit !== 'any' && workload.clients.some((client) => mayRenewTooLate(workload, client))) return 'expiry'
@@ -33,6 +36,9 @@ export async function findDoubt(workload: Workload, limit: LagLimit, search: Lim
   return losesVersionWithoutLag(workload) ? 'write-peak' : null
 }
 
+const assumesConsul = ({ situation, server }: Scenario): boolean =>
+  situation?.guessed?.includes('shared-storage') === true && server.switches.storage === 'consul'
+
 /**
  * Returns whether the limit holds only if a standby answers the request for the KV version with a 412. A limit below
  * the worst lag is not tested, because its jobs fail either way.
@@ -40,8 +46,8 @@ export async function findDoubt(workload: Workload, limit: LagLimit, search: Lim
 async function failsAfterRefusedPreflight(workload: Workload, limit: LagLimit, search: LimitSearch): Promise<boolean> {
   if (workload.guessesPreflight !== true || (limit !== 'any' && limit < findWorstLag(workload))) return false
   const refusing = refusePreflights(workload)
-  for (const client of refusing.clients)
-    for (const test of listLagStartsOfOneJob(refusing, client))
+  for (const job of refusing.clients.flatMap((client) => listQuickestJobs(client)))
+    for (const test of listLagStartsOfOneJob(replaceClient(refusing, job), job))
       if ((await refute(test, chooseLag(limit), search)) !== null) return true
   return false
 }

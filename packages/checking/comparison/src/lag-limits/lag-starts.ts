@@ -23,6 +23,8 @@ interface Group {
   readonly isLater?: boolean
   /** If this flag is set, only the second job of the tested client takes the route. */
   readonly routesSecond?: boolean
+  /** This client starts two jobs for one hand-over. */
+  readonly doubled?: ClientLoad
   /** A failure has this reason if the lag starts at a user's first login. */
   readonly ofFirstLogin?: Weakness
 }
@@ -40,6 +42,9 @@ export function* listLagStarts(scenario: Scenario, client: ClientLoad): Generato
   yield* enumerate(scenario, client, { clients: needed, count: 1, isLater })
   yield* listSecondaryLogins(scenario, client)
   if (isLater) yield* enumerate(scenario, client, { clients: needed, count: 1, ofFirstLogin: 'first-login' })
+  if (client.arrival.kind === 'per-hand-over' && client.arrival.count > 1 && !runsOnce(client))
+    for (const routesSecond of [false, true])
+      yield* enumerate(scenario, client, { clients: needed, count: 1, doubled: client, routesSecond })
   if (!leavesData && !keepsIndex(client) && shared.length + scenario.steps.length === 0) return
   const clients = listLinkedClients(scenario, [...needed, ...shared.map(({ writer }) => writer)])
   for (const routesSecond of new Set([false, client.routing.kind === 'sticky']))
@@ -91,25 +96,26 @@ function* enumerate(scenario: Scenario, client: ClientLoad, group: Group): Gener
 
 function planGroup(
   scenario: Scenario,
-  { clients, count, isLater = false }: Group,
+  { clients, count, isLater = false, doubled }: Group,
 ): { readonly earlier: readonly Job[]; readonly listTested: (lag?: Micros) => readonly Job[] } {
   const repeating = clients.filter((client) => isLater && !runsOnce(findFirstWriter(client, clients)))
   const delay = Math.ceil(Math.max(findJobTime(scenario), ...repeating.map((one) => findInterval(scenario, one))))
   const putOff = (job: Job): Job =>
     repeating.includes(job.client) ? { ...delayJob(job, delay), nth: job.nth + 1 } : job
+  const double = (job: Job): readonly Job[] => (job.client === doubled ? [job, { ...job, nth: job.nth + 1 }] : [job])
   return {
     earlier: listJobs(scenario, repeating),
-    listTested: (lag) => listJobs(scenario, clients, count, lag).map(putOff),
+    listTested: (lag) => listJobs(scenario, clients, count, lag).map(putOff).flatMap(double),
   }
 }
 
 function blame(
   scenario: Scenario,
   client: ClientLoad,
-  { count, ofFirstLogin }: Group,
+  { count, doubled, ofFirstLogin }: Group,
   write?: TracedRequest,
 ): Weakness {
-  if (count > 1) return 'shared-data'
+  if (count > 1 || doubled !== undefined) return 'shared-data'
   if (write === undefined) return 'timing'
   const { job, at = 0 } = write
   if (job === undefined || !listLinkedClients(scenario, [client]).includes(job.client)) return 'shared-data'

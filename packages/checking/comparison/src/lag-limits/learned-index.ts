@@ -14,6 +14,7 @@ import { findSlack, measureDelay } from './overlaps.ts'
 import { canSwitchNodes, findNamedNode, ON_STANDBY, restrictRoute } from './routes.ts'
 import type { Job, Schedule } from './schedule.ts'
 import { placeWrite, turnStepsIntoClient } from './single-writes.ts'
+import { eachClient } from '../workloads/workload-changes.ts'
 
 /** Describes a client whose writes can come while the tested job runs. */
 interface OtherWriter {
@@ -33,6 +34,27 @@ export function sharesIndex({ mitigation }: ClientLoad): boolean {
 /** Returns whether a job can send the X-Vault-Index of an earlier job. */
 export const keepsIndex = (client: ClientLoad): boolean =>
   sharesIndex(client) || (CLIENT_PRESETS[client.mitigation].index.kind === 'remember' && client.sessions !== null)
+
+/**
+ * Models the worst case for an OpenBao Go client that several jobs share. That client keeps the last index it saw from
+ * any job, so it may send an old index that every node already has.
+ */
+export function loseIndexes(
+  scenario: Scenario,
+  losing: readonly ClientLoad[] = scenario.clients.filter((client) => keepsLastIndex(client) && sharesIndex(client)),
+): Scenario {
+  const lose = (client: ClientLoad): ClientLoad => ({
+    ...client,
+    mitigation: 'go',
+    flow: client.flow.map((request) => ({ ...request, inconsistent: ['fail'] })),
+  })
+  return losing.length > 0 ? eachClient(scenario, (one) => (losing.includes(one) ? lose(one) : one)) : scenario
+}
+
+export function keepsLastIndex({ mitigation }: ClientLoad): boolean {
+  const { index } = CLIENT_PRESETS[mitigation]
+  return index.kind === 'remember' && index.merge === 'last'
+}
 
 export function listLearnedIndexes(
   scenario: Scenario,

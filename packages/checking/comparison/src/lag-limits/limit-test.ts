@@ -22,7 +22,13 @@ export type Weakness =
   | 'overlap'
   | 'write-peak'
 
-export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'too-many-schedules'
+export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'storage' | 'too-many-schedules'
+
+/** Names a key of a scenario file, and says which use of it the search does not cover. */
+export interface DoubtedKey {
+  readonly key: string
+  readonly use: string
+}
 
 export interface FoundLimit {
   readonly limit: LagLimit
@@ -33,7 +39,7 @@ export interface FoundLimit {
   /** Whether jobs may fail in a way that no limit test settles, so that the true limit may be lower. */
   readonly isLimitUnknown?: true
   /** What may fail a job below a limit that is unknown. */
-  readonly doubt?: Doubt
+  readonly doubt?: Doubt | DoubtedKey
 }
 
 /** At `lag`, more jobs of `client` are harmed in `scenario` than in `control`. */

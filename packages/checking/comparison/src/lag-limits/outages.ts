@@ -8,7 +8,14 @@ import { isDelay, isOutageThat } from '@fourtwelve/runtime-contract'
 import type { ClientLoad, Scenario, TimedFault } from '@fourtwelve/scenario'
 import { delayJob, findJobTime } from './arrivals.ts'
 import type { ScheduleTest } from './limit-test.ts'
-import { moveToStandby, ON_ACTIVE, restrictRoute } from './routes.ts'
+import {
+  followsActiveNode,
+  listNamedStandbys,
+  listStandbys,
+  moveToStandby,
+  ON_ACTIVE,
+  restrictRoute,
+} from './routes.ts'
 import { findOneWayTime, findTraced, findWriteBefore, routeFirstJob, traceSchedule } from './schedule.ts'
 import type { Job, Outage, Schedule, TracedRequest } from './schedule.ts'
 import { WAIT_MAX } from './short-tokens.ts'
@@ -31,7 +38,7 @@ export function listOutagesAtRequests(
   client: ClientLoad,
   base: ScheduleTest,
 ): readonly ScheduleTest[] {
-  if (client.routing.kind === 'active-only') return []
+  if (followsActiveNode(client)) return []
   return client.flow.flatMap((_, at) => {
     const route = restrictRoute(client, moveToStandby(at))
     const test: ScheduleTest = { ...base, schedule: (lag) => routeFirstJob(base.schedule(lag), client, route) }
@@ -82,16 +89,16 @@ function placeOutages(
 }
 
 /** Returns the number of the standby that a single fault names, and otherwise the numbers of all nodes. */
-function listAffected({ topology }: Scenario, faults: readonly TimedFault[]): readonly number[] {
-  const standbys = Math.max(...topology.map((cluster) => cluster.standbys))
-  const named = Number(
-    JSON.stringify(faults)
-      .match(/(?<=\bn)[1-9]\d*|random|standby/g)
-      ?.join(),
-  )
-  return faults.length === 1 && standbys > 1 && named > 0
-    ? [named]
-    : Array.from({ length: standbys + 1 }, (_, node) => node)
+function listAffected(scenario: Scenario, faults: readonly TimedFault[]): readonly number[] {
+  const targets = faults.flatMap(({ fault }) => readTargets(fault)).filter((one) => !/(^|\/)(n0|active)$/.test(one))
+  const [all, named] = [listStandbys(scenario), listNamedStandbys(scenario, targets)]
+  return faults.length === 1 && targets.length === 1 && named.length === 1 && all.length > 1 ? named : [0, ...all]
+}
+
+/** Returns the nodes and roles that a fault names. */
+export function readTargets(fault: TimedFault['fault']): readonly string[] {
+  if ('node' in fault) return [fault.node]
+  return 'link' in fault && typeof fault.link !== 'string' ? [fault.link.from, fault.link.to] : []
 }
 
 /**
@@ -116,7 +123,7 @@ function toOutage(rows: readonly TimedFault[], end: number): Outage {
  * another. Each repeated fault is tested alone, for its longest time, and on both roles if its target is random.
  * Delays are left out, because `findWorstLag` accounts for them.
  */
-function listOutages(scenario: Scenario): readonly Outage[] {
+export function listOutages(scenario: Scenario): readonly Outage[] {
   const timed = scenario.faults.filter((row) => row.kind === 'once')
   let waited = 0
   for (const step of scenario.steps) {

@@ -1,7 +1,7 @@
 /** Lists the ways in which a load balancer can divide a job's requests between the active node and a standby. */
 
-import { clusterOf, type ClusterName, type NodeId } from '@fourtwelve/protocol'
-import type { ClientLoad } from '@fourtwelve/scenario'
+import { clusterOf, nodeId, type ClusterName, type NodeId } from '@fourtwelve/protocol'
+import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 
 /** A route maps the index of a request to the number of a node in its cluster, or to null for the active node. */
 export type Route = (at: number) => number | null
@@ -16,6 +16,9 @@ export const ON_STANDBY: Route = moveToStandby(0)
 
 export const canSwitchNodes = ({ routing }: ClientLoad): boolean =>
   routing.kind === 'random' || routing.kind === 'round-robin'
+
+export const followsActiveNode = ({ routing, flow }: ClientLoad): boolean =>
+  routing.kind === 'active-only' && flow.every(({ node }) => node === null)
 
 /** Returns the wanted route if the client's routing allows it, and otherwise the only route that needs a test. */
 export function restrictRoute(client: ClientLoad, wanted: Route): Route {
@@ -41,4 +44,23 @@ export const findNamedNode = ({ flow, routing }: ClientLoad, at: number): NodeId
 export function findCluster(client: ClientLoad, at: number): ClusterName {
   const node = findNamedNode(client, at)
   return node === null ? (client.flow[at]?.cluster ?? client.cluster) : clusterOf(node)
+}
+
+export const listStandbys = ({ topology }: Scenario): readonly number[] =>
+  Array.from({ length: Math.max(...topology.map(({ standbys }) => standbys)) }, (_, at) => at + 1)
+
+/** Returns the numbers of the standbys among `names`, which by default are the nodes that requests name. */
+export const listNamedStandbys = (scenario: Scenario, names: readonly string[] = listNames(scenario)): number[] =>
+  listStandbys(scenario).filter((number) => scenario.topology.some(({ name }) => names.includes(nodeId(number, name))))
+
+const listNames = ({ clients, steps }: Scenario): readonly string[] => [
+  ...clients.flatMap((client) => client.flow.flatMap((_, at) => findNamedNode(client, at) ?? [])),
+  ...steps.flatMap((step) => (step.kind === 'request' ? step.node.replace(/standby$/, 'n1') : [])),
+]
+
+/** Standbys that no request names are alike, so the first of them stands for all. */
+export function listDistinctStandbys(scenario: Scenario): readonly number[] {
+  const named = listNamedStandbys(scenario)
+  const others = listStandbys(scenario).filter((number) => !named.includes(number))
+  return [...named, ...others.slice(0, 1)]
 }

@@ -2,7 +2,13 @@
 
 import { clusterOf, micros, nodeId, type Micros } from '@fourtwelve/protocol'
 import { constantLag, quantileOf, type Distribution, type LagPlan } from '@fourtwelve/runtime-contract'
-import type { ClientLoad, Scenario, ScheduledRequest, TimedFault } from '@fourtwelve/scenario'
+import {
+  listWriters,
+  type ClientLoad,
+  type Scenario,
+  type ScheduledRequest,
+  type TimedFault,
+} from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { lagEverywhere, replaceLag } from './hostile-lags.ts'
 import { changeLags } from '../workloads/workload.ts'
@@ -26,6 +32,8 @@ export interface Schedule {
   readonly lagsFrom?: number
   /** By default, all links have the same lag. */
   readonly planLag?: (lag: Micros) => LagPlan
+  /** This standby and the first one swap their places in all routes. */
+  readonly standby?: number
   readonly outage?: Outage
 }
 
@@ -38,7 +46,7 @@ export function planSchedule(schedule: Schedule, lag: Micros): Scenario {
   const { scenario, jobs, lagsFrom = 0, planLag = lagEverywhere, outage } = schedule
   const clients = scenario.clients.flatMap((client) => {
     const own = jobs.filter((job) => job.client === client)
-    return own.length === 0 ? [] : [scheduleClient(scenario, client, own)]
+    return own.length === 0 ? [] : [scheduleClient(schedule, client, own)]
   })
   return {
     ...replaceLag(scenario, startLagAt(planLag(lag), micros(lagsFrom)), lag),
@@ -56,20 +64,22 @@ const startLagAt = (plan: LagPlan, begins: Micros): LagPlan =>
     return begins === 0 ? model : { ...constantLag(micros(0)), spikes }
   })
 
-function scheduleClient({ topology }: Scenario, client: ClientLoad, jobs: readonly Job[]): ClientLoad {
+function scheduleClient(schedule: Schedule, client: ClientLoad, jobs: readonly Job[]): ClientLoad {
+  const { topology, clients } = schedule.scenario
+  const { standby = 1 } = schedule
+  const handOvers = schedule.jobs.filter((job) => listWriters(client, clients).includes(job.client)).length
+  const count = Math.ceil(jobs.length / Math.max(1, handOvers))
   const { arrival, routing, flow } = client
   const scheduleRequest = ({ route = ON_ACTIVE, choose }: Job, at: number): ScheduledRequest => {
     const { name, standbys } = topology.find((one) => one.name === findCluster(client, at)) ?? topology[0]
-    const number = route(at)
+    const number = route(at) === 1 ? standby : route(at) === standby ? 1 : route(at)
     const node = number === null ? null : nodeId(Math.min(number, standbys), name)
     return { ...choose?.(at), node: findNamedNode(client, at) ?? node }
   }
   return {
     ...client,
     arrival:
-      'ahead' in arrival
-        ? { ...arrival, count: 1, ahead: arrival.ahead.toSorted((a, b) => a - b).slice(0, 1) }
-        : arrival,
+      'ahead' in arrival ? { ...arrival, count, ahead: arrival.ahead.toSorted((a, b) => a - b).slice(0, 1) } : arrival,
     flowsMax: jobs.length,
     cluster: routing.kind === 'node' ? clusterOf(routing.node) : client.cluster,
     routing: { kind: 'active-only' },

@@ -10,7 +10,8 @@ import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findGap } from './arrivals.ts'
 import { listSteps } from './dependencies.ts'
 import type { ScheduleTest } from './limit-test.ts'
-import { canSwitchNodes, moveToStandby, restrictRoutes, type Route } from './routes.ts'
+import { listPlacements } from './placements.ts'
+import { canSwitchNodes, moveToStandby, restrictRoute, restrictRoutes, type Route } from './routes.ts'
 import { findOneWayTime, findWriteBefore, routeFirstJob, traceSchedule, type Job, type Schedule } from './schedule.ts'
 
 /** A node needs less than this time to commit a write. */
@@ -31,7 +32,9 @@ export function listSlowJobs(scenario: Scenario, client: ClientLoad, base: Sched
     ),
     ...listDoubleWaits(scenario, client),
   ]
-  return variants.map((vary) => ({ ...base, schedule: (lag) => retryLate(vary(base.schedule(lag)), client, lag) }))
+  return listPlacements(scenario, base).flatMap(({ schedule }) =>
+    variants.map((vary) => ({ ...base, schedule: (lag) => retryLate(vary(schedule(lag)), client, lag) })),
+  )
 }
 
 type Change = (schedule: Schedule) => Schedule
@@ -42,26 +45,26 @@ type Change = (schedule: Schedule) => Schedule
  */
 function listDoubleWaits(scenario: Scenario, client: ClientLoad): readonly Change[] {
   const hasTwoStandbys = scenario.topology.some(({ name, standbys }) => name === client.cluster && standbys > 1)
-  if (!canSwitchNodes(client) || !hasTwoStandbys) return []
+  if (!hasTwoStandbys || (!canSwitchNodes(client) && client.flow.every(({ node }) => node === null))) return []
   const isRead = (at: number): boolean => listSteps(scenario, client)[at]?.kind === 'read'
   const isAlone = scenario.clients.length === 1 && client.arrival.kind === 'closed' && findGap(scenario, client, 1) > 0
   const addWrites = (job: Job): Job => ({
     ...job,
     choose: (at) => ({ ...(at > 0 && { otherWrite: { place: 'before', isShared: false } }), ...job.choose?.(at) }),
   })
-  const link = linkId(nodeId(0, client.cluster), nodeId(1, client.cluster))
   return client.flow.flatMap(({ pause }, switchesAt): readonly Change[] => {
     if (switchesAt === 0 || isRead(switchesAt - 1)) return []
     // The second standby must still lack the write when the next request arrives.
     const lead = pause + COMMIT_TIME + 4 * findOneWayTime(scenario)
-    const planLag = (lag: Micros): LagPlan => ({
-      default: constantLag(lag),
-      links: [{ link, lag: constantLag(micros(Math.max(0, lag - lead))) }],
-    })
     const route: Route = (at) => ((at - switchesAt) % 2 === 0 || isRead(at) ? 2 : 1)
     const change: Change = (schedule) => {
+      const link = linkId(nodeId(0, client.cluster), nodeId(schedule.standby ?? 1, client.cluster))
+      const planLag = (lag: Micros): LagPlan => ({
+        default: constantLag(lag),
+        links: [{ link, lag: constantLag(micros(Math.max(0, lag - lead))) }],
+      })
       const jobs = schedule.jobs.map((job) => (job.client === client && !isAlone ? addWrites(job) : job))
-      return routeFirstJob({ ...schedule, jobs, planLag }, client, route)
+      return routeFirstJob({ ...schedule, jobs, planLag }, client, restrictRoute(client, route))
     }
     return [change]
   })

@@ -195,7 +195,7 @@ const addCounts = (a: JobCounts, b: JobCounts): JobCounts => ({
 /** Joins a run with frequent stalls, which stands for the share `weight` of the time, and a run without any. */
 export const weighTotals = (stalled: JobTotals, calm: JobTotals, weight: number): JobTotals => ({
   ...addTotals(stalled, calm),
-  // Each node must have room during a stall, too.
+  // The higher load of the two runs counts, because a node must not be overloaded in either.
   activeLoad: Math.max(stalled.activeLoad, calm.activeLoad),
   standbyLoad: Math.max(stalled.standbyLoad, calm.standbyLoad),
   lags: calm.lags,

@@ -479,10 +479,10 @@ const OUTAGES = [
   ['a repeated cut', withCut({ every: '5s', for: { min: '1ms', max: '4s' } }), '0s outage'],
   ['retries that outlast a cut', withCut({ at: '1s', for: '500ms' }), '3s timing'],
   ['a last retry on a killed node', withCut({ do: 'kill', target: 'n2', at: '1s', for: '500ms' }), 'unknown outage'],
-  ['a step-down', withStep({ step_down: 'active' }), '15s timing'],
-  ['a request for a step-down', withStep({ ...STEP_DOWN, expect: 204 }), '15s timing'],
-  ['that request on a standby', withStep({ ...STEP_DOWN, node: 'n1' }), '15s timing'],
-  ['that request with a time limit', withStep({ ...STEP_DOWN, expect: { within: '5s' } }), '15s timing'],
+  ['a step-down', withStep({ step_down: 'active' }), 'unknown seed'],
+  ['a request for a step-down', withStep({ ...STEP_DOWN, expect: 204 }), 'unknown seed'],
+  ['that request on a standby', withStep({ ...STEP_DOWN, node: 'n1' }), 'unknown seed'],
+  ['that request with a time limit', withStep({ ...STEP_DOWN, expect: { within: '5s' } }), 'unknown seed'],
   ['that request without a token', withStep({ ...STEP_DOWN, token: 'none', expect: 403 }), '15s timing'],
   ['a step that waits', withStep({ wait: '1s' }), '15s timing'],
   ['a step that kills', withStep({ kill: 'n0' }), '0s outage'],
@@ -498,4 +498,117 @@ const OUTAGES = [
   ['a login after a late hand-over, in a short cut', cutReader('500ms', ...LATE_LOGIN), '3s timing'],
 ]
 
-export const FILES = [SHARED_DATA, OTHER_WRITES, TOKENS, NEEDED_LATER, SECONDARIES, HAND_OVERS, OUTAGES].flat()
+const OWN_PUT = { put: 'secret/data/${session}', body: WRITE.body }
+const OWN_GET = { get: OWN_PUT.put }
+const writeAndRead = (ofWrite, ofRead, rest) =>
+  app(
+    [
+      { ...OWN_PUT, ...ofWrite },
+      { ...OWN_GET, ...ofRead },
+    ],
+    rest,
+  )
+const inSecondaries = (cluster) => ({
+  ...writeAndRead({ cluster: 'west' }, { cluster, pause: '20ms' }),
+  topology: { clusters: { east: { standbys: 0 }, west: { standbys: 0 }, north: { standbys: 0 } } },
+})
+function renewOn(first, last) {
+  const file = renewAndRead('1s', '26s')
+  const flow = file.clients[0].flow.map((request, at) => ({ ...request, node: at < 2 ? first : last }))
+  return withoutLogin(changeClient(file, { flow, arrival: { rate: '1/s' } }))
+}
+const startAhead = (ahead, pause = '2s') => ({
+  ...together(
+    client('rotator', [{ ...PUT, hand_over: 'a' }], { arrival: { rate: '6/min' } }),
+    client('pod', [LOGIN, { ...READ, after: 'a', pause }], { arrival: { per_hand_over: 1, ahead } }),
+  ),
+  ...FORWARDING,
+})
+const pauseTwice = (first, second) => app([OWN_PUT, { ...PLAIN_READ, pause: first }, { ...OWN_GET, pause: second }])
+const pauseNode = (step, rest) =>
+  jobs([READ], {
+    client: { ...EACH_MINUTE, mitigation: 'fast-retry' },
+    duration: '20s',
+    steps: [{ wait: '5s' }, { for: '12s', ...step }],
+    ...rest,
+  })
+const cutInStep = (note) => changeClient(withStep({ cut: 'n0->n2', for: '4s', note }), { mitigation: 'go' })
+const SELDOM = { arrival: { rate: '1/s', executor: 'poisson' } }
+const readVersion = (rest) => ({
+  ...together(
+    client('job', [READ_VERSION, { get: PUT.put, pause: '300ms', query: { version: '${v}' } }], {
+      ...SELDOM,
+      mitigation: 'bao-await',
+      ...rest,
+    }),
+    client('other', [PUT], { ...SELDOM, ...ACTIVE_ONLY }),
+  ),
+  dialect: 'openbao',
+})
+const retrying = (rest, flow = [READ]) => jobs(flow, { ...RETRYING, ...rest })
+const wrapFor = (ttl) =>
+  retrying({}, [
+    { ...PLAIN_READ, wrap_ttl: ttl, save: { wrapped: 'wrap_info.token' } },
+    READ,
+    { post: 'sys/wrapping/unwrap', node: 'n0', body: { token: '${wrapped}' } },
+  ])
+const VARYING = { dist: 'lognormal', median: '1ms', sigma: 1 }
+const ON_ACTIVE = { mitigation: 'active-only' }
+const ON_CONSUL = { server: { switches: { storage: 'consul' } } }
+
+const KEYS = [
+  ['a read in another secondary', inSecondaries('north'), '20ms timing'],
+  ['a read in the same secondary', inSecondaries('west'), '2s timing'],
+  ...[
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+  ].flatMap(([node, other]) => [
+    [`a write on ${node}, and a read on ${other}`, writeAndRead({ node }, { node: other }), '10ms timing'],
+    [`a write on ${node}, and a read anywhere`, writeAndRead({ node }), '10ms timing'],
+    [`a write on ${node}, and a sticky read`, writeAndRead({ node }, {}, STICKY), '10ms timing'],
+    [`a write and a read on ${node}`, writeAndRead({ node }, { node }), '2s timing'],
+    [`a renewal on ${node}, and a read on ${other}`, renewOn(node, other), '2s timing'],
+  ]),
+  ['a pod that starts with the rotation', startAhead('0s'), 'any'],
+  ['a pod that may start ahead', startAhead(['0s', '5s']), '2s timing'],
+  ['a pod that pauses longer if it starts ahead', startAhead(['0s', '5s'], ['1s', '3s']), '3s timing'],
+  ['pauses that add up to the same time', pauseTwice(['1s', '4s'], ['4s', '1s']), '5s timing', { failsAt: '7s' }],
+  ['lists of pauses with different lengths', pauseTwice(['1s', '4s'], ['4s', '2s', '1s']), '3s timing'],
+  ['cuts that can follow each other', withCut({ every: '2s', for: '1500ms' }), 'unknown every'],
+  ['cuts that are far apart', withCut({ every: '20s', for: '1500ms' }), '3s timing'],
+  ['a pause of a random node', pauseNode({ pause: 'random', for: '100ms' }), 'unknown target'],
+  ['a pause of the active node', pauseNode({ pause: 'active' }), 'unknown seed'],
+  ['that pause with another seed', pauseNode({ pause: 'active' }, { seed: 2 }), 'unknown seed'],
+  ['that pause with a note', pauseNode({ pause: 'active', note: 'n1 takes over' }), 'unknown seed'],
+  ['that pause without jobs on standbys', pauseNode({ pause: 'active' }), 'any', ON_ACTIVE],
+  ['a pause that is too short for an election', pauseNode({ pause: 'active', for: '500ms' }), '35s timing'],
+  ["a standby's outage", cutInStep(), '0s outage'],
+  ["a standby's outage with a note", cutInStep('n1 stays'), '0s outage'],
+  ['overlapping jobs of an OpenBao session', readVersion({ sessions: 2 }), 'unknown sessions'],
+  ['an OpenBao session for each job', readVersion(), '1s write-peak'],
+  ['OpenBao sessions whose jobs cannot overlap', readVersion({ sessions: 2, ...LOOP }), '1s write-peak'],
+  ['a short wrap_ttl', wrapFor('10s'), '5s timing'],
+  ['a wrap_ttl that outlasts the job', wrapFor('5m'), '15s timing'],
+  ['a short time limit', retrying({}, [{ ...READ, expect: { within: '4s' } }]), 'unknown expect.within'],
+  ['a time limit that outlasts the retries', retrying({}, [{ ...READ, expect: { within: '1m' } }]), '15s timing'],
+  ...[
+    ['network', 'replication'],
+    ['network', 'forwarding'],
+    ['disk', 'flush'],
+  ].flatMap(([group, key]) => [
+    [`a random ${key}`, retrying({ [group]: { [key]: VARYING } }), `unknown ${group}.${key}`],
+    [`a random ${key} on the active node`, retrying({ [group]: { [key]: VARYING } }), 'any', ON_ACTIVE],
+    [`a constant ${key}`, retrying({ [group]: { [key]: '2ms' } }), '15s timing'],
+  ]),
+  ['independent jobs on a random network', retrying({ network: { client: VARYING } }), '15s timing'],
+  [
+    'a short token on a random network',
+    retrying({ ...SHORT_LOGIN, network: { client: VARYING } }),
+    'unknown network.client',
+  ],
+  ['Consul', retrying(ON_CONSUL), 'any'],
+  ['Consul in place of another storage', retrying({ ...ON_CONSUL, guessed: ['shared-storage'] }), 'unknown storage'],
+  ['that storage on the active node', retrying({ ...ON_CONSUL, guessed: ['shared-storage'] }), 'any', ON_ACTIVE],
+]
+
+export const FILES = [SHARED_DATA, OTHER_WRITES, TOKENS, NEEDED_LATER, SECONDARIES, HAND_OVERS, OUTAGES, KEYS].flat()

@@ -13,13 +13,13 @@ import { FILES } from './files.ts'
 import { WORKLOADS } from './workloads.ts'
 
 function describeLimit({ limit, weakness, doubt }) {
-  if (doubt !== undefined) return `unknown ${doubt}`
+  if (doubt !== undefined) return `unknown ${doubt.key ?? doubt}`
   return typeof limit === 'number' ? `${formatDuration(limit)} ${weakness}` : limit
 }
 
 test.each([...FILES, ...WORKLOADS])('%s', async (_, input, expected, { mitigation = 'none', failsAt } = {}) => {
   const mitigate = (workload) => applyMitigation(parseMitigation(mitigation), workload)
-  const workload = 'seed' in input ? input : load(input)
+  const workload = 'serviceTime' in input ? input : load(input)
   // A row whose sample fails gets no limit, so the sample is one job without lag.
   const options = { runs: 1, run: (sample) => run(planDryRun(sample)), simulate: shareRuns(run) }
   const {

@@ -5,6 +5,7 @@
 
 import {
   findDependencies,
+  findSharedReads,
   hasStep,
   isBaseline,
   leavesReadsToStandbys,
@@ -40,16 +41,21 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     (client, at) =>
       dependencies[at]?.handed.length !== 0 || needsAccessChange(scenario, client, listChain(client, scenario.clients)),
   )
+  const needsShared =
+    (scenario.isBuiltIn !== true && best.weakness === 'shared-data') ||
+    scenario.clients.some((client) =>
+      findSharedReads(scenario, client).some(({ canFailJob, writer }) => canFailJob && writer !== client),
+    )
   const sendsSavedToken = scenario.clients.some(({ flow }) => flow.some(({ token }) => token.kind === 'saved'))
   const kinds: readonly (readonly [words: string, isCovered: boolean])[] = [
     ['new tokens', sendsSavedToken && (hasStep(scenario, 'login') || hasStep(scenario, 'child'))],
     ['jobs that read their own writes', needsOwn || risks.some(reliesOnIndex)],
-    ["jobs that read another job's write", needsHanded.includes(true)],
+    ["jobs that read another job's write", needsShared || needsHanded.includes(true)],
   ]
   const list = (wanted: boolean): readonly string[] =>
     kinds.flatMap(([words, isCovered]) => (isCovered === wanted ? [words] : []))
   const how = scenario.isBuiltIn === true ? '--flow hand-over' : 'add a hand_over'
-  const hint = hasHandOver(scenario.clients) ? '' : ` (${how})`
+  const hint = needsShared || hasHandOver(scenario.clients) ? '' : ` (${how})`
   const idle = scenario.clients.filter(
     ({ arrival }, at) => arrival.kind === 'per-hand-over' && needsHanded[at] === false,
   )

@@ -37,7 +37,7 @@ import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
 import { describeCapacity } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
-import { describeCondition, explainUnknownLimit } from './row-reasons.ts'
+import { describeCondition, explainUnknownLimit, suggestFuzzing } from './row-reasons.ts'
 import { needsRepair } from './unhealthy-lag.ts'
 import { describeOpenThresholds, explainTodaysMiss } from './advice-thresholds.ts'
 
@@ -115,7 +115,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
     text: [
       isStuck ? `${lag},` : `${lag}, ${action}${needs}. Then`,
       `${describeOutcome(best, scenario)}.`,
-      describeFinding(assessLimit(recommendation, scenario), best, scenario),
+      describeFinding(assessLimit(recommendation, scenario), best, report),
       explainChange(report, recommendation),
       explainTodaysMiss(report, recommendation),
       describeOpenThresholds(report, recommendation),
@@ -199,7 +199,7 @@ function listReasons(
         explainTodaysMiss(report, recommendation),
         explainChoice(report, recommendation),
         reliance,
-        finding.isCaveat ? describeFinding(finding, best, scenario) : '',
+        finding.isCaveat ? describeFinding(finding, best, report) : '',
         capacity,
         explainChange(report, recommendation),
         verdict === 'safe' ? '' : openThresholds,
@@ -240,14 +240,15 @@ function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload):
   return `${none}${hasHandOver(clients) ? ", misses another job's write" : ''} or reads a stale value${done}`
 }
 
-function describeFinding(finding: LimitFinding, best: ComparedMitigation, { server }: Workload): string {
+function describeFinding(finding: LimitFinding, best: ComparedMitigation, report: ComparisonReport): string {
+  const { server } = report.scenario
   switch (finding.kind) {
     case 'nothing':
       return ''
     case 'other-errors':
       return `Apart from any ${dialectOf(server).behind.status}, the most frequent error is ${findMainError(best.totals)}.`
     case 'unknown-limit':
-      return `But ${explainUnknownLimit(best)}, so no lag is known to be safe.`
+      return `But ${explainUnknownLimit(best)}, so no lag is known to be safe.${suggestFuzzing(best, report)}`
     case 'stranded':
       return 'But after a step-down, a job that has kept its connection reads on a standby again.'
     case 'step-down':

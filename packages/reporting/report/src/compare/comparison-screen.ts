@@ -241,7 +241,7 @@ function fillScreen(
             ...listLacks(report),
             ...listOverloads(shown, report.scenario),
             ...listOmittedWaits(shown, report),
-            ...listRowReasons(shown, report.scenario),
+            ...listRowReasons(shown, report),
           ]
     const warnings = [report.machineWarning ?? '', advice.doubt, describeShortSample(report), ...advice.warnings]
     return {

@@ -72,7 +72,7 @@ export function listExclusions(report: ComparisonReport, shown: readonly Compare
     ...groupByReason('Not recommended', blocked),
     ...listOverloads(shown, scenario),
     ...listOmittedWaits(shown, report),
-    ...listRowReasons(shown, scenario),
+    ...listRowReasons(shown, report),
   ]
 }
 

@@ -2,7 +2,7 @@
 
 import { SEARCHED_LAG_MAX, type ComparedMitigation, type Counterexample } from '@fourtwelve/comparison'
 import { formatDuration, MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import type { FinishedJob } from '@fourtwelve/scenario'
+import { describeFaultRow, type FinishedJob } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { collectWrongJobs, formatWrongJob } from '../run/wrong-job.ts'
@@ -19,7 +19,10 @@ export function formatCounterexample(row: ComparedMitigation, style: TextStyle):
       ? []
       : wrapText(`${text}: above ${formatDuration(limit)}, ${risk}.`, textWidth(style))
   }
-  const text = `With ${mitigation.name}, a job fails or reads a stale value ${describeCondition(row)}, ${describeLag(counterexample)}.`
+  const { faults } = counterexample.scenario
+  const outage = faults.length === 0 ? '' : ` (${faults.map(describeFaultRow).join('; ')})`
+  const lag = outage !== '' && limit === 0 ? 'even with almost no lag' : describeLag(counterexample)
+  const text = `With ${mitigation.name}, a job fails or reads a stale value ${describeCondition(row)}${outage}, ${lag}.`
   const timing =
     row.weakness === 'outage' ? ' Its start is chosen to coincide with the outage, whatever its arrival says.' : ''
   return [...wrapText(text + timing, textWidth(style)), ...formatHarmedJob(counterexample, style)]

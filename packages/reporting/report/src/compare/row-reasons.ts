@@ -11,8 +11,9 @@ import {
   type Weakness,
   type Workload,
 } from '@fourtwelve/comparison'
-import { joinWords } from '@fourtwelve/text'
+import { joinWords, shellQuote } from '@fourtwelve/text'
 import { formatDuration, isSuccessStatus } from '@fourtwelve/protocol'
+import type { ComparisonReport } from './comparison-report.ts'
 
 /** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
 const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly condition: string }>> = {
@@ -48,11 +49,22 @@ const DOUBTS = {
   expiry: 'a token may expire before its job ends',
   preflight: 'a standby may answer the request for the KV version with a 403, which is not retried',
   'write-peak': WEAKNESSES['write-peak'].reason,
+  storage: 'Consul is simulated in place of your storage, whose standbys may behave differently',
   'too-many-schedules': `the jobs have over ${SCHEDULES_MAX} schedules to test (use fewer requests or faults)`,
 } as const
 
 /** Returns why the row's limit is unknown. */
-export const explainUnknownLimit = ({ doubt = 'shared-data' }: ComparedMitigation): string => DOUBTS[doubt]
+export const explainUnknownLimit = ({ doubt = 'shared-data' }: ComparedMitigation): string =>
+  typeof doubt === 'string' ? DOUBTS[doubt] : `the search does not cover that \`${doubt.key}\` ${doubt.use}`
+
+/** Returns a sentence with the command that tests a row whose limit a key leaves unknown, or an empty text. */
+export function suggestFuzzing({ doubt, mitigation }: ComparedMitigation, report: ComparisonReport): string {
+  if (typeof doubt !== 'object') return ''
+  const file = report.scenario.isBuiltIn === true ? 'FILE' : shellQuote(report.workload)
+  const flag = isBaseline(mitigation) ? '' : ` --mitigation ${mitigation.name}`
+  const settings = report.command.includes(' --set ') ? ', and the same --set' : ''
+  return ` Test it with \`npx fourtwelve fuzz ${file}${flag}\`${settings}.`
+}
 
 /** Returns the words that say when a job fails above the row's limit, such as `with unlucky timing`. */
 export const describeCondition = ({ weakness = 'timing' }: ComparedMitigation): string => WEAKNESSES[weakness].condition
@@ -78,13 +90,17 @@ function findReason(result: ComparedMitigation, workload: Workload): string | nu
 }
 
 /** Returns one sentence for each reason, which names all rows that have it. */
-export function listRowReasons(shown: readonly ComparedMitigation[], workload: Workload): readonly string[] {
-  const names = new Map<string, readonly string[]>()
+export function listRowReasons(shown: readonly ComparedMitigation[], report: ComparisonReport): readonly string[] {
+  const groups = new Map<string, [ComparedMitigation, ...ComparedMitigation[]]>()
   for (const result of shown) {
-    const reason = findReason(result, workload)
-    if (reason !== null) names.set(reason, [...(names.get(reason) ?? []), result.mitigation.name])
+    const reason = findReason(result, report.scenario)
+    const group = reason === null ? undefined : groups.get(reason)
+    if (reason !== null) groups.set(reason, group === undefined ? [result] : [...group, result])
   }
-  return Array.from(names, ([reason, rows]) => `${joinWords(rows)}: ${reason}.`)
+  return Array.from(groups, ([reason, rows]) => {
+    const remedy = reason === explainUnknownLimit(rows[0]) ? suggestFuzzing(rows[0], report) : ''
+    return `${joinWords(rows.map(({ mitigation }) => mitigation.name))}: ${reason}.${remedy}`
+  })
 }
 
 /** Returns the legend for the rows that are marked with `?`, or an empty text if there are none. */

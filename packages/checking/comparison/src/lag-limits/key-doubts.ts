@@ -1,0 +1,133 @@
+/** Has the rules of the doubted keys in `keys.ts`. */
+
+import { CLIENT_PRESETS, listWaits } from '@fourtwelve/client'
+import { micros, sumBy } from '@fourtwelve/protocol'
+import { isDelay, type Distribution } from '@fourtwelve/runtime-contract'
+import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { findJobTime } from './arrivals.ts'
+import { findSharedReads, listFixedPaths } from './dependencies.ts'
+import { keepsLastIndex, loseIndexes } from './learned-index.ts'
+import type { DoubtedKey, LimitSearch } from './limit-test.ts'
+import { listOutages, readTargets } from './outages.ts'
+import { findSlack, measureDelay } from './overlaps.ts'
+import { followsActiveNode, listNamedStandbys } from './routes.ts'
+import { planSchedule } from './schedule.ts'
+import { chooseLag, type LagLimit } from './search-lags.ts'
+import { mayOutliveTtl } from './short-tokens.ts'
+import { readsOnStandbys } from '../mitigations/standby-reads.ts'
+
+export interface SearchedRow {
+  /** The search has used `scenario`, whose delays are constant. `stated` has the delays of the file. */
+  readonly scenario: Scenario
+  readonly stated: Scenario
+  readonly limit: LagLimit
+  readonly search: LimitSearch
+  /** Returns whether the schedules of another scenario pass at `limit`. */
+  readonly holdsFor: (changed: Scenario) => Promise<boolean>
+}
+
+export interface KeyRule extends DoubtedKey {
+  readonly applies: (row: SearchedRow) => boolean | Promise<boolean>
+}
+
+/** An outage is tried with a shorter election timeout, which also reveals the elections that only some seeds have. */
+const ELECTION_SPEEDUP = 3
+
+export const ELECTION: KeyRule = {
+  key: 'seed',
+  use: 'decides the election that an outage can cause',
+  applies: ({ scenario }) =>
+    !scenario.clients.every(followsActiveNode) &&
+    listOutages(scenario).some((outage) => {
+      const timeout = scenario.server.election_timeout
+      const server = { ...scenario.server, election_timeout: micros(Math.ceil(timeout / ELECTION_SPEEDUP)) }
+      const planned = planSchedule({ scenario, jobs: [], outage }, micros(0))
+      const cooldown = micros(ELECTION_SPEEDUP * timeout)
+      return runWorkload({ ...planned, server, cooldown }).measurements.counts().elections > 0
+    }),
+}
+
+/** Jobs are sent to each standby, and a repeated outage is tried on both roles, which covers standbys that are alike. */
+export const RANDOM_TARGET: KeyRule = {
+  key: 'target',
+  use: 'picks a random node for an outage',
+  applies: ({ scenario }) =>
+    !scenario.clients.every(followsActiveNode) &&
+    [...scenario.faults, ...scenario.steps].some((row) => {
+      const faults = row.kind === 'repeated' ? row.faults : 'fault' in row ? [row.fault] : []
+      const isAlike = listNamedStandbys(scenario).length === 0
+      const covered = isAlike ? ['random-standby', ...(row.kind === 'repeated' ? ['random'] : [])] : []
+      const targets = faults.filter((fault) => !isDelay(fault)).flatMap(readTargets)
+      return targets.some((target) => /(^|\/)random(-standby)?$/.test(target) && !covered.includes(target))
+    }),
+}
+
+export const REPEATS: KeyRule = {
+  key: 'every',
+  use: 'lets two outages hit one job',
+  applies({ scenario }) {
+    const exposed = scenario.clients.filter((client) => !followsActiveNode(client))
+    return scenario.faults.some((row) => {
+      if (row.kind === 'once' || row.faults.every(isDelay) || exposed.length === 0) return false
+      const others = listOutages({ ...scenario, faults: scenario.faults.filter((other) => other !== row) })
+      // The interval between two faults is at least half of `every`.
+      const gap = row.every / 2 - (row.for?.max ?? 0)
+      return others.length > 0 || exposed.some((client) => gap < findJobTime(scenario) + sumRetryWaits(client))
+    })
+  },
+}
+
+const sumRetryWaits = ({ mitigation, retry }: ClientLoad): number =>
+  sumBy(listWaits(withRetry(CLIENT_PRESETS[mitigation], retry).retry), ({ max }) => max)
+
+/** Returns whether a job can fail because it is slow. A slow network is tested, but not the tail of its delays. */
+const dependsOnTime = (scenario: Scenario, { dist }: Distribution): boolean =>
+  scenario.clients.some(
+    (client) =>
+      readsOnStandbys(client, scenario) &&
+      (mayOutliveTtl(scenario, client) ||
+        findSharedReads(scenario, client).some(({ canFailJob }) => canFailJob) ||
+        (dist !== 'uniform' && listFixedPaths(scenario, client).length > 0)),
+  )
+
+/** A delay within the cluster adds to the lag, which does not matter to jobs that work at any lag. */
+export const doubtDelay = (key: string, read: (stated: Scenario) => Distribution): KeyRule => ({
+  key,
+  use: 'is random',
+  applies: ({ scenario, stated, limit }) =>
+    read(stated).dist !== 'constant' && (limit !== 'any' || dependsOnTime(scenario, read(stated))),
+})
+
+export const CLIENT_DELAY: KeyRule = {
+  key: 'network.client',
+  use: 'is random, and jobs share data or have a short TTL',
+  applies: ({ scenario, stated: { network } }) =>
+    network.client.dist !== 'constant' && dependsOnTime(scenario, network.client),
+}
+
+export const SESSIONS: KeyRule = {
+  key: 'sessions',
+  use: "lets overlapping jobs replace each other's index",
+  async applies({ scenario, limit, search, holdsFor }) {
+    const losing: ClientLoad[] = []
+    for (const client of scenario.clients.filter((one) => one.sessions !== null && keepsLastIndex(one))) {
+      const slack = findSlack(scenario, client, client.sessions ?? 1)
+      if (slack === 0 || (await measureDelay(scenario, client, chooseLag(limit), search)) > slack) losing.push(client)
+    }
+    return losing.length > 0 && !(await holdsFor(loseIndexes(scenario, losing)))
+  },
+}
+
+export const WITHIN: KeyRule = {
+  key: 'expect.within',
+  use: 'is shorter than a job that lag delays',
+  async applies({ scenario, limit, search }) {
+    for (const client of scenario.clients) {
+      const within = Math.min(...client.flow.map(({ expect }) => expect?.within ?? Infinity))
+      const delay = within === Infinity ? 0 : await measureDelay(scenario, client, chooseLag(limit), search)
+      if (delay > 0 && findJobTime(scenario) + delay > within) return true
+    }
+    return false
+  },
+}
