@@ -27,6 +27,8 @@ const CREATE_TOKEN = {
   body: { policies: ['deploy'] },
   save: { mine: 'auth.client_token' },
 }
+const OWN = OWN_WRITE.put
+const WRAP = { post: 'sys/wrapping/wrap', body: { a: 'b' }, wrap_ttl: '10s', save: { wrapped: 'wrap_info.token' } }
 const TEMPORARY = 'secret/data/temporary'
 
 /** Each kind has the flow of the job, and perhaps the requests of an unrelated writer and of a hand-over's reader. */
@@ -62,6 +64,20 @@ const KINDS = {
   'new mount, then write': [[MOUNT, OWN_WRITE, { put: '${session}/app', body: { a: 'b' } }]],
   'temporary policy': [[POLICY, CREATE_TOKEN, { get: DB, token: 'mine' }, { delete: POLICY.put }]],
   'temporary secret': [[{ ...WRITE, put: TEMPORARY }, { get: TEMPORARY }, { delete: 'secret/metadata/temporary' }]],
+  'write, then delete': [[OWN_WRITE, { delete: OWN }]],
+  'write, then patch': [[OWN_WRITE, { patch: OWN, body: { data: { a: 'b' } } }]],
+  'write, then check-and-set': [
+    [
+      { ...OWN_WRITE, save: { v: 'data.version' } },
+      { put: OWN, body: { options: { cas: '${v}' }, data: { a: 'b' } } },
+    ],
+  ],
+  'rotation for a reader': [
+    [{ ...WRITE, hand_over: 'password' }],
+    undefined,
+    { get: DB, after: 'password', pause: '2s' },
+  ],
+  'wrap, then unwrap': [[WRAP, OWN_WRITE, { post: 'sys/wrapping/unwrap', body: { token: '${wrapped}' } }]],
   renewal: [[RENEW, { get: DB, pause: ['1s', '15s', '7s'] }]],
 }
 /** These jobs conflict even without lag if they arrive at random. */
@@ -89,6 +105,13 @@ const PRESETS = {
   openbao: ['none', 'bao-strong', 'bao-retry', 'bao-forward', 'bao-await'],
 }
 
+const CLUSTERS = { east: { standbys: 2 }, west: { standbys: 1 }, north: { standbys: 1 } }
+const inStep = (request) => ({ node: 'active', ...request })
+const STEP_WRITE = inStep({ put: DB, body: { data: { by: 'step' } } })
+
+/** Returns nothing in two of three draws, so that most files combine only a few unusual keys. */
+const sometimes = (...values) => fc.oneof({ weight: 2, arbitrary: fc.constant(undefined) }, fc.constantFrom(...values))
+
 export const CHOICES = fc
   .record({
     kind: fc.constantFrom(...Object.keys(KINDS)),
@@ -104,6 +127,7 @@ export const CHOICES = fc
           { rate: '1/s' },
           { rate: '1/s', executor: 'poisson' },
           { closed: true, think: '1s' },
+          { rate: '1/s', executor: 'poisson', burst: 2 },
         ),
       },
       fc.record({ rate: fc.constantFrom(...Object.keys(RARE_DURATIONS)) }),
@@ -113,20 +137,45 @@ export const CHOICES = fc
     pause: fc.constantFrom('300ms', ['600ms', '10ms', '300ms'], '5s'),
     sessions: fc.constantFrom(undefined, undefined, 2),
     forwardsTokens: fc.boolean(),
-    outage: fc.constantFrom(
-      null,
-      null,
-      null,
-      null,
+    outage: sometimes(
       ['cut', 'n0->n2', '1s'],
       ['cut', 'n0->n1', '4s'],
       ['pause', 'n1', '2s'],
       ['kill', 'n2', '1s'],
+      ['pause', 'active', '500ms'],
+      ['pause', 'active', '7s'],
+      ['kill', 'active', '1s'],
     ),
+    outageTime: fc.constantFrom({ at: '2s' }, { at: '3500ms' }, 'step', 'step', { every: '2s' }, { every: '16s' }),
+    steps: sometimes(
+      [{ wait: '3s' }, inStep(ROTATE)],
+      [{ wait: '1500ms' }, { ...STEP_WRITE, node: 'n2' }],
+      [STEP_WRITE, { wait_until: 'applied', node: 'n1' }, inStep(ROTATE)],
+    ),
+    // The first place is for all requests of a job but the last, and the second place for that one.
+    places: sometimes(
+      [{ node: 'n1' }, { node: 'n2' }],
+      [{ node: 'n2' }, { node: 'n1' }],
+      [{ node: 'n1' }, {}],
+      [{}, { node: 'n2' }],
+      [{ cluster: 'west' }, { cluster: 'north' }],
+      [{}, { cluster: 'north' }],
+    ),
+    lastPause: sometimes(['100ms', '2s', '1s']),
+    readers: fc.constantFrom(1, 2),
+    ahead: fc.constantFrom(undefined, '1s', ['0s', '5s']),
+    lag: sometimes('2ms', { default: '1ms', links: { 'n0->n2': '2ms' } }),
   })
   .filter(({ kind, arrival }) => !EXCLUSIVE.includes(kind) || arrival.executor === undefined)
-  .map((choices) => (choices.arrival.closed === true ? { ...choices, sessions: undefined } : choices))
+  .map((choices) => (choices.arrival.closed === true ? { ...choices, sessions: undefined, ahead: undefined } : choices))
   .map((choices) => (choices.kind === 'renewal' ? { ...choices, token: 'service', ttl: '60s' } : choices))
+  .map((choices) => (choices.places?.[1].cluster === undefined ? choices : fitToClusters(choices)))
+
+/** OpenBao has no secondaries, and a service token works only in its own cluster. */
+const fitToClusters = (choices) =>
+  choices.preset[0] === 'openbao' || ['renewal', 'temporary policy', 'wrap, then unwrap'].includes(choices.kind)
+    ? { ...choices, places: undefined }
+    : { ...choices, token: choices.token === 'root' ? 'root' : 'batch' }
 
 /** A short series of random choices could miss these jobs, whose limits are the hardest to find. */
 const PLAIN = { preset: ['vault', 'none'], routing: 'random', pauseAt: 2, pause: '300ms', forwardsTokens: true }
@@ -186,23 +235,39 @@ export function writeFile({
   sessions,
   forwardsTokens,
   outage,
+  outageTime = { at: '2s' },
+  steps = [],
+  places = [{}, {}],
+  lastPause,
+  readers = 1,
+  ahead,
+  lag = '1ms',
 }) {
   const [requests, other, handed] = KINDS[kind]
-  const paused = requests.map((request, at) => (at === pauseAt ? { pause, ...request } : request))
-  const flow = token === 'root' ? paused : [LOGIN, ...paused.map((request) => ({ token: 'tok', ...request }))]
+  const logIn = (flow) => (token === 'root' ? flow : [LOGIN, ...flow.map((request) => ({ token: 'tok', ...request }))])
+  const flow = logIn(requests.map((request, at) => (at === pauseAt ? { pause, ...request } : request))).map(
+    (request, at, { length }) =>
+      at < length - 1 ? { ...request, ...places[0] } : { pause: lastPause, ...request, ...places[1] },
+  )
+  const reader = { name: 'reader', arrival: { per_hand_over: readers, ahead }, routing, mitigation }
+  const [fault, target, lasts] = outage ?? []
+  const allSteps = [
+    ...(outage && outageTime === 'step' ? [{ wait: '2s' }, { [fault]: target, for: lasts }] : []),
+    ...steps,
+  ]
   const replication = {
     allow_forwarding_via_header: true,
     ...(forwardsTokens && { allow_forwarding_via_token: 'new_token' }),
   }
-  return {
+  const file = {
     dialect,
     topology: { standbys: 2 },
-    lag: '1ms',
+    lag,
     duration: RARE_DURATIONS[arrival.rate] ?? '10s',
     network: { client: '5ms' },
     ...(dialect === 'vault' && { server: { replication } }),
     given: {
-      policies: { ci: 'path "*" { capabilities = ["create", "read", "update", "delete"] }' },
+      policies: { ci: 'path "*" { capabilities = ["create", "read", "update", "patch", "delete"] }' },
       users: {
         ci: {
           password: 'pw',
@@ -230,7 +295,7 @@ export function writeFile({
     },
     clients: [
       { name: 'job', arrival, sessions, routing, mitigation, flow, flows_max: 12 },
-      ...(handed ? [{ name: 'reader', arrival: { per_hand_over: 1 }, routing, mitigation, flow: [handed] }] : []),
+      ...(handed ? [{ ...reader, flow: ahead ? logIn([handed]) : [handed] }] : []),
       ...(other
         ? [
             {
@@ -242,6 +307,9 @@ export function writeFile({
           ]
         : []),
     ],
-    ...(outage && { faults: [{ at: '2s', do: outage[0], target: outage[1], for: outage[2] }] }),
+    ...(allSteps.length > 0 && { steps: allSteps }),
+    ...(outage && outageTime !== 'step' && { faults: [{ ...outageTime, do: fault, target, for: lasts }] }),
   }
+  if (places[1].cluster === undefined) return JSON.parse(JSON.stringify(file))
+  return { ...JSON.parse(JSON.stringify(file).replaceAll(/\bn\d\b/g, 'east/$&')), topology: { clusters: CLUSTERS } }
 }
