@@ -46,7 +46,7 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   } satisfies Table<FaultRow>,
   clients: {
     ...treat('kept', 'name', 'sessionName', 'cluster', 'program', 'mitigation', 'retry', 'observed'),
-    ...treat('kept', 'sendsHigherIndex', 'retriesOnSameNode', 'scheduled'),
+    ...treat('kept', 'sendsHigherIndex', 'retriesOnSameNode', 'scheduled', 'isImported'),
     ...treat('searched', 'routing', 'flowsMax'),
     ...treat('nested', 'arrival', 'flow'),
     sessions: SESSIONS,

@@ -105,6 +105,9 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       .min(1)
       .max(FLOW_REQUESTS_MAX)
       .describe('The requests that each job sends, one after the other.'),
+    imported: markImported(
+      z.boolean().optional().describe('For compare: if true, the tokens that these jobs create keep their type.'),
+    ),
     observed: markImported(
       observed
         .optional()
@@ -132,6 +135,7 @@ export function clientLoad(context: SchemaContext): z.ZodType<ClientLoad> {
       mitigation: raw.mitigation ?? PROGRAMS[raw.client ?? 'other'].preset,
       retry: { max: raw.retry?.max ?? null, min: raw.retry?.min ?? null, maxWait: raw.retry?.max_wait ?? null },
       flow: raw.flow,
+      ...(raw.imported === true ? { isImported: true } : {}),
       ...(raw.observed === undefined ? {} : { observed: raw.observed }),
     }
   })
