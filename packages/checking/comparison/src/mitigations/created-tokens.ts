@@ -67,7 +67,9 @@ function createBatchTokens(scenario: Scenario): Scenario | NotApplicable {
 /** Returns why the file rules out batch tokens even if every job would succeed with them, or null. */
 function findStatedNeed(scenario: Scenario, creations: readonly FlowRequest[]): string | null {
   const { given, steps, clients } = scenario
-  if (clients.some(({ observed, flow }) => observed !== undefined && flow.some((one) => creations.includes(one))))
+  // In the imports of earlier releases, only `observed` marks a client.
+  const imported = clients.filter(({ isImported, observed }) => isImported === true || observed !== undefined)
+  if (imported.some(({ flow }) => flow.some((one) => creations.includes(one))))
     return 'imported jobs lack the settings and the later uses of the tokens that they create'
   const requests = [
     ...steps.flatMap((step) => (step.kind === 'request' ? [step.request] : [])),

@@ -260,13 +260,13 @@ function writeClient(flow: Flow, duration: number, hasLog: boolean): readonly st
   const { reads, oldReads, missingReads, afterOwnWrite } = client.observed
   const ownWrite = afterOwnWrite > 0 && afterOwnWrite === oldReads + missingReads ? { own_write: true } : {}
   const observed = { jobs: countJobs(client), old_reads: oldReads, missing_reads: missingReads, ...ownWrite }
-  // `compare` recognizes imported jobs by `observed`, and does not advise them to create batch tokens.
   const createsToken = lines.some(({ request }) => asText(request['post']).endsWith('auth/token/create'))
   return [
     ...(hasLog ? comment(describeClient(client), '  ') : []),
     `  - name: ${inline(client.name)}`,
     ...writeProgram(client),
-    ...(reads === 0 && !createsToken ? [] : [`    observed: ${inline(observed)}`]),
+    ...(createsToken ? ['    imported: true'] : []),
+    ...(reads === 0 ? [] : [`    observed: ${inline(observed)}`]),
     `    arrival: ${inline(writeArrival(flow, duration))}`,
     '    routing: random',
     '    flow:',
