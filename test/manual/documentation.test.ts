@@ -40,6 +40,7 @@ import { readResult } from '../../bench/dist/result.js'
 import { README_COMMAND } from '../../bench/dist/speed/readme-command.js'
 import { tableText, type Section } from '@fourtwelve/benchmark/measuring/row'
 import { formatImportedTwin, formatTwin } from '../../bench/dist/accuracy/twin-table.js'
+import { DOUBTED_KEYS } from '../../packages/checking/comparison/dist/lag-limits/keys.js'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { ALWAYS_FORWARDED_ROWS, FORWARDING_EXCEPTION_ROWS, PATH_ROWS } from './path-rows.ts'
 import { formatProbeSummary } from './probe-summary.ts'
@@ -297,6 +298,7 @@ const TABLES: Readonly<Record<string, Table>> = {
       ] as const
     ).map(([work, key, unit]) => [work, ...Object.values(CLUSTER_COSTS).map((costs) => `${costs[key]} ${unit}`)]),
   ],
+  'doubted keys': [['Key', 'Use'], ...Array.from(DOUBTED_KEYS, ({ key, use }) => [code(key), use])],
   'scenario keys': keyTable(),
   'given keys': keyTable('properties', 'given'),
   'request keys': REQUEST_KEYS.filter(([key = '']) => !METHOD_KEYS.has(key)),

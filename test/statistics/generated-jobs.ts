@@ -146,7 +146,14 @@ export const CHOICES = fc
       ['pause', 'active', '7s'],
       ['kill', 'active', '1s'],
     ),
-    outageTime: fc.constantFrom({ at: '2s' }, { at: '3500ms' }, 'step', 'step', { every: '2s' }, { every: '16s' }),
+    outageTime: fc.constantFrom(
+      { at: '2s' },
+      { at: '3500ms' },
+      { isStep: true },
+      { isStep: true },
+      { every: '2s' },
+      { every: '16s' },
+    ),
     steps: sometimes(
       [{ wait: '3s' }, inStep(ROTATE)],
       [{ wait: '1500ms' }, { ...STEP_WRITE, node: 'n2' }],
@@ -251,8 +258,11 @@ export function writeFile({
   )
   const reader = { name: 'reader', arrival: { per_hand_over: readers, ahead }, routing, mitigation }
   const [fault, target, lasts] = outage ?? []
+  // A file is invalid if its outage comes before the first hand-over, which `ahead` delays.
+  const begins = handed && ahead ? '7s' : (outageTime.at ?? '2s')
+  const time = outageTime.every === undefined ? { at: begins } : outageTime
   const allSteps = [
-    ...(outage && outageTime === 'step' ? [{ wait: '2s' }, { [fault]: target, for: lasts }] : []),
+    ...(outage && outageTime.isStep ? [{ wait: begins }, { [fault]: target, for: lasts }] : []),
     ...steps,
   ]
   const replication = {
@@ -308,7 +318,7 @@ export function writeFile({
         : []),
     ],
     ...(allSteps.length > 0 && { steps: allSteps }),
-    ...(outage && outageTime !== 'step' && { faults: [{ ...outageTime, do: fault, target, for: lasts }] }),
+    ...(outage && !outageTime.isStep && { faults: [{ ...time, do: fault, target, for: lasts }] }),
   }
   if (places[1].cluster === undefined) return JSON.parse(JSON.stringify(file))
   return { ...JSON.parse(JSON.stringify(file).replaceAll(/\bn\d\b/g, 'east/$&')), topology: { clusters: CLUSTERS } }

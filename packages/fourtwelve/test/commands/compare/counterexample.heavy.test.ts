@@ -51,3 +51,34 @@ test.each([
     .map((line) => line.split(',').toReversed())
   expect(cells[titles.indexOf('recommended')]).toBe(String(mitigation !== null))
 })
+
+const addKeys = (text, keys) => JSON.stringify({ ...JSON.parse(text), ...keys })
+const compareInOneLine = async (...words) => (await compare(...words)).replaceAll(/\s+/g, ' ')
+
+test('--verbose names the outage that fails a job', async () => {
+  const faults = [{ at: '20s', do: 'cut', target: 'n0->n1', for: '2s' }]
+  const file = addKeys(writeFile('100ms', WRITE, READ), { faults, duration: '30s' })
+  expect(await compareInOneLine(file, 'none', '--verbose')).toContain(
+    'during an outage in the file (at 20s: cut n0->n1, for 2s), even with almost no lag.',
+  )
+})
+
+test('an unknown limit names its key, and the command to run instead', async () => {
+  const file = addKeys(writeFile('100ms', WRITE, READ), {
+    disk: { flush: { dist: 'uniform', min: '1ms', max: '2ms' } },
+  })
+  expect(await compareInOneLine(file, 'go')).toMatch(
+    /go: the search does not cover that `disk.flush` is random. Test it with `npx fourtwelve fuzz \S+ --mitigation go`/,
+  )
+})
+
+test("the scope includes another job's write only if the search has tested one", async () => {
+  const read = { get: 'secret/data/db', save: { v: 'data.metadata.version' } }
+  const flow = [read, { get: read.get, query: { version: '${v}' }, pause: '1s' }]
+  const alone = addKeys(writeFile('100ms', ...flow), { given: { secrets: { [read.get]: { a: 'b' } } } })
+  const writer = { name: 'writer', arrival: { rate: '6/min' }, flow: [{ ...WRITE, put: read.get }] }
+  const beside = addKeys(alone, { clients: [...JSON.parse(alone).clients, writer] })
+  const untested = /Not tested:[^.]*another job's write/
+  expect(await compareInOneLine(alone, 'none')).toMatch(untested)
+  expect(await compareInOneLine(beside, 'none')).not.toMatch(untested)
+})
