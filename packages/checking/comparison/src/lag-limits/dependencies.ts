@@ -168,11 +168,15 @@ export interface SharedRead extends Dependency {
   readonly canFailJob: boolean
 }
 
+/** Returns whether one hand-over starts several jobs of the client, which then have the same `${session}`. */
+export const hasSiblings = ({ arrival, flowsMax }: ClientLoad): boolean =>
+  arrival.kind === 'per-hand-over' && arrival.count > 1 && flowsMax !== 1
+
 export function findSharedReads(scenario: Scenario, reader: ClientLoad): readonly SharedRead[] {
   const flowSteps = recordSteps(scenario)
   return scenario.clients.flatMap((writer) => {
     const removes = writer.flow.some(({ method, path }) => method === 'DELETE' || /\/(delete|destroy)\//.test(path))
-    const reusesSession = writer === reader && reader.sessions !== null
+    const reusesSession = writer === reader && (reader.sessions !== null || hasSiblings(reader))
     return reader.flow.flatMap((reading, read) =>
       writer.flow.flatMap((writing, write) => {
         if (!reusesSession && [reading, writing].every(({ path }) => path.includes('${session}'))) return []

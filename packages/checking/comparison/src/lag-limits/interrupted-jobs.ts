@@ -8,7 +8,7 @@ import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, listChain, namesUsedBy } from '@fourtwelve/scenario'
 import type { ClientLoad, FlowRequest, Scenario } from '@fourtwelve/scenario'
 import { findGap, findJobTime, listJobs, runsOnce } from './arrivals.ts'
-import { findSharedReads, listLinkedClients, type SharedRead } from './dependencies.ts'
+import { findSharedReads, hasSiblings, listLinkedClients, type SharedRead } from './dependencies.ts'
 import { keepsIndex } from './learned-index.ts'
 import type { LimitSearch, ScheduleTest } from './limit-test.ts'
 import { findSlack, measureDelay } from './overlaps.ts'
@@ -157,8 +157,12 @@ function interrupt(alone: Schedule, reader: ClientLoad, { writer, write, read }:
       startsAt: lagsFrom - MARGIN - time,
       choose: (at) => (job.client === client && at === position ? { notBefore: micros(lagsFrom + delay) } : undefined),
     })
+  // The first writer's job names the session, so a sibling's write needs that job's number to reach the same path.
+  const isOfSibling =
+    writer === reader && hasSiblings(reader) && writer.flow[write]?.path.includes('${session}') === true
+  const renumber = (job: Job): Job => ({ ...job, nth: Number(isLinked && !(isOfSibling && job.client === origin)) })
   const jobs = [
-    ...writing.map((job) => ({ ...job, nth: Number(isLinked) })).map(aim(writer, write, writeAt, 0)),
+    ...writing.map(renumber).map(aim(writer, write, writeAt, 0)),
     ...alone.jobs.map(aim(reader, read, readAt, Math.max(0, ended - writeAt - 2 * findOneWayTime(scenario)) + 1)),
   ]
   return { scenario, jobs: [...earlier, ...jobs.toSorted((a, b) => (a.startsAt ?? 0) - (b.startsAt ?? 0))], lagsFrom }

@@ -6,7 +6,7 @@
 import type { Micros } from '@fourtwelve/protocol'
 import { findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { delayJob, findInterval, findJobTime, JOBS_TOGETHER, listJobs, runsOnce } from './arrivals.ts'
-import { findSharedReads, listFixedPaths, listLinkedClients, listNeededClients } from './dependencies.ts'
+import { findSharedReads, hasSiblings, listFixedPaths, listLinkedClients, listNeededClients } from './dependencies.ts'
 import { listFirstLogins, listSecondaryLogins } from './first-logins.ts'
 import { keepsIndex } from './learned-index.ts'
 import type { ScheduleTest, Weakness } from './limit-test.ts'
@@ -42,7 +42,7 @@ export function* listLagStarts(scenario: Scenario, client: ClientLoad): Generato
   yield* enumerate(scenario, client, { clients: needed, count: 1, isLater })
   yield* listSecondaryLogins(scenario, client)
   if (isLater) yield* enumerate(scenario, client, { clients: needed, count: 1, ofFirstLogin: 'first-login' })
-  if (client.arrival.kind === 'per-hand-over' && client.arrival.count > 1 && !runsOnce(client))
+  if (hasSiblings(client))
     for (const routesSecond of [false, true])
       yield* enumerate(scenario, client, { clients: needed, count: 1, doubled: client, routesSecond })
   if (!leavesData && !keepsIndex(client) && shared.length + scenario.steps.length === 0) return

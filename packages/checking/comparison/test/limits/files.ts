@@ -552,6 +552,16 @@ const wrapFor = (ttl) =>
     READ,
     { post: 'sys/wrapping/unwrap', node: 'n0', body: { token: '${wrapped}' } },
   ])
+const startReaders = (count) =>
+  receive(
+    [
+      { ...OWN_PUT, after: 'a', pause: ['0s', '990ms'] },
+      { ...READ_VERSION, ...OWN_GET, pause: '1s' },
+      { ...OWN_GET, query: { version: '${v}' } },
+    ],
+    { others: [], arrival: { per_hand_over: count } },
+  )
+const CONDITIONAL = { mitigation: 'conditional-forward' }
 const VARYING = { dist: 'lognormal', median: '1ms', sigma: 1 }
 const ON_ACTIVE = { mitigation: 'active-only' }
 const ON_CONSUL = { server: { switches: { storage: 'consul' } } }
@@ -572,6 +582,8 @@ const KEYS = [
   ['a pod that starts with the rotation', startAhead('0s'), 'any'],
   ['a pod that may start ahead', startAhead(['0s', '5s']), '2s timing'],
   ['a pod that pauses longer if it starts ahead', startAhead(['0s', '5s'], ['1s', '3s']), '3s timing'],
+  ['one reader for each hand-over', startReaders(1), 'any', CONDITIONAL],
+  ['two readers that write to the same session', startReaders(2), 'unknown shared-data', { ...CONDITIONAL, ...SOON }],
   ['pauses that add up to the same time', pauseTwice(['1s', '4s'], ['4s', '1s']), '5s timing', { failsAt: '7s' }],
   ['lists of pauses with different lengths', pauseTwice(['1s', '4s'], ['4s', '2s', '1s']), '3s timing'],
   ['cuts that can follow each other', withCut({ every: '2s', for: '1500ms' }), 'unknown every'],
