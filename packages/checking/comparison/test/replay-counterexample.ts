@@ -46,7 +46,10 @@ export function replayCounterexample({ limit, weakness, counterexample }, worklo
   const losesIndex = workload.clients.some(({ mitigation }) => mitigation === 'bao-strong-shared')
   const isPlain = weakness !== 'own-jobs' && workload.topology.length === 1 && workload.steps.length === 0
   if (!losesIndex) for (const client of scenario.clients) checkRequests(client, workload)
-  if (!isPlain || losesIndex)
+  // An outage of the active node can harm the control too, and its election depends on how idle time is skipped.
+  const planned = workload.faults.flatMap((row) => row.faults ?? row.fault)
+  const stopsActiveNode = weakness === 'outage' && planned.some(({ node }) => node === 'active')
+  if (!isPlain || losesIndex || stopsActiveNode)
     return expect(countHarmed(scenario, counterexample)).toBeGreaterThan(countHarmed(control, counterexample))
   const clients = scenario.clients.map((client) => restoreClient(client, workload))
   // The search fixes a random delay of the network at one value of its range, and has its own seed.
