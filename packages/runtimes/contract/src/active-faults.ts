@@ -39,6 +39,10 @@ export class ActiveFaults {
     this.#first = nodes[0] === undefined ? ONLY_CLUSTER : clusterOf(nodes[0])
   }
 
+  get hasBackup(): boolean {
+    return this.#hasBackup
+  }
+
   add(fault: Fault): void {
     if (fault.kind === 'backup') this.#hasBackup = true
     if (fault.kind === 'promote' || (fault.kind === 'restore' && this.#hasBackup))

@@ -51,6 +51,11 @@ export interface Cluster {
    */
   revealCredentials?(body: JsonObject): JsonObject
   inject(fault: Fault): void
+  /**
+   * Calls `then` when all earlier faults have taken effect, including those of earlier callbacks, and `state` is up to
+   * date. Only a live cluster needs this method, because its nodes run in other threads.
+   */
+  settle?(then: () => void): void
   state(): readonly NodeStatus[]
   /** Adds a client's record to the history. The cluster adds the records of its nodes by itself. */
   record(record: HistoryRecord): void

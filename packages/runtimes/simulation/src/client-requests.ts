@@ -1,7 +1,7 @@
 /** The requests of clients that have no result yet. Invariant: each gets one result. */
 
 import type { SendResult } from '@fourtwelve/runtime-contract'
-import type { Micros, NodeId } from '@fourtwelve/protocol'
+import { epoch, NO_INDEX, type Micros, type NodeId } from '@fourtwelve/protocol'
 import type { RequestId } from '@fourtwelve/vault-node'
 import { EVENT_KINDS } from './event-heap.ts'
 import { replyDigest } from './fingerprint.ts'
@@ -19,6 +19,13 @@ export interface ClientRequests {
   /** Ends all pending requests that have arrived at this node with the result `lost`. */
   lose(node: NodeId, reason: string): void
   hasPending(): boolean
+}
+
+/** Returns a response of the HTTP server itself, which knows none of its node's indexes. */
+export function answerWithoutNode(node: NodeId, status: number): SendResult {
+  const indexes = { applied: NO_INDEX, nodeApplied: NO_INDEX, required: NO_INDEX, lastWritten: NO_INDEX }
+  const served = { node, servedBy: node, ...indexes, epoch: epoch(0), forwarded: null, waitTimedOut: false }
+  return { kind: 'reply', value: { reply: { status, index: null, body: null }, served } }
 }
 
 export function createClientRequests(

@@ -18,6 +18,8 @@ import {
 import {
   clusterLink,
   clusterOf,
+  dialectOf,
+  findStatusOfPath,
   HISTORY_VERSION,
   linkId,
   micros,
@@ -36,7 +38,7 @@ import {
 import { persistedState, type PersistedState, bootstrapNode, recoverNode, type NodeState } from '@fourtwelve/vault-node'
 import { createRandomStreams } from './random-streams.ts'
 import { EVENT_KINDS, NO_NODE } from './event-heap.ts'
-import { createClientRequests } from './client-requests.ts'
+import { answerWithoutNode, createClientRequests } from './client-requests.ts'
 import { createCommittedReader, type CommittedReader } from './committed-reader.ts'
 import { createClusters, type BootstrapCache, type InitialCluster } from './create-clusters.ts'
 import { watchUnwrittenIndexes } from './unwritten-indexes.ts'
@@ -278,8 +280,10 @@ export function createSimulation(options: SimulationOptions, cache?: BootstrapCa
     send(id, request, vaultRequest, onResult) {
       kernel.disturb()
       const node = nodeOf(id)
+      const status = options.checksPaths === true ? findStatusOfPath(vaultRequest.path, dialectOf(config)) : null
       const arrive = (): void => {
         if (killed.has(id)) requests.end(request, { kind: 'lost', reason: `${id} does not run` })
+        else if (status !== null) requests.end(request, answerWithoutNode(id, status))
         else nodeOf(id).request(request, vaultRequest)
       }
       requests.send(request, node.state.id, arrive, onResult)

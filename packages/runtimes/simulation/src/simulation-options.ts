@@ -28,6 +28,8 @@ export interface SimulationOptions {
   readonly skipsIdleTime?: boolean | 'at-once' | undefined
   /** `onUncertainIndex` is called once if the duration of a 412 depends on canaries that were skipped. */
   readonly onUncertainIndex?: (() => void) | undefined
+  /** With `checksPaths`, the simulation answers a path such as `a//b` in place of the HTTP server that it lacks. */
+  readonly checksPaths?: boolean
   /** Requests that create the initial state: policies, users, secrets. */
   readonly given: readonly VaultRequest[]
   /** The root token to use, or null to generate a random one. */

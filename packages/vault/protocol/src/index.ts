@@ -201,3 +201,4 @@ export {
   StaleReads,
   type StorageAccess,
 } from './stale-reads.ts'
+export { findStatusOfPath, isUnprintable } from './request-path.ts'

@@ -27,7 +27,7 @@ import { Latencies } from './latencies.ts'
 import type { FinishedJob, JobRecord } from './jobs.ts'
 import type { Aggregate, MetricReference } from '../model/metric-expression.ts'
 import { COUNT_NAMES, METRICS, type CountName, type MetricName } from '../model/metrics.ts'
-import type { ClientLoad } from '../model/scenario.ts'
+import type { ClientLoad, PlannedFault } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import type { Attempt, OperationEnd } from '../requests/operation.ts'
 import { ReplicationLag } from './replication-lag.ts'
@@ -49,6 +49,18 @@ interface FlowPlace {
   readonly position: number
   readonly request: VaultRequest
   readonly job: JobRecord
+}
+
+/** An idle fault can have no effect. */
+export interface IdleFault {
+  /** The reason completes the sentence "The fault had no effect, because …". */
+  readonly reason: string
+  readonly holdsUntilElection?: boolean
+}
+
+interface Injection {
+  readonly at: Micros
+  readonly idle: IdleFault | null
 }
 
 /** Attempts that were rejected for the same reason. */
@@ -86,6 +98,7 @@ export class Measurements {
   /** Maps each client that repeats its flow to the number of jobs that it has started, and the time that this took. */
   readonly arrivals: Map<string, { readonly jobs: number; readonly time: number }> = new Map()
   readonly #staleReads = new StaleReads()
+  readonly #injections = new Map<PlannedFault, Injection>()
   #missedWrites = 0
   #forwardedJobs = 0
   #lastJobEnd = micros(0)
@@ -183,6 +196,16 @@ export class Measurements {
     if (!isEnding) counts.faults += 1
     if (kind === 'kill') counts.kills += 1
     if (kind === 'restart') counts.restarts += 1
+  }
+
+  noteInjection(planned: PlannedFault, at: Micros, idle: IdleFault | null): void {
+    if (this.#injections.get(planned)?.idle !== null) this.#injections.set(planned, { at, idle })
+  }
+
+  /** Returns the first injection of a fault that was not idle, or else its last one. Returns null if there was none. */
+  findInjection(planned: PlannedFault): Injection | null {
+    const found = this.#injections.get(planned) ?? null
+    return found?.idle?.holdsUntilElection === true && this.#all.counts.elections > 0 ? { ...found, idle: null } : found
   }
 
   faultSkipped(): void {

@@ -192,7 +192,7 @@ export type Step =
   | { readonly kind: 'wait-until-applied'; readonly node: NodeId | LeaderRole; readonly note: string | null }
   /** Waits until this node is active, or any node of the first cluster if `node` is null. */
   | { readonly kind: 'wait-until-active'; readonly node: NodeId | null; readonly note: string | null }
-  /** The next step starts immediately, even if the fault lasts. */
+  /** The next step starts when the fault has taken effect, even if the fault lasts. */
   | {
       readonly kind: 'fault'
       readonly fault: PlannedFault

@@ -14,7 +14,7 @@ import {
   type Random,
   lagOfLink,
 } from '@fourtwelve/runtime-contract'
-import { clusterOf, micros, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, micros, type Micros, type NodeId } from '@fourtwelve/protocol'
 import type { Measurements } from '../evaluate/measurements.ts'
 import {
   lastingOf,
@@ -25,7 +25,9 @@ import {
   type RepeatedFault,
   type Scenario,
 } from '../model/scenario.ts'
+import { findIdleFault } from './idle-faults.ts'
 import { clusterOfTarget, resolveFault } from './resolve-target.ts'
+import { whenSettled } from './wait-until.ts'
 
 export interface FaultRunner {
   start(rows: readonly FaultRow[]): void
@@ -50,6 +52,8 @@ export function createFaultRunner(
   let isOver = false
   const downForever = new Set<NodeId>()
   const random = (): Random => (stream ??= cluster.random('faults'))
+
+  const after = (delay: Micros, then: () => void): void => cluster.after(delay, () => whenSettled(cluster, then))
 
   const injectNow = (fault: Fault, isEnding: boolean): void => {
     active.add(fault)
@@ -77,29 +81,27 @@ export function createFaultRunner(
     const fault = isOver ? null : resolved(planned)
     if (fault === null) {
       measurements.faultSkipped()
+      if (!isOver) measurements.noteInjection(planned, cluster.now(), { reason: 'no running node matched its target' })
       return null
     }
+    measurements.noteInjection(planned, cluster.now(), findIdleFault(fault, cluster.state(), active))
     injectNow(fault, hasNoEffect(fault) || active.isEndedBy(fault))
     if (lasting === 'forever') {
       if (fault.kind === 'kill') downForever.add(fault.node)
     } else if (lasting !== null && active.has(fault)) {
-      cluster.after(lasting, () => end(fault))
+      whenSettled(cluster, () => after(lasting, () => end(fault)))
     }
     return fault
   }
 
   const isPaused = (node: NodeId): boolean => active.get('pause', node) !== undefined
 
-  /**
-   * Returns whether the target's cluster keeps a majority if one more node stops. It also checks the active faults,
-   * because a live cluster reports a killed node late.
-   */
+  /** Returns whether the target's cluster keeps a majority if one more node stops. */
   const canStopNode = (target: NodeTarget): boolean => {
-    const isStopped = (node: NodeId): boolean => isPaused(node) || active.get('kill', node) !== undefined
     const statuses = cluster.state()
     const name = clusterOfTarget(target, statuses)
     const members = statuses.filter(({ node }) => clusterOf(node) === name)
-    const stopped = members.filter(({ node, running }) => !running || isStopped(node)).length
+    const stopped = members.filter(({ node, running }) => !running || isPaused(node)).length
     return stopped + 1 <= Math.floor((members.length - 1) / 2)
   }
 
@@ -108,7 +110,7 @@ export function createFaultRunner(
     const duration = (): number => (row.for === null ? 0 : row.for.min + random().below(row.for.max - row.for.min + 1))
     const schedule = (time: number): void => {
       if (row.until !== null && time >= row.until) return
-      cluster.after(micros(Math.max(0, Math.round(time) - cluster.now())), () => {
+      after(micros(Math.max(0, Math.round(time) - cluster.now())), () => {
         if (isOver) return
         const began = cluster.now()
         const lasting = duration()
@@ -136,7 +138,9 @@ export function createFaultRunner(
     start(rows) {
       for (const row of rows) {
         if (row.kind === 'repeated') repeat(row)
-        else cluster.after(row.at, () => inject(row.fault, lastingOf(row)))
+        // A live timer would let the first step overtake a fault at the start.
+        else if (row.at === 0 && cluster.settle !== undefined) cluster.settle(() => inject(row.fault, lastingOf(row)))
+        else after(row.at, () => inject(row.fault, lastingOf(row)))
       }
     },
     endAll() {

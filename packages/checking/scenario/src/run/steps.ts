@@ -33,7 +33,7 @@ import {
 import { expectationOf, initialValues, requestOf, saveFrom } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
-import { hasApplied, pollUntil } from './wait-until.ts'
+import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
 import { withRetry } from '../model/retry-override.ts'
@@ -146,7 +146,8 @@ export function runSteps(
         failures: [],
         ...result,
       })
-      next(at + 1)
+      // A request such as `sys/step-down` changes the roles too, so not only faults need this wait.
+      whenSettled(cluster, () => next(at + 1))
     }
     switch (step.kind) {
       case 'wait':
@@ -235,7 +236,7 @@ export function runSteps(
     )
   }
 
-  next(0)
+  whenSettled(cluster, () => next(0))
 }
 
 function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {

@@ -18,6 +18,10 @@ export function waitUntil(cluster: Cluster, time: Micros, then: () => void): voi
   else cluster.schedule.waitUntil(time, then)
 }
 
+/** Calls `then` when the cluster's state shows all earlier faults and requests, which is at once in a simulation. */
+export const whenSettled = (cluster: Cluster, then: () => void): void =>
+  cluster.settle === undefined ? then() : cluster.settle(then)
+
 /** Polls `isTrue`, and calls `done(true)` as soon as it holds, or `done(false)` after the timeout. */
 export function pollUntil(
   cluster: Cluster,

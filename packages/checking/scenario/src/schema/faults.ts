@@ -231,8 +231,8 @@ function oneOrMore(name: z.ZodType<FaultName>): z.ZodType<readonly FaultName[]> 
 }
 
 /**
- * Returns the schemas of fault steps, keyed by the fault's name with underscores. The next step begins at once,
- * whatever `for` says.
+ * Returns the schemas of fault steps, keyed by the fault's name with underscores. The next step does not wait
+ * for the end of `for`.
  */
 export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string, z.ZodType<Step>>> =>
   Object.fromEntries(

@@ -126,6 +126,7 @@ function optionsOf(
     serviceTime: scenario.serviceTime,
     skipsIdleTime: scenario.skipsIdleTime,
     given: givenRequests(scenario.given),
+    checksPaths: true,
     rootToken: null,
     crypto: cryptoOf(scenario, realCrypto),
     observe,

@@ -3,7 +3,7 @@
  * (Vault 1.14.8, http/handler.go).
  */
 
-import type { VaultRequest } from '@fourtwelve/protocol'
+import { isUnprintable, type VaultRequest } from '@fourtwelve/protocol'
 import { cleanPath, escapeNonAscii, escapePath, parseQuery, unescape } from './go-url.ts'
 
 export type Target =
@@ -23,8 +23,6 @@ export const API_PREFIX = '/v1/'
 /** Go's router redirects `/v1/sys` to `/v1/sys/`. */
 const SYS = `${API_PREFIX}sys`
 
-/** Matches the characters that Go's `unicode.IsPrint` rejects. */
-const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
 const SCHEME_AND_HOST = /^[A-Za-z][A-Za-z0-9+.-]*:\/\/[^/?]*/
 const NO_QUERY = {}
 
@@ -35,7 +33,7 @@ export function readTarget(url: string): Target {
   const rawPath = queryAt === -1 ? target : target.slice(0, queryAt)
   const path = unescape(rawPath)
   if (path === null) return { kind: 'malformed' }
-  if (UNPRINTABLE.test(path)) return { kind: 'unprintable' }
+  if (isUnprintable(path)) return { kind: 'unprintable' }
   if (!path.startsWith(API_PREFIX)) return { kind: 'elsewhere' }
   if (path === SYS) return { kind: 'unclean', location: locationOf(`${SYS}/`, rawQuery) }
   // Go cleans the path as it was sent, so an escaped dot or slash stays.

@@ -3,7 +3,7 @@
  * Invariants:
  * - Times count from the start of the run.
  * - A fault is injected before the next request is sent.
- * - The status of the nodes is read after every fault, and every STATE_EVERY_MS.
+ * - The status of the nodes is read after every fault, for every call of `settle`, and every STATE_EVERY_MS.
  */
 
 import {
@@ -62,17 +62,20 @@ export function adaptLiveCluster(
   )
   /** Resolves when all faults so far are injected. */
   let injected: Promise<unknown> = Promise.resolve()
+  /** Resolves when the last callback of `settle` has returned. */
+  let settled: Promise<unknown> = Promise.resolve()
   /** The highest index of each cluster in a reply. It can be newer than the last status. */
   const lastWritten = new Map<ClusterName, WalIndex>()
 
   const writtenIn = (name: ClusterName): WalIndex => lastWritten.get(name) ?? NO_INDEX
 
   const readStatuses = async (): Promise<void> => {
-    for (const node of cluster.nodes) {
+    const read = async (node: NodeId): Promise<void> => {
       const status = await cluster.status(node)
       const last = statuses.get(node) ?? { ...INITIAL_STATUS, node }
       statuses.set(node, status ?? { ...last, running: false })
     }
+    await Promise.all(cluster.nodes.map(read))
   }
   let reading: Promise<void> | null = null
   const timer = setInterval(() => {
@@ -82,11 +85,15 @@ export function adaptLiveCluster(
   }, STATE_EVERY_MS)
 
   let isClosed = false
+  let hasBackup = false
   const inject = (fault: Fault): void => {
     injected = injected.then(async () => {
       // The fault is recorded first, because its effects must come after it in the history.
       const record = { fault: fault.kind, target: faultTarget(fault), note: describeParameters(fault) }
       records.push({ kind: 'fault', t: cluster.clock(), ...record })
+      hasBackup ||= fault.kind === 'backup'
+      // As in a simulation, a restore without a backup does nothing.
+      if (fault.kind === 'restore' && !hasBackup) return
       await new Promise<void>((resolve, reject) => {
         control.execute(fault, (outcome) =>
           // A run can end before its last fault is injected, which the stopped cluster then refuses.
@@ -113,6 +120,13 @@ export function adaptLiveCluster(
           : status,
       ),
     inject,
+    settle(then) {
+      settled = settled.then(async () => {
+        await injected
+        if (!isClosed) await readStatuses()
+        if (!isClosed) then()
+      })
+    },
     random: (stream): Random => randomStreams.stream(`scenario ${stream}`),
     // Pending timers do not keep the process running: the threads of the nodes do.
     after: (delay, then) => void setTimeout(() => isClosed || then(), Math.ceil(delay / 1000)).unref(),

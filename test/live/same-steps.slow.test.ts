@@ -1,0 +1,114 @@
+/**
+ * A list of steps means the same in a simulation and on a live cluster, although it has no `wait`.
+ *
+ * The comparison leaves out what depends on timing or on the winner of an election. After an election, no node's name
+ * is compared. A standby's response is compared only if the standby is held, or has just caught up.
+ */
+
+import * as fc from 'fast-check'
+import { parseScenario } from '@fourtwelve/scenario'
+import { expect, test } from 'vitest'
+import { runLive } from '../../packages/fourtwelve/dist/runners/live-run.js'
+import { simulateScenario } from '../../packages/fourtwelve/dist/runners/simulate-scenario.js'
+import { runs } from '../kit/random-runs.ts'
+
+const write = (value, node = 'active') => ({ put: 'secret/data/a', node, body: { data: { value } } })
+const read = (node, more = {}) => ({ get: 'secret/data/a', node, ...more })
+const ELECTED = { wait_until: 'active' }
+const CAUGHT_UP = { wait_until: 'applied', node: 'standby' }
+const ODD_PATHS = ['secret/data//a', 'secret/./data/a', 'secret/data/b/..', 'sys', 'secret/data/.a', 'secret/data/a\tb']
+
+/** Each move gets a number, and returns its steps. `kills` counts toward the minority that may be down. */
+const MOVES = {
+  write: { steps: (n) => [write(n), read('active')] },
+  catchUp: { steps: (n) => [write(n), CAUGHT_UP, read('standby')] },
+  hold: {
+    steps: (n) => [
+      write(-1),
+      CAUGHT_UP,
+      { hold: 'active->standby' },
+      { ...write(n), save: { written: 'index' } },
+      read('standby'),
+      read('standby', { index: 'written' }),
+      { release: 'active->standby' },
+    ],
+  },
+  oddPath: { steps: (n) => [{ put: ODD_PATHS[n % ODD_PATHS.length], node: 'active', body: { data: { n } } }] },
+  overload: {
+    steps: (n) => [
+      { condition: { node: 'active', condition: 'overloaded' } },
+      write(n),
+      { condition: { node: 'active', condition: 'normal' } },
+    ],
+  },
+  pauseStandby: { steps: () => [{ pause: 'standby' }, { resume: 'standby' }] },
+  restartStandby: { steps: () => [{ restart: 'standby' }, { get: 'sys/init', node: 'standby' }] },
+  killStandby: { kills: true, steps: () => [{ kill: 'standby' }, { get: 'sys/init', node: 'standby' }] },
+  killActive: { kills: true, elects: true, steps: (n) => [{ kill: 'active' }, ELECTED, write(n)] },
+  restartActive: { elects: true, steps: (n) => [{ restart: 'active' }, ELECTED, write(n)] },
+  stepDown: { elects: true, steps: (n) => [{ step_down: 'active' }, ELECTED, write(n)] },
+  askToStepDown: { elects: true, steps: (n) => [{ put: 'sys/step-down', node: 'active' }, ELECTED, write(n)] },
+}
+
+const anyList = fc
+  .record({
+    standbys: fc.constantFrom(2, 4),
+    moves: fc.array(fc.tuple(fc.constantFrom(...Object.keys(MOVES)), fc.nat(99)), { minLength: 2, maxLength: 4 }),
+  })
+  .filter(({ standbys, moves }) => 2 * moves.filter(([name]) => MOVES[name].kills).length <= standbys)
+
+async function runBoth(file) {
+  const text = JSON.stringify({ server: { election_timeout: '500ms' }, ...file })
+  const { scenario, problems } = parseScenario(text, { file: 'a.yaml' })
+  expect(problems).toBeUndefined()
+  const reports = [simulateScenario(scenario, { realCrypto: null }), await runLive(scenario)]
+  for (const { evaluation } of reports)
+    expect(evaluation.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([])
+  return reports.map(({ run }) => run)
+}
+
+/** `named` is the number of steps whose nodes are the same in every run. */
+const summarize = ({ steps }, named = Infinity) =>
+  steps.map(({ action, verdict, reply }, at) => ({
+    action: at < named ? action : action.replaceAll(/\bn\d\b/g, 'a node'),
+    verdict,
+    node: at < named ? reply?.node : undefined,
+    status: reply?.status,
+    data: reply?.body?.data?.data,
+  }))
+
+test('generated steps get the same results in both runtimes', async () => {
+  const property = fc.asyncProperty(anyList, async ({ standbys, moves }) => {
+    const parts = moves.map(([name, n]) => MOVES[name].steps(n))
+    const election = moves.findIndex(([name]) => MOVES[name].elects)
+    const named = election < 0 ? Infinity : parts.slice(0, election).flat().length + 1
+    const [simulated, live] = await runBoth({ topology: { standbys }, steps: parts.flat() })
+    expect(summarize(live, named)).toEqual(summarize(simulated, named))
+  })
+  await fc.assert(property, { numRuns: runs(6, 200), endOnFailure: true })
+})
+
+test.each([
+  ['steps', { steps: [{ kill: 'standby' }, { kill: 'standby' }, read('standby')] }],
+  [
+    'faults at one time',
+    { faults: [1, 2].map(() => ({ at: '0s', do: 'kill', target: 'standby' })), steps: [write(1), read('standby')] },
+  ],
+])('two kills of `standby` in %s hit two nodes', async (_, file) => {
+  const both = await runBoth({ topology: { standbys: 4 }, ...file })
+  expect(both.map(({ steps }) => steps.at(-1).reply.node)).toEqual(['n3', 'n3'])
+})
+
+test.each([
+  ['vault', 301],
+  ['openbao', 307],
+])('%s redirects or refuses the same paths in both runtimes', async (dialect, status) => {
+  const both = await runBoth({ dialect, steps: ODD_PATHS.flatMap((_, at) => MOVES.oddPath.steps(at)) })
+  for (const { steps } of both)
+    expect(steps.map(({ reply }) => reply.status)).toEqual([status, status, status, status, 200, 400])
+})
+
+test('a restore without a backup changes nothing in either runtime', async () => {
+  const both = await runBoth({ steps: [write(1), { restore: true }, read('active')] })
+  expect(both.map((run) => summarize(run).at(-1).data)).toEqual([{ value: 1 }, { value: 1 }])
+})
