@@ -10,6 +10,7 @@ import { parseScenario } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
 import { runLive } from '../../packages/fourtwelve/dist/runners/live-run.js'
 import { simulateScenario } from '../../packages/fourtwelve/dist/runners/simulate-scenario.js'
+import { runJson } from '../../packages/fourtwelve/test/commands/run/files.ts'
 import { runs } from '../kit/random-runs.ts'
 
 const write = (value, node = 'active') => ({ put: 'secret/data/a', node, body: { data: { value } } })
@@ -111,4 +112,11 @@ test.each([
 test('a restore without a backup changes nothing in either runtime', async () => {
   const both = await runBoth({ steps: [write(1), { restore: true }, read('active')] })
   expect(both.map((run) => summarize(run).at(-1).data)).toEqual([{ value: 1 }, { value: 1 }])
+})
+
+test('a live run only warns of a spike that it has not met', async () => {
+  const lag = { spikes: { every: '1h', add: '20s', for: '1s' } }
+  const steps = [write(1), { ...read('active'), expect: 200 }]
+  const { code, err } = await runJson(JSON.stringify({ lag, steps }), '--live', '--strict')
+  expect([code, err]).toEqual([0, expect.stringContaining('warning: This run did not test its spikes of 20s.')])
 })

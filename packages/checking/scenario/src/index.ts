@@ -31,7 +31,7 @@ export {
 export type { FinishedJob, JobOutcome } from './evaluate/jobs.ts'
 export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
-export { describeFault, describeFaultRow } from './run/describe-fault.ts'
+export { describeFault, describeFaultRow, listPlannedFaults } from './run/describe-fault.ts'
 export {
   checksContent,
   EXPECT_KEYS,
@@ -67,8 +67,10 @@ export type { NodeWork } from './evaluate/flow-steps.ts'
 export { CORES_MAX } from './schema/situation.ts'
 export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
-export { listVaryingLags, readVarying, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
+export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export { assessRange, isOfJobs, type RangeCheck, type RangeFailure } from './run/range-check.ts'
+export { readTimeline } from './run/run-timeline.ts'
+export { listUnmetConditions, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
 export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
 export { rejectionReason, joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'

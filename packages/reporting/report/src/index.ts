@@ -83,3 +83,4 @@ export { describeNotApplied, describeOverload, describePace, formatJobRate, list
 export { describeLagPlan } from './run/run-summary.ts'
 export { escapeXml, formatCsv } from './escape.ts'
 export { findRangeDoubt } from './run/range-doubt.ts'
+export { findHarm, listConditionWarnings } from './run/unmet-text.ts'

@@ -1,8 +1,31 @@
-/** Faults as text: `kill active for 3s`, `slow-disk n1 by 20ms`. */
+/** Lists the faults of a scenario, and describes them, as in `kill active for 3s`. */
 
 import { describeParameters } from '@fourtwelve/runtime-contract'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
-import { lastingOf, type FaultRow, type Lasting, type PlannedFault } from '../model/scenario.ts'
+import {
+  lastingOf,
+  type FaultRow,
+  type Lasting,
+  type PlannedFault,
+  type Scenario,
+  type Step,
+} from '../model/scenario.ts'
+
+interface ListedFault {
+  readonly fault: PlannedFault
+  readonly row: FaultRow | Extract<Step, { kind: 'fault' }>
+  /** The path names the fault's row as `--set` does, for example `faults.0`. */
+  readonly path: string
+}
+
+export const listPlannedFaults = ({ faults, steps }: Scenario): readonly ListedFault[] => [
+  ...faults.flatMap((row, at) =>
+    (row.kind === 'once' ? [row.fault] : row.faults).map((fault) => ({ fault, row, path: `faults.${at}` })),
+  ),
+  ...steps.flatMap((row, at) => (row.kind === 'fault' ? [{ fault: row.fault, row, path: `steps.${at}` }] : [])),
+]
+
+export const isRandomFault = (fault: PlannedFault): boolean => /(^|[/>])random(-standby)?($|->)/.test(targetText(fault))
 
 /** Describes a fault. `lasting` is null if the fault has no duration of its own. */
 export function describeFault(fault: PlannedFault, lasting: Lasting): string {

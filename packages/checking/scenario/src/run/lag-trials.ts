@@ -48,7 +48,7 @@ const LAG_DIGITS = 3
 export const isRange = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist === 'uniform'
 
 /** Returns the lag at a level, which goes from 0 for the lowest lag that is tried to 1 for the highest. */
-function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Micros {
+export function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Micros {
   if (isRange(model)) return quantile(level)
   const exact = quantile(TAIL + level * (1 - 2 * TAIL))
   // The lag is rounded down, so that it is short to print and still within the distribution.
@@ -63,24 +63,30 @@ function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Mic
 const LOWER_LEVELS = [4, 6, 2, 7, 5, 3, 1, 0].map((eighths) => eighths / 8)
 
 /**
- * Lists the trials, the one with the highest lag on all links first. The next ones give some links the highest lag and
- * the others the lowest, because a write through a slow standby waits for that standby, which hides an equal lag.
+ * Lists the levels that `count` ranges have in each trial, the highest for all ranges first. The next trials give some
+ * ranges the highest level and the others the lowest, because a write through a slow standby waits for that standby,
+ * which hides an equal lag.
  */
+export function listLevels(count: number): readonly (readonly number[])[] {
+  const plan = (findLevel: (at: number) => number): number[] => Array.from({ length: count }, (_, at) => findLevel(at))
+  // The numbers of any two ranges differ in some bit, so each is slow in a trial in which the other is fast.
+  const bits = Array.from({ length: 32 - Math.clz32(Math.max(0, count - 1)) }, (_, bit) => bit)
+  const unequal = bits.flatMap((bit) => [1, 0].map((slow) => plan((at) => Number(((at >> bit) & 1) === slow))))
+  return [plan(() => 1), ...unequal, ...LOWER_LEVELS.map((level) => plan(() => level))]
+}
+
+/** Lists the trials for the ranges under `lag`, from the highest lag on all links to the lowest. */
 export function listLagTrials(scenario: Scenario): readonly [LagTrial, ...LagTrial[]] {
   const { lag, seed } = scenario
   const varying = listVaryingLags(scenario)
   const usual = readVarying(lag.default)
-  const plan = (level: number, isLowest: (at: number) => boolean = () => false): LagTrial => ({
-    default: usual === null ? null : findLagAt(lag.default, usual, level),
-    links: new Map(
-      varying.map(({ link, model, stated }, at) => [link, findLagAt(model, stated, isLowest(at) ? 0 : level)]),
-    ),
+  const plan = (levels: readonly number[]): LagTrial => ({
+    default: usual === null ? null : findLagAt(lag.default, usual, Math.max(0, ...levels)),
+    links: new Map(varying.map(({ link, model, stated }, at) => [link, findLagAt(model, stated, levels[at] ?? 1)])),
     seed,
   })
-  // The numbers of any two links differ in some bit, so each link is slow in a trial in which the other is fast.
-  const bits = Array.from({ length: 32 - Math.clz32(varying.length - 1) }, (_, bit) => bit)
-  const unequal = bits.flatMap((bit) => [0, 1].map((value) => plan(1, (at) => ((at >> bit) & 1) === value)))
-  return [plan(1), ...unequal, ...LOWER_LEVELS.map((level) => plan(level))]
+  const [highest = [], ...others] = listLevels(varying.length)
+  return [plan(highest), ...others.map(plan)]
 }
 
 /** Returns the scenario with the lags and the seed of a trial. Spikes stay. */

@@ -9,6 +9,7 @@ import {
   findRangeWarning,
   fuzzCommand,
   isUnchecked,
+  listConditionWarnings,
   listLiveWarnings,
   needsLagFlag,
   reproCommand,
@@ -20,15 +21,16 @@ import {
   type WrongJob,
 } from '@fourtwelve/report'
 import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
-import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { FinishedJob, Scenario, Setting } from '@fourtwelve/scenario'
+import type { HistoryRecord, JsonObject } from '@fourtwelve/protocol'
+import { readScenarioValue, type FinishedJob, type ReadText, type Scenario } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
 import { createFileWarner, type Mitigate } from '../../inputs/load-mitigation.ts'
 import { loadRun } from '../../inputs/load-run.ts'
-import { addRangeCheck } from './add-range-check.ts'
+import { readScenario } from '../../inputs/shipped-scenarios.ts'
+import { addRepeats, type Variant } from './add-repeats.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
@@ -60,24 +62,41 @@ export interface RunDeps {
 export async function runFile(file: string, deps: RunDeps): Promise<RunFileResult> {
   const { io, options } = deps
   const began = io.now()
-  const loaded = loadRun(file, options, io.readText, (warning) => io.stderr.write(`${warning}\n`))
+  const readText = readOnce(io.readText)
+  const loaded = loadRun(file, options, readText, (warning) => io.stderr.write(`${warning}\n`))
   if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
   if (options.live === true && loaded.scenario.runtime === 'simulation') {
     return notRun(file, EXIT.badInput, `${file}: the scenario has \`runtime: simulation\`: remove --live`, io)
   }
   const isStrict = options.strict === true
-  const writeCommand = (set: readonly Setting[], seed: number, usesLagFlag = false): string =>
+  const usesLagFlag = needsLagFlag(options.lag, loaded.scenario)
+  const writeCommand = ({ set, seed, keepsLagFlag }: Variant): string =>
     [
-      reproCommand({ file, seed, set, usesLagFlag, mitigation: options.mitigation, live: options.live === true }),
+      reproCommand({
+        file,
+        seed,
+        set,
+        usesLagFlag: keepsLagFlag && usesLagFlag,
+        mitigation: options.mitigation,
+        live: options.live === true,
+      }),
       ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
       ...(isStrict ? ['--strict'] : []),
     ].join(' ')
-  const repro = writeCommand(options.set, loaded.scenario.seed, needsLagFlag(options.lag, loaded.scenario))
+  const repro = writeCommand({ set: options.set, seed: loaded.scenario.seed, keepsLagFlag: true })
+  const load = ({ set, seed, keepsLagFlag }: Variant): Scenario | null => {
+    const varied = loadRun(file, { ...(keepsLagFlag ? options : {}), set, seed }, readText)
+    return 'scenario' in varied ? deps.mitigate(varied.scenario) : null
+  }
+  const readWritten = (): JsonObject => {
+    const read = readScenario(file, readText)
+    return 'text' in read ? readScenarioValue(read.text, options.set) : {}
+  }
   try {
     const scenario = deps.mitigate(loaded.scenario, createFileWarner(file, io))
     const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
       const once = await runOnce(scenario, { ...deps, io: shown })
-      return { ...once, report: addRangeCheck(once.report, options.set, writeCommand) }
+      return { ...once, report: addRepeats(once.report, { set: options.set, readWritten, load, writeCommand }) }
     })
     const { report } = first
     const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
@@ -107,6 +126,16 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
     if (error instanceof UserError) return notRun(file, EXIT.badInput, `${file}: ${error.message}`, io)
     if (error instanceof ViolationError) return notRun(file, EXIT.fail, `${file}: ${error.message}\n${repro}`, io)
     return notRun(file, EXIT.internalError, internalError(error, repro, io.env), io)
+  }
+}
+
+/** Remembers each file for the repeats, because a pipe can be read only once, and a file can change. */
+function readOnce(readText: ReadText): ReadText {
+  const texts = new Map<string, ReturnType<ReadText>>()
+  return (path, ...rest) => {
+    const read = texts.get(path) ?? readText(path, ...rest)
+    texts.set(path, read)
+    return read
   }
 }
 
@@ -208,7 +237,11 @@ function print(
 ): void {
   const { stdout, env } = io
   if (options.json === true) {
-    for (const warning of [...listLiveWarnings(report), findRangeWarning(report)])
+    for (const warning of [
+      ...listLiveWarnings(report),
+      findRangeWarning(report),
+      ...listConditionWarnings(report, Infinity),
+    ])
       if (warning !== null) io.stderr.write(`${file}: warning: ${warning}\n`)
     return stdout.write(`${runJsonLine(report, repro)}\n`)
   }

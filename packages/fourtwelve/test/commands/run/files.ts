@@ -38,6 +38,8 @@ export async function runJson(text: string, ...flags: string[]) {
   return { code, err, ...JSON.parse(out) }
 }
 
-/** Runs a printed `npx fourtwelve run a.yaml ...`, none of whose arguments has a space. */
-export const repeat = (text: string, printed: string) =>
-  runJson(text, ...printed.replaceAll("'", '').split(' ').slice(4))
+/** Runs a printed `npx fourtwelve run a.yaml ...`. */
+export function repeat(text: string, printed: string) {
+  const words = printed.match(/'[^']*'|\S+/g).map((word) => word.replaceAll("'", ''))
+  return runJson(text, ...words.slice(4))
+}

@@ -64,7 +64,7 @@ test('further seeds run enough jobs to find a failure that one job in thirteen h
   expect(await repeat(text, lag_range.failure.repro)).toMatchObject({ code: 3, thresholds: [{ holds: false }] })
 })
 
-test('steps and must-happen conditions are not judged at other lags', async () => {
+test('steps and must-happen conditions do not fail a run at other lags', async () => {
   const text = `${writeRotation(LUCKY).replace('330ms', '500ms')}
 steps:
   - { put: secret/data/own, node: n0, body: { data: { v: 1 } }, save: { written: index } }
@@ -81,7 +81,6 @@ test.each([
   ['lag: 50ms..300ms\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   [LUCKY, 'jobs: [count>=1], wrong_jobs: [rate<=1]', false],
   ['lag: raft\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
-  ['lag: { default: 1ms, spikes: { every: 1m, add: 1s, for: 1s } }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   ['lag: { dist: uniform, min: 1ms, max: 9ms, changes_every: 100ms }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
 ])('%j with %s warns of the lags that it saw: %s', async (keys, thresholds, warns) => {
   const { code, out } = await runOn(writeRotation(`${keys}\nexpect: { thresholds: { ${thresholds} } }`), 'run')
@@ -144,13 +143,6 @@ test('a long run with few jobs is repeated too', async () => {
   const text = writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`)
   const result = await runJson(text, '--set', 'duration=400s', '--set', 'rate=1/h')
   expect(result).toMatchObject({ code: 3, counters: { wrong_jobs: 0 } })
-})
-
-test.each([
-  ['lag: 1ms..9ms\nsteps: [{ get: sys/leader, node: n1, expect: 200 }]', 'The steps were checked only'],
-  [writeRotation('duration: 1s\nfaults: [{ at: 0s, do: lag, target: n0->n1, lag: 1ms..9ms }]'), 'A fault sets a range'],
-])('a range that no repeat covers gets a warning: %#', async (text, warning) => {
-  expect((await runOn(text, 'run')).out).toContain(`warning: ${warning}`)
 })
 
 test.each([

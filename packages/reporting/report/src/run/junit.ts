@@ -9,6 +9,7 @@ import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { escapeXml } from '../escape.ts'
 import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
+import { findConditionWarning, findRepeatCommand } from './unmet-text.ts'
 import type { RunReport } from './run-report.ts'
 
 export type JunitSuite =
@@ -64,7 +65,13 @@ function suiteOf(suite: JunitSuite): Suite {
     return { name: suite.file, seconds: 0, cases, hint: '' }
   }
   const { report, repro } = suite
-  const cases = [...stepCases(report), ...invariantCases(report), ...conditionCases(report), ...rangeCases(report)]
+  const cases = [
+    ...stepCases(report),
+    ...invariantCases(report),
+    ...conditionCases(report),
+    ...rangeCases(report),
+    ...listUnmetCases(report),
+  ]
   if (report.evaluation.verdict === 'inconclusive' && cases.every(({ outcome }) => outcome !== 'failed')) {
     cases.push({ name: 'the run is conclusive', outcome: 'failed', seconds: 0, message: verdictReason(report) })
   }
@@ -74,7 +81,7 @@ function suiteOf(suite: JunitSuite): Suite {
     seconds: suite.seconds,
     ...(report.runtime === 'live' ? {} : { simulatedSeconds: report.run.ended / MICROS_PER_SECOND }),
     cases,
-    hint: `Repeat with: ${report.range?.repro ?? repro}`,
+    hint: `Repeat with: ${findRepeatCommand(report) ?? repro}`,
   }
 }
 
@@ -138,6 +145,14 @@ function rangeCases(report: RunReport): Case[] {
   const warning = findRangeWarning(report)
   return [{ ...named, outcome: warning === null ? 'passed' : 'skipped', message: warning ?? '' }]
 }
+
+/** A harmful condition is left out here, because it has a case as an unchecked one. */
+const listUnmetCases = (report: RunReport): Case[] =>
+  (report.unmet ?? []).flatMap((condition) => {
+    const warning = findConditionWarning(report, condition)
+    const named = { name: `repeats of the run with ${condition.name}`, seconds: 0, message: warning ?? '' }
+    return condition.outcome === 'harm' ? [] : [{ ...named, outcome: warning === null ? 'passed' : 'skipped' }]
+  })
 
 function suiteLines({ name, seconds, simulatedSeconds, cases, hint }: Suite): string[] {
   return [

@@ -1,7 +1,7 @@
 /** Describes what is known about the lags that a passing run has not seen. */
 
 import { formatDuration, micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { listVaryingLags, readVarying, type LagTrial, type RangeCheck, type RangeFailure } from '@fourtwelve/scenario'
+import { listVaryingLags, type LagTrial, type RangeCheck, type RangeFailure } from '@fourtwelve/scenario'
 import { joinWords } from '@fourtwelve/text'
 import { lagsOf, shortTime } from './lag-table.ts'
 import type { RunReport } from './run-report.ts'
@@ -45,22 +45,7 @@ export function findRangeWarning(report: RunReport): string | null {
   return `This run ${describeSeenLags(report)}, and was too short to cover the stated lag. To judge ${subject} at all lags, ${adviseDuration(range)}`
 }
 
-/** Warns of the ranges that no further run covers: those that steps depend on, and those in faults. */
-export function listUnrepeatedRanges({ scenario, run }: RunReport): readonly string[] {
-  const faults = [...scenario.faults, ...scenario.steps].flatMap((row) =>
-    'faults' in row ? row.faults : 'fault' in row ? [row.fault] : [],
-  )
-  return [
-    ...(run.steps.some(({ verdict }) => verdict === 'pass') && listVaryingLags(scenario).length > 0
-      ? ['The steps were checked only at the lags that they happened to get. Try others with --lag, or with fuzz.']
-      : []),
-    ...(faults.some((fault) => fault.kind === 'lag' && readVarying(fault.lag) !== null)
-      ? ['A fault sets a range of lags, of which this run may have seen only a part. Try its highest lag too.']
-      : []),
-  ]
-}
-
-function adviseDuration({ needed, mayEndEarly }: RangeCheck): string {
+export function adviseDuration({ needed, mayEndEarly }: Pick<RangeCheck, 'needed' | 'mayEndEarly'>): string {
   const duration = formatDuration(micros(Math.ceil(needed / MICROS_PER_SECOND) * MICROS_PER_SECOND))
   return `let jobs run for longer${mayEndEarly ? ', at a rate and without flows_max' : ''}: --set duration=${duration}`
 }

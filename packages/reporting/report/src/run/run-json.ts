@@ -20,9 +20,10 @@ import {
 import { lagsOf, LAG_PERCENTILES, type NodeLag } from './lag-table.ts'
 import { describeTrialLag, findRangeWarning } from './range-text.ts'
 import { conditionValue } from './verdict-text.ts'
-import type { ReportedRange, RunReport } from './run-report.ts'
+import type { ReportedCondition, ReportedRange, RunReport } from './run-report.ts'
 import { LEGACY_RUN_JSON } from './legacy-json.ts'
 import { isUnchecked } from './unchecked.ts'
+import { findConditionWarning } from './unmet-text.ts'
 
 export interface RunJson {
   readonly scenario: string
@@ -42,6 +43,14 @@ export interface RunJson {
   readonly must_happen: readonly ConditionJson[]
   /** `lag_range` is present if the run has passed with only a part of its range of lags. */
   readonly lag_range?: LagRangeJson
+  /** `unmet_conditions` is present if the run has passed without meeting a spike, a fault or a range of its file. */
+  readonly unmet_conditions?: readonly {
+    readonly kind: ReportedCondition['kind']
+    readonly name: string
+    readonly harm: string | null
+    readonly repro: string | null
+    readonly warning: string | null
+  }[]
   /** `live` is present in a live run. */
   readonly live?: PaceJson & {
     readonly overloaded: boolean
@@ -152,6 +161,15 @@ export function runJson(report: RunReport, repro: string): RunJson {
     thresholds: evaluation.thresholds.map(conditionJson),
     must_happen: evaluation.mustHappen.map(conditionJson),
     ...(report.range === undefined ? {} : { lag_range: lagRangeJson(report, report.range) }),
+    ...(report.unmet && {
+      unmet_conditions: report.unmet.map((one) => ({
+        kind: one.kind,
+        name: one.name,
+        harm: one.outcome === 'harm' ? one.harm : null,
+        repro: one.repro,
+        warning: findConditionWarning(report, one),
+      })),
+    }),
     ...(live && {
       live: {
         ...paceJson(run),

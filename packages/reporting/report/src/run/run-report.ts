@@ -1,6 +1,7 @@
 /** The result of a run, from which its reports are written. */
 
-import type { RangeCheck, RunEvaluation, Scenario, ScenarioRun } from '@fourtwelve/scenario'
+import type { RangeCheck, RunEvaluation, Scenario, ScenarioRun, UnmetCondition } from '@fourtwelve/scenario'
+import type { ConditionOutcome } from '@fourtwelve/scenario/simulated'
 
 export interface RunReport {
   readonly scenario: Scenario
@@ -15,6 +16,8 @@ export interface RunReport {
   readonly evaluation: RunEvaluation
   /** `range` says what is known about the other lags, if the run has passed with only a part of its range of lags. */
   readonly range?: ReportedRange
+  /** `unmet` has the other conditions that the file states, and that a passing run has not met. */
+  readonly unmet?: readonly ReportedCondition[]
   readonly live?: LiveConditions
 }
 
@@ -30,6 +33,9 @@ interface LiveConditions {
   /** These keys of the scenario differ from their defaults, but had no effect. */
   readonly notApplied: readonly string[]
 }
+
+/** `repro` is the command that shows the harm, or null if there is none. */
+export type ReportedCondition = UnmetCondition & ConditionOutcome & { readonly repro: string | null }
 
 export interface ReportedRange extends RangeCheck {
   /** `repro` is the command that shows the failure or the doubt, or null if there is neither. */

@@ -27,8 +27,10 @@ import { listRejectionHints, rejectionLines } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
 import { countExpectations, describeChecks, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
+import { countUnrelatedStaleReads, suggestHandOver } from './stale-reads.ts'
 import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
 import { CHECK_ALL_JOBS, listUnchecked, suggestCheck } from './unchecked.ts'
+import { findHarmful, findRepeatCommand } from './unmet-text.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
 import { formatFirstJob, type WrongJob } from './wrong-job.ts'
 
@@ -171,6 +173,8 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
   const hints: readonly (readonly [applies: boolean, text: string])[] = [
     ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
     [status === 'unchecked' && report.range?.repro != null, `see it at that lag: ${report.range?.repro}`],
+    [findHarmful(report) !== undefined, `see the repeat: ${findRepeatCommand(report)}`],
+    [countUnrelatedStaleReads(report) > 0, suggestHandOver(countUnrelatedStaleReads(report))],
     ...listUnchecked(report).map(
       (one) => [status === 'unchecked', suggestCheck(one, options.isStrict === true)] as const,
     ),
@@ -213,15 +217,17 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
   const [first = '', ...rest] = wrapText(title, textWidth(style, indent.length))
   const inner: TextStyle = { ...style, columns: style.columns - 2 }
   const failed = run.steps.filter(needsAttention)
+  const unrelated = countUnrelatedStaleReads(report)
   const evidence = [
     ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
     ...formatJob(verdict, options, JOB_LINES_MAX, inner),
     ...listRunWarnings(report).flatMap((warning) => formatWarning(warning, inner)),
+    ...(unrelated === 0 ? [] : [formatHint(suggestHandOver(unrelated), inner)]),
     ...(verdict.status === 'pass'
       ? []
       : [
-          formatHint(`repeat it: ${report.range?.repro ?? repro}`, inner),
+          formatHint(`repeat it: ${findRepeatCommand(report) ?? repro}`, inner),
           ...formatVerdict(verdict.status, verdict.text, inner),
         ]),
   ]

@@ -5,7 +5,7 @@ import { sumBy } from '@fourtwelve/protocol'
 import { killsForever, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords, type Status } from '@fourtwelve/text'
 import { describeOverload, listLiveWarnings } from './live-text.ts'
-import { describeCheckedRange, describeRangeFailure, findRangeWarning, listUnrepeatedRanges } from './range-text.ts'
+import { describeCheckedRange, describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { explainRejectedJwts } from './rejections.ts'
 import type { RunReport } from './run-report.ts'
 import {
@@ -19,6 +19,7 @@ import {
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { describeSkippedChecks } from './skipped-checks.ts'
 import { joinUnchecked, listUnchecked } from './unchecked.ts'
+import { describeTriedConditions, listConditionWarnings } from './unmet-text.ts'
 
 export interface RunVerdict {
   readonly status: Status
@@ -93,7 +94,12 @@ function describePass(report: RunReport, wrong: readonly JobGroup[]): string {
     expectations === 0
       ? 'No invariant was violated.'
       : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
-  return [...describePassingJobs(report, wrong), met, ...describeCheckedRange(report)].join(' ')
+  return [
+    ...describePassingJobs(report, wrong),
+    met,
+    ...describeCheckedRange(report),
+    ...describeTriedConditions(report),
+  ].join(' ')
 }
 
 /** Returns a sentence about the jobs of a passing run, or nothing if the run has no jobs. */
@@ -115,12 +121,21 @@ export function describeChecks(report: RunReport): string {
     count(invariants, 'invariant'),
   ]
   const jobs = describePassingJobs(report, listWrongJobs(scenario, createCountReader(report)))
-  return [...jobs, `Checked ${joinWords(checks)}.`, ...describeCheckedRange(report)].join(' ')
+  return [
+    ...jobs,
+    `Checked ${joinWords(checks)}.`,
+    ...describeCheckedRange(report),
+    ...describeTriedConditions(report),
+  ].join(' ')
 }
 
 export function listRunWarnings(report: RunReport): readonly string[] {
   const { scenario, run, evaluation } = report
-  const notes = [...evaluation.invariants.flatMap((invariant) => invariant.notes ?? []), ...explainRejectedJwts(report)]
+  const notes = [
+    ...evaluation.invariants.flatMap((invariant) => invariant.notes ?? []),
+    ...explainRejectedJwts(report),
+    ...listConditionWarnings(report),
+  ]
   if (evaluation.verdict !== 'pass') return [...listLiveWarnings(report), ...notes]
   const finalChecks = evaluation.invariants.filter(({ name }) => name === 'majority-progress' || name === 'convergence')
   const isLivenessUnknown = killsForever(scenario) && finalChecks.every(({ verdict }) => verdict !== 'held')
@@ -134,7 +149,6 @@ export function listRunWarnings(report: RunReport): readonly string[] {
     ...notes,
     ...describeSkippedChecks(scenario, report.runtime === 'live'),
     ...(rangeWarning === null ? [] : [rangeWarning]),
-    ...listUnrepeatedRanges(report),
     ...(logged > 0 && run.measurements.counts().wrong_jobs === 0
       ? [`All simulated jobs succeeded, but the audit log has ${count(logged, 'stale or missing read')}: run compare.`]
       : []),

@@ -13,9 +13,10 @@ import {
   type JobGroup,
   type ReadCount,
 } from './unchecked-jobs.ts'
+import { describeHarm, findHarmful } from './unmet-text.ts'
 
 export interface Unchecked {
-  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations' | 'rate' | 'lags'
+  readonly kind: 'steps' | 'jobs' | 'conditions' | 'durations' | 'rate' | 'lags' | 'faults'
   readonly text: string
 }
 
@@ -102,6 +103,7 @@ export function listUnchecked(report: RunReport): readonly Unchecked[] {
     ...describeUnchecked(results, scenario, createCountReader(report)),
     ...listAs('durations', describeMissedLimits(report)),
     ...listAs('lags', describeRangeDoubt(report)),
+    ...listAs(findHarmful(report)?.kind === 'repeated-fault' ? 'faults' : 'lags', describeHarm(report)),
   ]
 }
 
@@ -120,6 +122,7 @@ export function suggestCheck({ kind }: Unchecked, isStrict: boolean): string {
     case 'steps':
       return 'correct the step, or put its status into `expect` (0 for no response)'
     case 'lags':
+    case 'faults':
       return isStrict
         ? 'the result is undecided, and fails only because of --strict'
         : 'with --strict, such a run exits with 3'

@@ -1,0 +1,212 @@
+/**
+ * Finds the conditions that a file states but that its run has not met, and plans the repeats that try them. A repeat
+ * consists of values for `--set`, so that the user can run exactly the same.
+ */
+
+import { faultSpec, isOutageThat, lagOfLink, type LagModel } from '@fourtwelve/runtime-contract'
+import { formatDuration, isJsonObject, micros, seconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import type { PlannedFault, RepeatedFault, Scenario } from '../model/scenario.ts'
+import type { Setting } from '../parse/set-value.ts'
+import { valueAt } from '../requests/request.ts'
+import { linksAtStart } from '../schema/names.ts'
+import { describeFault, isRandomFault, listPlannedFaults } from './describe-fault.ts'
+import { listLagTrials, listLevels, findLagAt, listVaryingLags, readVarying, type LagTrial } from './lag-trials.ts'
+import { findMoment, readTimeline, type Timeline } from './run-timeline.ts'
+import type { ScenarioRun } from './scenario.ts'
+
+export interface UnmetCondition {
+  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range'
+  /** The name completes the sentence "This run did not test …". */
+  readonly name: string
+  /** A run of this duration meets the condition by itself. It is null if no duration alone does. */
+  readonly needed: Micros | null
+  /** The condition counts as tried after this many repeats. Further ones give a few jobs more routes. */
+  readonly repeatsMin: number
+  /** A repeat counts only if the fault in this row of `faults` has taken effect. */
+  readonly row?: number
+  /** Returns a repeat, or null after the last one. `written` is the file as plain data. */
+  plan(nth: number, written: JsonObject): Repeat | null
+}
+
+export interface Repeat {
+  /** The trial has the repeat's seed, and the constants that replace the ranges under `lag`. */
+  readonly trial: LagTrial
+  readonly settings: readonly Setting[]
+  /** The condition cannot affect a job that starts after this time. */
+  readonly until: number
+}
+
+/** A share is decided by a run that has about this many spikes or faults. */
+const DECIDING_PERIODS = 5
+/** A condition that picks its nodes at random gets this many repeats, so that it very likely hits each role. */
+const RANDOM_REPEATS = 12
+/** Jobs keep starting for this long after a fault, because a node needs time to recover. */
+const RECOVERY = seconds(5)
+
+const writeTime = (time: number): string => formatDuration(micros(Math.round(time)))
+
+export function listUnmetConditions(scenario: Scenario, run: ScenarioRun): readonly UnmetCondition[] {
+  const timeline = readTimeline(scenario, run)
+  return [
+    ...listStepRanges(scenario, timeline),
+    ...listFaultRanges(scenario, run, timeline),
+    ...listSpikes(scenario, timeline),
+    ...scenario.faults.flatMap((row, at) =>
+      row.kind === 'once'
+        ? []
+        : row.faults
+            .filter((fault) => !hasMetFault(row, fault, run, timeline))
+            .map((fault) => planFault(scenario, run, { row, at, fault }, timeline)),
+    ),
+  ]
+}
+
+/** Returns the trial with the highest lags, because a spike or a fault can come at any lag. */
+const findHighest = (scenario: Scenario, nth: number): LagTrial => ({
+  ...listLagTrials(scenario)[0],
+  seed: scenario.seed + (Number.isSafeInteger(scenario.seed + nth) ? nth : -nth),
+})
+
+const hasRequestSteps = ({ steps }: Scenario): boolean => steps.some(({ kind }) => kind === 'request')
+
+function listStepRanges(scenario: Scenario, { stepsEnd }: Timeline): readonly UnmetCondition[] {
+  if (!hasRequestSteps(scenario) || listVaryingLags(scenario).length === 0) return []
+  const repeats = listLagTrials(scenario).map((trial) => ({ trial, settings: [], until: stepsEnd }))
+  const name = 'its steps in the whole range of lags'
+  return [{ kind: 'step-range', name, needed: null, repeatsMin: repeats.length, plan: (nth) => repeats[nth] ?? null }]
+}
+
+function listFaultRanges(scenario: Scenario, run: ScenarioRun, timeline: Timeline): readonly UnmetCondition[] {
+  const ranges = listPlannedFaults(scenario).flatMap(({ fault, path, row }) => {
+    const stated = fault.kind === 'lag' ? readVarying(fault.lag) : null
+    const injection = run.measurements.findInjection(fault)
+    if (fault.kind !== 'lag' || stated === null || injection?.idle !== null) return []
+    const round = stated.values * Math.max(stated.changesEvery, timeline.gap ?? Infinity)
+    const isTooShort = row.kind === 'repeated' || (row.for ?? Infinity) < round
+    return [{ path, model: fault.lag, stated, needed: isTooShort ? Infinity : injection.at + round }]
+  })
+  const needed = Math.max(0, ...ranges.map((range) => range.needed))
+  if (ranges.length === 0 || (needed <= timeline.end && !hasRequestSteps(scenario))) return []
+  const levels = listLevels(ranges.length)
+  // With ranges under `lag` too, the faults also get their highest lags while the other links have their lowest.
+  const lowest = listVaryingLags(scenario).length === 0 ? undefined : listLagTrials(scenario).at(-1)
+  return [
+    {
+      kind: 'fault-range',
+      name: `the whole range of ${ranges.length === 1 ? 'its `lag` fault' : 'its `lag` faults'}`,
+      needed: Number.isFinite(needed) ? micros(needed) : null,
+      repeatsMin: levels.length + Number(lowest !== undefined),
+      plan: (nth) => ({
+        trial: (nth === levels.length && lowest) || findHighest(scenario, Math.max(0, nth - levels.length + 1)),
+        settings: ranges.map(({ path, model, stated }, at) => [
+          `${path}.lag`,
+          writeTime(findLagAt(model, stated, levels[nth]?.[at] ?? 1)),
+        ]),
+        until: Infinity,
+      }),
+    },
+  ]
+}
+
+function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondition[] {
+  const model = linksAtStart(scenario.topology)
+    .map((link) => lagOfLink(scenario.lag, link))
+    .find((lag) => lag.kind === 'sampled' && lag.spikes !== null)
+  if (model?.kind !== 'sampled' || model.spikes === null || model.spikes.add === 0) return []
+  const { every, add, jitter, for: lasts } = model.spikes
+  const first = every - (model.startsAt ?? 0)
+  if (covers(timeline, first + every * jitter, lasts)) return []
+  const plan = (nth: number): Repeat => {
+    // With jitter, the links stall at different times, so every second repeat moves their spikes apart.
+    const reach = nth % 2 === 0 ? 0 : Math.min(every * jitter, 2 * (lasts + add))
+    const moment = findMoment(timeline, jitter === 0 ? nth : nth >> 1, 0, Infinity)
+    const spread: Setting = ['lag.spikes.jitter', String(Number((reach / every).toPrecision(2)))]
+    return {
+      trial: findHighest(scenario, nth),
+      settings: [['lag.spikes.first', writeTime(moment % every)], ...(jitter === 0 ? [] : [spread])],
+      until: moment + reach + lasts + add,
+    }
+  }
+  const needed = timeline.gap === null ? null : micros(DECIDING_PERIODS * every + lasts + add)
+  const repeatsMin = jitter === 0 ? timeline.offsets.length : Math.max(RANDOM_REPEATS, 2 * timeline.offsets.length)
+  const name = nameEvent(`its spikes of ${writeTime(add)}`, first - every * jitter < timeline.end)
+  return [{ kind: 'spike', name, needed, repeatsMin, plan }]
+}
+
+const nameEvent = (name: string, mayHaveCome: boolean): string => (mayHaveCome ? `other moments for ${name}` : name)
+
+/** Returns whether requests have met an event. Repeated jobs must run through all of it, and must not be too rare. */
+const covers = ({ gap, end }: Timeline, start: number, lasts: number | null): boolean =>
+  gap === null || lasts === null ? start <= end : start + lasts <= end && gap <= lasts
+
+function hasMetFault(row: RepeatedFault, fault: PlannedFault, run: ScenarioRun, timeline: Timeline): boolean {
+  const injection = run.measurements.findInjection(fault)
+  if (injection === null) return false
+  // An idle fault gets a warning instead of a repeat, unless another draw can give it another target.
+  if (injection.idle !== null) return !isRandomFault(fault)
+  return covers(timeline, injection.at, findLength(row, fault))
+}
+
+const findLength = (row: RepeatedFault, { kind }: PlannedFault): Micros | null =>
+  faultSpec(kind).endedBy === null ? null : (row.for?.max ?? null)
+
+function planFault(
+  scenario: Scenario,
+  { measurements }: ScenarioRun,
+  { row, at, fault }: { readonly row: RepeatedFault; readonly at: number; readonly fault: PlannedFault },
+  timeline: Timeline,
+): UnmetCondition {
+  const lasts = findLength(row, fault)
+  const stops = ({ kind }: PlannedFault): boolean => isOutageThat('stopsNode', kind)
+  const mayLoseQuorum =
+    scenario.topology.some(({ standbys }) => standbys < 2) ||
+    listPlannedFaults(scenario).some((other) => other.row !== row && stops(other.fault))
+  const plan = (nth: number, written: JsonObject): Repeat => {
+    const moment = findMoment(timeline, nth, row.from, row.until ?? Infinity)
+    const forced = {
+      // Only a row with `every` leaves out a fault that would cost the majority.
+      ...(row.keepsQuorum && stops(fault) && mayLoseQuorum
+        ? { every: '1ms', from: writeTime(moment), until: writeTime(moment + 1500) }
+        : { at: writeTime(moment) }),
+      ...(lasts === null ? {} : { for: writeTime(lasts) }),
+      ...writeFault(fault, valueAt(written, ['faults', String(at)])),
+    }
+    // The run must outlast the fault, because all faults end with its duration.
+    const until = moment + (lasts ?? 0) + RECOVERY
+    const longer: readonly Setting[] = until > (scenario.duration ?? Infinity) ? [['duration', writeTime(until)]] : []
+    return { trial: findHighest(scenario, nth), settings: [[`faults.${at}`, writeMapping(forced)], ...longer], until }
+  }
+  const periods = DECIDING_PERIODS * row.faults.length * Math.max(row.every, lasts ?? 0)
+  return {
+    kind: 'repeated-fault',
+    name: nameEvent(
+      `its repeated fault \`${describeFault(fault, lasts)}\``,
+      measurements.findInjection(fault)?.idle === null,
+    ),
+    needed: timeline.gap === null || row.until !== null ? null : micros(row.from + periods + (lasts ?? 0)),
+    repeatsMin: Math.max(timeline.offsets.length, isRandomFault(fault) ? RANDOM_REPEATS : 0),
+    row: at,
+    plan,
+  }
+}
+
+/** Returns those keys of a written row that belong to one of its faults. A range of lags becomes its highest lag. */
+function writeFault(fault: PlannedFault, row: ReturnType<typeof valueAt>): JsonObject {
+  const { target, parameters } = faultSpec(fault.kind)
+  const keys = [...(target === 'cluster' ? [] : ['target']), ...Object.keys(parameters)]
+  const own = Object.entries({ target: 'random', ...(isJsonObject(row) ? row : {}) }).filter(([key]) =>
+    keys.includes(key),
+  )
+  return { do: fault.kind, ...Object.fromEntries(own), ...(fault.kind === 'lag' ? writeHighest(fault.lag) : {}) }
+}
+
+function writeHighest(model: LagModel): JsonObject {
+  const stated = readVarying(model)
+  return stated === null ? {} : { lag: writeTime(findLagAt(model, stated, 1)) }
+}
+
+/** Writes a valid fault as YAML. Its texts are names and durations, which need no quotes. */
+const writeMapping = (fault: JsonObject): string =>
+  `{${Object.entries(fault)
+    .map(([key, value]) => `${key}: ${typeof value === 'string' ? value : JSON.stringify(value)}`)
+    .join(', ')}}`

@@ -1,0 +1,173 @@
+/** A run does not pass for a spike, a fault or a range that its file states, but that it has not met. */
+
+import { expect, test } from 'vitest'
+import { NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
+
+const GO = 'mitigation: go, arrival: { rate: 2/s }'
+const spikes = (add, more = '') => `lag: { default: 10ms, spikes: { every: 5m, add: ${add}, for: 3s${more} } }`
+const faults = (rows) => `faults: [${rows}]`
+const logins = (keys, client = GO) => writeLogins(`duration: 10s\n${keys}`, client)
+const rotation = (keys, writer?) => writeRotation(`duration: 4s\n${keys}`, writer)
+const steps = (keys, status = 200) => `${keys}
+steps:
+  - { post: auth/token/create, node: n0, body: { policies: [default] }, save: { mine: auth.client_token } }
+  - { wait: 900ms }
+  - { get: auth/token/lookup-self, node: n1, token: mine, expect: ${status} }`
+const readText = async (text, ...flags) => (await runOn(text, 'run', ...flags)).out.replaceAll(/\s+/g, ' ')
+
+const LATE_WRITE = `lag: { default: 1ms, spikes: { every: 1h, add: 1s, for: 1ms } }
+duration: 1s
+clients:
+  - { name: ci, arrival: { rate: 1/h }, routing: n1, flow: [
+      { post: auth/token/create, node: n0, body: { policies: [default] }, pause: 7s, save: { mine: auth.client_token } },
+      { get: auth/token/lookup-self, token: mine, pause: 900ms } ] }`
+
+test.each([
+  ['a spike', 'spike', logins(spikes('20s'))],
+  ['a spike that begins as the run ends', 'spike', rotation(spikes('1s', ', first: 3900ms'))],
+  ['a spike on top of a range', 'spike', rotation(spikes('100ms').replace('10ms', '1ms..300ms'))],
+  ['a spike on one standby', 'spike', rotation(`topology: { standbys: 2 }\n${spikes('1s', ', jitter: 0.5')}`, 'n2')],
+  ['a short spike at a late write', 'spike', LATE_WRITE],
+  ['a spike under steps', 'spike', steps(spikes('1s'))],
+  ['a kill', 'repeated-fault', logins(faults('{ every: 5m, for: 20s, do: kill, target: active }'))],
+  ['a random hold', 'repeated-fault', rotation(faults('{ every: 5m, for: { min: 1ms, max: 1s }, do: hold }'))],
+  [
+    'a fault that outlasts the run',
+    'repeated-fault',
+    logins(faults('{ every: 1h, for: 30s, do: hold, target: n0->n1 }')).replace('10s', '1s'),
+  ],
+  [
+    'one fault of a list',
+    'repeated-fault',
+    rotation(faults('{ every: 5m, for: 2s, do: [spike, lag], add: 1ms, lag: 1ms..1s }')),
+  ],
+  ['a range in a fault', 'fault-range', rotation(faults('{ at: 0s, do: lag, target: n0->n1, lag: 1ms..335ms }'))],
+  ['a range in a step', 'fault-range', rotation('steps: [{ lag: 1ms..335ms, link: n0->n1 }]')],
+  ['steps at a high lag', 'step-range', steps('lag: 1ms..910ms')],
+  ['steps at a low lag', 'step-range', steps('lag: 890ms..5s', 412)],
+])('%s leaves a run unchecked, and the printed command shows the harm', async (_, kind, file) => {
+  const text = file.includes('clients') ? `${file}\n${NO_WRONG_JOBS}` : file
+  const { code, verdict, unchecked, unmet_conditions } = await runJson(text)
+  expect([code, verdict, unchecked]).toEqual([0, 'pass', true])
+  const harmful = unmet_conditions.filter(({ harm }) => harm !== null)
+  expect(harmful.map((one) => one.kind)).toEqual([kind])
+  expect((await repeat(text, harmful[0].repro)).code).toBe(text === file ? 1 : 3)
+})
+
+test('the text and JUnit name the condition and the command, and --strict fails', async () => {
+  const { code, out, files } = await runOn(logins(spikes('20s')), 'run', '--strict', '--junit', 'a.xml')
+  expect(code).toBe(3)
+  for (const text of [out, files.get('a.xml')]) {
+    expect(text).toContain('This run did not test its spikes of 20s.')
+    expect(text).toContain('npx fourtwelve run a.yaml --seed 1 --set lag.spikes.first=0s --strict')
+  }
+})
+
+test.each([
+  ['retries outlast the spike', logins(`${spikes('2s')}\n${NO_WRONG_JOBS}`), []],
+  ['the mitigation cures it', logins(`${spikes('20s')}\n${NO_WRONG_JOBS}`), ['--mitigation', 'active-only']],
+  ['a setting shortens it', logins(spikes('20s')), ['--set', 'lag.spikes.add=1s', '--lag', '20ms']],
+  ['the file lets jobs fail', logins(`${spikes('20s')}\nexpect: { thresholds: { wrong_jobs: [rate<=1] } }`), []],
+  ['the pause outlasts the hold', rotation(faults('{ every: 5m, for: 300ms, do: hold, target: n0->n1 }')), []],
+  ['the pause outlasts the range', rotation(faults('{ at: 0s, do: lag, target: n0->n1, lag: 1ms..300ms }')), []],
+  ['the steps wait long enough', steps('lag: 1ms..890ms'), []],
+  [
+    'the steps only prepare the jobs',
+    logins(
+      `${faults('{ every: 5m, for: 1s, do: kill, target: n1 }')}\nsteps: [{ get: sys/init, node: n1, expect: 200 }]`,
+    ),
+    [],
+  ],
+])('a run passes without a warning if %s', async (_, text, flags) => {
+  const unmet_conditions = [{ harm: null, repro: null, warning: null }]
+  expect(await runJson(text, '--strict', ...flags)).toMatchObject({ code: 0, unchecked: false, unmet_conditions })
+})
+
+test.each([
+  spikes('100ms').replace('5m', '5s'),
+  faults('{ every: 2s, for: 600ms, do: hold, target: n0->n1 }'),
+  `duration: 30s\n${faults('{ at: 0s, do: lag, target: n0->n1, lag: { dist: uniform, min: 1ms, max: 9ms, changes_every: 500ms } }')}`,
+])('a run that has met %j is not repeated', async (keys) => {
+  const result = await runJson(keys.includes('duration') ? writeLogins(keys, GO) : logins(keys))
+  expect([result.code, result.err, result.unmet_conditions]).toEqual([0, '', undefined])
+})
+
+// A spike harms the readers of 3.7 s in each minute, which are 3% of all jobs.
+test.each([
+  [0.01, 3],
+  [0.05, 0],
+])('a share of %d gets a warning with the duration that decides', async (share, code) => {
+  const text = rotation(`${spikes('1s').replace('5m', '1m')}\nexpect: { thresholds: { wrong_jobs: [rate<${share}] } }`)
+  const first = await runJson(text, '--strict')
+  expect(first).toMatchObject({ code: 0, unchecked: false })
+  const [, setting] = /To judge wrong_jobs .* --set (duration=\S+)/.exec(first.err)
+  expect(await runJson(text, '--set', setting, '--strict')).toMatchObject({ code, err: '' })
+})
+
+test('a repeat judges a limit on the maximum', async () => {
+  const text = logins(`${spikes('2s')}\nexpect: { thresholds: { job_time: [max<1600ms] } }`)
+  expect(await readText(text)).toContain('with a spike, the run missed job_time max<1600ms.')
+})
+
+test('a repeat keeps the quorum, as its row does', async () => {
+  const text = rotation(faults('{ every: 5m, for: 1s, do: kill, target: n1 }'))
+  expect(await runJson(text, '--strict')).toMatchObject({ code: 0, err: expect.stringContaining('keep_quorum') })
+  expect((await runJson(text, '--strict', '--set', 'faults.0.keep_quorum=false')).code).toBe(3)
+})
+
+test('a spike is not blamed for a job that fails with another seed anyway', async () => {
+  const text = logins(`${spikes('1ms')}\nseed: 1`, 'arrival: { rate: 1/h }')
+  const results = await Promise.all([1, 2, 3, 4].map((seed) => runJson(text, '--seed', String(seed))))
+  const lucky = results.filter(({ counters }) => counters.wrong_jobs === 0)
+  expect(lucky).not.toEqual([])
+  for (const one of lucky) expect(one).toMatchObject({ unchecked: false, err: expect.stringContaining('no repeat') })
+})
+
+test.each([
+  ['do: condition, condition: overloaded, target: n1', 'n1 was a standby'],
+  ['do: step-down, target: standby', 'n1 was a standby'],
+  ['do: hold, target: n1->n2', 'the standbys replicated from n0'],
+  ['do: slow-apply, by: 1s, target: active', 'n0 was the active node'],
+  ['do: forwarding, fails: true, target: n0', 'n0 was the active node'],
+  ['do: shipper-buffer, entries: 1, target: n1', 'n1 was a standby'],
+  ['do: release, target: n0->n1', 'its target had no such fault to end'],
+  ['do: restore', 'there was no backup'],
+])('the fault { %s } gets a warning, and indeed changes nothing', async (fault, reason) => {
+  const [calm, result] = [
+    await runJson(logins('lag: 5ms')),
+    await runJson(logins(`lag: 5ms\n${faults(`{ at: 1s, ${fault} }`)}`)),
+  ]
+  expect(result.err).toContain(`had no effect, because ${reason}.`)
+  expect(result.clients).toEqual(calm.clients)
+})
+
+test.each([
+  '{ at: 1s, for: 1s, do: condition, condition: overloaded, target: active }',
+  '{ at: 1s, do: hold, target: n1->n2 }, { at: 2s, do: step-down }',
+  '{ at: 1s, do: hold, target: n0->n1 }, { at: 2s, do: release, target: n0->n1 }',
+])('%s gets no such warning', async (rows) => {
+  expect((await runJson(logins(faults(rows)))).err).toBe('')
+})
+
+test('a fault after the last step gets a warning', async () => {
+  expect(await readText(steps(faults('{ at: 5s, do: kill, target: n1 }')))).toContain(
+    'No request met the fault `kill n1`',
+  )
+})
+
+test('the first spike cannot be later than the interval', async () => {
+  const { code, err } = await runOn(steps(spikes('1s', ', first: 6m')), 'run')
+  expect([code, err]).toEqual([4, expect.stringContaining('`spikes.first` must be at most `every` (5m)')])
+})
+
+test('stale reads that no job depends on get a hint, and keep the verdict', async () => {
+  const text = `lag: 340ms
+duration: 1s
+given: { secrets: { secret/data/db: { password: old } } }
+steps: [{ put: secret/data/db, node: active, body: { data: { password: new } } }]
+clients: [{ name: app, arrival: { rate: 10/s }, routing: n1, flow: [{ get: secret/data/db, pause: 1ms }] }]`
+  expect(await readText(text, '--strict')).toMatch(/hint: 4 stale reads .* hand_over .* PASS/)
+  expect(await readText(text, '--steps')).toContain('hint: 4 stale reads')
+  for (const other of [text.replace('340ms', '0s'), rotation('lag: 1s')])
+    expect(await readText(other)).not.toContain('hand_over')
+})
