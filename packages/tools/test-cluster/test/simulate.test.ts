@@ -41,6 +41,19 @@ describe('the cluster', () => {
     ])
   })
 
+  test('says which requests were forwarded', async () => {
+    const replication = { allow_forwarding_via_token: 'new_token' }
+    await simulate({ lag: '750ms', given, replication }, async ({ url, token, requests }) => {
+      await readAsNewUser(url, 0)
+      await createClient(url).read(token)
+      expect(requests().map(({ node, forwarded }) => [node === 'n0', forwarded])).toEqual([
+        [true, false],
+        [false, true],
+        [false, false],
+      ])
+    })
+  })
+
   test('names stale reads', async () => {
     await simulate({ lag: '1s', given }, async ({ url, token, staleReads }) => {
       await createClient(url).write(token, 1)

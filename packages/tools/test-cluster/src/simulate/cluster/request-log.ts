@@ -27,6 +27,7 @@ export interface LoggedRequest {
   /** The error message in the response, or the reason why there was no response. */
   note: string
   isStale: boolean
+  isForwarded: boolean
   /**
    * Whether the program is expected to retry the request. That is the case if it got no response, a redirect or a 5xx,
    * or if a lagging node or a planned fault rejected it.
@@ -103,13 +104,14 @@ function confirms(failed: LoggedRequest, read: LoggedRequest): boolean {
 export const publishRequests = (log: readonly LoggedRequest[]): readonly SimulatedRequest[] =>
   log
     .filter(({ method }) => method !== '')
-    .map(({ sentAt, node, method, path, status, isStale }) => ({
+    .map(({ sentAt, node, method, path, status, isStale, isForwarded }) => ({
       time: sentAt / MICROS_PER_MS,
       node,
       method,
       path,
       status,
       stale: isStale,
+      forwarded: isForwarded,
     }))
 
 /** Returns whether the request `other` makes up for the request `failed`, for example as a successful retry. */

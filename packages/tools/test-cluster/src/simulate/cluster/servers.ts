@@ -95,6 +95,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
       status: null,
       note: '',
       isStale: false,
+      isForwarded: false,
       hasFailed: false,
       isUnsupported: false,
       executedAt: null,
@@ -130,6 +131,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
         const reply = replyRecord(simulation.now(), { id, request }, result)
         simulation.record(reply)
         if (reply.status === 200 || reply.status === 204) logged.executedAt = reply.t
+        logged.isForwarded = reply.forwarded != null
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
           logged.hasFailed = isBehind(reply)

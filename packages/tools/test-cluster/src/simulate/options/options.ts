@@ -64,6 +64,8 @@ export interface SimulatedRequest {
    * That includes a write which a standby has refused or ignored because of its outdated data.
    */
   readonly stale: boolean
+  /** Whether the node has forwarded the request, or a part of it, and has responded. */
+  readonly forwarded: boolean
 }
 
 export interface CommittedOptions {
