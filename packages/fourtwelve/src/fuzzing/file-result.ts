@@ -31,7 +31,7 @@ export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
   /**
    * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. The later formats
-   * have the same fields, and differ in how their seeds were run.
+   * differ in how their seeds were run, and format 8 also adds `forwarded_reads`.
    */
   readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
@@ -102,6 +102,7 @@ const schema: z.ZodType<FileResult> = z.object({
   wrong_jobs: count,
   operations: count,
   on_standbys: count,
+  forwarded_reads: count.optional(),
   unsupported: texts,
   gaps: texts,
   finding: z

@@ -102,13 +102,26 @@ function describeRuns(result: FileResult): readonly string[] {
     finding === null
       ? ''
       : ` ${countOutOf(seeds_failed, seeds_run, 'seed')} failed. The first was seed ${finding.seed}. The finding breaks ${finding.expectation}.`
-  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}${applied}, under ${drawn}.${failed}`]
+  const { on_standbys, forwarded_reads = 0 } = result
+  const forwarded =
+    on_standbys === 0 && forwarded_reads > 0
+      ? ` The active node handled every request, including ${count(forwarded_reads, 'read')} that standbys forwarded.`
+      : ''
+  return [`Simulated ${count(seeds_run, 'seed')}${part} with ${work}${applied}, under ${drawn}.${forwarded}${failed}`]
 }
 
-const listWarnings = ({ finding, verdict, on_standbys, mitigation = '' }: FileResult): readonly string[] => [
+const listWarnings = ({
+  finding,
+  verdict,
+  on_standbys,
+  forwarded_reads,
+  mitigation = '',
+}: FileResult): readonly string[] => [
   ...explainJwtDate(finding === null ? [] : [finding.sentence]),
-  ...(verdict === 'pass' && on_standbys === 0 && !bypassesStandbys(mitigation)
-    ? [`The active node handled every request, so no response could be stale. ${suggestStandby(mitigation)}`]
+  ...(verdict === 'pass' && on_standbys === 0 && (forwarded_reads ?? 0) === 0 && !bypassesStandbys(mitigation)
+    ? [
+        `The active node handled every request, so no response could be stale.${forwarded_reads === 0 ? ` ${suggestStandby(mitigation)}` : ''}`,
+      ]
     : []),
 ]
 
@@ -116,4 +129,4 @@ const listWarnings = ({ finding, verdict, on_standbys, mitigation = '' }: FileRe
 const suggestStandby = (mitigation: string): string =>
   mitigation.split('+').includes('sticky')
     ? 'To test a client that sticks to a standby, give it `routing: n1` in the file instead of the mitigation sticky.'
-    : 'If that is not intended, give a client that reads `routing: n1`.'
+    : 'If that is not intended, send a `get` to a standby with `node: n1`.'

@@ -43,6 +43,8 @@ export interface FileTotals {
   readonly operations: number
   /** The number of operations that did not end with a response in which the active node had a part. */
   readonly on_standbys: number
+  /** The number of reads that a standby has forwarded. It is absent if 1.9.0 or older has run some of the seeds. */
+  readonly forwarded_reads?: number | undefined
   /** The Vault features that requests needed but that are not simulated. */
   readonly unsupported: readonly string[]
   /**
@@ -212,7 +214,7 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
 export function startFileTotals(scenario: Scenario, bounds: Bounds): FileTotals {
   const obstacle = findObstacle(scenario, bounds)
   const gaps = obstacle === null ? listGoals({ scenario, bounds }).map(([gap]) => gap) : [obstacle]
-  return { runs: 0, jobs: 0, wrong_jobs: 0, operations: 0, on_standbys: 0, unsupported: [], gaps }
+  return { runs: 0, jobs: 0, wrong_jobs: 0, operations: 0, on_standbys: 0, forwarded_reads: 0, unsupported: [], gaps }
 }
 
 function countRun(subject: Subject, trial: SimulatedTrial): FileTotals {
@@ -224,6 +226,7 @@ function countRun(subject: Subject, trial: SimulatedTrial): FileTotals {
     wrong_jobs,
     operations,
     on_standbys: operations - on_active_node,
+    forwarded_reads: trial.forwardedReads,
     unsupported: measurements?.unsupported() ?? [],
     gaps: listGoals(subject).flatMap(([gap, isMet]) => (isMet(trial) ? [] : gap)),
   }
@@ -235,6 +238,10 @@ export const addFileTotals = (a: FileTotals, b: FileTotals): FileTotals => ({
   wrong_jobs: a.wrong_jobs + b.wrong_jobs,
   operations: a.operations + b.operations,
   on_standbys: a.on_standbys + b.on_standbys,
+  forwarded_reads:
+    a.forwarded_reads === undefined || b.forwarded_reads === undefined
+      ? undefined
+      : a.forwarded_reads + b.forwarded_reads,
   unsupported: [...new Set([...a.unsupported, ...b.unsupported])].toSorted(),
   gaps: a.gaps.filter((gap) => b.gaps.includes(gap)),
 })

@@ -1,6 +1,13 @@
 /** Runs a user's scenario once, and reports which of its expectations broke, and how. */
 
-import type { CallRecord, HistoryRecord, JsonObject, Micros, NodeId } from '@fourtwelve/protocol'
+import {
+  isReadMethod,
+  type CallRecord,
+  type HistoryRecord,
+  type JsonObject,
+  type Micros,
+  type NodeId,
+} from '@fourtwelve/protocol'
 import {
   formatMeasuredTime,
   getWrittenName,
@@ -76,6 +83,7 @@ export interface SimulatedRun {
   /** The distinct times at which requests were sent, in ascending order. */
   readonly times: readonly Micros[]
   readonly faultTimes: ReadonlySet<Micros>
+  readonly forwardedReads: number
 }
 
 /** The last attempt of an operation. */
@@ -89,6 +97,7 @@ export function simulateOnce(scenario: Scenario, simulator: Simulator): Simulate
   const faultTimes = new Set<Micros>()
   const [byOperation, open] = [new Map<number, Attempt>(), new Map<number, Attempt>()]
   const wrongJobs = new Map<string, JobFailure>()
+  let forwardedReads = 0
   const result = simulator.run(scenario, {
     observe(record) {
       if (record.kind === 'fault') faultTimes.add(record.t)
@@ -101,6 +110,7 @@ export function simulateOnce(scenario: Scenario, simulator: Simulator): Simulate
       }
       if (record.kind === 'reply') {
         Object.assign(open.get(record.id) ?? {}, { status: record.status, errors: record.errors })
+        if (record.forwarded != null && isReadMethod(open.get(record.id)?.method ?? '')) forwardedReads += 1
         open.delete(record.id)
       }
     },
@@ -110,7 +120,7 @@ export function simulateOnce(scenario: Scenario, simulator: Simulator): Simulate
       for (const operation of job.operations) byOperation.delete(operation)
     },
   })
-  const simulated = { times, faultTimes }
+  const simulated = { times, faultTimes, forwardedReads }
   return typeof result === 'string'
     ? { ...simulated, result: null, broken: [violate(RUN_COMPLETES, result)] }
     : { ...simulated, result, broken: listBroken(scenario, result, [...wrongJobs.values()]) }
