@@ -72,7 +72,7 @@ const sweep: z.ZodType<SweepPart> = z.object({
   left_out: z.record(z.string(), z.string()).exactOptional(),
   assumptions: z.array(z.string()).exactOptional(),
   axis: z.enum(['lag', 'standbys', 'rate']),
-  points: z.array(z.object({ ...place, rows: z.array(row) })),
+  points: z.array(z.object({ ...place, kept_lags: z.array(z.string()).exactOptional(), rows: z.array(row) })),
   break_points: z.array(
     z.object({
       ...place,

@@ -17,7 +17,14 @@ import {
   type Range,
 } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { addOutdatedShares, figureRow, SWEEP_MODEL, type FigureRow, type SweepPoint } from '@fourtwelve/report'
+import {
+  addOutdatedShares,
+  figureRow,
+  listKeptLags,
+  SWEEP_MODEL,
+  type FigureRow,
+  type SweepPoint,
+} from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 
 /** One mitigation, at fixed values of all axes but one. */
@@ -48,10 +55,17 @@ interface SweepProgress {
  */
 export type CoordinatesOf = (point: SweepPoint) => Coordinates
 
+export interface Visited {
+  readonly coordinatesOf: CoordinatesOf
+  /** These points have no rows. They add `kept_lags` to the points that an earlier release has saved. */
+  readonly places: readonly SweepPoint[]
+}
+
 /** Only this many curves run at once, because each keeps the scenarios of its points in memory. */
 const RUNNING_CURVES_MAX = 32
 
-export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
+export async function sweep(options: SweepOptions): Promise<Visited> {
+  const places: SweepPoint[] = []
   const coordinates = new Map<string, Coordinates>()
   const known = new Map(options.known.flatMap((point) => point.rows.map((row) => [keyOf(point, row.mitigation), row])))
   let points = 0
@@ -71,6 +85,7 @@ export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
     }
     points += 1
     if (earlier === undefined) options.onPoint({ ...place, rows: [row] }, { points, finishedCurves })
+    else places.push({ ...place, rows: [] })
     return row
   }
 
@@ -86,7 +101,7 @@ export async function sweep(options: SweepOptions): Promise<CoordinatesOf> {
     for (const curve of waiting) await runCurve(curve)
   }
   await Promise.all(Array.from({ length: RUNNING_CURVES_MAX }, runCurves))
-  return (point) => coordinates.get(keyOf(point)) ?? {}
+  return { coordinatesOf: (point) => coordinates.get(keyOf(point)) ?? {}, places }
 }
 
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {
@@ -120,10 +135,12 @@ export const keyOf = ({ lag_ms, standbys, jobs_per_second }: Place, mitigation?:
 function placeOf(scenario: Scenario): Place {
   const lag = scenario.lag.default
   const isConstant = lag.kind === 'sampled' && lag.distribution.dist === 'constant'
+  const kept = listKeptLags(scenario)
   return {
     lag_ms: isConstant ? lag.distribution.value / MICROS_PER_MS : null,
     standbys: scenario.topology[0].standbys,
     jobs_per_second: rateOf(scenario),
+    ...(kept.length === 0 ? {} : { kept_lags: kept }),
   }
 }
 

@@ -48,7 +48,7 @@ import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
-import { convertToFlags, isList, sweep, type CoordinatesOf, type Curve } from '../../curves/sweep.ts'
+import { convertToFlags, isList, sweep, type Curve, type Visited } from '../../curves/sweep.ts'
 
 const EXAMPLES = `
 Examples:
@@ -124,20 +124,23 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   for (const { name } of over)
     if (options[name] !== undefined)
       throw new UserError(`--${name} and --over ${name}=... exclude each other: remove one`)
-  const load = (at: Coordinates, warn?: (warning: string) => void) =>
-    loadWorkload(file, { ...options, ...convertToFlags(at) }, io.readText, warn)
+  const load = (at: Coordinates, onWarning?: (warning: string) => void) =>
+    loadWorkload(file, { ...options, ...convertToFlags(at) }, io.readText, onWarning)
   const scenarioAt = (at: Coordinates) => load(at).scenario
   const others = combinations(
     over.flatMap(({ name, values }) => (name !== axis.name && isList(values) ? [{ name, values }] : [])),
   )
   const first = isList(axis.values) ? axis.values[0] : axis.values.from
-  const fileWarnings: string[] = []
+  const fileWarnings = new Set<string>()
+  const warn = (warning: string): void => void fileWarnings.add(warning)
   const origin = { ...others[0], [axis.name]: first }
-  const { name: workload, scenario, written } = load(origin, (warning) => fileWarnings.push(warning))
+  const { name: workload, scenario, written } = load(origin, warn)
   checkGiven(scenario)
-  fileWarnings.push(...listStorageWarnings(scenario).map((warning) => `warning: ${warning}`))
-  // The highest values are loaded first, so that an invalid one is refused before any point is simulated.
-  for (const { name, values } of over) load({ ...origin, [name]: isList(values) ? Math.max(...values) : values.to })
+  for (const warning of listStorageWarnings(scenario)) warn(`warning: ${warning}`)
+  // Both ends of each axis are loaded first, so that an invalid value is refused before any point is simulated.
+  for (const { name, values } of over)
+    for (const end of isList(values) ? [Math.min(...values), Math.max(...values)] : [values.to])
+      load({ ...origin, [name]: end }, warn)
 
   const mitigations = options.only ?? chooseMitigations(scenario)
   const leftOut = new Map(
@@ -188,9 +191,9 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
   const advice = new Set<string>()
-  let coordinatesOf: CoordinatesOf
+  let visited: Visited
   try {
-    coordinatesOf = await unlessInterrupted(
+    visited = await unlessInterrupted(
       io.watchSignals?.(),
       sweep({
         curves: mine,
@@ -214,13 +217,13 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     line.end()
     await pool.stop()
   }
-  const result = sweepJson({ ...head, finished: true }, points)
+  const result = sweepJson({ ...head, finished: true }, [...points, ...visited.places])
   const commandAt = (at: Coordinates, mitigation: string): string => {
     const flags = { ...options, ...convertToFlags(at), only: applicable.filter(({ name }) => name === mitigation) }
     return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
   }
   const runs = sweepRuns(result.points, {
-    coordinatesOf,
+    coordinatesOf: visited.coordinatesOf,
     scenarioAt: (at) => scenarioAt({ ...origin, ...at }),
     commandAt,
   })

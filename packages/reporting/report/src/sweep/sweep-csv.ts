@@ -16,12 +16,13 @@ const OPTIONAL_COLUMNS = [
 export function sweepCsv({ points }: SweepJson): string {
   const axes = Object.values(AXIS_KEYS)
   return formatCsv([
-    [...axes, ...Object.keys(FIGURE_COLUMNS), ...OPTIONAL_COLUMNS],
+    [...axes, ...Object.keys(FIGURE_COLUMNS), ...OPTIONAL_COLUMNS, 'kept_lags'],
     ...points.flatMap((point) =>
       point.rows.map((row) => [
         ...axes.map((key) => point[key]),
         ...Object.values(FIGURE_COLUMNS).map((read) => read(row)),
         ...OPTIONAL_COLUMNS.map((key) => row[key] ?? null),
+        point.kept_lags?.join('; ') ?? null,
       ]),
     ),
   ])

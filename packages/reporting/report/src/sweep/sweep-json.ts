@@ -20,7 +20,8 @@ export interface SweepJson {
    * Format 9 has rows of model 6, in which waits keep to `max_wait`, and a standby on Consul sees every write.
    * Format 10 has rows of model 7, in which a failover adds no lag, `retry` changes a preset's formula, and `batch`
    * and the limits on writes also apply to the tokens that jobs create.
-   * Format 11 has rows of model 8, in which a Vault standby tries a write before it forwards it.
+   * Format 11 has rows of model 8, in which a Vault standby tries a write before it forwards it. It adds the
+   * `kept_lags` of points.
    */
   readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
@@ -56,11 +57,13 @@ export interface Shard {
 }
 
 export interface SweepPoint {
-  /** The lag, or null if it is not constant. */
+  /** The default lag, or null if it is not constant. */
   readonly lag_ms: number | null
   readonly standbys: number
   /** The total rate of jobs, or null if the clients have no rate. */
   readonly jobs_per_second: number | null
+  /** What else delays replication, such as `600ms on n0->n1`. It is absent if nothing does. */
+  readonly kept_lags?: readonly string[]
   readonly rows: readonly SweepRow[]
 }
 
@@ -82,7 +85,7 @@ export const hasOlderModel = (row: SweepRow): boolean => (row.model ?? 0) < SWEE
 export const hasFullNode = (row: SweepRow): boolean =>
   hasLoadOfEachNode(row) && Math.max(row.active_busy ?? 0, row.standby_busy ?? 0) > 1
 
-interface SweepBreakPoint extends Omit<SweepPoint, 'rows'> {
+interface SweepBreakPoint extends Omit<SweepPoint, 'rows' | 'kept_lags'> {
   readonly mitigation: string
   readonly kind: BreakPointKind
   /** A description such as `jobs fail above 3.05s of lag`. */
@@ -103,7 +106,7 @@ export function sweepJson(head: SweepHead, points: readonly SweepPoint[]): Sweep
   const joined = new Map<string, SweepPoint>()
   for (const { rows, ...place } of points) {
     const key = JSON.stringify([place.lag_ms, place.standbys, place.jobs_per_second])
-    joined.set(key, { ...place, rows: [...(joined.get(key)?.rows ?? []), ...rows] })
+    joined.set(key, { ...joined.get(key), ...place, rows: [...(joined.get(key)?.rows ?? []), ...rows] })
   }
   const order = (row: FigureRow): number => head.mitigations.indexOf(row.mitigation)
   const sorted = [...joined.values()]
