@@ -194,8 +194,9 @@ export function builtInWorkload(
   settings: readonly Setting[],
   stalls?: Spikes,
   hasLagFlag?: boolean,
+  warn?: (warning: string) => void,
 ): Prepared {
-  const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings, hasLagFlag })
+  const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings, hasLagFlag, warn })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }

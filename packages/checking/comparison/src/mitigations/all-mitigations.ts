@@ -53,11 +53,16 @@ export function parseMitigation(name: string): Mitigation | { readonly error: st
   return { name: [...deciding.values()].join('+'), changes }
 }
 
+const SUGGESTIONS_MAX = 3
+
 function explainUnknown(word: string): string {
   // A pasted setting may come with its block and its value, as in `replication.allow_forwarding_via_token=new_token`.
   const settings = [...CHANGES_BY_SETTING.keys()]
   const match = settings.find((setting) => word.includes(setting)) ?? closestMatch(word, [...NAMES, ...settings])
-  return `unknown mitigation "${word}"${match === null ? ': compare --help lists the names' : ` (did you mean "${match}"?)`}`
+  const longer = NAMES.filter((name) => isChangeName(name) && `-${name}-`.includes(`-${word}-`))
+  const meant = (match === null ? longer : [match]).map((name) => `"${name}"`)
+  const isClear = meant.length > 0 && meant.length <= SUGGESTIONS_MAX
+  return `unknown mitigation "${word}"${isClear ? ` (did you mean ${meant.join(' or ')}?)` : ': compare --help lists the names'}`
 }
 
 const isChangeName = (word: string): word is ChangeName => Object.hasOwn(CHANGES, word)
