@@ -25,19 +25,9 @@ export function checkFlags(program: Command, argv: readonly string[], warn: (war
       if (!isLegacyFlag(command, option)) watchRepeats(command, option, (name) => repeated.add(name))
     }
   // The warning quotes no value, because a value may be a token or a password.
-  program.hook('preAction', (_, command) => {
+  program.hook('preAction', () => {
     for (const name of repeated) warn(`${name} is repeated, so only its last value applies`)
-    for (const key of listReplacedSettings(command))
-      warn(`--${key} and --set ${key} are both given, so only one applies`)
   })
-}
-
-/** Lists the keys of `--set` that also have a flag. A mapping is left out, because the flag keeps a part of it. */
-function listReplacedSettings(command: Command): readonly string[] {
-  const { set = [] } = command.opts<{ readonly set?: readonly (readonly [string, string])[] }>()
-  const hasOtherFlag = (key: string, value: string): boolean =>
-    command.getOptionValueSource(key) === 'cli' && String(command.getOptionValue(key)) !== value
-  return set.flatMap(([key, value]) => (hasOtherFlag(key, value) && !value.includes(':') ? [key] : []))
 }
 
 const listCommands = (command: Command): readonly Command[] => [command, ...command.commands.flatMap(listCommands)]

@@ -111,7 +111,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   ],
   [
     'duration: 1s\nclients:\n  - { name: a.b, sessions: 0, arrival: { rate: 5 }, routing: stick, flow: [] }',
-    'f.yaml:8:13: clients.0.name: must have 1 to 64 letters, digits, "-" or "_", and start with a letter or digit',
+    'f.yaml:8:13: clients.0.name: must have 1 to 64 ASCII letters, digits, "-" or "_", and start with a letter or digit',
     'f.yaml:8:28: clients.0.sessions: must be at least 1, not 0',
     'f.yaml:8:48: clients.0.arrival.rate: missing unit: write 5/s or 5/min',
     'f.yaml:8:62: clients.0.routing: must be a node, or one of sticky, round-robin, random, active-only, not "stick" (did you mean "sticky"?)',
@@ -151,7 +151,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   // Values
   [
     "values: { root: a, none: b, session: c, 'd e': f, g: 5, h: null }",
-    'f.yaml:6:41: values: invalid key "d e": must have 1 to 64 letters, digits, "-" or "_", and start with a letter or digit',
+    'f.yaml:6:41: values: invalid key "d e": must have 1 to 64 ASCII letters, digits, "-" or "_", and start with a letter or digit',
     'f.yaml:6:54: values.g: must be text, not 5: add quotes',
     'f.yaml:6:60: values.h: must be text, not empty',
   ],
@@ -246,8 +246,8 @@ steps:
       'f.yaml:10:62: steps.5.expect.served_by: unknown node "n3": the nodes are n0 and n1 (`topology.standbys` is 1)',
       'f.yaml:11:33: steps.6.expect: must not be empty: add a status, for example',
       'f.yaml:12:19: steps.7.wait_until: unknown value "apllied" (did you mean "applied"?)',
-      'f.yaml:13:32: steps.8.token: must have 1 to 64 letters, digits, "-" or "_", and start with a letter or digit',
-      'f.yaml:13:45: steps.8.save: invalid key "x y": must have 1 to 64 letters, digits, "-" or "_", and start with a letter or digit',
+      'f.yaml:13:32: steps.8.token: must have 1 to 64 ASCII letters, digits, "-" or "_", and start with a letter or digit',
+      'f.yaml:13:45: steps.8.save: invalid key "x y": must have 1 to 64 ASCII letters, digits, "-" or "_", and start with a letter or digit',
       'f.yaml:13:64: steps.8.body: must be a mapping, not a list',
     ])
   })

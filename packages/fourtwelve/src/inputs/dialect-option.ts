@@ -1,7 +1,7 @@
 /** `--dialect`, which is short for `--set dialect=NAME`. */
 
 import { DIALECT_NAMES, type DialectName } from '@fourtwelve/protocol'
-import type { Setting } from '@fourtwelve/scenario'
+import { convertFlag, type Setting } from '@fourtwelve/scenario'
 import { InvalidArgumentError, Option } from 'commander'
 
 export interface DialectFlag {
@@ -17,5 +17,7 @@ function readDialect(text: string): DialectName {
   return name
 }
 
-export const withDialect = (dialect: DialectName | undefined, set: readonly Setting[]): readonly Setting[] =>
-  dialect === undefined ? set : [...set, ['dialect', dialect]]
+export const withDialect = (dialect: DialectName | undefined, set: readonly Setting[]): readonly Setting[] => [
+  ...set,
+  ...convertFlag('dialect', dialect),
+]

@@ -33,7 +33,5 @@ export function loadRun(
       ...(isReal ? [] : [findIgnoredFeatures, findStorageWarnings]),
     ],
   })
-  if ('scenario' in loaded) return { scenario: interpret(loaded.scenario) }
-  if (lag === undefined) return loaded
-  return { problems: loaded.problems.map((text) => text.replace(/^--set lag=(.*?): lag\S*: /, '--lag $1: ')) }
+  return 'scenario' in loaded ? { scenario: interpret(loaded.scenario) } : loaded
 }

@@ -12,6 +12,7 @@ import { explainMistake } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { dirname } from 'node:path'
 import { limitPatterns } from '../runners/limit-patterns.ts'
+import { warnOfOverride } from './overridden-settings.ts'
 import { readScenario } from './shipped-scenarios.ts'
 
 export interface LoadOptions extends Pick<ParseOptions, 'hasLagFlag' | 'findWarnings'> {
@@ -45,5 +46,14 @@ export function loadScenario(
     return { problems: mistake === null ? parsed.problems.map(formatProblem) : [mistake] }
   }
   const { scenario } = parsed
-  return { scenario: seed === null ? scenario : { ...scenario, seed } }
+  return { scenario: replaceSeed(scenario, { set, seed, warn }) }
+}
+
+export function replaceSeed<Seeded extends Scenario>(
+  scenario: Seeded,
+  { set, seed, warn }: Pick<LoadOptions, 'set' | 'seed' | 'warn'>,
+): Seeded {
+  if (seed === null) return scenario
+  warnOfOverride({ flag: `--seed ${seed}`, key: 'seed', before: scenario.seed, after: seed }, set, warn)
+  return { ...scenario, seed }
 }

@@ -46,7 +46,7 @@ export function checkRunOptions(options: RunOptions): void {
   }
   if (updateExpected === true && (seed !== undefined || set.length > 0 || options.mitigation !== undefined)) {
     throw new UserError(
-      '--update-expected cannot be used with --seed, --set, --lag, --mitigation or --dialect: golden files are for the files as they are',
+      '--update-expected cannot be used with --seed, --set, --lag, --standbys, --mitigation or --dialect: golden files are for the files as they are',
     )
   }
 }

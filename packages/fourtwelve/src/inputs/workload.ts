@@ -6,6 +6,7 @@ import {
   prepareWorkload,
   readDialect,
   dryRun,
+  type Axis,
   type Workload,
   type WorkloadName,
 } from '@fourtwelve/comparison'
@@ -13,6 +14,7 @@ import { explainUnknownUnit } from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import {
+  convertFlag,
   findIgnoredFeatures,
   findLinksWithoutLag,
   findProgramWarnings,
@@ -21,8 +23,9 @@ import {
 } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import type { DialectFlag } from './dialect-option.ts'
-import { loadScenario } from './load-scenario.ts'
+import { loadScenario, replaceSeed } from './load-scenario.ts'
 import { refuseVaultFile } from './mistaken-file.ts'
+import { warnOfOverride } from './overridden-settings.ts'
 import type { Io } from '../terminal/io.ts'
 
 export interface WorkloadOptions extends DialectFlag {
@@ -38,6 +41,8 @@ export interface WorkloadOptions extends DialectFlag {
   readonly balancing?: string
   readonly activeBusy?: string
   readonly cores?: string
+  /** The values of these axes come from `--over`, and not from the flags with their names. */
+  readonly over?: readonly Axis[]
   readonly seed?: number
   readonly set?: readonly Setting[]
 }
@@ -63,6 +68,7 @@ export const listFlags = ({
   balancing,
   activeBusy,
   cores,
+  over = [],
 }: WorkloadOptions): readonly Setting[] =>
   Object.entries({
     dialect,
@@ -75,7 +81,9 @@ export const listFlags = ({
     balancing,
     active_busy: activeBusy,
     cores,
-  }).flatMap(([key, value]): readonly Setting[] => (value === undefined ? [] : [[key, value]]))
+  }).flatMap(([key, value]) =>
+    convertFlag(key, value, over.some(({ name }) => name === key) ? `--over ${key}` : undefined),
+  )
 
 /** Loads a file or a built-in workload, and lets the flags override it. Throws UserError if it is invalid. */
 export function loadWorkload(
@@ -105,23 +113,20 @@ export function loadWorkload(
     )
   const scenario = unwrap(
     written === null
-      ? builtInWorkload(flow, settings, stalls, hasLagFlag)
+      ? builtInWorkload(flow, settings, stalls, hasLagFlag, warn)
       : prepareWorkload(written, settings, stalls, 'live' in options),
   )
-  return { name: file ?? flow, scenario: { ...scenario, seed: seed ?? scenario.seed }, written }
+  if (stalls !== undefined && written?.lag.default.kind === 'sampled') {
+    const flag = `--stalls ${options.stalls}`
+    warnOfOverride({ flag, key: 'lag.spikes', before: written.lag.default.spikes, after: stalls }, set, warn)
+  }
+  return { name: file ?? flow, scenario: replaceSeed(scenario, reading), written }
 }
 
 function unwrap(read: { readonly scenario: Workload } | { readonly problems: readonly string[] }): Workload {
-  if ('problems' in read) throw new UserError(read.problems.map(nameFlag).join('\n'))
+  if ('problems' in read) throw new UserError(read.problems.join('\n'))
   return read.scenario
 }
-
-/** Rewrites an error to name the flag that the user typed, such as `--lag 5` instead of `--set lag=5`. */
-export const nameFlag = (problem: string): string =>
-  problem.replace(
-    /^--set (dialect|lag|standbys|rate|client|can_change|platform|balancing|active_busy|cores)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
-    (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
-  )
 
 /** Throws UserError if Vault rejects the `given` data, before any thread has started. */
 export function checkGiven(workload: Workload): void {

@@ -2,6 +2,7 @@
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { z } from 'zod'
+import { findValue } from '../problems/paths.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import { findKeyPlaces } from '../schema/key-places.ts'
 import { VERBS } from '../schema/request.ts'
@@ -52,9 +53,3 @@ const namePlace = (path: Path): string => (path.length === 1 ? 'the top level' :
 
 const isRequest = (value: JsonValue | undefined): boolean =>
   isJsonObject(value) && Object.keys(VERBS).some((verb) => verb in value)
-
-function findValue(value: JsonValue | undefined, [part, ...rest]: Path): JsonValue | undefined {
-  if (part === undefined) return value
-  if (isJsonObject(value)) return findValue(value[part], rest)
-  return Array.isArray(value) ? findValue(value[Number(part)], rest) : undefined
-}

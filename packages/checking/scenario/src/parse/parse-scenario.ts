@@ -14,6 +14,7 @@ import { topologyIn } from '../schema/topology.ts'
 import { readYaml } from './yaml-source.ts'
 import { applySettings, SCENARIO_SHORT_NAMES, type Setting } from './set-value.ts'
 import { LEGACY_SCENARIO } from './legacy-keys.ts'
+import { findKvPathWarnings } from './kv-paths.ts'
 import { findRetryWarnings } from './retry-warnings.ts'
 import { findSavedHeaders } from './saved-headers.ts'
 import { findThresholdWarnings } from './threshold-warnings.ts'
@@ -55,6 +56,7 @@ export function parseScenario(
     findWarnings: (scenario, written) =>
       [
         findUnusedTokens,
+        findKvPathWarnings,
         findSavedHeaders,
         findThresholdWarnings,
         findRetryWarnings,

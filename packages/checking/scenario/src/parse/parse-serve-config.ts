@@ -11,6 +11,7 @@ import {
 import { upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from '../schema/explain-issues.ts'
+import { convertFlag } from './flag-settings.ts'
 import { validateText } from './validate-text.ts'
 import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
 import type { Problem } from '../problems/problem.ts'
@@ -65,7 +66,7 @@ export function parseServeConfig(
 ): { readonly cluster: ServeConfig } | { readonly problems: readonly Problem[] } {
   const read = validateText(text, {
     file,
-    set: [...set, ...Object.entries({ standbys, clusters }).flatMap(given)],
+    set: [...set, ...convertFlag('standbys', standbys ?? undefined), ...convertFlag('clusters', clusters ?? undefined)],
     shortNames: SERVER_SHORT_NAMES,
     legacy: LEGACY_SERVE_CONFIG,
     warn,
@@ -82,9 +83,6 @@ export function parseServeConfig(
   }
   return isGenerated ? { problems: read.problems.map((problem) => ({ ...problem, line: 0 })) } : read
 }
-
-const given = ([key, value]: readonly [string, number | null]): readonly Setting[] =>
-  value === null ? [] : [[key, String(value)]]
 
 /** Parses a lag as a scenario file writes it, such as `400ms`, `raft`, or a distribution in YAML. */
 export function parseLagText(

@@ -3,6 +3,8 @@
 import { upgradeValue, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from '../schema/explain-issues.ts'
+import { findFlag, listOverrides } from './flag-settings.ts'
+import { startsWith } from '../problems/paths.ts'
 import { explainMisplacedKey } from './misplaced-keys.ts'
 import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from '../problems/problem.ts'
 import { PARSE_OPTIONS } from '../schema/strict-object.ts'
@@ -61,6 +63,12 @@ export function validateText<T>(
   const parsed = fileSchema.safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)
   if (parsed.success && findings.length === 0) {
+    const overrides = listOverrides(
+      settings,
+      (isApplied) => applySettings(source.value, set.filter(isApplied), shortNames, legacy).value,
+      (other) => fileSchema.safeParse(upgradeValue(other, legacy), PARSE_OPTIONS).data,
+    )
+    for (const warning of overrides) warn?.(warning)
     const valid = adjust?.(parsed.data, value) ?? parsed.data
     for (const { path, at, message } of findWarnings?.(valid, value).slice(0, PROBLEMS_MAX) ?? [])
       warn?.(`${formatPlace(place(path, at))}: warning: ${message}`)
@@ -73,10 +81,14 @@ export function validateText<T>(
     .map(({ finding, ...where }): Problem => {
       const { path, at, suggestion } = finding
       const setting = settings.applied.findLast((applied) => startsWith(applied.path, path))
+      // Omit an invalid key from the path, because the message already names it. A flag names its own keys.
+      const keys = asWritten(at === 'key' ? path.slice(0, -1) : path)
+      const flag = settings.applied.find((one) => findFlag(one.setting) === where.file && startsWith(path, one.path))
       return {
         ...where,
-        // Omit an invalid key from the path, because the message already names it.
-        path: asWritten(at === 'key' ? path.slice(0, -1) : path).join('.'),
+        path: (flag === undefined ? keys : keys.slice(flag.path.length).filter((key) => typeof key === 'string')).join(
+          '.',
+        ),
         message: explainMisplacedKey(finding, value, fileSchema, where.line === 0 ? setting : undefined),
         ...(suggestion === null ? {} : { suggestion }),
       }
@@ -101,13 +113,10 @@ function placeIn(
   return changed === undefined ? { file, line: place.line, column: place.column } : settingPlace(changed.setting)
 }
 
-const settingPlace = ([path, value]: Setting): Place => ({
-  // The flag `--dialect` is short for `--set dialect=...`.
-  file: path === 'dialect' ? `--dialect ${value}` : `--set ${path}=${value}`,
+const settingPlace = (setting: Setting): Place => ({
+  file: findFlag(setting) ?? `--set ${setting.join('=')}`,
   line: 0,
   column: 0,
 })
-
-const startsWith = (path: Path, start: Path): boolean => start.every((part, at) => String(path[at]) === String(part))
 
 const byPlace = (a: Place, b: Place): number => a.line - b.line || a.column - b.column

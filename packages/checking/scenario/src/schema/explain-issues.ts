@@ -14,7 +14,8 @@ export function explainIssues(issues: readonly z.core.$ZodIssue[]): Finding[] {
     if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(path, key, issue.message))
     if (issue.code === 'invalid_key') return [invalidKey(path, issue)]
     const isPreset = issue.code === 'invalid_value' && path.at(-1) === 'mitigation'
-    const program = PROGRAM_NAMES.find((name) => isPreset && name === issue.input)
+    const isClient = issue.code === 'invalid_type' && path[0] === 'clients' && path.length <= 2
+    const program = PROGRAM_NAMES.find((name) => (isPreset || isClient) && name === issue.input)
     if (program !== undefined) return [{ path, at: 'value', message: explainProgram(program, path), suggestion: null }]
     const at = issue.code === 'custom' && issue.params?.['at'] === 'key' ? 'key' : 'value'
     return [{ path, at, message: describeIssue(issue), suggestion: suggestionOf(issue) }]
@@ -24,7 +25,7 @@ export function explainIssues(issues: readonly z.core.$ZodIssue[]): Finding[] {
 /** In a step, `client` is only a name for the history, so a step needs the program's preset instead. */
 function explainProgram(program: ProgramName, path: Path): string {
   const fix = path[0] === 'clients' ? `client: ${program}` : `mitigation: ${PROGRAMS[program].preset}`
-  return `"${program}" is a program, not a mitigation: write \`${fix}\``
+  return `"${program}" is a program, not a ${path.at(-1) === 'mitigation' ? 'mitigation' : 'job'}: write \`${fix}\``
 }
 
 function unknownKey(path: Path, key: string, message: string): Finding {

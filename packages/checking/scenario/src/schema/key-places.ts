@@ -53,8 +53,11 @@ export function findKeyPlaces(schema: z.ZodType, path: Path, value: JsonValue | 
   placesOf.set(schema, places)
   const isShared = (part: Path[number], at: number): boolean =>
     part === path[at] || part === ANY_NAME || (part === ANY_ITEM && typeof path[at] === 'number')
+  // The items of two lists are different things, so the `wait` of a client is not a misplaced step.
+  const isInOtherList = ([list, item]: Path): boolean =>
+    typeof path[1] === 'number' && item === ANY_ITEM && list !== path[0]
   const candidates = places
-    .filter((place) => place.path.at(-1) === path.at(-1))
+    .filter((place) => place.path.at(-1) === path.at(-1) && !isInOtherList(place.path))
     .map((place): Candidate => {
       const shared = place.path.findIndex((part, at) => !isShared(part, at))
       const accepts = (input: unknown): boolean => z.safeParse(place.schema, input, PARSE_OPTIONS).success

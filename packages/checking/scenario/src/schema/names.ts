@@ -132,5 +132,5 @@ export const identifier: z.ZodType<string, string> = z
     const bare = text.replace(/^\$\{?(.*?)\}?$/, '$1')
     if (bare !== text && isName(bare)) addIssue(zod, text, `must be a plain name, not "${text}": write \`${bare}\``)
     else if (!isName(text))
-      addIssue(zod, text, `must have 1 to 64 letters, digits, "-" or "_", and start with a letter or digit`)
+      addIssue(zod, text, `must have 1 to 64 ASCII letters, digits, "-" or "_", and start with a letter or digit`)
   })

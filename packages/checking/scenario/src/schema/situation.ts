@@ -13,20 +13,27 @@ import {
   type Platform,
   type Situation,
 } from '../model/scenario.ts'
-import { addIssue, markImported } from './strict-object.ts'
+import { addIssue, isMapping, markImported } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 
 /**
  * Returns a schema for a list of names, written either as a list, `[a, b]`, or as one string, `a,b`, as on the command
  * line.
  */
-function listNames<Name extends string>(names: readonly Name[], lengthMin: number = 1): z.ZodType<readonly Name[]> {
+function listNames<Name extends string>(
+  names: readonly Name[],
+  lengthMin: number = 1,
+  errorForMapping?: string,
+): z.ZodType<readonly Name[]> {
   const list = z
     .array(z.enum(names))
     .min(lengthMin)
     .transform((listed) => [...new Set(listed)])
   const text = z.string().transform((words, zod) => parseWith(list, words.toLowerCase().match(/[^\s,]+/g) ?? [], zod))
-  return union([list, text], (value) => (typeof value === 'string' ? text : list))
+  return union([list, text], (value) => {
+    if (errorForMapping !== undefined && [value].flat().some(isMapping)) return { error: errorForMapping }
+    return typeof value === 'string' ? text : list
+  })
 }
 
 const share = z.union([z.string(), z.number()]).transform((written, zod): number => {
@@ -49,7 +56,7 @@ interface WrittenSituation {
 }
 
 export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.ZodType<WrittenSituation[Key]> } = {
-  client: listNames(PROGRAM_NAMES)
+  client: listNames(PROGRAM_NAMES, 1, 'must name programs, such as hvac (did you mean "clients"?)')
     .optional()
     .describe('The client programs or libraries that your jobs use, such as `hvac` or `terraform`.'),
   can_change: listNames(PARTS)

@@ -2,7 +2,7 @@
 
 import { explainUnknownUnit, parseTypedDuration, SWITCHES, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
-import type { Setting } from '@fourtwelve/scenario'
+import { convertFlag, type Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
@@ -113,6 +113,8 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
     if (options.liveness)
       throw new UserError('--liveness is for random scenarios: remove it, and give a kill in the file `for: forever`')
     const set = listSettings(options)
+    if (set.some(([path]) => path === 'seed'))
+      io.stderr.write('warning: --set seed has no effect on fuzz: use --seed or --seeds\n')
     return fuzzFile(file, { ...options, bounds: readBounds(options), set, time, mutant, shard: shard ?? null }, io)
   }
   const lone = (['lag', 'faults', 'outage', 'set', 'mitigation'] as const).find((flag) => options[flag] !== undefined)
@@ -128,9 +130,8 @@ function listSettings({ set = [], dialect, failover, skipIdleTime }: FuzzOptions
   const lag = set.find(([path]) => /^lag(\.|$)/.test(path))
   if (lag !== undefined)
     throw new UserError(`--set ${lag[0]} has no effect, because fuzz chooses the lag: use --lag 0s..5s`)
-  const settings = [...set]
-  if (failover !== undefined) settings.push(['server.switches.failover', failover])
-  if (!skipIdleTime) settings.push(['skip_idle_time', 'false'])
+  const settings = [...set, ...convertFlag('server.switches.failover', failover)]
+  if (!skipIdleTime) settings.push(...convertFlag('skip_idle_time', 'false', '--no-skip-idle-time'))
   return withDialect(dialect, settings)
 }
 

@@ -2,6 +2,7 @@
 
 import { DEFAULT_RATE } from '@fourtwelve/real-run/load'
 import { junitXml } from '@fourtwelve/report'
+import { convertFlag } from '@fourtwelve/scenario'
 import { openHistory } from '@fourtwelve/files/history'
 import { truncate, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
@@ -42,6 +43,8 @@ Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive
 5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.
 `
 
+type RunFlags = Partial<RunOptions> & DialectFlag & { readonly standbys?: string }
+
 export function addRunCommand(program: Command, { io, finish }: CommandContext): void {
   program
     .command('run')
@@ -56,6 +59,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     )
     .option('--strict', 'exit with 3 if a run is UNCHECKED, as when jobs fail and no threshold counts them')
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
+    .option('--standbys <n>', 'number of standbys that serve reads')
     .addOption(dialectOption())
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .option('--live', 'run on a live cluster in real time, over HTTP')
@@ -81,18 +85,11 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .option('--mutant <name>', 'inject a known bug (see `fourtwelve mutants --list`)')
     .addOption(new Option('--update-expected', 'rewrite the golden files of our own tests').hideHelp())
     .addHelpText('after', EXAMPLES)
-    .action(async (files: readonly string[], { dialect, ...options }: Partial<RunOptions> & DialectFlag) =>
-      finish(
-        await run(
-          files,
-          { ...options, set: withDialect(dialect, [...(options.set ?? []), ...listLag(options.lag)]) },
-          io,
-        ),
-      ),
-    )
+    .action(async (files: readonly string[], { dialect, standbys, ...options }: RunFlags) => {
+      const set = [...(options.set ?? []), ...convertFlag('standbys', standbys), ...convertFlag('lag', options.lag)]
+      finish(await run(files, { ...options, set: withDialect(dialect, set) }, io))
+    })
 }
-
-const listLag = (lag: string | undefined): RunOptions['set'] => (lag === undefined ? [] : [['lag', lag]])
 
 async function run(files: readonly string[], options: RunOptions, io: Io): Promise<ExitCode> {
   checkRunOptions(options)

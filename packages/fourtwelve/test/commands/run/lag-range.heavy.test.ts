@@ -151,5 +151,5 @@ test.each([
   ['lag={links: {n0->n1: 2ms}}', false],
 ])('--lag 1ms beside --set %s gets a warning: %s', async (setting, warns) => {
   const { err } = await runJson(writeRotation('duration: 1s'), '--lag', '1ms', '--set', setting)
-  expect(err.includes('--lag and --set lag are both given')).toBe(warns)
+  expect(err.includes('--lag 1ms overrides the value from --set lag')).toBe(warns)
 })
