@@ -24,6 +24,7 @@ import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError } from 'commander'
 import { dirname } from 'node:path'
 import { withDialect, type DialectFlag } from '../inputs/dialect-option.ts'
+import { warnOfOverride } from '../inputs/overridden-settings.ts'
 import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 import { readInteger } from '../terminal/read-integer.ts'
@@ -95,6 +96,7 @@ export function readServeConfig(
     warn?.(`--lag: warning: ${warning}`),
   )
   if ('error' in plan) throw new UserError(`--lag ${lag}: ${plan.error}`)
+  warnOfOverride({ flag: `--lag ${lag}`, key: 'lag', before: served.lag, after: plan.plan }, set, warn)
   return { ...served, lag: plan.plan }
 }
 

@@ -3,11 +3,12 @@
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import type { Scenario, Setting } from '@fourtwelve/scenario'
+import { convertFlag, type Scenario, type Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
-import { checkGiven, nameFlag } from '../../inputs/workload.ts'
+import { warnOfOverride } from '../../inputs/overridden-settings.ts'
+import { checkGiven } from '../../inputs/workload.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { BenchFlags } from './outcome.ts'
 
@@ -33,11 +34,11 @@ const hasSpikes = (lag: LagPlan['default']): boolean => lag.kind === 'sampled' &
 
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const { standbys, rate, lags, mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
-  const set: Setting[] = [...(flags.set ?? [])]
-  if (standbys !== undefined) set.push(['standbys', String(standbys)])
-  if (rate !== undefined) set.push(['rate', `${rate}/s`])
-  const loaded = loadRun(file, { set }, io.readText, (warning) => io.stderr.write(`${warning}\n`))
-  if ('problems' in loaded) throw new UserError(loaded.problems.map(nameFlag).join('\n'))
+  const set = [...(flags.set ?? []), ...convertFlag('standbys', standbys)]
+  if (rate !== undefined) set.push(...convertFlag('rate', `${rate}/s`, `--rate ${rate}`))
+  const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
+  const loaded = loadRun(file, { set }, io.readText, warn)
+  if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   if (scenario.clients.length === 0)
     throw new UserError(`${file} has no \`clients\`, and bench times only their jobs: add some, or omit the file`)
@@ -46,6 +47,8 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
       `${file} has \`runtime: simulation\`, but bench runs live: add --set runtime=any, or use compare`,
     )
   checkGiven(scenario)
+  if (lags !== undefined)
+    warnOfOverride({ flag: '--lags', key: 'lag', before: [scenario.lag], after: lags.map(lagAllLinks) }, set, warn)
   const rows: PlannedRow[] = []
   const notApplicable: Record<string, string> = {}
   const warnings: string[] = []

@@ -2,6 +2,7 @@
 
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import type { GradedClient, TrialName } from '@fourtwelve/report'
+import { convertFlag } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -54,6 +55,8 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
   for (const name of ['lag', 'balancer'] as const)
     if (flags[name] !== undefined)
       io.stderr.write(`fourtwelve: --${name} has no effect: each trial sets the lag and the routing\n`)
+  const lags = set.filter(([path]) => /^lag(\.|$)/.test(path))
+  for (const [path] of lags) io.stderr.write(`fourtwelve: --set ${path} has no effect: each trial sets the lag\n`)
   return planServe(
     {
       ...(dialect === undefined ? {} : { dialect }),
@@ -62,7 +65,11 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
       ...(config === undefined ? {} : { config }),
       ...(tls === undefined ? {} : { tls }),
       ...(flags.allowRemoteKeys === true ? { allowRemoteKeys: true } : {}),
-      set: [...set, RESTORE_SETTING, ...(failover === undefined ? [] : [['switches.failover', failover] as const])],
+      set: [
+        ...set.filter((one) => !lags.includes(one)),
+        RESTORE_SETTING,
+        ...convertFlag('switches.failover', failover),
+      ],
       rootToken,
       lag: '0s',
       storage: 'memory',
