@@ -19,7 +19,7 @@ export {
   type SweepPoint,
 } from './sweep/sweep-json.ts'
 export { sweepCsv } from './sweep/sweep-csv.ts'
-export { describeSweptJobs, listKeptLags } from './sweep/kept-lags.ts'
+export { describeKeptLags, listKeptLags } from './sweep/kept-lags.ts'
 export { breakPointTexts, listSweepGaps, nameCurves, sweepText } from './sweep/sweep-text.ts'
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createConditionCase, createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'

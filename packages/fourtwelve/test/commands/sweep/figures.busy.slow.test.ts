@@ -32,7 +32,7 @@ it('prints the figures of the JSON as CSV and in tables, and names what it left 
   const column = (name: string) => lines.map((line) => line[head.indexOf(name)])
   const rows = JSON.parse(json).points.flatMap((point) => point.rows.map((row) => ({ ...point, ...row })))
   for (const name of head.filter((one) => !one.startsWith('job_time')))
-    expect(column(name)).toEqual(rows.map((row) => String(row[name])))
+    expect(column(name)).toEqual(rows.map((row) => (name === 'kept_lags' ? '' : String(row[name]))))
   expect(column('job_time_p95_ms')).toEqual(['', '140', '', '140'])
   expect(err).toContain(REASON)
   expect(await merge({ 'all.json': json })).toMatchObject({ out, err: expect.stringContaining(REASON) })

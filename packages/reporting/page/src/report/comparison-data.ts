@@ -20,6 +20,8 @@ export interface ComparisonData {
   readonly seed: number
   /** What was compared. */
   readonly workload: string
+  /** In a sweep, this sentence names the parts of the lag that the charts do not show. */
+  readonly keptLags?: string
   /** The recommendation, or null in a sweep. */
   readonly advice: PageAdvice | null
   /** What well-known clients would do with these jobs. Null in a sweep. */

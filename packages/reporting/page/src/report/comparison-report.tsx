@@ -71,11 +71,12 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
 
 /** The hidden one of the two texts still takes up space, so that the table does not move during a drag. */
 function Explanation({ state }: { readonly state: ComparisonState }): JSX.Element {
-  const { range, lag, again, scenarios } = state.data
+  const { range, lag, again, scenarios, keptLags } = state.data
   const isAsCompared = state.isAsCompared.value
   return (
     <div class="explanation either">
       <p class={isAsCompared ? '' : 'invisible'}>
+        {keptLags}
         {again === null ? '' : 'Drag the underlined lag to see the same jobs at another one.'}
         {range === null ? '' : ' The figures are the worst in the range.'}
         {scenarios.length === 0 ? '' : ' Click a curve to see the run at that point.'}

@@ -4,7 +4,6 @@ import { getStatedLag, type Workload } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
 import { describeLag, isDelay, type LagModel } from '@fourtwelve/runtime-contract'
 import { joinWords } from '@fourtwelve/text'
-import { jobText } from '../compare/comparison-report.ts'
 import type { SweepJson } from './sweep-json.ts'
 
 const describeCalmLag = (lag: LagModel): string => describeLag(lag.kind === 'raft' ? lag : { ...lag, spikes: null })
@@ -24,7 +23,8 @@ export function listKeptLags(workload: Workload): readonly string[] {
   ]
 }
 
-export function describeSweptJobs({ workload, points }: SweepJson): string {
+/** The text is empty if the default lag is the whole lag. */
+export function describeKeptLags({ points }: SweepJson): string {
   const kept = [...new Set(points.flatMap((point) => point.kept_lags ?? []))]
-  return `${jobText(workload)}${kept.length === 0 ? '' : ` Besides the default lag, the runs keep ${joinWords(kept)}.`}`
+  return kept.length === 0 ? '' : `Besides the default lag, the runs keep ${joinWords(kept)}.`
 }

@@ -3,10 +3,11 @@
 import { BUSY_MAX, type AxisName } from '@fourtwelve/comparison'
 import { JOB_TERMS, count, formatLabeled, formatScreen, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column } from '@fourtwelve/text/table'
+import { jobText } from '../compare/comparison-report.ts'
 import { groupByReason } from '../compare/comparison-text.ts'
 import { addOutdatedShares, formatJobTime, formatLagMs, percent } from '../compare/comparison-rows.ts'
 import { applyCurrentWording } from '../released-wording.ts'
-import { describeSweptJobs } from './kept-lags.ts'
+import { describeKeptLags } from './kept-lags.ts'
 import {
   AXIS_KEYS,
   curvesOf,
@@ -94,7 +95,7 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
       : `No job failed or read a stale value${isAnyFull && !isRightOlder ? ', and no node was full,' : ''} in this range ${describeNone(sweep, right)} with: ${right.join(', ')}`
   return formatScreen(
     {
-      subject: wrap(describeSweptJobs(sweep)),
+      subject: wrap(`${jobText(sweep.workload)} ${describeKeptLags(sweep)}`.trim()),
       results: [
         ...[...groups].flatMap(([place, group]) => [
           [place, ...chart(curvesOf(sweep, group), axis, range, style)],
