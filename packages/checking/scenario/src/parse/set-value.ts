@@ -51,7 +51,7 @@ export function applySettings(
         current = upgradeNames(replaceAt(current, path, given.found), legacy)
         applied.push({ setting, path })
       }
-      if (setting[0] === 'standbys') current = dropLagsAbove(current, given.found)
+      if (setting === settings.findLast(([path]) => path === 'standbys')) current = dropLagsAbove(current, given.found)
     }
   }
   return { value: current, applied, problems }

@@ -153,3 +153,9 @@ test.each([
   const { err } = await runJson(writeRotation('duration: 1s'), '--lag', '1ms', '--set', setting)
   expect(err.includes('--lag 1ms overrides the value from --set lag')).toBe(warns)
 })
+
+test('an overridden number of standbys removes no slow link', async () => {
+  const text = writeLogins('duration: 1s\nlag: { links: { n0->n2: 1s } }')
+  const { fingerprint } = await runJson(text)
+  expect(await runJson(text, '--set', 'standbys=1', '--standbys', '2')).toMatchObject({ fingerprint })
+})
