@@ -120,3 +120,9 @@ test('a live run only warns of a spike that it has not met', async () => {
   const { code, err } = await runJson(JSON.stringify({ lag, steps }), '--live', '--strict')
   expect([code, err]).toEqual([0, expect.stringContaining('warning: This run did not test its spikes of 20s.')])
 })
+
+test('a repeated fault ends before the next one begins, so that none is skipped for the quorum', async () => {
+  const faults = [{ every: '10ms', for: '50ms', do: 'pause', target: 'n2' }]
+  const both = await runBoth({ topology: { standbys: 2 }, faults, steps: [{ wait: '500ms' }] })
+  expect(both.map(({ measurements }) => measurements.counts().faults_skipped)).toEqual([0, 0])
+})

@@ -133,3 +133,4 @@ export {
   type PlannedFaultName,
   type TimeRange,
 } from './schema/condition-bounds.ts'
+export { endsTooEarly } from './run/faults.ts'

@@ -61,6 +61,8 @@ export interface IdleFault {
 interface Injection {
   readonly at: Micros
   readonly idle: IdleFault | null
+  /** `times` counts the injections that were not idle. */
+  readonly times: number
 }
 
 /** Attempts that were rejected for the same reason. */
@@ -199,7 +201,9 @@ export class Measurements {
   }
 
   noteInjection(planned: PlannedFault, at: Micros, idle: IdleFault | null): void {
-    if (this.#injections.get(planned)?.idle !== null) this.#injections.set(planned, { at, idle })
+    const known = this.#injections.get(planned)
+    const times = (known?.times ?? 0) + Number(idle === null)
+    this.#injections.set(planned, known?.idle === null ? { ...known, times } : { at, idle, times })
   }
 
   /** Returns the first injection of a fault that was not idle, or else its last one. Returns null if there was none. */

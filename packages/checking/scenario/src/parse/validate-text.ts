@@ -63,11 +63,14 @@ export function validateText<T>(
   const parsed = fileSchema.safeParse(value, PARSE_OPTIONS)
   const findings = parsed.success ? check(parsed.data) : explainIssues(parsed.error.issues)
   if (parsed.success && findings.length === 0) {
-    const overrides = listOverrides(
-      settings,
-      (isApplied) => applySettings(source.value, set.filter(isApplied), shortNames, legacy).value,
-      (other) => fileSchema.safeParse(upgradeValue(other, legacy), PARSE_OPTIONS).data,
-    )
+    const overrides =
+      warn === undefined
+        ? []
+        : listOverrides(
+            settings,
+            (isApplied) => applySettings(source.value, set.filter(isApplied), shortNames, legacy).value,
+            (other) => fileSchema.safeParse(upgradeValue(other, legacy), PARSE_OPTIONS).data,
+          )
     for (const warning of overrides) warn?.(warning)
     const valid = adjust?.(parsed.data, value) ?? parsed.data
     for (const { path, at, message } of findWarnings?.(valid, value).slice(0, PROBLEMS_MAX) ?? [])

@@ -42,6 +42,10 @@ export interface FaultRunner {
 /** The interval that is drawn between repeated faults differs from the mean by up to this share. */
 const JITTER = 0.5
 
+/** Returns whether the row's `until` comes before its earliest possible fault. */
+export const endsTooEarly = ({ from, every, until }: RepeatedFault): boolean =>
+  from + every * (1 - JITTER) >= (until ?? Infinity)
+
 export function createFaultRunner(
   cluster: Cluster,
   { lag }: Pick<Scenario, 'lag'>,
@@ -108,25 +112,30 @@ export function createFaultRunner(
   const repeat = (row: RepeatedFault): void => {
     const interval = (): number => row.every * (1 - JITTER + 2 * JITTER * random().unit())
     const duration = (): number => (row.for === null ? 0 : row.for.min + random().below(row.for.max - row.for.min + 1))
-    const schedule = (time: number): void => {
+    const schedule = (time: number, previous: Fault | null = null): void => {
       if (row.until !== null && time >= row.until) return
-      after(micros(Math.max(0, Math.round(time) - cluster.now())), () => {
-        if (isOver) return
-        const began = cluster.now()
-        const lasting = duration()
-        const allowed = row.faults.filter(
-          (planned) =>
-            !row.keepsQuorum ||
-            !isOutageThat('stopsNode', planned.kind) ||
-            !('node' in planned) ||
-            canStopNode(planned.node),
-        )
-        const chosen = allowed[allowed.length === 0 ? 0 : random().below(allowed.length)]
-        if (chosen === undefined) measurements.faultSkipped()
-        const fault = chosen === undefined ? null : inject(chosen, micros(Math.max(1, lasting)))
-        const ended = fault !== null && active.has(fault) ? began + lasting : began
-        schedule(Math.max(began + interval(), ended))
+      cluster.after(micros(Math.max(0, Math.round(time) - cluster.now())), () => {
+        // On a live cluster, the timer that ends the previous fault can be a little later than this one.
+        if (previous !== null) end(previous)
+        whenSettled(cluster, begin)
       })
+    }
+    const begin = (): void => {
+      if (isOver) return
+      const began = cluster.now()
+      const lasting = duration()
+      const allowed = row.faults.filter(
+        (planned) =>
+          !row.keepsQuorum ||
+          !isOutageThat('stopsNode', planned.kind) ||
+          !('node' in planned) ||
+          canStopNode(planned.node),
+      )
+      const chosen = allowed[allowed.length === 0 ? 0 : random().below(allowed.length)]
+      if (chosen === undefined) measurements.faultSkipped()
+      const fault = chosen === undefined ? null : inject(chosen, micros(Math.max(1, lasting)))
+      const ended = fault !== null && active.has(fault) ? began + lasting : began
+      schedule(Math.max(began + interval(), ended), fault)
     }
     schedule(row.from + interval())
   }

@@ -6,19 +6,28 @@ import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import type { ScenarioRun } from './scenario.ts'
 
 export interface Timeline {
-  /** The first steps end before this time, if they only prepare the cluster for repeated jobs. Otherwise it is 0. */
+  /** No spike or fault is forced before `start`, so that it spares the steps that only prepare for repeated jobs. */
   readonly start: number
   /** No step or job starts after this time. */
   readonly end: number
   readonly stepsEnd: number
   /** `gap` is the time between two jobs of the rarest client, or null if no client repeats its flow. */
   readonly gap: number | null
-  /** The offsets are the times of the requests, counted from the start of their job or of the steps. */
+  /** `singles` has the times of the requests that are not repeated, such as those of steps. */
+  readonly singles: readonly number[]
+  /** The offsets are the times of the requests within a repeated job. */
   readonly offsets: readonly number[]
 }
 
-/** Of more offsets than this, an evenly spaced selection is tried. */
-const OFFSETS_MAX = 16
+/** Of more times than this, an evenly spaced selection is tried. */
+const TIMES_MAX = 16
+
+function selectTimes(times: readonly number[]): readonly number[] {
+  const all = [...new Set(times)].toSorted((a, b) => a - b)
+  return all.filter((_, at) => at % Math.ceil(all.length / TIMES_MAX) === 0)
+}
+
+export const countMoments = ({ singles, offsets }: Timeline): number => singles.length + offsets.length
 
 export function readTimeline({ clients, duration, steps }: Scenario, run: ScenarioRun): Timeline {
   const gaps = clients.flatMap((client) => findGap(client, clients) ?? [])
@@ -32,14 +41,14 @@ export function readTimeline({ clients, duration, steps }: Scenario, run: Scenar
       (_, at) => measureLead(client, clients) + sumBy(client.flow.slice(0, at + 1), ({ pause }) => pause),
     ),
   )
-  const all = [...new Set([0, ...ofJobs, ...(gap === null ? sent.map(({ at }) => at) : [])])].toSorted((a, b) => a - b)
   const jobsEnd = run.measurements.lastJobEnd()
   return {
     start,
     end: gap === null ? Math.max(stepsEnd, jobsEnd) : Math.min(duration ?? 0, jobsEnd + gap),
     stepsEnd,
     gap,
-    offsets: all.filter((_, at) => at % Math.ceil(all.length / OFFSETS_MAX) === 0),
+    singles: selectTimes([...sent.flatMap(({ at }) => (at < start ? [] : at)), ...(gap === null ? ofJobs : [])]),
+    offsets: gap === null ? [] : selectTimes([0, ...ofJobs]),
   }
 }
 
@@ -50,12 +59,30 @@ function findGap(client: ClientLoad, clients: readonly ClientLoad[]): number | n
   return ((arrival.burst ?? 1) * MICROS_PER_SECOND) / findJobRate(client, clients)
 }
 
-/** Returns the `nth` moment to try between `from` and `until`: each request of the first job, then of the next one. */
-export function findMoment({ start, end, gap, offsets }: Timeline, nth: number, from: number, until: number): number {
+/** Returns the `nth` moment to try between `from` and `until`: each single request, then each request of each job. */
+export function findMoment(timeline: Timeline, nth: number, from: number, until: number): number {
+  const { start, end, gap, singles, offsets } = timeline
   const earliest = Math.max(start, from)
-  const offset = offsets[nth % offsets.length] ?? 0
-  const first = gap === null ? 0 : Math.ceil(earliest / gap) * gap
-  const jobs = gap === null ? 1 : Math.ceil((Math.min(end, until) - first) / gap)
-  const moment = jobs < 1 ? offset : first + (Math.floor(nth / offsets.length) % jobs) * (gap ?? 0) + offset
-  return moment < until ? Math.max(earliest, moment) : from
+  const limit = (moment: number = 0): number => (moment < until ? Math.max(earliest, moment) : from)
+  const turn = nth - singles.length
+  if (gap === null || turn < 0) return limit(singles[nth % singles.length])
+  const offset = offsets[turn % offsets.length] ?? 0
+  const first = Math.ceil(earliest / gap) * gap
+  const jobs = Math.ceil((Math.min(end, until) - first) / gap)
+  return limit(jobs < 1 ? offset : first + (Math.floor(turn / offsets.length) % jobs) * gap + offset)
+}
+
+/**
+ * Returns whether an event has overlapped with the requests. Repeated jobs must run through all of it, and must not be
+ * too rare. An event with a `period` comes again at that interval.
+ */
+export function covers(
+  { gap, end, singles }: Timeline,
+  start: number,
+  lasts: number | null,
+  period: number = Infinity,
+): boolean {
+  if (lasts === null) return start <= end
+  if (gap === null) return singles.some((time) => time >= start && (time - start) % period < lasts)
+  return start + lasts <= end && gap <= lasts
 }

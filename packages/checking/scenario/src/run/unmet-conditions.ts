@@ -4,14 +4,23 @@
  */
 
 import { faultSpec, isOutageThat, lagOfLink, type LagModel } from '@fourtwelve/runtime-contract'
-import { formatDuration, isJsonObject, micros, seconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import {
+  formatDuration,
+  isJsonObject,
+  micros,
+  seconds,
+  sumBy,
+  type JsonObject,
+  type Micros,
+} from '@fourtwelve/protocol'
 import type { PlannedFault, RepeatedFault, Scenario } from '../model/scenario.ts'
 import type { Setting } from '../parse/set-value.ts'
 import { valueAt } from '../requests/request.ts'
 import { linksAtStart } from '../schema/names.ts'
 import { describeFault, isRandomFault, listPlannedFaults } from './describe-fault.ts'
+import { endsTooEarly } from './faults.ts'
 import { listLagTrials, listLevels, findLagAt, listVaryingLags, readVarying, type LagTrial } from './lag-trials.ts'
-import { findMoment, readTimeline, type Timeline } from './run-timeline.ts'
+import { countMoments, covers, findMoment, readTimeline, type Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
 
 export interface UnmetCondition {
@@ -20,10 +29,12 @@ export interface UnmetCondition {
   readonly name: string
   /** A run of this duration meets the condition by itself. It is null if no duration alone does. */
   readonly needed: Micros | null
-  /** The condition counts as tried after this many repeats. Further ones give a few jobs more routes. */
+  /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
   readonly repeatsMin: number
   /** A repeat counts only if the fault in this row of `faults` has taken effect. */
   readonly row?: number
+  /** Returns the scenario of a repeat without the condition. */
+  readonly remove?: (repeated: Scenario) => Scenario
   /** Returns a repeat, or null after the last one. `written` is the file as plain data. */
   plan(nth: number, written: JsonObject): Repeat | null
 }
@@ -40,6 +51,8 @@ export interface Repeat {
 const DECIDING_PERIODS = 5
 /** A condition that picks its nodes at random gets this many repeats, so that it very likely hits each role. */
 const RANDOM_REPEATS = 12
+/** A row with random targets or lengths may have been harmless by luck if it has injected fewer faults than this. */
+const DRAWS_MIN = 5
 /** Jobs keep starting for this long after a fault, because a node needs time to recover. */
 const RECOVERY = seconds(5)
 
@@ -52,7 +65,7 @@ export function listUnmetConditions(scenario: Scenario, run: ScenarioRun): reado
     ...listFaultRanges(scenario, run, timeline),
     ...listSpikes(scenario, timeline),
     ...scenario.faults.flatMap((row, at) =>
-      row.kind === 'once'
+      row.kind === 'once' || endsTooEarly(row)
         ? []
         : row.faults
             .filter((fault) => !hasMetFault(row, fault, run, timeline))
@@ -96,6 +109,11 @@ function listFaultRanges(scenario: Scenario, run: ScenarioRun, timeline: Timelin
       name: `the whole range of ${ranges.length === 1 ? 'its `lag` fault' : 'its `lag` faults'}`,
       needed: Number.isFinite(needed) ? micros(needed) : null,
       repeatsMin: levels.length + Number(lowest !== undefined),
+      remove: (repeated) =>
+        removeRows(
+          repeated,
+          ranges.map(({ path }) => path),
+        ),
       plan: (nth) => ({
         trial: (nth === levels.length && lowest) || findHighest(scenario, Math.max(0, nth - levels.length + 1)),
         settings: ranges.map(({ path, model, stated }, at) => [
@@ -113,9 +131,8 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
     .map((link) => lagOfLink(scenario.lag, link))
     .find((lag) => lag.kind === 'sampled' && lag.spikes !== null)
   if (model?.kind !== 'sampled' || model.spikes === null || model.spikes.add === 0) return []
-  const { every, add, jitter, for: lasts } = model.spikes
-  const first = every - (model.startsAt ?? 0)
-  if (covers(timeline, first + every * jitter, lasts)) return []
+  const { every, add, jitter, for: lasts, first = every } = model.spikes
+  if (covers(timeline, first + every * jitter, lasts, every)) return []
   const plan = (nth: number): Repeat => {
     // With jitter, the links stall at different times, so every second repeat moves their spikes apart.
     const reach = nth % 2 === 0 ? 0 : Math.min(every * jitter, 2 * (lasts + add))
@@ -128,23 +145,33 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
     }
   }
   const needed = timeline.gap === null ? null : micros(DECIDING_PERIODS * every + lasts + add)
-  const repeatsMin = jitter === 0 ? timeline.offsets.length : Math.max(RANDOM_REPEATS, 2 * timeline.offsets.length)
+  const repeatsMin = jitter === 0 ? countMoments(timeline) : Math.max(RANDOM_REPEATS, 2 * countMoments(timeline))
   const name = nameEvent(`its spikes of ${writeTime(add)}`, first - every * jitter < timeline.end)
-  return [{ kind: 'spike', name, needed, repeatsMin, plan }]
+  return [{ kind: 'spike', name, needed, repeatsMin, plan, remove: removeSpikes }]
 }
 
-const nameEvent = (name: string, mayHaveCome: boolean): string => (mayHaveCome ? `other moments for ${name}` : name)
+function removeSpikes({ lag, ...scenario }: Scenario): Scenario {
+  const calm = (model: LagModel): LagModel => (model.kind === 'raft' ? model : { ...model, spikes: null })
+  const links = lag.links.map((row) => ({ ...row, lag: calm(row.lag) }))
+  return { ...scenario, lag: { default: calm(lag.default), links } }
+}
 
-/** Returns whether requests have met an event. Repeated jobs must run through all of it, and must not be too rare. */
-const covers = ({ gap, end }: Timeline, start: number, lasts: number | null): boolean =>
-  gap === null || lasts === null ? start <= end : start + lasts <= end && gap <= lasts
+const removeRows = (scenario: Scenario, paths: readonly string[]): Scenario => ({
+  ...scenario,
+  faults: scenario.faults.filter((_, at) => !paths.includes(`faults.${at}`)),
+  steps: scenario.steps.filter((_, at) => !paths.includes(`steps.${at}`)),
+})
+
+const nameEvent = (name: string, mayHaveCome: boolean): string => (mayHaveCome ? `other moments for ${name}` : name)
 
 function hasMetFault(row: RepeatedFault, fault: PlannedFault, run: ScenarioRun, timeline: Timeline): boolean {
   const injection = run.measurements.findInjection(fault)
   if (injection === null) return false
   // An idle fault gets a warning instead of a repeat, unless another draw can give it another target.
   if (injection.idle !== null) return !isRandomFault(fault)
-  return covers(timeline, injection.at, findLength(row, fault))
+  const isDrawn = isRandomFault(fault) || row.for?.min !== row.for?.max
+  const draws = sumBy(row.faults, (one) => run.measurements.findInjection(one)?.times ?? 0)
+  return (!isDrawn || draws >= DRAWS_MIN) && covers(timeline, injection.at, findLength(row, fault))
 }
 
 const findLength = (row: RepeatedFault, { kind }: PlannedFault): Micros | null =>
@@ -184,8 +211,9 @@ function planFault(
       measurements.findInjection(fault)?.idle === null,
     ),
     needed: timeline.gap === null || row.until !== null ? null : micros(row.from + periods + (lasts ?? 0)),
-    repeatsMin: Math.max(timeline.offsets.length, isRandomFault(fault) ? RANDOM_REPEATS : 0),
+    repeatsMin: Math.max(countMoments(timeline), isRandomFault(fault) ? RANDOM_REPEATS : 0),
     row: at,
+    remove: (repeated) => removeRows(repeated, [`faults.${at}`]),
     plan,
   }
 }

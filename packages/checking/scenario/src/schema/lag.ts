@@ -44,8 +44,6 @@ export function lagPlan(context: SchemaContext): z.ZodType<LagPlan> {
     if (stalls !== null && raw.default?.kind === 'raft') {
       return addIssue(zod, raw, '`spikes` cannot be added to `raft`: use a distribution as `default`')
     }
-    if (stalls?.first !== undefined && stalls.first > stalls.every)
-      return addIssue(zod, raw, `\`spikes.first\` must be at most \`every\` (${formatDuration(stalls.every)})`)
     const first = withSpikes(raw.default ?? constantLag(micros(0)), stalls)
     const error = validateLag(first)
     if (error !== null) return addIssue(zod, raw, `invalid: ${error}`)
@@ -181,9 +179,7 @@ const DISTRIBUTION_KEYS: readonly string[] = [
   ...DISTRIBUTION_NAMES.flatMap((dist) => Object.keys(parameterShape(dist))),
 ]
 
-type WrittenSpikes = Spikes & { readonly first?: Micros | undefined }
-
-const spikes: z.ZodType<WrittenSpikes> = strictObject({
+const spikes: z.ZodType<Spikes> = strictObject({
   every: positiveDuration,
   first: duration.optional().describe('When the first spike begins. The default and the maximum is `every`.'),
   add: duration.describe('Added to the lag while the spike lasts.'),
@@ -191,11 +187,8 @@ const spikes: z.ZodType<WrittenSpikes> = strictObject({
   jitter: z.number().min(0).max(1).default(0).describe('Share by which `every` varies, 0 to 1. Default 0.'),
 })
 
-function withSpikes(lag: LagModel, written: WrittenSpikes | null): LagModel {
-  if (lag.kind === 'raft' || written === null) return lag
-  const { first, ...stalls } = written
-  return { ...lag, spikes: stalls, ...(first === undefined ? {} : { startsAt: micros(stalls.every - first) }) }
-}
+const withSpikes = (lag: LagModel, stalls: Spikes | null): LagModel =>
+  lag.kind === 'raft' ? lag : { ...lag, spikes: stalls }
 
 /**
  * Returns the lags of the links between clusters that the file does not list. They ignore `default`: a link has the lag

@@ -50,19 +50,22 @@ function addUnmetConditions(report: RunReport, file: RepeatedFile): RunReport {
   const conditions = evaluation.verdict === 'pass' ? listUnmetConditions(scenario, run) : []
   if (conditions.length === 0 || (runtime !== 'live' && isUnchecked(report))) return report
   const vary = ({ trial, settings }: Repeat): Variant => createVariant(scenario, file.set, trial, settings)
-  const deps = { firstEvents: events, written: file.readWritten(), load: (repeat: Repeat) => file.load(vary(repeat)) }
-  const unmet = conditions.map((condition, at) => {
+  const deps = {
+    firstEvents: events,
+    seed: scenario.seed,
+    conditions: conditions.length,
+    written: file.readWritten(),
+    load: (repeat: Repeat) => file.load(vary(repeat)),
+  }
+  const unmet = conditions.map((condition) => {
     const result =
-      runtime === 'live' || at >= CONDITIONS_MAX
-        ? ({ outcome: 'not-tried' } as const)
+      runtime === 'live'
+        ? ({ outcome: 'unknown', why: 'Only a simulation repeats a run: try the file without --live.' } as const)
         : tryCondition(condition, { ...deps, findHarm: (ended) => findHarm(scenario, condition, ended) })
     return { ...condition, ...result, repro: result.outcome === 'harm' ? file.writeCommand(vary(result.repeat)) : null }
   })
   return { ...report, unmet }
 }
-
-/** Conditions beyond this number only get a warning. */
-const CONDITIONS_MAX = 20
 
 function createVariant(
   scenario: Scenario,

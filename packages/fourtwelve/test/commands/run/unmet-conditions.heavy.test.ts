@@ -13,6 +13,7 @@ steps:
   - { post: auth/token/create, node: n0, body: { policies: [default] }, save: { mine: auth.client_token } }
   - { wait: 900ms }
   - { get: auth/token/lookup-self, node: n1, token: mine, expect: ${status} }`
+const afterWait = (text) => text.replace('steps:', 'steps:\n  - { wait: 100s }')
 const readText = async (text, ...flags) => (await runOn(text, 'run', ...flags)).out.replaceAll(/\s+/g, ' ')
 
 const LATE_WRITE = `lag: { default: 1ms, spikes: { every: 1h, add: 1s, for: 1ms } }
@@ -28,6 +29,12 @@ test.each([
   ['a spike on top of a range', 'spike', rotation(spikes('100ms').replace('10ms', '1ms..300ms'))],
   ['a spike on one standby', 'spike', rotation(`topology: { standbys: 2 }\n${spikes('1s', ', jitter: 0.5')}`, 'n2')],
   ['a short spike at a late write', 'spike', LATE_WRITE],
+  ['a spike during a wait', 'spike', afterWait(steps(spikes('1s').replace('5m', '1m')))],
+  [
+    'a fault that has drawn a short length',
+    'repeated-fault',
+    rotation(faults('{ every: 2s, for: { min: 1ms, max: 340ms }, do: hold, target: n0->n1 }')).replace('2/s', '5/s'),
+  ],
   ['a spike under steps', 'spike', steps(spikes('1s'))],
   ['a kill', 'repeated-fault', logins(faults('{ every: 5m, for: 20s, do: kill, target: active }'))],
   ['a random hold', 'repeated-fault', rotation(faults('{ every: 5m, for: { min: 1ms, max: 1s }, do: hold }'))],
@@ -120,7 +127,8 @@ test('a spike is not blamed for a job that fails with another seed anyway', asyn
   const results = await Promise.all([1, 2, 3, 4].map((seed) => runJson(text, '--seed', String(seed))))
   const lucky = results.filter(({ counters }) => counters.wrong_jobs === 0)
   expect(lucky).not.toEqual([])
-  for (const one of lucky) expect(one).toMatchObject({ unchecked: false, err: expect.stringContaining('no repeat') })
+  for (const one of lucky)
+    expect(one).toMatchObject({ unchecked: false, err: expect.stringContaining('has another cause') })
 })
 
 test.each([
@@ -151,13 +159,13 @@ test.each([
 
 test('a fault after the last step gets a warning', async () => {
   expect(await readText(steps(faults('{ at: 5s, do: kill, target: n1 }')))).toContain(
-    'No request met the fault `kill n1`',
+    'The fault `kill n1` is due at 5s, after the last request.',
   )
 })
 
 test('the first spike cannot be later than the interval', async () => {
   const { code, err } = await runOn(steps(spikes('1s', ', first: 6m')), 'run')
-  expect([code, err]).toEqual([4, expect.stringContaining('`spikes.first` must be at most `every` (5m)')])
+  expect([code, err]).toEqual([4, expect.stringContaining('first must be at most every (5m)')])
 })
 
 test('stale reads that no job depends on get a hint, and keep the verdict', async () => {
@@ -170,4 +178,27 @@ clients: [{ name: app, arrival: { rate: 10/s }, routing: n1, flow: [{ get: secre
   expect(await readText(text, '--steps')).toContain('hint: 4 stale reads')
   for (const other of [text.replace('340ms', '0s'), rotation('lag: 1s')])
     expect(await readText(other)).not.toContain('hand_over')
+})
+
+test('late steps are tried beside repeated jobs', async () => {
+  const { unmet_conditions } = await runJson(afterWait(steps(logins(spikes('1s')))))
+  expect(unmet_conditions).toMatchObject([{ harm: 'step 4 failed with 412' }])
+})
+
+test('steps that wait for their spike are not repeated', async () => {
+  const result = await runJson(afterWait(steps(spikes('1s').replace('5m', '50s'), 412)), '--strict')
+  expect([result.code, result.unmet_conditions]).toEqual([0, undefined])
+})
+
+test('`first` moves only the spikes, and not the lag below them', async () => {
+  const text = logins(spikes('1s').replace('10ms', '1ms..1s'))
+  expect((await runJson(text, '--set', 'lag.spikes.first=1m')).fingerprint).toBe((await runJson(text)).fingerprint)
+})
+
+test.each([
+  ['until: 5s, do: hold, target: n0->n1', 'can never come'],
+  ['do: condition, condition: overloaded, target: n1', 'had no effect in a repeat, because n1 was a standby'],
+])('a rare fault with %s only gets a warning', async (fault, warning) => {
+  const result = await runJson(rotation(faults(`{ every: 5m, for: 1s, ${fault} }`)), '--strict')
+  expect(result).toMatchObject({ code: 0, err: expect.stringContaining(warning) })
 })

@@ -3,6 +3,7 @@
 import { formatDuration } from '@fourtwelve/protocol'
 import {
   describeFault,
+  endsTooEarly,
   isAbsolute,
   isUncheckedStep,
   isUpperLimit,
@@ -66,8 +67,8 @@ export function describeHarm(report: RunReport): string | null {
   return `This run did not test ${found.name}. ${where[found.kind]}, ${found.harm}.`
 }
 
-export function describeTriedConditions({ unmet = [] }: RunReport): readonly string[] {
-  const names = unmet.flatMap(({ outcome, name }) => (outcome === 'no-harm' ? [name] : []))
+export function describeTriedConditions(report: RunReport): readonly string[] {
+  const names = (report.unmet ?? []).flatMap((one) => (findConditionWarning(report, one) === null ? [one.name] : []))
   return names.length === 0 ? [] : [`Repeats of the run tried ${joinWords(names)}.`]
 }
 
@@ -76,16 +77,13 @@ const allowsSome = (threshold: Threshold): boolean =>
   limitsShare(threshold) || (threshold.aggregate.kind !== 'rate' && isUpperLimit(threshold) && !isAbsolute(threshold))
 
 /** Says what remains unknown about a condition that no repeat has shown to be harmful, or returns null. */
-export function findConditionWarning({ scenario, runtime }: RunReport, condition: ReportedCondition): string | null {
+export function findConditionWarning({ scenario }: RunReport, condition: ReportedCondition): string | null {
   const { kind, name, needed, outcome } = condition
   const start = `This run did not test ${name}`
   const isLongEnough = needed !== null && needed <= (scenario.duration ?? 0)
   const mayEndEarly = scenario.clients.some(({ flowsMax }) => flowsMax !== null)
   const advice = needed === null || (isLongEnough && !mayEndEarly) ? null : adviseDuration({ needed, mayEndEarly })
-  if (runtime === 'live') return `${start}. A simulation tries that: run the file without --live.`
-  if (outcome === 'not-injected') return `${start}, which found no target, or would cost the majority (keep_quorum).`
-  if (outcome === 'not-tried')
-    return `${start}, and no repeat has settled that.${advice === null ? '' : ` To decide, ${advice}`}`
+  if (condition.outcome === 'unknown') return `${start}. ${condition.why}`
   const open = scenario.expect.thresholds.filter(allowsSome).map(({ text }) => text)
   if (outcome === 'harm' || open.length === 0 || (isLongEnough && advice === null)) return null
   if (kind === 'step-range' && scenario.clients.length > 0) return null
@@ -111,10 +109,12 @@ function listIdleFaults({ scenario, run, unmet = [] }: RunReport): readonly stri
     const injection = run.measurements.findInjection(fault)
     const name = `\`${describeFault(fault, null)}\``
     if (injection?.idle != null) return [`The fault ${name} had no effect, because ${injection.idle.reason}.`]
+    if (row.kind === 'repeated' && endsTooEarly(row))
+      return [`The fault ${name} can never come: lower its \`every\`, or raise its \`until\`.`]
     if (row.kind !== 'once') return []
     const { end, stepsEnd } = readTimeline(scenario, run)
     // A fault after the last request still matters to a cooldown, which checks the recovery.
     const isLate = injection === null || (scenario.cooldown === 0 && row.at > Math.max(end, stepsEnd))
-    return isLate ? [`No request met the fault ${name}, because none came after ${formatDuration(row.at)}.`] : []
+    return isLate ? [`The fault ${name} is due at ${formatDuration(row.at)}, after the last request.`] : []
   })
 }

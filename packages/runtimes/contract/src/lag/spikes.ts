@@ -17,16 +17,20 @@ export interface Spikes {
   readonly add: Micros
   readonly for: Micros
   readonly jitter: number
+  /** The first spike starts at this time instead of after one period. */
+  readonly first?: Micros | undefined
 }
 
-export function validateSpikes({ every, add, for: duration, jitter }: Spikes): string | null {
+export function validateSpikes({ every, add, for: duration, jitter, first = every }: Spikes): string | null {
+  if (first > every) return `first must be at most every (${formatDuration(every)})`
   if (every === 0) return 'every must be above 0s'
   return (
     timeError('every', every) ?? timeError('add', add) ?? timeError('for', duration) ?? numberError('jitter', jitter, 1)
   )
 }
 
-export const formatSpikes = ({ every, add, for: duration, jitter }: Spikes): JsonObject => ({
+export const formatSpikes = ({ every, add, for: duration, jitter, first }: Spikes): JsonObject => ({
+  ...(first === undefined ? {} : { first: formatDuration(first) }),
   every: formatDuration(every),
   add: formatDuration(add),
   for: formatDuration(duration),
@@ -36,7 +40,7 @@ export const formatSpikes = ({ every, add, for: duration, jitter }: Spikes): Jso
 /**
  * A lag with stalls on top. After a stall it falls by 1 s per second, so that order is kept.
  *
- * Stall k (0, 1, 2, ...) starts at `every * (k + 1)`, at most `jitter * every` earlier or later, so the stalls do not
+ * Stall k (0, 1, 2, ...) starts at `first + every * k`, at most `jitter * every` earlier or later, so the stalls do not
  * drift. Where stalls overlap, `add` is added once.
  * @throws Error when the spikes are invalid.
  */
@@ -45,12 +49,13 @@ export function addSpikes(lagAt: LagFunction, spikes: Spikes, seed: number): Lag
   if (error !== null) throw new Error(`invalid spikes: ${error}`)
   const { every, add, jitter } = spikes
   if (spikes.for === 0) return lagAt
+  const early = every - (spikes.first ?? every)
   const reach = Math.ceil(every * jitter)
   // Cap the duration at the length where stalls leave no gap, because longer stalls would only slow down the search
   // below.
   const duration = Math.min(spikes.for, every + 2 * reach)
   const start = (k: number): number =>
-    every * (k + 1) + Math.round(every * jitter * (2 * (shuffled(seed, k) / TWO_TO_32) - 1))
+    every * (k + 1) - early + Math.round(every * jitter * (2 * (shuffled(seed, k) / TWO_TO_32) - 1))
   /** The end of the last stall that has ended, and the lag then. */
   let ended = { at: -1, lag: 0 }
 
@@ -58,8 +63,8 @@ export function addSpikes(lagAt: LagFunction, spikes: Spikes, seed: number): Lag
     let end = -1
     // Check only the stalls near `time`: at most 1 + 4 * jitter + 2 can be running, and the last finished stall is
     // adjacent to them.
-    const last = Math.floor((time + reach) / every) - 1
-    const first = Math.max(0, Math.ceil((time - duration - reach) / every) - 2 - Math.ceil(2 * jitter))
+    const last = Math.floor((time + early + reach) / every) - 1
+    const first = Math.max(0, Math.ceil((time + early - duration - reach) / every) - 2 - Math.ceil(2 * jitter))
     for (let k = last; k >= first; k--) {
       const started = start(k)
       if (started > time) continue
