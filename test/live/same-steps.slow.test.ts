@@ -43,7 +43,7 @@ const MOVES = {
     ],
   },
   pauseStandby: { steps: () => [{ pause: 'standby' }, { resume: 'standby' }] },
-  restartStandby: { steps: () => [{ restart: 'standby' }, { get: 'sys/init', node: 'standby' }] },
+  restartStandby: { steps: () => [CAUGHT_UP, { restart: 'standby' }, CAUGHT_UP, read('standby')] },
   killStandby: { kills: true, steps: () => [{ kill: 'standby' }, { get: 'sys/init', node: 'standby' }] },
   killActive: { kills: true, elects: true, steps: (n) => [{ kill: 'active' }, ELECTED, write(n)] },
   restartActive: { elects: true, steps: (n) => [{ restart: 'active' }, ELECTED, write(n)] },
@@ -125,4 +125,9 @@ test('a repeated fault ends before the next one begins, so that none is skipped 
   const faults = [{ every: '10ms', for: '50ms', do: 'pause', target: 'n2' }]
   const both = await runBoth({ topology: { standbys: 2 }, faults, steps: [{ wait: '500ms' }] })
   expect(both.map(({ measurements }) => measurements.counts().faults_skipped)).toEqual([0, 0])
+})
+
+test('a restarted standby serves reads once a step has waited for it', async () => {
+  const both = await runBoth({ topology: { standbys: 2 }, steps: [write(1), ...MOVES.restartStandby.steps()] })
+  expect(both.map((run) => summarize(run).at(-1).data)).toEqual([{ value: 1 }, { value: 1 }])
 })

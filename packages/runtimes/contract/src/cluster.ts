@@ -121,6 +121,8 @@ export interface NodeStatus {
   readonly applied: WalIndex
   /** Digest of everything applied: equal on nodes that have applied the same log. */
   readonly chain: number
+  /** The node has restarted or lost its leadership, and serves no reads until it has heard from the leader. */
+  readonly isCatchingUp?: boolean
   /** In a performance secondary, this names the primary and how far this node has applied the primary's log. */
   readonly primary?: { readonly cluster: ClusterName; readonly applied: WalIndex }
 }

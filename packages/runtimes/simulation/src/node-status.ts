@@ -15,6 +15,7 @@ export function statusOf(state: NodeState, running: boolean): NodeStatus {
     committed: raft.log.committed,
     applied: raft.log.applied,
     chain: raft.log.chain,
+    ...(raft.isCatchingUp ? { isCatchingUp: true } : {}),
     ...(primary === null ? {} : { primary }),
   }
 }

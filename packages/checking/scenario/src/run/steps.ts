@@ -89,6 +89,8 @@ export interface StepReply {
 const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
 /** The time limit of `wait_until: active`, which is enough for many elections. */
 const ACTIVE_TIMEOUT: Micros = seconds(300)
+/** A restarted node that has all entries gets this long to hear from the leader, which it may be cut off from. */
+const RECOVERY_TIMEOUT: Micros = seconds(5)
 
 export interface StepDeps {
   readonly counters: RunCounters
@@ -158,8 +160,11 @@ export function runSteps(
         const endWait = (problem: string | null): void =>
           end(`wait until ${node} has caught up`, problem === null ? {} : failed(problem))
         if (cluster.awaitApplied !== undefined) return cluster.awaitApplied(node, endWait)
+        const hasRecovered = (): boolean => !cluster.state().some((one) => one.node === node && one.isCatchingUp)
         return pollUntil(cluster, hasApplied(cluster, node), APPLIED_TIMEOUT, (isApplied) =>
-          endWait(isApplied ? null : notApplied(node)),
+          isApplied
+            ? pollUntil(cluster, hasRecovered, RECOVERY_TIMEOUT, () => endWait(null))
+            : endWait(notApplied(node)),
         )
       }
       case 'wait-until-active': {

@@ -202,3 +202,8 @@ test.each([
   const result = await runJson(rotation(faults(`{ every: 5m, for: 1s, ${fault} }`)), '--strict')
   expect(result).toMatchObject({ code: 0, err: expect.stringContaining(warning) })
 })
+
+test('JUnit has a skipped case for a fault without effect', async () => {
+  const { files } = await runOn(logins(faults('{ at: 1s, do: hold, target: n1->n2 }')), 'run', '--junit', 'a.xml')
+  expect(files.get('a.xml')).toMatch(/<skipped [^>]*had no effect/)
+})

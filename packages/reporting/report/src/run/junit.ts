@@ -9,7 +9,7 @@ import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { escapeXml } from '../escape.ts'
 import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
-import { findConditionWarning, findRepeatCommand } from './unmet-text.ts'
+import { findConditionWarning, findRepeatCommand, listIdleFaults } from './unmet-text.ts'
 import type { RunReport } from './run-report.ts'
 
 export type JunitSuite =
@@ -71,6 +71,12 @@ function suiteOf(suite: JunitSuite): Suite {
     ...conditionCases(report),
     ...rangeCases(report),
     ...listUnmetCases(report),
+    ...listIdleFaults(report).map((message, at): Case => ({
+      name: `fault without effect ${at + 1}`,
+      outcome: 'skipped',
+      seconds: 0,
+      message,
+    })),
   ]
   if (report.evaluation.verdict === 'inconclusive' && cases.every(({ outcome }) => outcome !== 'failed')) {
     cases.push({ name: 'the run is conclusive', outcome: 'failed', seconds: 0, message: verdictReason(report) })

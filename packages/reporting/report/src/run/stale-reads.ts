@@ -16,4 +16,4 @@ export function countUnrelatedStaleReads({
 }
 
 export const suggestHandOver = (reads: number): string =>
-  `${count(reads, 'stale read')} harmed no job; hand_over makes a job depend on a write`
+  `${count(reads, 'stale read')} harmed no job; add hand_over if jobs need that write`

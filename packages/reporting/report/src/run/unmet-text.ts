@@ -61,7 +61,7 @@ export function describeHarm(report: RunReport): string | null {
   const where = {
     spike: 'In a repeat with a spike',
     'repeated-fault': 'In a repeat with that fault',
-    'fault-range': `In a repeat with ${joinWords([...new Set(settings.map(([, lag]) => lag))])}`,
+    'fault-range': `In a repeat with a lag of ${joinWords([...new Set(settings.map(([, lag]) => lag))])}`,
     'step-range': `At a lag of ${describeTrialLag(trial)}`,
   }
   return `This run did not test ${found.name}. ${where[found.kind]}, ${found.harm}.`
@@ -103,7 +103,7 @@ export function listConditionWarnings(report: RunReport, max: number = WARNINGS_
     : [...all.slice(0, max - 1), `--json prints ${all.length - max + 1} more such warnings.`]
 }
 
-function listIdleFaults({ scenario, run, unmet = [] }: RunReport): readonly string[] {
+export function listIdleFaults({ scenario, run, unmet = [] }: RunReport): readonly string[] {
   return listPlannedFaults(scenario).flatMap(({ fault, row, path }) => {
     if (unmet.some((one) => path === `faults.${one.row}`)) return []
     const injection = run.measurements.findInjection(fault)

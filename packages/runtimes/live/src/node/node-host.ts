@@ -260,6 +260,7 @@ const nodeStatus = (state: NodeState): LiveStatus => ({
   condition: state.condition,
   replication: replicationRole(state),
   ...logStatus(state.raft),
+  ...(state.raft.isCatchingUp ? { isCatchingUp: true } : {}),
 })
 
 const primaryStatus = (state: NodeState): Pick<LiveStatus, 'primary'> => {
