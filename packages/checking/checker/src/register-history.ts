@@ -199,7 +199,8 @@ export class RegisterHistory {
   }
 
   /**
-   * Whether a write was not carried out: the whole log is known, and has no entry of it, or another one at its index.
+   * Returns whether an open write is known to have had no effect. That requires the whole committed log, in which the
+   * write either has no entry, or another entry has taken its index.
    */
   #isLost({ index }: OpenWrite): boolean {
     const { ledger } = this.#facts

@@ -118,7 +118,8 @@ export class TrackedFiles {
       const isUnexplained = entry !== undefined && origin === entry
       const copy = this.users.get(path)
       if (isUnexplained || isSame(origin, copy) || evidence.isContentHandedOver(path, origin)) continue
-      // Content from before the run is more likely the user's than a missing or newly written file.
+      // Keep a copy that is older than the run if the origin is missing or was written during the run, because the
+      // older content is more likely the user's.
       if (results.predatesRun(copy) && !results.predatesRun(origin)) continue
       this.swapped.add(path)
       setEntry(this.users, path, origin)

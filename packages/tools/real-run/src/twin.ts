@@ -48,7 +48,8 @@ export function createTwin(source: TwinSource, server: Server): Twin {
 
 function fitServer({ scenario, set, load }: TwinSource, { product, isEnterprise }: Server): Twin {
   const isCommunity = product === 'vault' && !isEnterprise
-  // The real run has folders for the namespaces, but the simulated Community edition would refuse them.
+  // Vault Community has no namespaces, so the real run replaces them with folders. The simulation still creates them,
+  // so it uses Enterprise without performance standbys, which forwards every request as Community does.
   const hasNamespaces = scenario.given.requests.some(({ path }) => path.startsWith('sys/namespaces/'))
   const edition: Setting = hasNamespaces
     ? ['server.disable_performance_standby', 'true']

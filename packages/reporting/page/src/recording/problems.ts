@@ -67,7 +67,10 @@ export function describeCommonError(recording: Recording): string | null {
   return `${method} ${truncate(path, TEXT_LENGTH_MAX)} got ${response}.`
 }
 
-/** Returns the cause of a run that no simulation repeats, which is only its error, or null if nothing went wrong. */
+/**
+ * Creates the cause for a run whose problems were not tested in further simulations. That cause names the most common
+ * error, and blames neither lag nor a fault. Returns null if the run had no problems.
+ */
 export const createUntestedCause = (recording: Recording): Cause | null =>
   measureProblems(recording) === 0
     ? null

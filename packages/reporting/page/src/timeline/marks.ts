@@ -6,7 +6,7 @@ import type { Step } from './steps.ts'
 /** What happens to a request on a lagging standby: it is refused (`bad`), forwarded (`fwd`) or a stale read (`old`). */
 export type ZoneKind = 'bad' | 'fwd' | 'old'
 
-/** What happens while a standby lacks the job's token, or its write. */
+/** Says how a standby treats a job's requests while it lacks the job's token, and while it lacks the job's write. */
 export interface ZoneKinds {
   readonly token: ZoneKind
   readonly write: ZoneKind

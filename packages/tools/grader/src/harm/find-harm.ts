@@ -78,7 +78,8 @@ function findLosses(change: Change, usual: readonly Usual[], comparison: Compari
   const hasFailedRead = reads.some(({ exchange }) => !isAnswered(exchange))
   const isLeftAlone = (field: string, value: Scalar): boolean =>
     writes.every(({ transfer, fields }) => {
-      // Only a delete without faults excuses a delete, because an update leaves data that others can use.
+      // Deleting a path is harmless only if the program also deletes it without faults. If the program normally just
+      // updates the path, other programs can still expect to read it.
       if (after === null) return fields.size > 0
       const isCarriedOver = hasFailedRead && keepsValue(fields, field, value)
       const isPatched = [...fields.keys()].some((name) => `${field}.`.startsWith(`${name}.`))

@@ -38,7 +38,10 @@ export function findWord(text: string, word: string, from: number = 0): number {
   return at
 }
 
-/** Of two candidates that overlap, the one that begins first gets the slot, and then the longer one. */
+/**
+ * Splits a line into literal text and a slot for each candidate that occurs in it. If two candidates overlap, the
+ * earlier one gets the slot. If they begin at the same place, the longer one gets it.
+ */
 export function createTemplate(line: string, candidates: readonly Slot[]): Template {
   const found: { readonly slot: Slot; readonly at: number }[] = []
   for (const slot of candidates) {
