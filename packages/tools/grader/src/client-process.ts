@@ -13,7 +13,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
 import { CpuQueueWatch } from './cpu-queue.ts'
 import { findErrorLine } from './error-line.ts'
+import { hasSocket } from './process-state.ts'
 import { createMarker, readProcess, trackProcessTree } from './process-tree.ts'
+import { SenderWatch, type Sender } from './senders.ts'
 import { killIfOrphaned } from './watchdog.ts'
 
 export type Words = readonly [file: string, ...rest: string[]]
@@ -29,11 +31,12 @@ export interface ClientProcess {
    * other systems a command that exited with 0 is assumed to have left one running.
    */
   isAlive(): boolean
-  /**
-   * Returns the command line of each running process of the command, and starts to watch those processes for
-   * `readQueuedMs`. The list is empty except on Linux.
-   */
+  /** Returns the command line of each running process of the command. The list is empty except on Linux. */
   listProcesses(): readonly (readonly string[])[]
+  /** Starts to watch the processes that have a connection now, for `readSender` and `readQueuedMs`. */
+  watchDelays(): void
+  /** Returns the process that has most likely sent the current request. */
+  readSender(now: () => number): Sender | undefined
   /** Returns a running total of the time that the grader and the command have spent in the queue for a CPU. */
   readQueuedMs(): number
   /** Stops the command and the processes that it started, and returns the end of its output. */
@@ -85,6 +88,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
   const tree = trackProcessTree(child, marker, true)
   const cpuQueue = new CpuQueueWatch()
+  const senders = new SenderWatch(() => tree.listPids())
   const kill = (): void => tree.signal('SIGKILL')
   // This listener goes first, because the command must be dead before other exit listeners restore or remove its files.
   process.prependOnceListener('exit', kill)
@@ -95,11 +99,13 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
       child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']))
     }),
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),
-    listProcesses() {
-      const pids = tree.listPids()
-      cpuQueue.watch(pids)
-      return pids.flatMap((pid) => readProcess(pid, 'cmdline').map((text) => text.split('\0')))
+    listProcesses: () => tree.listPids().flatMap((pid) => readProcess(pid, 'cmdline').map((text) => text.split('\0'))),
+    watchDelays() {
+      const connected = tree.listPids().filter(hasSocket)
+      cpuQueue.watch(connected)
+      senders.watch(connected)
     },
+    readSender: (now) => senders.read(now),
     readQueuedMs: () => cpuQueue.readTotalMs(),
     readPrinted: () => printed.map(({ text }) => text),
     readErrorLine: () => findErrorLine(cleanOutput(output)),

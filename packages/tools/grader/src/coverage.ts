@@ -5,7 +5,7 @@ import { showName } from './effects/difference.ts'
 import type { Stage } from './gateway/stage.ts'
 import type { CompletedTrial } from './run-trial-plan.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
-import { BEYOND_LIMIT, NO_STANDBY } from './trials/verdicts.ts'
+import { NO_STANDBY } from './trials/verdicts.ts'
 
 export type Coverage = Pick<GradedTrial, 'coverage' | 'untested'>
 
@@ -18,7 +18,7 @@ const partly = (untested: string): Coverage => ({ coverage: 'partial', untested 
  */
 export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTrial['outcomes'][number] | undefined =>
   outcomes.find(
-    ({ result, reason, isUndecided }) => result === 'not-exercised' && isUndecided !== true && reason !== BEYOND_LIMIT,
+    ({ result, obstacle, isUndecided }) => result === 'not-exercised' && isUndecided !== true && obstacle !== 'limit',
   )
 
 /** `hasStopped` says whether grading stopped at this trial, because one of its runs could not be judged. */

@@ -6,10 +6,8 @@
  * really waits.
  */
 
-import { readdirSync, statSync } from 'node:fs'
-import { readProcess } from './process-tree.ts'
+import { readSchedule } from './process-state.ts'
 
-const NANOS_PER_MS = 1e6
 /** Only this many of the client's processes are watched, because each one costs two file reads per request. */
 const PROCESSES_MAX = 16
 
@@ -19,9 +17,9 @@ export class CpuQueueWatch {
   #readings = new Map<number, number>()
 
   /** From now on, watches the grader and those of the client's processes that can have sent the current request. */
-  watch(pids: readonly number[]): void {
+  watch(connected: readonly number[]): void {
     this.readTotalMs()
-    this.#readings = takeReadings([process.pid, ...pids.filter(hasSocket).slice(0, PROCESSES_MAX)])
+    this.#readings = takeReadings([process.pid, ...connected.slice(0, PROCESSES_MAX)])
   }
 
   /** Returns the total delay so far. The client's processes queue in parallel, so only the slowest of them counts. */
@@ -34,21 +32,10 @@ export class CpuQueueWatch {
   }
 }
 
-/** Returns whether a process has an open socket other than its standard streams, which Node.js creates as sockets. */
-function hasSocket(pid: number): boolean {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).some(
-      (fd) => Number(fd) > 2 && statSync(`/proc/${pid}/fd/${fd}`, { throwIfNoEntry: false })?.isSocket() === true,
-    )
-  } catch {
-    return false
-  }
-}
-
-/** The second number of `schedstat` is the time that a process has waited for a CPU, in nanoseconds. */
 const takeReadings = (pids: readonly number[]): Map<number, number> =>
   new Map(
-    pids.flatMap((pid) =>
-      readProcess(pid, 'schedstat').map((text) => [pid, Number(text.split(' ')[1] ?? 0) / NANOS_PER_MS] as const),
-    ),
+    pids.flatMap((pid) => {
+      const [, queuedMs] = readSchedule(pid) ?? []
+      return queuedMs === undefined ? [] : [[pid, queuedMs] as const]
+    }),
   )

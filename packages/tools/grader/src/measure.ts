@@ -10,7 +10,7 @@ import {
 import { truncate } from '@fourtwelve/text'
 import { findLongestRetries, type Exchange } from './gateway/exchanges.ts'
 import type { CompletedTrial } from './run-trial-plan.ts'
-import { BEYOND_LIMIT } from './trials/verdicts.ts'
+import { measureDelay } from './trials/delays.ts'
 
 /** A report lists at most this many requests for each trial. */
 const REPORTED_REQUESTS_MAX = 100
@@ -42,7 +42,7 @@ export function listRequests({ verdict, run }: CompletedTrial): readonly GradedR
 
 /** Lists the result for each request. If there are too many, those that were chosen for a fault are kept first. */
 export function listPositionResults({ outcomes }: CompletedTrial): readonly GradedPosition[] {
-  const chosen = outcomes.filter(({ reason }) => reason !== BEYOND_LIMIT)
+  const chosen = outcomes.filter(({ obstacle }) => obstacle !== 'limit')
   return [...new Set([...chosen, ...outcomes])]
     .slice(0, REPORTED_REQUESTS_MAX)
     .toSorted((a, b) => a.position.number - b.position.number)
@@ -68,13 +68,15 @@ export const listWaits = (completed: CompletedTrial): readonly number[] =>
 /** Returns the longest lag that the client's retries were seen to outlast, or null if the trials do not show it. */
 export function measureLag(trials: ReadonlyMap<TrialName, CompletedTrial>): LagSurvived | null {
   const stuck = trials.get('stuck-standby')
-  if (stuck === undefined || stuck.verdict.met.length === 0) return null
+  if (stuck === undefined || stuck.verdict.met.length === 0 || stuck.verdict.obstacle === 'delay') return null
   const attempts = listRetried(stuck)
   const last = attempts.at(-1)
   // Only the attempts with the last token count, because each new token must be replicated anew.
-  const first = attempts.find(({ token }) => token === last?.token)
+  const kept = attempts.filter(({ token }) => token === last?.token)
+  const [first] = kept
   const keepsToken = first === attempts[0]
-  const measured = first === undefined || last === undefined ? 0 : Math.max(0, last.at - first.answeredAt)
+  const delay = measureDelay(kept, stuck.run?.ending.exchanges ?? [])
+  const measured = first === undefined || last === undefined ? 0 : Math.max(0, last.at - first.answeredAt - delay.ms)
   const hasGivenUp = (stuck.run?.ending.code ?? null) !== null || !keepsToken
   const shown = !hasGivenUp && trials.get('long-lag')?.verdict.result === 'pass' ? LONG_LAG_MS : 0
   if (!hasGivenUp && attempts.length === 1 && shown === 0) return null

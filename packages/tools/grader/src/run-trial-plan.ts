@@ -13,7 +13,7 @@ import { isAnswered, type Exchange, type Position } from './gateway/exchanges.ts
 import { choosePositions } from './gateway/positions.ts'
 import type { Run } from './run-trial.ts'
 import type { Ending, RequestVerdict, TrialPlan, Verdict } from './trials/trial.ts'
-import { BEYOND_LIMIT, describeBadEnd, TOO_BUSY } from './trials/verdicts.ts'
+import { BEYOND_LIMIT, describeBadEnd } from './trials/verdicts.ts'
 
 export interface CompletedTrial {
   readonly verdict: Verdict
@@ -41,8 +41,8 @@ const skip = (position: Position, reason: string): RequestVerdict => ({
   met: [],
 })
 
-const isAffected = ({ isUnaffected, reason }: RequestVerdict): boolean =>
-  isUnaffected !== true && reason !== BEYOND_LIMIT
+const isAffected = ({ isUnaffected, obstacle }: RequestVerdict): boolean =>
+  isUnaffected !== true && obstacle !== 'limit'
 
 /**
  * Carries out a trial, and returns its result. `runOnce` runs the client with the fault injected into the given
@@ -55,9 +55,7 @@ export async function runTrialPlan(plan: TrialPlan, limit: number, runOnce: RunO
   if (second === null) return null
   const durationMs = first.durationMs + second.durationMs
   if (second.run?.breakdown != null) return { ...second, untestable: first.untestable, durationMs }
-  const counted = second.outcomes.filter(
-    ({ result, reason }) => result === 'fail' || [BEYOND_LIMIT, TOO_BUSY].includes(reason),
-  )
+  const counted = second.outcomes.filter(({ result, obstacle }) => result === 'fail' || obstacle !== undefined)
   if (second.verdict.result !== 'fail' && counted.length === 0) return { ...first, durationMs }
   const byPosition = new Map([...first.outcomes, ...counted].map((outcome) => [outcome.position, outcome]))
   const outcomes = [...byPosition.values()].toSorted((a, b) => a.position.number - b.position.number)
@@ -104,7 +102,8 @@ async function runBatches(plan: TrialPlan, limit: number, runOnce: RunOnce): Pro
   for (const position of abandoned) isChosen.delete(position)
   const outcomes = plan.exposed.map((position): RequestVerdict => {
     const { usual, occurrence } = position
-    if (found.has(position) || !isChosen.has(position)) return found.get(position) ?? skip(position, BEYOND_LIMIT)
+    if (found.has(position) || !isChosen.has(position))
+      return found.get(position) ?? { ...BEYOND_LIMIT, position, met: [] }
     if (failure !== undefined) return skip(position, 'The trial had failed before.')
     // A missing second or later occurrence of a request is excused, because the number of a client's polls can vary.
     const reason = `It did not send ${nameRequest(usual.key, occurrence)} in this trial.`
@@ -217,7 +216,7 @@ function concludeTrial(outcomes: readonly RequestVerdict[], { whyUnmet, share }:
   const affected = outcomes.filter(isAffected)
   const open = affected.find(({ result }) => result !== 'pass')
   const passed = affected.filter(({ result }) => result === 'pass').length
-  const beyond = share === 'first' ? 0 : outcomes.filter(({ reason }) => reason === BEYOND_LIMIT).length
+  const beyond = share === 'first' ? 0 : outcomes.filter(({ obstacle }) => obstacle === 'limit').length
   if (open !== undefined)
     return passed === 0 || open.isUndecided === true
       ? open

@@ -12,11 +12,12 @@ import { AlwaysWatch, hasPolled } from './always-command.ts'
 import type { ClientProcess } from './client-process.ts'
 import type { Difference } from './effects/difference.ts'
 import { Recorder, type Recording } from './effects/recording.ts'
-import { ExchangeLog, isRenewal, type Position } from './gateway/exchanges.ts'
+import { ExchangeLog, isFailure, isRenewal, type Position } from './gateway/exchanges.ts'
 import { PathRedirects } from './gateway/path-redirects.ts'
 import { createLocator } from './gateway/positions.ts'
 import type { Stage } from './gateway/stage.ts'
 import { removeWaitWarning } from './gateway/write-wait.ts'
+import { createExitFollower } from './senders.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
 import { UntilWatch, type StartCheck, type UntilCompanion } from './until-command.ts'
 
@@ -129,6 +130,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   // During an election, keep sending to the former active node, as a load balancer does.
   const findActive = async (): Promise<NodeId> => (active = (await stage.findActive()) ?? active)
   let client: ClientProcess | undefined
+  const followExit = createExitFollower()
   const readQueuedMs = (): number => client?.readQueuedMs() ?? 0
   setup.receive((received, forward, peer) => {
     const request = removeRedirectMark(received)
@@ -149,7 +151,9 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (log.all.length > 0) await always?.check()
         // List the client's processes now, while the one that sent the request is sure to be running.
         const isListed = isTarget || log.all.length === 0
-        const listed = isListed ? { ...described, processes: client?.listProcesses() ?? [] } : described
+        const processes = isListed ? (client?.listProcesses() ?? []) : described.processes
+        if (isTarget) client?.watchDelays()
+        const listed = { ...described, processes, sender: client?.readSender(now) }
         // Restart the timeouts at each new fault, so that the client's waits for many faults do not add up to a
         // timeout.
         if (isTarget) {
@@ -179,6 +183,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
           })
           recorder.add(exchange, request, response)
           respond(fault === 'lose' ? null : response)
+          followExit(exchange.sender, isFailure(exchange))
           return exchange
         }
         await run.handle(arrival, send)

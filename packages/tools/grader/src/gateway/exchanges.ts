@@ -17,6 +17,7 @@ import {
   type ServeInfo,
 } from '@fourtwelve/protocol'
 import { createHash } from 'node:crypto'
+import type { Sender } from '../senders.ts'
 
 export interface Arrival {
   /** Milliseconds since the client started. */
@@ -47,6 +48,8 @@ export interface Arrival {
   readonly userAgent: string
   /** The command lines of the client's processes, if they were listed at the request's first attempt. */
   readonly processes: readonly (readonly string[])[]
+  /** The process that sent the request is known only on Linux, from the first request with a fault on. */
+  readonly sender?: Sender | undefined
   /** The matching request of the baseline run. A retry has the position of its first attempt. */
   readonly position: Position | null
   /** The failed request that this request retries. */
@@ -57,7 +60,7 @@ export interface Arrival {
   readonly waitMs: number
   /** The sum of the waits of all attempts so far. */
   readonly waitedMs: number
-  /** This is how long the client and the gateway queued for a CPU between the attempts. It is at most `waitedMs`. */
+  /** This is how long the client and the gateway queued for a CPU since `previous`. It is at most `waitMs`. */
   readonly queuedMs: number
   /** The number of retries so far that waited less than WAIT_MS_MIN. */
   readonly hastyRetries: number
@@ -243,7 +246,7 @@ export class ExchangeLog {
       attempt: (previous?.attempt ?? 0) + 1,
       waitMs,
       waitedMs: (previous?.waitedMs ?? 0) + waitMs,
-      queuedMs: (previous?.queuedMs ?? 0) + queuedMs,
+      queuedMs,
       hastyRetries: previous === null ? 0 : previous.hastyRetries + Number(waitMs < WAIT_MS_MIN),
     }
   }
@@ -308,7 +311,7 @@ export class ExchangeLog {
 }
 
 /** Returns all attempts of a request up to `last`, in order. */
-function listAttempts(last: Exchange): readonly Exchange[] {
+export function listAttempts(last: Exchange): readonly Exchange[] {
   const attempts: Exchange[] = []
   for (let each: Exchange | null = last; each !== null; each = each.previous) attempts.push(each)
   return attempts.toReversed()

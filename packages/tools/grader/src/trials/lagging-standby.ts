@@ -6,10 +6,18 @@
 import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
 import { findLongestRetries, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
-import { createStormDetector } from './request-storm.ts'
+import { doubtBackoff } from './delays.ts'
+import { createStormDetector, HASTY_REQUESTS_MAX } from './request-storm.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
 import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
-import { countNewTokens, describeHammering, describeRetries, isHammering, NO_STANDBY } from './verdicts.ts'
+import {
+  countNewTokens,
+  describeHammering,
+  describeRetries,
+  HASTY_RETRIES_MAX,
+  isHammering,
+  NO_STANDBY,
+} from './verdicts.ts'
 
 /**
  * How long `stuck-standby` watches a client after the standby first rejects a request. The duration of the run without
@@ -202,7 +210,7 @@ export const stuckStandby: Trial = (context) => {
         isStorm ||= detectStorm(exchange)
         endAfter(isStorm || isHammering(exchange) ? 0 : STUCK_MS + context.baselineMs)
       },
-      judge({ code, exchanges }) {
+      judge(ending) {
         const [target] = targets
         const position = (met.find(isHammering) ?? met[0])?.position ?? target
         if (position === undefined) return []
@@ -213,8 +221,15 @@ export const stuckStandby: Trial = (context) => {
         const hammering =
           describeHammering(met) ?? (isStorm ? `It hammered the standby: ${describeRefusals(met)}.` : null)
         if (hammering !== null) return [{ position, result: 'fail', reason: hammering, met, cause: 'no-wait' }]
-        const reason = describeBackoff(findLongestRetries(exchanges, met), met, code !== null)
-        return [{ position, result: 'pass', reason, met }]
+        const attempts = findLongestRetries(ending.exchanges, met)
+        const extra = met.filter((each) => each.position === null)
+        const doubt =
+          attempts.length > 1
+            ? doubtBackoff(attempts, ending, HASTY_RETRIES_MAX, STUCK_MS)
+            : doubtBackoff(extra, ending, HASTY_REQUESTS_MAX, STUCK_MS)
+        return [
+          { position, result: 'pass', reason: describeBackoff(attempts, met, ending.code !== null), met, ...doubt },
+        ]
       },
     }
   }

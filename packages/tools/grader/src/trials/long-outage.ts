@@ -7,8 +7,9 @@
 
 import { formatWait, nameRequest } from '@fourtwelve/report'
 import type { Exchange, Position } from '../gateway/exchanges.ts'
+import { doubtBackoff } from './delays.ts'
 import type { Ending, RequestVerdict, RunContext, Trial, TrialRun } from './trial.ts'
-import { describeHammering, describeRetries, isHammering, ONLY_STATUS } from './verdicts.ts'
+import { describeHammering, describeRetries, HASTY_RETRIES_MAX, isHammering, ONLY_STATUS } from './verdicts.ts'
 
 /** Matches the request with which `vault kv` asks for the version of the engine, before both reads and writes. */
 const PREFLIGHT = /(?:^|\/)sys\/internal\/ui\//
@@ -51,7 +52,12 @@ function judgeOutage(position: Position, met: readonly Exchange[], ending: Endin
   const open = describeDoubt(request, met, ending)
   if (open !== undefined) return { ...base, result: 'not-exercised', reason: open, isUndecided: true }
   const retries = met.length === 1 ? 'a 503' : describeRetries(met)
-  return { ...base, result: 'pass', reason: `It did no harm after ${retries}.` }
+  return {
+    ...base,
+    result: 'pass',
+    reason: `It did no harm after ${retries}.`,
+    ...doubtBackoff(met, ending, HASTY_RETRIES_MAX),
+  }
 }
 
 /** Returns why a run in which no harm was found still does not pass, or undefined if it passes. */

@@ -113,7 +113,7 @@ function startRun(
       if (exchange.position !== null && catchUpPoints.has(exchange.position)) await catchUp()
     },
     amend(outcome, hit) {
-      if (leftOut.has(hit.position)) return { ...outcome, reason: BEYOND_LIMIT, isUnaffected: false }
+      if (leftOut.has(hit.position)) return { ...outcome, ...BEYOND_LIMIT, isUnaffected: false }
       const problem = problems.get(hit.position)
       if (problem !== undefined) return judgeWrongAnswer(outcome, hit, problem)
       return hit.met.length === 0 && isForwarded(hit.attempts[0]) ? judgeForwarded(hit, testsWrites) : outcome

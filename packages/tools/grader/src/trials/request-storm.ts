@@ -6,7 +6,7 @@ import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
  * The number of extra requests in a row, each sent without a wait after a refusal, that counts as a storm. The limit is
  * higher than that for retries, because a client may try to clean up several paths after an error.
  */
-const HASTY_REQUESTS_MAX = 20
+export const HASTY_REQUESTS_MAX = 20
 
 /**
  * Returns a function that takes each refused request in turn, and returns whether the client is now sending a storm. A

@@ -5,9 +5,18 @@
  */
 
 import { formatWait, nameRequest } from '@fourtwelve/report'
-import { isFailure, isRenewal, isStored, type Arrival, type Exchange, type Position } from '../gateway/exchanges.ts'
+import {
+  isFailure,
+  isRenewal,
+  isStored,
+  listAttempts,
+  type Arrival,
+  type Exchange,
+  type Position,
+} from '../gateway/exchanges.ts'
+import { measureDelay, type Delay } from './delays.ts'
 import type { Ending, RequestVerdict, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
-import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins, TOO_BUSY } from './verdicts.ts'
+import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
 
 /** A request that was targeted with a fault, and all of the client's attempts to send it. */
 export interface Hit {
@@ -65,26 +74,17 @@ export function createSurvivalRun(
       Array.from(hits.values(), (hit) => {
         const outcome = judgeHit(hit, ending, positions)
         const amended = fault.amend?.(outcome, hit) ?? outcome
-        const isUnknown = amended.result === 'pass' && isWaitUnknown(hit, fault)
-        return isUnknown ? { ...amended, result: 'not-exercised', reason: TOO_BUSY } : amended
+        return amended.result === 'pass' ? { ...amended, ...doubtWaits(hit, fault, ending) } : amended
       }),
   }
 }
 
-/** A client can need this much CPU time between a response and its retry without having waited at all. */
-const TURNAROUND_MS_MAX = 30
-
-/**
- * Returns whether the queue for a CPU explains the gaps between a request's attempts, and the fault would have gone on
- * without that delay. This does not prove a failure, because time in the queue can overlap a real wait.
- */
-function isWaitUnknown(hit: Hit, fault: Fault): boolean {
+/** Returns a doubt if delays explain the gaps between a request's attempts, and the fault would have gone on without. */
+function doubtWaits(hit: Hit, fault: Fault, { exchanges }: Ending): Delay['doubt'] {
   const retry = hit.attempts.find(({ previous }) => previous === hit.met.at(-1))
-  if (retry === undefined) return false
-  const { at, queuedMs, attempt } = retry
-  const waitedMs = retry.waitedMs - queuedMs
-  if (waitedMs >= Math.min(queuedMs, (attempt - 1) * TURNAROUND_MS_MAX)) return false
-  return fault.isLasting?.(retry, hit) === false && fault.isLasting({ ...retry, at: at - queuedMs, waitedMs }, hit)
+  if (retry === undefined || fault.isLasting?.(retry, hit) !== false) return null
+  const { ms, doubt } = measureDelay(listAttempts(retry), exchanges)
+  return fault.isLasting({ ...retry, at: retry.at - ms, waitedMs: retry.waitedMs - ms }, hit) ? doubt : null
 }
 
 /** The minimum time that a daemon must be watched after a failed renewal before it can fail for not retrying it. */

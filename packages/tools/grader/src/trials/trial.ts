@@ -150,6 +150,11 @@ export interface Verdict {
   readonly met: readonly Exchange[]
   /** The cause of a failure, if it is not the usual one of the trial. */
   readonly cause?: FailureCause
+  /**
+   * This says what prevented the test. With `limit`, the trial had chosen enough other requests. With `delay`, the
+   * client was too slow to show whether it waits.
+   */
+  readonly obstacle?: 'limit' | 'delay'
 }
 
 /** The verdict on how the client handled the fault at one request. */

@@ -3,18 +3,21 @@
 import { formatWait } from '@fourtwelve/report'
 import { count } from '@fourtwelve/text'
 import type { Exchange } from '../gateway/exchanges.ts'
-import type { Ending } from './trial.ts'
+import type { Ending, Verdict } from './trial.ts'
 
-export const BEYOND_LIMIT = 'This request was not tested, because a trial tests only a limited number of requests.'
+export const BEYOND_LIMIT: Omit<Verdict, 'met'> = {
+  result: 'not-exercised',
+  obstacle: 'limit',
+  reason: 'This request was not tested, because a trial tests only a limited number of requests.',
+}
 export const NO_STANDBY = 'The cluster has no standby: leave out --standbys 0.'
-export const TOO_BUSY = 'It got too little CPU time to show whether it waits.'
 export const ONLY_STATUS = 'It only asked for the status of a node.'
 
 /**
  * The number of hasty retries of one request (retries after less than 90 ms) at which a client counts as hammering the
  * server. A client that starts with a wait of 1 ms and doubles it stays below this number.
  */
-const HASTY_RETRIES_MAX = 8
+export const HASTY_RETRIES_MAX = 8
 
 export const isHammering = ({ hastyRetries }: Exchange): boolean => hastyRetries >= HASTY_RETRIES_MAX
 

@@ -161,6 +161,8 @@ export function startProgram(code: string, surroundings: Surroundings): [ClientP
     exited,
     isAlive: () => isRunning,
     listProcesses: () => client.processes,
+    watchDelays: () => undefined,
+    readSender: () => undefined,
     readQueuedMs: () => 0,
     stop: async () => (end(null), printed.join('').trim()),
     readPrinted: () => printed,

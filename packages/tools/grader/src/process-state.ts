@@ -1,0 +1,46 @@
+/** Reads what Linux reports about one process in `/proc`. A process that has ended has no threads, times or sockets. */
+
+import { readdirSync, statSync } from 'node:fs'
+import { readProcess } from './process-tree.ts'
+
+const NANOS_PER_MS = 1e6
+const MS_PER_TICK = 10
+/** These are the places of two fields in `stat`, counted from the end of the process's name. */
+const FIELDS = { state: 1, start: 20 }
+
+function readField(id: number, name: keyof typeof FIELDS): string | undefined {
+  const [stat = ''] = readProcess(id, 'stat')
+  return stat.slice(stat.lastIndexOf(')')).split(' ')[FIELDS[name]]
+}
+
+/** Returns how long a thread has run and queued for a CPU. The ID of a process stands for its main thread. */
+export function readSchedule(thread: number): readonly [ranMs: number, queuedMs: number] | null {
+  const [ran, queued] = readProcess(thread, 'schedstat').flatMap((text) => text.split(' ').map(Number))
+  return ran === undefined || queued === undefined ? null : [ran / NANOS_PER_MS, queued / NANOS_PER_MS]
+}
+
+/** Returns the time from the machine's boot to the start of the process, or 0 if the process has ended. */
+export const readStartMs = (pid: number): number => Number(readField(pid, 'start') ?? 0) * MS_PER_TICK
+
+/** Returns whether a thread of the process is running, queuing for a CPU or waiting for the disk. */
+export const isBusy = (pid: number): boolean =>
+  listThreads(pid).some((thread) => ['R', 'D'].includes(readField(thread, 'state') ?? ''))
+
+export function listThreads(pid: number): readonly number[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`).map(Number)
+  } catch {
+    return []
+  }
+}
+
+/** Returns whether a process has an open socket other than its standard streams, which Node.js creates as sockets. */
+export function hasSocket(pid: number): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/fd`).some(
+      (fd) => Number(fd) > 2 && statSync(`/proc/${pid}/fd/${fd}`, { throwIfNoEntry: false })?.isSocket() === true,
+    )
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Finds the process that has sent a request, and measures how long it takes to start and to exit. A script that runs one
+ * command for each attempt spends that time between its requests, even if it never waits. This works only on Linux.
+ */
+
+import { sum, sumBy } from '@fourtwelve/protocol'
+import { uptime } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { hasSocket, isBusy, listThreads, readSchedule, readStartMs } from './process-state.ts'
+
+export interface Sender {
+  readonly pid: number
+  /** This is the time at which the process started, on the clock that was given to `read`. */
+  readonly startedAt: number
+  /** This is how long all threads of the process together have run or queued for a CPU. */
+  readonly busyMs: number
+  /** This is how long the process stayed busy after the response. `followExit` sets it. */
+  exitMs?: number
+}
+
+const POLL_INTERVAL_MS = 5
+const EXIT_MS_MAX = 2_000
+
+/**
+ * Returns a function to call after each response. It follows senders from the run's first error on, but not beyond
+ * their own first error, because a process that goes on after that retries by itself.
+ */
+export function createExitFollower(): (sender: Sender | undefined, hasFailed: boolean) => void {
+  let failedPid: number | undefined
+  let latest: Sender | undefined
+  return (sender, hasFailed) => {
+    latest = sender
+    if (sender === undefined || sender.pid === failedPid) return
+    if (hasFailed) failedPid = sender.pid
+    if (failedPid !== undefined) void followExit(sender, () => latest === sender)
+  }
+}
+
+/** Polls a process until it sleeps or has ended, because its times vanish with it. A later response ends that too. */
+async function followExit(sender: Sender, isLatest: () => boolean): Promise<void> {
+  const start = performance.now()
+  // One poll can miss a process whose work is just moving to another thread, so two must agree.
+  for (let idlePolls = 0; idlePolls < 2 && isLatest() && performance.now() - start < EXIT_MS_MAX;) {
+    await sleep(POLL_INTERVAL_MS, null, { ref: false })
+    const elapsedMs = performance.now() - start
+    idlePolls = isBusy(sender.pid) ? 0 : idlePolls + 1
+    if (idlePolls === 0) sender.exitMs = elapsedMs
+  }
+}
+
+export class SenderWatch {
+  #pid: number | undefined
+  readonly #listPids: () => readonly number[]
+
+  constructor(listPids: () => readonly number[]) {
+    this.#listPids = listPids
+  }
+
+  /** Takes the youngest of these processes for the sender, because an older one may be a proxy or its parent. */
+  watch(connected: readonly number[]): void {
+    this.#pid = connected.toSorted((a, b) => readStartMs(b) - readStartMs(a))[0] ?? this.#pid
+  }
+
+  /** Listing all processes is slow, so this method looks for a new sender only if the last one has no connection. */
+  read(now: () => number): Sender | undefined {
+    if (this.#pid !== undefined && !hasSocket(this.#pid)) this.watch(this.#listPids().filter(hasSocket))
+    const pid = this.#pid
+    if (pid === undefined) return undefined
+    const busyMs = sumBy(listThreads(pid), (thread) => sum(readSchedule(thread) ?? []))
+    return { pid, startedAt: readStartMs(pid) + now() - uptime() * 1000, busyMs }
+  }
+}

@@ -1,0 +1,82 @@
+/** Separates a client's waits from its delays, which are the queue for a CPU and the starts of its processes. */
+
+import { sumBy } from '@fourtwelve/protocol'
+import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
+import type { Ending, Verdict } from './trial.ts'
+
+/** A client can need this much CPU time between a response and its retry without having waited at all. */
+const TURNAROUND_MS_MAX = 30
+/** A script's own work between its commands is not measured, and may take this share of the commands' delay. */
+const SCRIPT_SHARE = 0.1
+/** A longer unexplained gap is always a wait. A sleep of 100 ms stays above it, although Linux rounds start times. */
+const RESTART_MS_MAX = 80
+/** The start time of a process can be wrong by this much, because Linux counts it in ticks. */
+const START_ERROR_MS = 10
+
+export interface Delay {
+  /** This is the part of the gaps between the requests that does not count as a wait. */
+  readonly ms: number
+  /** This verdict replaces a pass if the delay explains the gaps. It is no failure, since a delay can overlap a wait. */
+  readonly doubt: Omit<Verdict, 'met'> | null
+}
+
+interface Gap {
+  readonly ms: number
+  readonly startMs: number
+  readonly delayMs: number
+}
+
+const listGaps = (requests: readonly Exchange[], all: readonly Exchange[]): readonly Gap[] =>
+  requests.flatMap((before, at) => {
+    const after = requests[at + 1]
+    if (after === undefined) return []
+    const ms = Math.max(0, after.at - before.answeredAt)
+    const startMs = Math.min(ms, measureRestart(before, after, all))
+    return [{ ms, startMs, delayMs: startMs > 0 ? startMs : after.queuedMs }]
+  })
+
+/** Measures the delays between requests that follow each other, such as the attempts of one request. */
+export function measureDelay(requests: readonly Exchange[], all: readonly Exchange[]): Delay {
+  const gaps = listGaps(requests, all)
+  const delayMs = sumBy(gaps, (gap) => gap.delayMs)
+  const turnaroundMs = sumBy(gaps, ({ startMs }) =>
+    Math.min(RESTART_MS_MAX, TURNAROUND_MS_MAX + SCRIPT_SHARE * startMs),
+  )
+  const explainsGaps = sumBy(gaps, ({ ms }) => ms) - delayMs < Math.min(delayMs, turnaroundMs)
+  const startMs = sumBy(gaps, (gap) => gap.startMs)
+  if (!explainsGaps) return { ms: startMs, doubt: null }
+  const reason = `${startMs > 0 ? 'Its commands start too slowly' : 'It got too little CPU time'} to show whether it waits.`
+  return { ms: delayMs, doubt: { result: 'not-exercised', obstacle: 'delay', reason } }
+}
+
+/**
+ * Returns a doubt if only delays may have kept a client from hammering the server. Such a client has either repeated
+ * its request `repeatsMax` times, or was still repeating it late in the `watchedMs` that the trial gave it.
+ */
+export function doubtBackoff(
+  requests: readonly Exchange[],
+  { code, exchanges }: Ending,
+  repeatsMax: number,
+  watchedMs: number = Infinity,
+): Delay['doubt'] {
+  const { ms, doubt } = measureDelay(requests, exchanges)
+  const hasty = listGaps(requests, exchanges).filter((gap) => gap.ms - gap.delayMs < WAIT_MS_MIN)
+  return hasty.length >= repeatsMax || (code === null && ms > watchedMs / 2) ? doubt : null
+}
+
+/**
+ * Returns how long processes took to exit and to start between two requests. If the new processes overlap, only the
+ * sender of `after` counts, because the others may have run while the client waited.
+ */
+function measureRestart(before: Exchange, after: Exchange, all: readonly Exchange[]): number {
+  if (after.sender === undefined || after.sender.pid === before.sender?.pid) return 0
+  const between = all.slice(all.indexOf(before) + 1, all.indexOf(after) + 1)
+  const starts = [...new Map(between.map((each) => [each.sender?.pid, each])).values()].flatMap(({ sender, at }) =>
+    sender === undefined || sender.startedAt < before.at - START_ERROR_MS ? [] : [{ ...sender, at }],
+  )
+  const isParallel = starts.some(({ startedAt }, place) => startedAt < (starts[place - 1]?.at ?? 0) - START_ERROR_MS)
+  const counted = isParallel ? starts.filter(({ pid }) => pid === after.sender?.pid) : starts
+  const startMs = sumBy(counted, ({ at, startedAt, busyMs }) => Math.max(0, Math.min(at - startedAt, busyMs)))
+  const exited = [before.sender, ...counted.slice(0, -1)]
+  return startMs === 0 ? 0 : startMs + sumBy(exited, (sender) => sender?.exitMs ?? 0)
+}

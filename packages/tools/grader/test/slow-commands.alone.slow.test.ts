@@ -1,0 +1,32 @@
+/** Grades scripts that start a command for each attempt, and whose commands compute before they send their request. */
+
+import { describe, expect, test } from 'vitest'
+import { lacks } from '../../../../test/kit/skip.ts'
+import { grade } from './run-grade.ts'
+
+const READ = `
+  while (performance.now() < 500);
+  const headers = { 'X-Vault-Token': process.env.VAULT_TOKEN }
+  http.get(process.env.VAULT_ADDR + '/v1/secret/data/app', { headers }, ({ statusCode }) => {
+    if (statusCode === 200 || process.argv[1] === undefined) process.exit(Number(statusCode !== 200))
+    setTimeout(process.exit, Number(process.argv[1]), 1)
+  })`
+
+describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands', () => {
+  test.each([
+    ['between its commands', 'until "$@"; do sleep 0.3; done'],
+    ['before a command exits', 'until "$@" 300; do :; done'],
+  ])('passes if it sleeps %s', async (_, script) => {
+    expect(await gradeLoop(script)).toMatchObject({ code: 0, results: { 'rate-limit': 'pass' } })
+  })
+
+  test('does not pass without a wait', async () => {
+    const { code, trials } = await gradeLoop('until "$@"; do :; done')
+    const reason = 'Its commands start too slowly to show whether it waits.'
+    expect(trials['rate-limit']).toMatchObject({ result: 'not-exercised', reason, coverage: 'partial' })
+    expect(code).toBe(2)
+  })
+})
+
+const gradeLoop = (script: string) =>
+  grade(['--strict', '--only', 'rate-limit'], ['sh', '-c', script, 'sh', process.execPath, '-e', READ])
