@@ -7,6 +7,7 @@
 import {
   clusterLink,
   clusterOf,
+  countLeading,
   micros,
   milliseconds,
   NO_INDEX,
@@ -133,13 +134,7 @@ export class ReplicationLag {
 
 /** The position of the first commit with a higher index. */
 function firstAfter(commits: readonly Commit[], index: WalIndex): number {
-  let [low, high] = [0, commits.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((commits[middle]?.index ?? Infinity) <= index) low = middle + 1
-    else high = middle
-  }
-  return low
+  return countLeading(commits, (commit) => commit.index <= index)
 }
 
 const slotOf = (t: Micros): number => Math.floor(t / SAMPLED_EVERY)

@@ -5,7 +5,7 @@
  * Times are in milliseconds from the start of the run. They are rounded, because a recording is part of a file.
  */
 
-import { clusterOf, isBehind, type DialectName, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, countLeading, isBehind, type DialectName, type NodeId } from '@fourtwelve/protocol'
 import type { JobOutcome } from '@fourtwelve/scenario'
 import type { ExchangeText } from './exchange-text.ts'
 
@@ -102,36 +102,18 @@ export interface RecordedJob extends JobName {
 /** Returns the last index that a node had applied at a time. */
 export function appliedAt({ applied }: Recording, node: NodeId, time: number): number {
   const list = applied[node] ?? []
-  let [low, high] = [0, list.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((list[middle]?.[0] ?? Infinity) <= time) low = middle + 1
-    else high = middle
-  }
-  return list[low - 1]?.[1] ?? 0
+  return list[countLeading(list, ([at]) => at <= time) - 1]?.[1] ?? 0
 }
 
 /** When a node applied an entry. Null if it did not. */
 export function appliedTime({ applied }: Recording, node: NodeId, index: number): number | null {
   const list = applied[node] ?? []
-  let [low, high] = [0, list.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((list[middle]?.[1] ?? Infinity) < index) low = middle + 1
-    else high = middle
-  }
-  return list[low]?.[0] ?? null
+  return list[countLeading(list, ([, through]) => through < index)]?.[0] ?? null
 }
 
 /** Returns the index of the last entry that was written by a time. */
 export function lastWritten({ written, firstIndex }: Recording, time: number): number {
-  let [low, high] = [0, written.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((written[middle] ?? Infinity) <= time) low = middle + 1
-    else high = middle
-  }
-  return firstIndex + low - 1
+  return firstIndex + countLeading(written, (at) => at <= time) - 1
 }
 
 export const writtenTime = ({ written, firstIndex }: Recording, index: number): number | null =>

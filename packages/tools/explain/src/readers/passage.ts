@@ -3,6 +3,7 @@
  * functions here return the context around a position in a passage.
  */
 
+import { countLeading } from '@fourtwelve/protocol'
 import { MESSAGE_LENGTH_MAX, type Message, type Status } from './find-messages.ts'
 import { findSource, type Source } from './find-source.ts'
 import type { KnownError } from '../catalog/known-error.ts'
@@ -56,21 +57,6 @@ export interface Match {
  */
 const LINE_REACH = 300
 
-/**
- * Returns the number of items that satisfy `passes`, using a binary search. The list must be sorted so that all of
- * those items come first.
- */
-export function countUpTo<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const item = items[middle]
-    if (item !== undefined && passes(item)) low = middle + 1
-    else high = middle
-  }
-  return low
-}
-
 export function findLine({ text }: Passage, at: number): { readonly start: number; readonly end: number } {
   const before = text.slice(Math.max(0, at - LINE_REACH), at)
   const after = text.slice(at, at + LINE_REACH)
@@ -99,7 +85,7 @@ export function findRequest(passage: Passage, at: number): string {
 export function findSourceAt(passage: Passage, at: number): Source {
   const { text, statuses } = passage
   const { start, end } = findLine(passage, at)
-  const next = statuses[countUpTo(statuses, (status) => status.start <= end)]?.start ?? Infinity
+  const next = statuses[countLeading(statuses, (status) => status.start <= end)]?.start ?? Infinity
   return findSource({
     line: text.slice(start, end),
     // The response ends no later than the next status. An HTML error page repeats its status in its title, but the

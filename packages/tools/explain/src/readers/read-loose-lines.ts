@@ -3,8 +3,9 @@
  * keywords, because clients word their failures in countless ways.
  */
 
+import { countLeading } from '@fourtwelve/protocol'
 import { findSource, isAboutVault } from './find-source.ts'
-import { countUpTo, findLine, findSourceAt, type Match, type Passage, type Sighting } from './passage.ts'
+import { findLine, findSourceAt, type Match, type Passage, type Sighting } from './passage.ts'
 import { findSubject, SUBJECT_WORDS } from '../catalog/subjects.ts'
 
 const FAILURE =
@@ -36,13 +37,13 @@ export function readLooseLines(passage: Passage, matches: readonly Match[]): rea
   // Search for topic keywords only if the text mentions Vault. Topics apply only to Vault's messages, and the pattern
   // with all keywords is slow to compile.
   for (const { index: at } of text.matchAll(mentionsVault ? SIGNS : new RegExp(ERROR_MARK, 'g'))) {
-    if (at < readUpTo || at < (messages[countUpTo(messages, ({ head }) => head <= at) - 1]?.end ?? 0)) continue
+    if (at < readUpTo || at < (messages[countLeading(messages, ({ head }) => head <= at) - 1]?.end ?? 0)) continue
     const { start, end } = findLine(passage, at)
     readUpTo = end
     const line = text.slice(start, end)
     if (COMMENT_OR_COMMAND.test(line)) continue
     const overlaps = (parts: readonly { readonly start: number; readonly end: number }[]): boolean =>
-      (parts[countUpTo(parts, (part) => part.end <= start)]?.start ?? Infinity) < end
+      (parts[countLeading(parts, (part) => part.end <= start)]?.start ?? Infinity) < end
     if (INTRODUCTION.test(text.slice(start, start + INTRODUCTION_REACH))) continue
     const isError = ERROR_MARK.test(line) && ![matches, messages, statuses].some(overlaps)
     const subject = mentionsVault && FAILURE.test(line) ? findSubject(line, 'client') : null

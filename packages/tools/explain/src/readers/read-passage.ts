@@ -12,6 +12,7 @@
  * client's.
  */
 
+import { countLeading } from '@fourtwelve/protocol'
 import { REVOCATION_FAILED } from '../catalog/background-events.ts'
 import { findMessages, findStatuses, MESSAGE_LENGTH_MAX, type Message, type Status } from './find-messages.ts'
 import { findOtherTarget, findSource, isAboutVault, type Source } from './find-source.ts'
@@ -19,7 +20,7 @@ import type { KnownError } from '../catalog/known-error.ts'
 import { findByStatus, KNOWN_ERRORS } from '../catalog/known-errors.ts'
 import { BACKGROUND_WRITE } from '../catalog/log-events.ts'
 import { SERVER_CALL_FAILED } from '../catalog/outage-errors.ts'
-import { countUpTo, findLine, findRequest, findSourceAt, type Match, type Passage, type Sighting } from './passage.ts'
+import { findLine, findRequest, findSourceAt, type Match, type Passage, type Sighting } from './passage.ts'
 import { PROXY_UNAVAILABLE } from '../catalog/proxy-errors.ts'
 import { readLooseLines } from './read-loose-lines.ts'
 import { findSubject } from '../catalog/subjects.ts'
@@ -60,7 +61,7 @@ export function readPassage(text: string): readonly Sighting[] {
   const loose: Match[] = []
   const found = findMatches(passage)
   for (const match of found) {
-    const message = passage.messages[countUpTo(passage.messages, ({ head }) => head <= match.start) - 1]
+    const message = passage.messages[countLeading(passage.messages, ({ head }) => head <= match.start) - 1]
     const isInside = message !== undefined && match.start < message.end
     if (!isInside) loose.push(match)
     else if (match.end > message.start) inMessages.get(message)?.push(match)
@@ -104,7 +105,7 @@ function findMatches(passage: Passage): readonly Match[] {
 }
 
 function isStartOfMessage({ text, messages }: Passage, at: number): boolean {
-  const message = messages[countUpTo(messages, ({ start }) => start <= at) - 1]
+  const message = messages[countLeading(messages, ({ start }) => start <= at) - 1]
   return message?.start === at || BEFORE_MESSAGE.test(text.slice(Math.max(0, at - BEFORE_MESSAGE_REACH), at))
 }
 
@@ -249,19 +250,19 @@ function chooseForLog(line: string, matches: readonly Match[], kind: Message['ki
  * response body, which follows the status line and the headers.
  */
 function findStatusBefore({ statuses }: Passage, at: number): number | null {
-  const last = statuses[countUpTo(statuses, ({ start }) => start < at) - 1]
+  const last = statuses[countLeading(statuses, ({ start }) => start < at) - 1]
   return last !== undefined && at - last.end <= MESSAGE_LENGTH_MAX ? last.status : null
 }
 
 function isAlone(passage: Passage, status: Status, loose: readonly Match[]): boolean {
   const { messages, statuses } = passage
-  const before = countUpTo(messages, ({ head }) => head < status.end)
+  const before = countLeading(messages, ({ head }) => head < status.end)
   if (status.start < (messages[before - 1]?.end ?? 0)) return false
   const { start, end } = findLine(passage, status.start)
   // Ignore a status before "Error making API request". The Go client prints Vault's status after these words, so an
   // earlier one belongs to the program that wraps the error.
   if (passage.text.slice(status.end, end).includes('Error making API request')) return false
-  if ((loose[countUpTo(loose, (match) => match.end <= start)]?.start ?? Infinity) < end) return false
+  if ((loose[countLeading(loose, (match) => match.end <= start)]?.start ?? Infinity) < end) return false
   const body = messages[before]
   if (body?.kind !== 'response' || body.head - status.end > MESSAGE_LENGTH_MAX) return true
   // Ignore a status that precedes Vault's error on the same line, because it belongs to the program that wraps the
@@ -271,8 +272,8 @@ function isAlone(passage: Passage, status: Status, loose: readonly Match[]): boo
   // status appears in between.
   const isLast = statuses
     .slice(
-      countUpTo(statuses, (other) => other.start <= status.start),
-      countUpTo(statuses, (other) => other.start < body.head),
+      countLeading(statuses, (other) => other.start <= status.start),
+      countLeading(statuses, (other) => other.start < body.head),
     )
     .every((other) => other.status === status.status)
   return !isLast || (body.status ?? status.status) !== status.status
