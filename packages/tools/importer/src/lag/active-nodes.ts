@@ -3,7 +3,7 @@
  * write or executes a forwarded request, and only a standby forwards.
  */
 
-import { countUpTo } from '../log/count-up-to.ts'
+import { countLeading } from '@fourtwelve/protocol'
 import { isDeletion, isKv, isUndeletion, isWrite } from '../log/operation.ts'
 import { OUTCOME } from '../log/outcome.ts'
 import { NO_TOKEN } from '../log/digest.ts'
@@ -76,7 +76,7 @@ export class ActiveNodes {
 
   roleOf(node: number, time: number): NodeRole {
     if (this.#mixed.has(node) || this.#terms.length === 0) return 'unknown'
-    const next = countUpTo(this.#terms, time, ({ from }) => from)
+    const next = countLeading(this.#terms, ({ from }) => from <= time)
     const [before, after] = [this.#terms[next - 1], this.#terms[next]]
     if (before !== undefined && time <= before.to) return before.node === node ? 'active' : 'standby'
     const mayStillLead = before?.node === node && !this.#hasForwarded(node, before.to, time)
@@ -107,7 +107,7 @@ export class ActiveNodes {
 
   #hasForwarded(node: number, from: number, to: number): boolean {
     const times = this.#forwardings.get(node) ?? []
-    return (times[countUpTo(times, from, (time) => time)] ?? Infinity) <= to
+    return (times[countLeading(times, (time) => time <= from)] ?? Infinity) <= to
   }
 }
 

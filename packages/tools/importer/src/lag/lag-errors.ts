@@ -3,13 +3,12 @@
  * it serves as the control group: if standbys refuse requests that the active node accepts, lag is the cause.
  */
 
-import { sumBy } from '@fourtwelve/protocol'
+import { countLeading, sumBy } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { Action } from '../log/operation.ts'
 import { OUTCOME, type Method, type Refusal } from '../log/outcome.ts'
 import type { History, LoggedRequest, RequestLog } from '../log/request-log.ts'
 import { ActiveNodes, type NodeRole } from './active-nodes.ts'
-import { countUpTo } from '../log/count-up-to.ts'
 import { judgeKind, type Blamed } from './judge-kind.ts'
 import type { Refused, JudgingSources } from './refusals.ts'
 import { RelatedWrites } from './related-writes.ts'
@@ -185,7 +184,7 @@ function countRetried({ rows }: RequestKind, errors: readonly Refused[], { log, 
   }
   return errors.filter(({ request, write }) => {
     const times = successes.get(identify(request.row)) ?? []
-    const retry = times[countUpTo(times, request.began, (time) => time)]
+    const retry = times[countLeading(times, (time) => time <= request.began)]
     if (retry === undefined || retry - request.began > RETRY_TIME_MAX) return false
     return write === null || !writes.isRepeated(write, retry)
   }).length

@@ -1,7 +1,7 @@
 /** Finds the write that a standby may have lacked when it refused a request. */
 
+import { countLeading } from '@fourtwelve/protocol'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
-import { countUpTo } from '../log/count-up-to.ts'
 import { listDeciding, listNeeded, listWritten, type Subject } from './write-subjects.ts'
 
 export interface RelatedWrite {
@@ -106,7 +106,7 @@ export class RelatedWrites {
   ): { before: LoggedRequest | null; after: LoggedRequest | null; total: number } {
     const rows = this.#writes.get(subject) ?? []
     // Search slightly before `time`, so that a retry that is itself a write is not found as the write before it.
-    const next = countUpTo(rows, time - 1e-3, (row) => this.#log.at(row).began)
+    const next = countLeading(rows, (row) => this.#log.at(row).began <= time - 1e-3)
     const read = (row: number | undefined): LoggedRequest | null => (row === undefined ? null : this.#log.at(row))
     return { before: read(rows[next - 1]), after: read(rows[next]), total: rows.length }
   }

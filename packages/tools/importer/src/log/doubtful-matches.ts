@@ -4,7 +4,7 @@
  * standby and leaves a second record there. A late twin is doubtful only if this does not rule out a retry.
  */
 
-import { countUpTo } from './count-up-to.ts'
+import { countLeading } from '@fourtwelve/protocol'
 import type { LoggedRequest, RequestDetails } from './logged-request.ts'
 import { OUTCOME } from './outcome.ts'
 
@@ -84,7 +84,7 @@ function createOvertakingTest(log: Log, twins: ReadonlyMap<number, number>): (ma
   return (match) => {
     const prompt = promptByStandby.get(log.detailsAt(match[0]).node) ?? []
     const { ended } = log.at(match[0])
-    const nextTwin = twins.get(prompt[countUpTo(prompt, ended, timeOf)] ?? -1)
+    const nextTwin = twins.get(prompt[countLeading(prompt, (each) => timeOf(each) <= ended)] ?? -1)
     const [answered, delay] = [nextTwin === undefined ? Infinity : log.at(nextTwin).ended, measureDelay(log, match)]
     return answered - ended < Math.min(delay / 2, delay - PROMPT_TIME_MAX)
   }

@@ -1,5 +1,6 @@
 /** Indexes the writes of a log by path, to find the writes before and after a read. */
 
+import { countLeading } from '@fourtwelve/protocol'
 import { consultsPath, isDeletion, isWrite } from '../log/operation.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 
@@ -51,14 +52,7 @@ export class WriteIndex {
    * be inserted.
    */
   #search(path: number, time: number): number {
-    let [low, high] = [0, this.#rows.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const other = this.#paths[middle] ?? 0
-      if (other < path || (other === path && (this.#ends[middle] ?? 0) < time)) low = middle + 1
-      else high = middle
-    }
-    return low
+    return countLeading(this.#paths, (other, at) => other < path || (other === path && (this.#ends[at] ?? 0) < time))
   }
 
   *#walk(path: number, from: number, step: number): Iterable<LoggedRequest> {
