@@ -12,6 +12,7 @@ import { stopProcesses } from '@fourtwelve/benchmark/servers/processes'
 import { startCluster } from '../clone-cluster.ts'
 import { run } from '../command.ts'
 import { printRows, showProgress, writeResult } from '../result.ts'
+import { createMemoryProbe } from './memory.ts'
 
 const MIB = 2 ** 20
 const STANDBYS = 2
@@ -38,12 +39,14 @@ await run(
 
 async function measureLargeNode(tokens: number): Promise<Section> {
   const hundredth = Math.ceil(tokens / 100)
-  const large = await startCluster({ standbys: 0 })
+  const probe = createMemoryProbe()
+  const large = await startCluster({ standbys: 0, env: probe.env })
   let slowestMs = 0
   for (let percent = 0; percent < 100; percent += 10) {
     showProgress(`creating ${rounded(tokens)} tokens: ${percent}%`)
     slowestMs = Math.max(slowestMs, (await runRound(large.active, SERVICE, forRequests(10 * hundredth))).maxMs)
   }
+  const heapBytes = await probe.measure(large)
   const bytes = large.memoryBytes()
   const small = await startCluster({ standbys: 0 })
   await runRound(small.active, SERVICE, forRequests(4 * hundredth))
@@ -53,6 +56,7 @@ async function measureLargeNode(tokens: number): Promise<Section> {
     ratios.push((await runRound(large.active, SERVICE, forRequests(hundredth))).cpuMicros / base.cpuMicros)
   }
   const rows: readonly Row[] = [
+    { name: 'heap', value: heapBytes / MIB, unit: 'MiB' },
     { name: 'memory without mapped files', value: bytes / MIB, unit: 'MiB' },
     {
       name: 'CPU time, ratio to new node',
@@ -69,19 +73,22 @@ async function measureLargeNode(tokens: number): Promise<Section> {
 interface Sample {
   readonly perSecond: number
   readonly tokens: number
+  readonly heapMib: number
   readonly memoryMib: number
   readonly filesMib: number
 }
 
 async function soak(minutes: number): Promise<readonly Sample[]> {
-  const cluster = await startCluster({ standbys: STANDBYS })
+  const probe = createMemoryProbe()
+  const cluster = await startCluster({ standbys: STANDBYS, env: probe.env })
   const seconds = (60 * minutes) / STEPS
   const samples: Sample[] = []
   for (let step = 1; step <= STEPS; step++) {
     const { perSecond } = await runRound(cluster.active, create({ ttl: `${seconds}s` }), forMs(1000 * seconds))
     const tokens = await countTokens(cluster.active)
+    const heapMib = Math.round((await probe.measure(cluster)) / MIB)
     const [memoryMib, filesMib] = [Math.round(cluster.memoryBytes() / MIB), Math.round(cluster.fileBytes() / MIB)]
-    samples.push({ perSecond: Math.round(perSecond), tokens, memoryMib, filesMib })
+    samples.push({ perSecond: Math.round(perSecond), tokens, heapMib, memoryMib, filesMib })
     showProgress(
       `${step}/${STEPS}: ${rounded(perSecond)}/s, ${rounded(tokens)} tokens, memory ${memoryMib} MiB, files ${filesMib} MiB`,
     )
@@ -115,6 +122,10 @@ function soakSection(minutes: number, samples: readonly Sample[]): Section {
         target: FLAT,
         reason: 'Tokens were created faster than expired ones were deleted.',
       },
+      ...rowsOf(
+        'heap',
+        samples.map(({ heapMib }) => heapMib),
+      ),
       ...rowsOf(
         'memory',
         samples.map(({ memoryMib }) => memoryMib),
