@@ -25,6 +25,8 @@ const SETTLING_MS = 30_000
 /** Each fault is delayed by a random time up to this, so that it does not synchronize with timers or other clusters. */
 const JITTER_MS = 4_000
 const OUTAGE_MS_MAX = 90_000
+/** A step-down takes about 0.6 s, or a second more if a standby connects too early (docs/vault/failover.md#finding). */
+const SLOW_STEP_DOWN_MS = 1_500
 const NEAR: Target = { within: 0.3 }
 const REASON =
   'A busy machine slows real processes down, and the simulation does not have that. Measure again when it is quiet.'
@@ -132,8 +134,8 @@ async function measure(groups: readonly (readonly Subject[])[], kind: FailoverKi
   return [...live.map((outages) => outages.flat()), simulateFailovers(kind, SIMULATED_RUNS)]
 }
 
-function sectionOf(title: string, measured: Samples, figure: keyof Outage, target?: Target): Section {
-  const [vault, ...ours] = measured.map((outages) => outages.map((outage) => outage[figure]))
+function sectionOf(title: string, measured: Samples): Section {
+  const [vault, ...ours] = measured.map((outages) => outages.map((outage) => outage.anyNode))
   const rowOf = (name: string, samples: readonly number[] = [], rival?: readonly number[]): Row => ({
     name: `${name}, ${samples.length} times`,
     unit: 'ms',
@@ -141,9 +143,23 @@ function sectionOf(title: string, measured: Samples, figure: keyof Outage, targe
   })
   const rows = ['serve', 'simulation'].map((name, at) => ({
     ...rowOf(name, ours[at], vault),
-    ...(target && { target, reason: REASON }),
+    target: NEAR,
+    reason: REASON,
   }))
   return { title, rows: [rowOf(versionOf(VAULT) ?? VAULT, vault), ...rows] }
+}
+
+/** Reports a share, because the times fall into two groups, between which a median would jump from run to run. */
+function countSlowStepDowns(measured: Samples): Section {
+  const rows = [versionOf(VAULT) ?? VAULT, 'serve', 'simulation'].map((name, at): Row => {
+    const outages = measured[at] ?? []
+    const slow = outages.filter(({ allStandbys }) => allStandbys > SLOW_STEP_DOWN_MS)
+    return { name: `${name}, ${outages.length} times`, unit: '%', value: (100 * slow.length) / outages.length }
+  })
+  return {
+    title: `Step-downs in which a former standby accepts no write for over ${SLOW_STEP_DOWN_MS / 1000} s.`,
+    rows,
+  }
 }
 
 interface Options {
@@ -172,16 +188,16 @@ await run(
       printRows(sections)
     }
     const title = `Second step-down after ${STEP_DOWN_GAP_MS / 1000} s, until any node accepts a write.`
-    report('failover-second-step-down', [sectionOf(title, await measure(groups, 'second step-down'), 'anyNode', NEAR)])
+    report('failover-second-step-down', [sectionOf(title, await measure(groups, 'second step-down'))])
     if (secondStepDown) return
     await sleep(STEP_DOWN_PERIOD_MS)
     const stepDowns = await measure(groups, 'step-down')
     await sleep(STEP_DOWN_PERIOD_MS)
     const crashes = await measure(groups, 'crash')
     report('failover', [
-      sectionOf('Step-down, until any node accepts a write.', stepDowns, 'anyNode', NEAR),
-      sectionOf('Step-down, until both former standbys accept one.', stepDowns, 'allStandbys'),
-      sectionOf('Crash, until any node accepts a write.', crashes, 'anyNode', NEAR),
+      sectionOf('Step-down, until any node accepts a write.', stepDowns),
+      countSlowStepDowns(stepDowns),
+      sectionOf('Crash, until any node accepts a write.', crashes),
     ])
   },
 )

@@ -22,7 +22,7 @@ export const FLAT: Target = { atMost: 1.2 }
 export interface Row {
   readonly name: string
   readonly value: number
-  readonly unit: 'requests/s' | 'seeds/s' | 'ms' | 'µs' | 'bytes' | 'MB' | 'MiB' | 'times'
+  readonly unit: 'requests/s' | 'seeds/s' | 'ms' | 'µs' | 'bytes' | 'MB' | 'MiB' | 'times' | '%'
   /** The same figure for the system that the row is compared with. */
   readonly rival?: number
   /** A quarter of the rounds gave less than the first value, and a quarter more than the second. */
