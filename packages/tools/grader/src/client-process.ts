@@ -13,9 +13,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
 import { CpuQueueWatch } from './cpu-queue.ts'
 import { findErrorLine } from './error-line.ts'
+import type { Sender } from './gateway/exchanges.ts'
 import { hasSocket } from './process-state.ts'
 import { createMarker, readProcess, trackProcessTree } from './process-tree.ts'
-import { SenderWatch, type Sender } from './senders.ts'
+import { SenderWatch } from './senders.ts'
 import { killIfOrphaned } from './watchdog.ts'
 
 export type Words = readonly [file: string, ...rest: string[]]

@@ -1,22 +1,13 @@
 /**
- * Finds the process that has sent a request, and measures how long it takes to start and to exit. A script that runs one
- * command for each attempt spends that time between its requests, even if it never waits. This works only on Linux.
+ * Finds the process that has sent a request, and measures how long it takes to start and to exit. A script that runs
+ * one command for each attempt spends that time between its requests, even if it never waits. This needs Linux.
  */
 
 import { sum, sumBy } from '@fourtwelve/protocol'
 import { uptime } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Sender } from './gateway/exchanges.ts'
 import { hasSocket, isBusy, listThreads, readSchedule, readStartMs } from './process-state.ts'
-
-export interface Sender {
-  readonly pid: number
-  /** This is the time at which the process started, on the clock that was given to `read`. */
-  readonly startedAt: number
-  /** This is how long all threads of the process together have run or queued for a CPU. */
-  readonly busyMs: number
-  /** This is how long the process stayed busy after the response. `followExit` sets it. */
-  exitMs?: number
-}
 
 const POLL_INTERVAL_MS = 5
 const EXIT_MS_MAX = 2_000

@@ -17,7 +17,16 @@ import {
   type ServeInfo,
 } from '@fourtwelve/protocol'
 import { createHash } from 'node:crypto'
-import type { Sender } from '../senders.ts'
+
+export interface Sender {
+  readonly pid: number
+  /** This is the time at which the process started, on the clock of `Arrival.at`. */
+  readonly startedAt: number
+  /** This is how long all threads of the process together have run or queued for a CPU. */
+  readonly busyMs: number
+  /** This is how long the process stayed busy after the response. `followExit` sets it. */
+  exitMs?: number
+}
 
 export interface Arrival {
   /** Milliseconds since the client started. */

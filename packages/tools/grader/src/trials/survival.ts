@@ -79,7 +79,7 @@ export function createSurvivalRun(
   }
 }
 
-/** Returns a doubt if delays explain the gaps between a request's attempts, and the fault would have gone on without. */
+/** Returns a doubt if delays explain the gaps between attempts, and the fault would have gone on without them. */
 function doubtWaits(hit: Hit, fault: Fault, { exchanges }: Ending): Delay['doubt'] {
   const retry = hit.attempts.find(({ previous }) => previous === hit.met.at(-1))
   if (retry === undefined || fault.isLasting?.(retry, hit) !== false) return null
