@@ -27,7 +27,14 @@ export { runJson, runJsonLine, paceJson, type PaceJson, type RunJson } from './r
 export type { LiveReport, RunReport } from './run/run-report.ts'
 export { runLine, runText } from './run/run-text.ts'
 export { cutLines, fitItems, fitScreen } from './run/fit-screen.ts'
-export { describeUnchecked, isUnchecked, joinUnchecked, suggestCheck, type Unchecked } from './run/unchecked.ts'
+export {
+  describeUnchecked,
+  isUnchecked,
+  joinUnchecked,
+  suggestCheck,
+  UNCHECKED_REASONS,
+  type Unchecked,
+} from './run/unchecked.ts'
 export { describeSkippedChecks } from './run/skipped-checks.ts'
 export { judgeRun } from './run/run-verdict.ts'
 export { isCountedBy, listWrongJobs, type JobGroup, type ReadCount } from './run/unchecked-jobs.ts'

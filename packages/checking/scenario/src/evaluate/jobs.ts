@@ -57,8 +57,6 @@ export class JobRecord {
   missedWrites = 0
   /** The time that the job spent waiting for another job's write. It is not counted in the job's duration. */
   waited: Micros = micros(0)
-  /** This flag is true if a node has forwarded at least one of the job's requests. */
-  isForwarded = false
 
   constructor(client: string, nth: number, began: Micros, isStrict: boolean = false) {
     this.#isStrict = isStrict

@@ -87,7 +87,6 @@ export class Measurements {
   readonly arrivals: Map<string, { readonly jobs: number; readonly time: number }> = new Map()
   readonly #staleReads = new StaleReads()
   #missedWrites = 0
-  #forwardedJobs = 0
   #lastJobEnd = micros(0)
   readonly #unsupported = new Set<string>()
   /** The active node of each cluster. */
@@ -115,7 +114,6 @@ export class Measurements {
       this.#explain(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
-        job.isForwarded ||= served.forwarded !== null
         this.flowSteps.record(client, position, { request, reply, served }, (node) => this.#isActive(node))
         if (isStale)
           this.flowSteps.recordStale(
@@ -163,8 +161,7 @@ export class Measurements {
     }
   }
 
-  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites, isForwarded }: JobRecord): void {
-    this.#forwardedJobs += Number(isForwarded)
+  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
     this.#missedWrites += missedWrites
     this.#lastJobEnd = ended
     for (const { counts, jobTimes } of this.#tallies(client)) {
@@ -209,10 +206,6 @@ export class Measurements {
   /** Why attempts of a client were rejected, other than for lag. The most frequent reason is first. */
   rejections(client: string): readonly Rejection[] {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
-  }
-
-  forwardedJobs(): number {
-    return this.#forwardedJobs
   }
 
   /** Returns the jobs a second that the clients have started together, or null if no client repeats its flow. */

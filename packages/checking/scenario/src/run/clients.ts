@@ -35,7 +35,7 @@ const COUNT_DIGITS = 12
 interface ClientDeps {
   readonly counters: RunCounters
   readonly measurements: Measurements
-  readonly onJob: (job: FinishedJob) => void
+  readonly onJob: (job: FinishedJob, waited: number) => void
 }
 
 type ClientScenario = Pick<Scenario, 'duration' | 'values' | 'server' | 'clients'>
@@ -145,7 +145,7 @@ function createRunner(
         if (job !== null) {
           const finished = job.end(cluster.now())
           measurements.job(finished, job)
-          onJob(finished)
+          onJob(finished, job.waited)
         }
         ended?.()
         running -= 1

@@ -41,10 +41,10 @@ export interface RunObserver {
 /** Gets a request of a client with its result. `id` is that of its `call` in the history. */
 export type OnExchange = (id: number, request: VaultRequest, result: SendResult) => void
 
-/** `onJob` is called for each job when it ends. */
+/** `onJob` is called for each job when it ends, with the time that the job has waited for a hand-over. */
 export function prepareRun(
   scenario: Scenario,
-  onJob: (job: FinishedJob) => void = () => undefined,
+  onJob: (job: FinishedJob, waited: number) => void = () => undefined,
   onExchange?: OnExchange,
 ): RunObserver {
   /** The measurements are null until the scenario starts. */
@@ -81,7 +81,10 @@ function activeNodes(cluster: Cluster): readonly NodeId[] {
 function start(
   scenario: Scenario,
   cluster: Cluster,
-  { measurements, onJob }: { readonly measurements: Measurements; readonly onJob: (job: FinishedJob) => void },
+  {
+    measurements,
+    onJob,
+  }: { readonly measurements: Measurements; readonly onJob: (job: FinishedJob, waited: number) => void },
   over: (run: ScenarioRun) => void,
 ): void {
   const { cooldown, clients } = scenario

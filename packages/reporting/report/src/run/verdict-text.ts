@@ -97,6 +97,7 @@ export function verdictReason(report: RunReport): string {
       if (unsupported.length > 0) return notSimulated(unsupported)
       const missing = mustHappen.filter(({ holds }) => !holds).map(({ text }) => text)
       if (missing.length > 0) return `did not happen: ${missing.join(', ')}`
+      if (report.live?.whyStopped != null) return 'this machine could not keep up'
       return counts.operations === 0
         ? 'no request was sent'
         : "nothing is expected: add `expect` to a step, or expect: {must_happen: ['http_412 >= 1']}"
