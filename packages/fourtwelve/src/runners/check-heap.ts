@@ -40,10 +40,14 @@ export function checkPlannedFlows({ clients, duration }: Scenario): void {
     )
 }
 
-const createFullHeapError = (): UserError => createMemoryError('the run needs more memory than Node has', readHeapMib())
+export const createFullHeapError = (): UserError =>
+  createMemoryError('the run needs more memory than Node has', readHeapMib())
+
+export const isHeapNearlyFull = (): boolean =>
+  getHeapStatistics().used_heap_size / MIB > (readHeapMib() * HEAP_PERCENT_MAX) / 100
 
 export function checkHeap(): void {
-  if (getHeapStatistics().used_heap_size / MIB > (readHeapMib() * HEAP_PERCENT_MAX) / 100) throw createFullHeapError()
+  if (isHeapNearlyFull()) throw createFullHeapError()
 }
 
 /** Whether Node.js has ended a worker thread with this error because the thread's heap was full. */

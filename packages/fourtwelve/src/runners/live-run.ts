@@ -3,7 +3,7 @@
  * checks are those of a simulated run. There is no fingerprint, and `live-delays.ts` says which delays apply.
  */
 
-import { disturbsP99, OVERLOAD_WARNING } from '@fourtwelve/benchmark/overload'
+import { OVERLOAD_WARNING } from '@fourtwelve/benchmark/overload'
 import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
 import { DataDirError } from '@fourtwelve/live'
 import {
@@ -15,72 +15,104 @@ import {
   type Micros,
 } from '@fourtwelve/protocol'
 import type { LiveReport } from '@fourtwelve/report'
+import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import type { Listeners } from '@fourtwelve/scenario/simulated'
-import { evaluateRun, prepareRun, sumPlannedTime, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
+import {
+  evaluateRun,
+  getWrittenName,
+  prepareRun,
+  sumPlannedTime,
+  type Scenario,
+  type RunEvaluation,
+  type ScenarioRun,
+  type Threshold,
+} from '@fourtwelve/scenario'
 import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
+import { checkHeap, createFullHeapError, isHeapNearlyFull } from './check-heap.ts'
 import { delayClients, isAppliedLive, listNotApplied } from './live-delays.ts'
 import { addSchedule, findConnectionsMax } from './live-schedule.ts'
 import { watchQueues } from './node-queues.ts'
+import { namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
+import { isDistorted, timeJob, watchStalls, type TimedJob } from './stalls.ts'
 
-/** A live run keeps all its records in memory, at 100 bytes or more each. */
-const RECORDS_MAX = 5_000_000
+const RECORDS_PER_HEAP_CHECK = 256
 /** A Node.js timer overflows at about 24.8 days, and then fires at once. */
 const LIVE_DAYS_MAX = 24
 const PROGRESS_MS = 500
+const HEAP_CHECK_MS = 50
 /** A finished run waits this long for the last records of the worker threads. */
 const LAST_RECORDS_MS = 100
+
+export const P99 = { kind: 'percentile', percent: 99 } as const
+
+export interface LiveRun extends LiveReport {
+  /** Returns whether this machine has distorted a measured time. */
+  readonly isDisturbed: (figure: Pick<Threshold, 'metric' | 'aggregate'>) => boolean
+}
 
 /** If `signal` aborts, this stops the cluster and rejects with the signal's reason. */
 export async function runLive(
   scenario: Scenario,
   { observe, onJob, onExchange, onProgress, warn = () => undefined }: Omit<Listeners, 'realCrypto'> = {},
   signal?: AbortSignal,
-): Promise<LiveReport> {
+): Promise<LiveRun> {
   signal?.throwIfAborted()
   if (sumPlannedTime(scenario) > LIVE_DAYS_MAX * 86_400e6)
     throw new UserError(
       `a live run takes real time, and the limit is ${LIVE_DAYS_MAX} days: shorten it, or remove --live`,
     )
   const records: HistoryRecord[] = []
-  let abort: (error: Error) => void = () => undefined
+  const ending = new AbortController()
   const addRecords = (added: readonly HistoryRecord[]): void => {
     for (const record of added) records.push(record)
-    if (records.length > RECORDS_MAX)
-      abort(new UserError(`more than ${RECORDS_MAX} records: reduce the duration or the rates`))
   }
   const { topology, server: config, lag, given, network, clients } = scenario
+  // Every request of the backlog can have its own connection, so that none waits behind a held response.
+  const connectionsMax = findConnectionsMax(nodesOfTopology(topology).length)
   const serving = await startScenarioCluster({ topology, config, lag, given }, addRecords, {
     seed: scenario.seed,
     forwardingDelay: isAppliedLive(network.forwarding) ? network.forwarding : undefined,
     onWarning: warn,
-  }).catch((error: unknown) => {
-    throw error instanceof DataDirError ? new UserError(error.message) : error
-  })
-  // Every request of the backlog can have its own connection, so that none waits behind a held response.
-  const connectionsMax = findConnectionsMax(serving.cluster.nodes.length)
+    onNodeExit: (node, why) => ending.abort(explainError(new Error(`${node} exited unexpectedly: ${why}`))),
+  }).catch((error: unknown) => Promise.reject(explainError(error)))
   const adapter = adaptLiveCluster(serving, scenario.seed, serving.cluster.clock(), records, { connectionsMax })
   const cluster = addSchedule(adapter.contract, connectionsMax)
   const progress = setInterval(() => onProgress?.(cluster.now()), PROGRESS_MS)
-  const interrupt = (): void => abort(signal?.reason as Error)
+  const heapCheck = setInterval(() => isHeapNearlyFull() && ending.abort(createFullHeapError()), HEAP_CHECK_MS)
+  const interrupt = (): void => ending.abort(signal?.reason)
   signal?.addEventListener('abort', interrupt)
   try {
     const began = await adapter.connect()
     signal?.throwIfAborted()
     // The bootstrap records are read before the run, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
-    const prepared = prepareRun(scenario, onJob, onExchange)
+    const names = new Map(clients.map((client) => [client.name, getWrittenName(client)]))
+    const jobs: TimedJob[] = []
+    const prepared = prepareRun(
+      scenario,
+      (job, waited) => {
+        jobs.push(timeJob(job, waited, names.get(job.client)))
+        onJob?.(job)
+      },
+      onExchange,
+    )
+    const stalls = watchStalls(cluster, (node) => serving.cluster.status(node))
     const judgeQueues = watchQueues(cluster, clients.length === 0 ? [] : Object.values(serving.addresses))
     const run = await new Promise<ScenarioRun>((resolve, reject) => {
-      abort = reject
+      ending.signal.throwIfAborted()
+      ending.signal.addEventListener('abort', () => reject(ending.signal.reason))
       prepared.start(delayClients(cluster, network.client), resolve)
     })
     await new Promise((resolve) => setTimeout(resolve, LAST_RECORDS_MS))
     // On a busy machine, a node's thread may not have sent its last records yet.
     await serving.cluster.collectRecords()
     await adapter.close()
+    ending.signal.throwIfAborted()
     const loads = [cluster.judgeStarts(), ...judgeQueues(run.measurements.lastJobEnd())]
-    const p99Ms = run.measurements.jobTimes().value({ kind: 'percentile', percent: 99 }) / MICROS_PER_MS
+    const waits = [...stalls, ...loads.flatMap((load) => load.waits)]
+    const isDisturbed: LiveRun['isDisturbed'] = (figure) =>
+      isDistorted(figure, run.measurements.valueOfWhole(figure.metric, figure.aggregate) / MICROS_PER_MS, jobs, waits)
     const first: HistoryRecord = {
       kind: 'run',
       t: micros(0),
@@ -101,6 +133,7 @@ export async function runLive(
       check(record)
       prepared.observe(record)
     }
+    const evaluation = evaluateRun(scenario, run, checks.verdicts(), true)
     return {
       scenario,
       seed: scenario.seed,
@@ -108,12 +141,11 @@ export async function runLive(
       fingerprint: null,
       events: records.length,
       run,
-      evaluation: evaluateRun(scenario, run, checks.verdicts(), true),
+      evaluation: cluster.isOutOfFiles() ? withdrawFailure(evaluation) : evaluation,
+      isDisturbed,
       live: {
         overload: loads.some(({ isOverloaded }) => isOverloaded) ? OVERLOAD_WARNING : null,
-        isP99Disturbed: loads.some(({ p99DelayMs }) =>
-          Number.isFinite(p99Ms) ? disturbsP99(p99Ms, Math.max(0, p99Ms - p99DelayMs)) : disturbsP99(p99DelayMs, 0),
-        ),
+        isP99Disturbed: isDisturbed({ metric: { name: 'job_time', client: null }, aggregate: P99 }),
         whyStopped: cluster.explainStop(),
         notApplied: listNotApplied(scenario),
       },
@@ -121,14 +153,33 @@ export async function runLive(
   } finally {
     signal?.removeEventListener('abort', interrupt)
     clearInterval(progress)
+    clearInterval(heapCheck)
     await adapter.close()
     await serving.stop()
   }
 }
 
-/** Sorts the records of all threads by time, and counts the time from the start of the run. */
-function inOrder(records: readonly HistoryRecord[], began: Micros): readonly HistoryRecord[] {
-  return records
-    .map((record) => ({ ...record, t: micros(Math.max(0, record.t - began)) }))
-    .toSorted((a, b) => a.t - b.t)
+/** Turns an error that is due to a limit of this machine into a UserError. */
+function explainError(error: unknown): unknown {
+  if (namesOpenFiles(error)) return new UserError(OPEN_FILES_WARNING)
+  if (String(error).includes('JS heap out of memory')) return createFullHeapError()
+  return error instanceof DataDirError ? new UserError(error.message) : error
+}
+
+/** A run that lacked connections has delayed or lost requests, so only a violated invariant is still a failure. */
+const withdrawFailure = (evaluation: RunEvaluation): RunEvaluation =>
+  evaluation.verdict === 'pass' || evaluation.invariants.some(({ verdict }) => verdict === 'violated')
+    ? evaluation
+    : { ...evaluation, verdict: 'inconclusive' }
+
+/**
+ * Sorts the records of all threads by time, and counts the time from the start of the run. Throws UserError if the
+ * caller fills the heap meanwhile.
+ */
+function* inOrder(records: readonly HistoryRecord[], began: Micros): Generator<HistoryRecord> {
+  const findTime = ({ t }: HistoryRecord): Micros => micros(Math.max(0, t - began))
+  for (const [at, record] of records.toSorted((a, b) => findTime(a) - findTime(b)).entries()) {
+    if (at % RECORDS_PER_HEAP_CHECK === 0) checkHeap()
+    yield { ...record, t: findTime(record) }
+  }
 }

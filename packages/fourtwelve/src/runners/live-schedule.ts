@@ -4,30 +4,20 @@ import { DelayTally, type MachineLoad } from '@fourtwelve/benchmark/overload'
 import { micros, MICROS_PER_MS, type Micros, type NodeId } from '@fourtwelve/protocol'
 import type { Cluster, Schedule } from '@fourtwelve/runtime-contract'
 import { count } from '@fourtwelve/text'
-import { existsSync, readFileSync } from 'node:fs'
+import { countAffordableConnections, lacksSpareFiles, namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
 
 /** Arrivals stop when a client has more overdue jobs than this, or a node more requests without a response. */
 const BACKLOG_MAX = 8_000
 /** One turn of the event loop starts at most this many overdue jobs, so that responses free connections in between. */
 const STARTS_PER_TURN_MAX = 16
-/** The nodes' own files and threads need up to this many file descriptors. */
-const RESERVED_FILES = 256
-const CONNECTIONS_MIN = 256
-/** The limit on open files is read only on Linux. Elsewhere, this default of macOS is assumed. */
-const ASSUMED_FILES_MAX = 10_240
-const LIMITS_FILE = '/proc/self/limits'
 
-/** Returns how many connections each node can have. Both ends of a connection are open files of this process. */
-export function findConnectionsMax(nodes: number): number {
-  const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'utf8') : ''
-  const files = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? ASSUMED_FILES_MAX)
-  return Math.min(BACKLOG_MAX, Math.max(CONNECTIONS_MIN, Math.floor((files - RESERVED_FILES) / 2 / nodes)))
-}
+export const findConnectionsMax = (nodes: number): number => Math.min(BACKLOG_MAX, countAffordableConnections(nodes))
 
 export interface ScheduledCluster extends Cluster {
   readonly schedule: Schedule
   judgeStarts(): MachineLoad
-  /** Returns a sentence that says why the arrivals have stopped, or null if they have not. */
+  isOutOfFiles(): boolean
+  /** Says why the arrivals have stopped, or null if they have not. */
   explainStop(): string | null
 }
 
@@ -45,6 +35,7 @@ export function addSchedule(cluster: Cluster, connectionsMax: number): Scheduled
   let jobs = 0
   let startsInTurn = 0
   let isFlooded = false
+  let isOutOfFiles = false
   let whyStopped: string | null = null
   const isStopped = (): boolean => whyStopped !== null
 
@@ -71,17 +62,23 @@ export function addSchedule(cluster: Cluster, connectionsMax: number): Scheduled
   return {
     ...cluster,
     schedule: { isStopped, waitUntil, admit },
-    explainStop: () => whyStopped,
-    judgeStarts: () => (isFlooded ? { isOverloaded: true, p99DelayMs: Infinity } : delays.judge(jobs)),
+    explainStop: () => (isOutOfFiles ? `${OPEN_FILES_WARNING} ${whyStopped}` : whyStopped),
+    isOutOfFiles: () => isOutOfFiles,
+    judgeStarts: () => ({ ...delays.judge(jobs), ...(isFlooded && { isOverloaded: true }) }),
     send(node, id, request, onResult) {
       const open = (openRequests.get(node) ?? 0) + 1
       openRequests.set(node, open)
-      if (open > connectionsMax)
-        stop(
-          `${count(connectionsMax, 'open request')} on ${node}${connectionsMax < BACKLOG_MAX ? ' (see ulimit -Hn)' : ''}`,
-        )
+      if (open > connectionsMax) {
+        isOutOfFiles ||= connectionsMax < BACKLOG_MAX
+        stop(`${count(connectionsMax, 'open request')} on ${node}`)
+      }
       cluster.send(node, id, request, (result) => {
         openRequests.set(node, (openRequests.get(node) ?? 1) - 1)
+        // Files can run out below `connectionsMax`, because other clusters may run in this process.
+        if (result.kind === 'lost' && !isOutOfFiles && (namesOpenFiles(result.reason) || lacksSpareFiles())) {
+          isOutOfFiles = true
+          stop('open files')
+        }
         onResult(result)
       })
     },

@@ -21,9 +21,8 @@ function parse(text) {
   return scenario
 }
 
-/** Returns a function that blocks this thread for 2.2 s when it is first called. */
-function stallOnce() {
-  let ms = 2200
+/** Returns a function that blocks this thread for `ms` when it is first called. */
+function stallOnce(ms = 2200) {
   return () => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
     ms = 0
@@ -52,6 +51,19 @@ test.each([
   expect([judgeRun(report).status, counters.jobs]).toEqual([status, 150])
   expect(live).toMatchObject({ overloaded: true, arrivals_stopped: false })
   expect(job_time_ms.p95).toBeGreaterThan(1500)
+})
+
+test('one short stall invalidates the p99 of the jobs that were under way, although none started late', async () => {
+  const scenario = parse(`duration: 1s\nclients: [{ name: app, arrival: once, flow: [${READ}, ${READ}] }]`)
+  expect((await runLive(scenario, { onExchange: stallOnce(100) })).live.isP99Disturbed).toBe(true)
+})
+
+test('a connection that fails for lack of files stops the arrivals, but a refused one does not', () => {
+  const cluster = addSchedule({ now: () => 0, send: (_node, _id, reason, done) => done({ kind: 'lost', reason }) }, 9)
+  cluster.send('n0', 1, 'connect ECONNREFUSED', () => undefined)
+  expect(cluster.explainStop()).toBeNull()
+  cluster.send('n0', 2, 'connect EMFILE', () => undefined)
+  expect(cluster.explainStop()).toContain('ulimit')
 })
 
 test('a file with only steps is never overloaded', async () => {

@@ -42,10 +42,15 @@ export const OVERLOAD_WARNING: string =
  */
 export const isOverloaded = (delays: Latencies): boolean => (delays.percentile(50) ?? 0) > DELAY_MS_MAX
 
+export interface Span {
+  readonly fromMs: number
+  readonly toMs: number
+}
+
 export interface MachineLoad {
   readonly isOverloaded: boolean
-  /** Only 1% of the work has waited longer than this. A wait of up to `DELAY_MS_MAX` counts as 0. */
-  readonly p99DelayMs: number
+  /** Work has waited for over `DELAY_MS_MAX` during each of these spans. */
+  readonly waits: readonly Span[]
 }
 
 /** Collects how long one thread has let work wait. It is for jobs whose waits for lag are not known. */
@@ -59,15 +64,14 @@ export class DelayTally {
   /** Judges the work that was due by `endMs`. `count` is the amount of that work, whether it was late or not. */
   judge(count: number, endMs: number = Infinity): MachineLoad {
     const late = this.#late.filter(({ dueMs }) => dueMs <= endMs).toSorted((a, b) => a.dueMs - b.dueMs)
-    const longestFirst = late.map(({ delayMs }) => delayMs).toSorted((a, b) => b - a)
-    const [longestMs = 0] = longestFirst
+    const longestMs = late.reduce((longest, { delayMs }) => Math.max(longest, delayMs), 0)
     let inOneStall = 0
     for (const [at, { dueMs }] of late.entries())
       if (dueMs - (late[at - inOneStall]?.dueMs ?? dueMs) <= SHORT_STALL_MS_MAX) inOneStall += 1
     const excused = longestMs > SHORT_STALL_MS_MAX ? 0 : Math.min(inOneStall, Math.max(EXCUSED_MIN, count / 2))
     return {
       isOverloaded: isStall(longestMs) || late.length - excused > LATE_SHARE_MAX * count,
-      p99DelayMs: longestFirst[Math.floor(count / 100)] ?? 0,
+      waits: late.map(({ dueMs, delayMs }) => ({ fromMs: dueMs, toMs: dueMs + delayMs })),
     }
   }
 }

@@ -1,0 +1,80 @@
+/** Finds the moments at which a thread of a live run stood still, and decides which times they have distorted. */
+
+import { DELAY_MS_MAX, disturbsP99, type Span } from '@fourtwelve/benchmark/overload'
+import { MICROS_PER_MS, milliseconds, sumBy, type NodeId } from '@fourtwelve/protocol'
+import type { Cluster } from '@fourtwelve/runtime-contract'
+import { Latencies, type FinishedJob, type Threshold } from '@fourtwelve/scenario'
+
+const PING_MS = 20
+/** A stall of this length can cost a job more than its own time, such as a further retry. */
+const LONG_STALL_MS = 80
+/** The jobs that ran during long stalls may raise a figure by at most this factor. */
+const RISE_MAX = 1.5
+
+export interface TimedJob extends Span {
+  readonly client: string
+  /** The job counts with this time in `job_time`, which is Infinity if the job failed. */
+  readonly timeMs: number
+}
+
+export const timeJob = (job: FinishedJob, waited: number, client: string = job.client): TimedJob => ({
+  client,
+  fromMs: job.began / MICROS_PER_MS,
+  toMs: job.ended / MICROS_PER_MS,
+  timeMs: job.outcome === 'failed' ? Infinity : (job.ended - job.began - waited) / MICROS_PER_MS,
+})
+
+/**
+ * Pings each node's thread until the cluster's timers stop, and returns the list to which it adds the stalls. A stall of
+ * this thread delays the pings too. `ping` resolves with null for a node that is down.
+ */
+export function watchStalls(cluster: Cluster, ping: (node: NodeId) => Promise<unknown>): readonly Span[] {
+  const stalls: Span[] = []
+  const watch = (node: NodeId, fromMs: number): void => {
+    const record = (answer: unknown): void => {
+      const toMs = cluster.now() / MICROS_PER_MS
+      if (answer !== null && toMs - fromMs > PING_MS + DELAY_MS_MAX) stalls.push({ fromMs, toMs })
+      watch(node, toMs)
+    }
+    cluster.after(milliseconds(PING_MS), () => void ping(node).then(record, () => record(null)))
+  }
+  for (const node of cluster.nodes) watch(node, 0)
+  return stalls
+}
+
+function mergeSpans(spans: readonly Span[]): readonly Span[] {
+  const merged: { fromMs: number; toMs: number }[] = []
+  for (const span of spans.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const last = merged.at(-1)
+    if (last === undefined || span.fromMs > last.toMs) merged.push({ ...span })
+    else last.toMs = Math.max(last.toMs, span.toMs)
+  }
+  return merged
+}
+
+/** Returns whether the stalls have distorted a measured time, such as the p99 of one client's `job_time`. */
+export function isDistorted(
+  { metric, aggregate }: Pick<Threshold, 'metric' | 'aggregate'>,
+  valueMs: number,
+  jobs: readonly TimedJob[],
+  stalls: readonly Span[],
+): boolean {
+  const merged = mergeSpans(stalls)
+  const [delays, corrected, spared] = [new Latencies(), new Latencies(), new Latencies()]
+  const own = jobs.filter(({ client }) => client === (metric.client ?? client)).toSorted((a, b) => a.fromMs - b.fromMs)
+  let first = 0
+  for (const { fromMs, toMs, timeMs } of own) {
+    while ((merged[first]?.toMs ?? Infinity) <= fromMs) first += 1
+    let end = first
+    while ((merged[end]?.fromMs ?? Infinity) < toMs) end += 1
+    const during = merged.slice(first, end)
+    const delayMs = sumBy(during, (stall) => Math.min(toMs, stall.toMs) - Math.max(fromMs, stall.fromMs))
+    delays.add(delayMs)
+    corrected.add(Math.max(0, timeMs - delayMs))
+    if (during.every((stall) => stall.toMs - stall.fromMs < LONG_STALL_MS)) spared.add(timeMs)
+  }
+  if (!Number.isFinite(valueMs)) return disturbsP99(delays.value(aggregate), 0)
+  // A job's whole delay may have fallen on one of its requests.
+  if (metric.name !== 'job_time') return disturbsP99(valueMs, Math.max(0, valueMs - delays.value(aggregate)))
+  return disturbsP99(valueMs, corrected.value(aggregate)) || valueMs > RISE_MAX * spared.value(aggregate)
+}
