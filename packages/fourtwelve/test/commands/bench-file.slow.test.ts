@@ -1,7 +1,10 @@
 /** `bench FILE`. The standbys lag by a minute, so that no count depends on the speed of the machine. */
 
+import { UserError } from '@fourtwelve/text'
+import { main } from 'fourtwelve/commands'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { memoryIo } from '../memory-io.ts'
 import { runOn } from './run/files.ts'
 
 const TOKENS = `name: a <b> & c
@@ -27,6 +30,11 @@ clients:
     flow: [{ put: secret/data/a, node: n0, body: { data: { v: new } } }, { get: secret/data/a, node: n1 }]
 `
 
+const GATED = `${TOKENS}  - { name: reader, arrival: { rate: 2/s }, flow: [{ get: auth/token/lookup-self, node: n1 }] }
+expect: { thresholds: { failed_jobs: [count==0] } }`
+
+const countActivePerJob = (row) => Number((row.active_requests_per_second / row.jobs_per_second).toFixed(6))
+
 test('the flags replace the values of the file, also those of its links, and each row counts its own jobs', async () => {
   const rows = ['--mitigation', 'none,new-token-forwarding', '--mitigation', 'batch,none']
   const { out, err } = await runOn(
@@ -47,13 +55,14 @@ test('the flags replace the values of the file, also those of its links, and eac
     { ...common, mitigation: 'new-token-forwarding', failed_share: 0, http_412_per_job: 0, forwarded_share: 1 },
     { ...common, mitigation: 'batch', failed_share: 0, forwarded_share: 0, job_time_ms: { p50: expect.any(Number) } },
   ])
+  expect(JSON.parse(out).rows.map(countActivePerJob)).toEqual([1, 3, 1])
   expect(err).toMatch(/^Measuring 3 rows takes about \d+s/)
 })
 
 test('the table and the chart show stale jobs, and a default row that does not apply is named', async () => {
   const { out, files } = await runOn(STALE, 'bench', '--out', 'o')
-  expect(out).toMatch(/^mitigation +p50 +p99 +failed +stale +412s\/job +forwarded$/m)
-  expect(out).toMatch(/^none .* 0% +100% +0\.00 +0%$/m)
+  expect(out).toMatch(/^mitigation +p50 +p99 +fail +stale +412s +fwd +active\/s$/m)
+  expect(out).toMatch(/^none .* 0% +100% +0\.00 +0% +[\d.]+$/m)
   expect(out).toContain('warning: batch does not apply: ')
   expect(files.get(join('o', 'jobs.svg'))).toMatch(/The jobs of a &lt;b&gt; &amp; c[^]*100% stale/)
 })
@@ -73,11 +82,64 @@ test('beside CSV, standard error names what is left out or not valid', async () 
   expect(err).toMatch(/--jobs has no effect[^]*batch does not apply[^]*needs pki/)
 })
 
+test('each size and client has its own rows, and the clients of a run share its check', async () => {
+  const flags = '--seed 7 --standbys 1,2 --lags 60000ms --mitigation none --by-client --check'
+  const { code, out, files } = await runOn(GATED, 'bench', ...flags.split(' '), '--json', '--out', 'o')
+  const { rows, command, complete } = JSON.parse(out)
+  expect(
+    rows.map((row) => [row.standbys, row.client, row.jobs, row.failed_share, countActivePerJob(row), row.passed]),
+  ).toEqual(
+    [1, 2].flatMap((standbys) => [
+      [standbys, 'app', 4, 1, 1, false],
+      [standbys, 'reader', 2, 0, 0, false],
+    ]),
+  )
+  expect([code, complete, command]).toEqual([
+    rows.some(({ valid }) => valid) ? 3 : 2,
+    true,
+    `fourtwelve bench a.yaml ${flags}`,
+  ])
+  expect(files.get(join('o', 'jobs.txt')).match(/Client \w+ at|none at 1m with \d/g)).toHaveLength(6)
+})
+
+test('--check gives 2 for a named mitigation that does not apply', async () => {
+  const text = `${STALE}expect: { thresholds: { failed_jobs: [count==0] } }`
+  const { code, out } = await runOn(text, 'bench', '--mitigation', 'batch', '--check')
+  expect([code, out]).toEqual([2, expect.stringContaining('? batch does not apply\nUNKNOWN')])
+})
+
+test('the rows and the hint on --check are printed although --out is full', async () => {
+  const io = memoryIo({ files: { 'a.yaml': GATED } })
+  const createFile = () => {
+    throw new UserError('the disk is full')
+  }
+  expect(await main('bench a.yaml --mitigation none --csv'.split(' '), { ...io, createFile })).toBe(4)
+  expect(io.out()).toMatch(/,duration_ms,active_requests_per_second\r\njobs,none,/)
+  expect(io.err()).toMatch(/add --check\n.*the disk is full/)
+})
+
+test('an error in the second row keeps the first, and the check does not pass', async () => {
+  const io = memoryIo({ files: { 'a.yaml': GATED } })
+  const ending = new AbortController()
+  const write = (text) => text.includes('stage 3') && ending.abort(new UserError('stopped'))
+  const argv = 'bench a.yaml --mitigation batch,none --check --json'.split(' ')
+  expect(await main(argv, { ...io, stderr: { ...io.stderr, write }, watchSignals: () => ending.signal })).toBe(4)
+  expect(JSON.parse(io.out())).toMatchObject({
+    complete: false,
+    verdict: 'inconclusive',
+    rows: [{ mitigation: 'batch' }],
+  })
+  expect([...io.files.keys()]).toEqual(['a.yaml'])
+})
+
 test.each([
   ['steps: [{ wait: 1s }]', [], 'has no `clients`'],
   [`${STALE}runtime: simulation`, [], 'runtime: simulation'],
   [STALE, ['--mitigation', 'batch'], 'batch does not apply'],
   [STALE, ['--mitigation', 'go,bach'], 'bach'],
+  [STALE, ['--check'], 'has no thresholds'],
+  [STALE.replace('{ rate: 4/s }', 'once'), ['--rate', '5'], '--rate 5: no client has'],
+  [STALE, ['--only', 'go', '--mitigation', 'batch'], 'To choose rows, use --mitigation'],
   [STALE, ['--json', '--csv'], 'cannot be used with'],
 ])('bad input %# is refused before anything is measured', async (text, flags, message) => {
   const { code, err } = await runOn(text, 'bench', ...flags)

@@ -1,10 +1,13 @@
 /** Runs `fourtwelve bench` with few jobs, and checks its exit code and its choice of tables. */
 
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
-import { startIn } from '../start-process.ts'
+import { BIN, startIn } from '../start-process.ts'
 
 function bench(flags: string) {
   const folder = createFolder('fourtwelve-bench-')
@@ -32,4 +35,12 @@ test('without --only, bench measures every table, and ends with the first read a
   expect(out).toMatch(/^Capacity [^]*Retry or forward\?.*\nMeasured at a lag of 100 ms/m)
   expect(result.firstRead.rate).toBeLessThanOrEqual(300)
   expect(out).toContain(`2 jobs a row, ${result.firstRead.rate} a second`)
+})
+
+test('a signal keeps the lags that are finished', async () => {
+  const flags = 'bench --only first-read --lags 0,60s --standbys 1 --rate 50 --jobs 2'
+  const child = spawn(process.execPath, [BIN, ...flags.split(' ')], { cwd: createFolder('fourtwelve-bench-') })
+  child.stderr.on('data', (chunk) => String(chunk).includes('stage 3') && child.kill('SIGTERM'))
+  const [out, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')])
+  expect([code, out]).toEqual([130, expect.stringMatching(/at a lag of 0:[^]*^fast-retry [^]*UNKNOWN [^]*incomplete/m)])
 })

@@ -5,7 +5,14 @@
 
 export { findGroup, formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
-export { drawFileJobs, explainInvalidFile, summarizeFileJobs, type FileRow } from './forwarding/file-jobs.ts'
+export {
+  CHECK_STATUSES,
+  drawFileJobs,
+  explainInvalidFile,
+  summarizeFileJobs,
+  type Check,
+  type FileRow,
+} from './forwarding/file-jobs.ts'
 export { formatRowsAsCsv, listFileRows, listFixedRows, type JsonRow } from './forwarding/json-rows.ts'
 export {
   chooseTables,

@@ -1,21 +1,21 @@
 /** Defines the command `fourtwelve bench`. */
 
-import { addForwardingOptions, chooseTables, DEFAULT_ROUNDS, formatRowsAsCsv, TABLE_NAMES } from '@fourtwelve/benchmark'
+import { addForwardingOptions, chooseTables, DEFAULT_ROUNDS, TABLE_NAMES } from '@fourtwelve/benchmark'
 import { count } from '@fourtwelve/benchmark/measuring/flag-values'
 import type { Mitigation } from '@fourtwelve/comparison'
-import { formatScreen, joinWords, UserError } from '@fourtwelve/text'
+import { joinWords, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
-import { join } from 'node:path'
 import { readMitigation } from '../../inputs/mitigation-option.ts'
-import { readSetting } from '../../inputs/run-options.ts'
+import { readSeed, readSetting } from '../../inputs/run-options.ts'
 import type { CommandContext } from '../../terminal/command.ts'
-import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
+import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
-import { startProgressLine, textStyle } from '../../terminal/output.ts'
+import { startProgressLine } from '../../terminal/output.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
 import { benchFixedJob } from './fixed-job.ts'
-import type { BenchFlags, Outcome } from './outcome.ts'
+import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { DEFAULT_ROWS } from './plan-rows.ts'
+import { printOutcome, type BenchCall } from './print-outcome.ts'
 
 const PROGRESS_MS = 250
 
@@ -24,6 +24,7 @@ Examples:
   $ fourtwelve bench --only first-read --lags 100ms
   $ fourtwelve bench mine.yaml
   $ fourtwelve bench mine.yaml --lags 50ms,3s --mitigation go,batch --csv
+  $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
 With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation.
@@ -38,6 +39,8 @@ const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | 
   verbose: TABLE_NAMES,
   mitigation: [FILE],
   set: [FILE],
+  seed: [FILE],
+  'by-client': [FILE],
   lags: [FILE, 'first-read', 'capacity'],
   standbys: [FILE, 'first-read', 'capacity'],
   rate: [FILE, 'first-read'],
@@ -61,8 +64,14 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
       readMitigations,
     )
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
+    .option('--by-client', 'with a file: give each client its own rows')
+    .option(
+      '--check',
+      "apply the file's thresholds to every row; exit with 3 if a row misses one, or else with 2 if a row cannot be checked",
+    )
     .option('--only <list>', `without a file: only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`, '')
-  addForwardingOptions(command)
+  addForwardingOptions(command, { takesFile: true })
     .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
     .option('--out <dir>', 'directory for the chart and the tables; earlier ones are replaced', 'fourtwelve-bench')
     .addOption(new Option('--json', 'print JSON').conflicts('csv'))
@@ -87,7 +96,10 @@ const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonl
     const users = USED_BY[option.name()]
     if (users === undefined || command.getOptionValueSource(option.attributeName()) !== 'cli') return []
     const purpose = chosen.has(FILE) ? 'bench without a file' : joinWords(users)
-    return users.some((user) => chosen.has(user)) ? [] : `${option.long} has no effect: it is only for ${purpose}.`
+    const advice = option.name() === 'only' ? ' To choose rows, use --mitigation.' : ''
+    return users.some((user) => chosen.has(user))
+      ? []
+      : `${option.long} has no effect: it is only for ${purpose}.${advice}`
   })
 
 async function bench(
@@ -98,27 +110,22 @@ async function bench(
 ): Promise<ExitCode> {
   const problem = io.dirError(flags.out)
   if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
-  const warn = (warning: string): void => io.stderr.write(`warning: ${warning}\n`)
-  for (const warning of unused) warn(warning)
-  const { screen, rows, whyInvalid, notApplicable, command } = await measureWithProgress(file, flags, io)
-  const warnings = [...(screen.warnings ?? []), ...(whyInvalid === undefined ? [] : [whyInvalid])]
-  const json = {
-    workload: file ?? null,
-    valid: whyInvalid === undefined,
-    rows,
-    not_applicable: Object.keys(notApplicable),
-    not_applicable_reasons: notApplicable,
-    warnings: [...unused, ...warnings],
-    command,
+  for (const warning of unused) io.stderr.write(`warning: ${warning}\n`)
+  const call = { file, flags, unused }
+  const outcome = await measureWithProgress(call, io)
+  printOutcome(outcome, call, io, { isComplete: true })
+  for (const [path, text] of Object.entries(outcome.files)) {
+    const sink = io.createFile(path, 'replace')
+    sink.write(text)
+    sink.close()
   }
-  if ((flags.json ?? flags.csv) === true) {
-    io.stdout.write(flags.json === true ? `${JSON.stringify(json)}\n` : formatRowsAsCsv(rows))
-    for (const warning of warnings) warn(warning)
-  } else io.stdout.write(formatScreen(screen, textStyle(io.stdout, io.env)))
-  return flags.strict === true && !json.valid ? EXIT.inconclusive : EXIT.pass
+  if (outcome.check !== undefined) return exitCodeOf(outcome.check.verdict)
+  return flags.strict === true && outcome.whyInvalid !== undefined ? EXIT.inconclusive : EXIT.pass
 }
 
-async function measureWithProgress(file: string | undefined, flags: BenchFlags, io: Io): Promise<Outcome> {
+/** Prints the finished rows if a signal or an error ends the measurement. */
+async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
+  const { file, flags } = call
   const line = startProgressLine(io)
   const began = io.now()
   let stage = ''
@@ -130,20 +137,26 @@ async function measureWithProgress(file: string | undefined, flags: BenchFlags, 
     if (line.isVisible) show()
     else io.stderr.write(`stage ${name}\n`)
   }
-  const write = (name: string, text: string): string => {
-    const sink = io.createFile(join(flags.out, name), 'replace')
-    sink.write(text)
-    sink.close()
-    return join(flags.out, name)
-  }
-  try {
-    // The live runtime is imported on demand, because the fixed job runs its clusters in other processes.
-    if (file !== undefined)
-      return await (await import('./own-jobs.ts')).benchOwnJobs(file, flags, { onStage, write }, io)
-    exitAtSignal(io, () => line.end())
-    return await benchFixedJob(flags, { onStage, write }, io)
-  } finally {
+  let summarize: (() => Outcome) | undefined
+  const deps: BenchDeps = { onStage, onRows: (latest) => void (summarize = latest) }
+  const end = (): void => {
     clearInterval(timer)
     line.end()
+    const incomplete = summarize?.()
+    summarize = undefined
+    if (incomplete !== undefined) printOutcome(incomplete, call, io, { isComplete: false })
+  }
+  // The rows are printed before a file's cluster is stopped, because a second signal ends the process at once.
+  if (file === undefined) exitAtSignal(io, end)
+  else io.watchSignals?.().addEventListener('abort', end)
+  try {
+    // The live runtime is imported on demand, because the fixed job runs its clusters in other processes.
+    const outcome = await (file === undefined
+      ? benchFixedJob(flags, deps, io)
+      : (await import('./own-jobs.ts')).benchOwnJobs(file, flags, deps, io))
+    summarize = undefined
+    return outcome
+  } finally {
+    end()
   }
 }

@@ -10,9 +10,13 @@ import {
   listUsedFlags,
   measureForwarding,
   summarizeForwarding,
+  type Forwarding,
+  type ForwardingOptions,
 } from '@fourtwelve/benchmark'
 import { formatResult } from '@fourtwelve/benchmark/measuring/result'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
+import { UserError } from '@fourtwelve/text'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { limitInlining } from '../../runners/v8-settings.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -23,24 +27,46 @@ import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
 const EXAMPLE_LAG_MS = 1000
 
-export async function benchFixedJob(flags: BenchFlags, { onStage, write }: BenchDeps, io: Io): Promise<Outcome> {
+type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose'>
+
+export async function benchFixedJob(
+  { standbys: sizes = [], ...others }: BenchFlags,
+  { onStage, onRows }: BenchDeps,
+  io: Io,
+): Promise<Outcome> {
+  if (others.check === true) throw new UserError('--check needs a file with thresholds, as in: bench mine.yaml --check')
+  if (sizes.length > 1) throw new UserError(`--standbys ${sizes.join(',')}: give one number, or add a file`)
+  const [standbys] = sizes
+  const flags = { ...others, ...(standbys !== undefined && { standbys }) }
   // Less inlining saves CPU time, because the benchmark's simulations are as short as those of a comparison.
   limitInlining('comparison')
-  const result = await measureForwarding(flags, { bin: fileURLToPath(BIN), onStage })
-  const lagMs = chooseMainLag(flags.lags)
+  const result = await measureForwarding(flags, {
+    bin: fileURLToPath(BIN),
+    onStage,
+    onRows: (collect) => onRows(() => summarize(collect(), flags, io)),
+  })
+  return summarize(result, flags, io)
+}
+
+function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
+  // An incomplete table can end before the main lag.
+  const lagMs = Math.min(chooseMainLag(flags.lags), result.firstRead?.rows.at(-1)?.lagMs ?? Infinity)
   const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true }, textStyle(io.stdout, io.env))
   const command = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`
-  write('forwarding.json', formatResult(result, VERSION))
-  const tables = write('forwarding.txt', `${command}\n\n${formatTables(result)}`)
+  const [tables, chart] = [join(flags.out, 'forwarding.txt'), join(flags.out, 'forwarding.svg')]
   const svg = drawChart(result)
-  const chart = svg === null ? undefined : write('forwarding.svg', svg)
+  const files = {
+    [join(flags.out, 'forwarding.json')]: formatResult(result, VERSION),
+    [tables]: `${command}\n\n${formatTables(result)}`,
+    ...(svg !== null && { [chart]: svg }),
+  }
   const showsRivals = result.oneRequest !== undefined && (flags.verbose === true || result.firstRead === undefined)
   const lag = milliseconds(lagMs > 0 ? lagMs : EXAMPLE_LAG_MS)
   const hints = [
     ...(showsRivals ? listMissingRivals() : []),
-    chart === undefined ? `the tables are in ${tables}` : `open the chart ${chart}; the .txt has all tables`,
+    svg === null ? `the tables are in ${tables}` : `open the chart ${chart}; the .txt has all tables`,
     `to choose a mitigation for your lag: npx fourtwelve compare --lag ${formatDuration(lag)}`,
   ]
   const rows = listFixedRows(result)
-  return { screen: { ...screen, hints }, rows, whyInvalid: explainInvalid(result), notApplicable: {}, command }
+  return { screen: { ...screen, hints }, rows, whyInvalid: explainInvalid(result), notApplicable: {}, command, files }
 }

@@ -4,8 +4,13 @@ import type { ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
 import type { Setting } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
+import type { TableCheck } from './check-rows.ts'
 
-export interface BenchFlags extends ForwardingOptions {
+export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
+  readonly standbys?: readonly number[]
+  readonly seed?: number
+  readonly check?: true
+  readonly byClient?: true
   readonly mitigation?: readonly Mitigation[]
   readonly set?: readonly Setting[]
   readonly out: string
@@ -17,8 +22,8 @@ export interface BenchFlags extends ForwardingOptions {
 
 export interface BenchDeps {
   readonly onStage: (name: string) => void
-  /** Writes a file into the directory of `--out`, and returns its path. */
-  readonly write: (name: string, text: string) => string
+  /** Is called whenever further rows are finished. `summarize` returns the outcome of the rows so far. */
+  readonly onRows: (summarize: () => Outcome) => void
 }
 
 export interface Outcome {
@@ -29,4 +34,10 @@ export interface Outcome {
   readonly notApplicable: Readonly<Record<string, string>>
   /** This command repeats the benchmark. */
   readonly command: string
+  /** Maps the path of each file for `--out` to its text. */
+  readonly files: Readonly<Record<string, string>>
+  /** `check` is the result of `--check` for all rows together. */
+  readonly check?: TableCheck | undefined
+  /** These hints of the screen are also printed beside CSV and JSON. */
+  readonly mainHints?: readonly string[]
 }

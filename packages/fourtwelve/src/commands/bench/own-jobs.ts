@@ -1,32 +1,18 @@
 /** Measures the jobs of a file on live clusters, one row at a time. */
 
 import { drawFileJobs, explainInvalidFile, listFileRows, summarizeFileJobs, type FileRow } from '@fourtwelve/benchmark'
-import {
-  dialectOf,
-  formatDuration,
-  micros,
-  MICROS_PER_MS,
-  parseDuration,
-  seconds,
-  sumBy,
-  wholeSeconds,
-} from '@fourtwelve/protocol'
-import {
-  describeLagPlan,
-  describeNotApplied,
-  describeOverload,
-  findRangeWarning,
-  judgeRun,
-  type LiveReport,
-} from '@fourtwelve/report'
-import { assessRange, sumPlannedTime, type CountName } from '@fourtwelve/scenario'
-import { count, formatScreen, PLAIN, shellQuote } from '@fourtwelve/text'
-import { runLive } from '../../runners/live-run.ts'
+import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
+import { describeNotApplied, findRangeWarning, judgeRun, type LiveReport } from '@fourtwelve/report'
+import { assessRange, sumPlannedTime } from '@fourtwelve/scenario'
+import { count, formatScreen, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
+import { join } from 'node:path'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
+import { checkRows, formatCheck, warnOfUncheckedJobs } from './check-rows.ts'
+import { labelLag, measureRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
-import { planRows } from './plan-rows.ts'
+import { listSettings, listThresholds, planRows, type Plan } from './plan-rows.ts'
 
 /** The mitigations share this time for the warm-up. */
 const WARM_UP_TIME = seconds(5)
@@ -36,11 +22,15 @@ const ROW_OVERHEAD = seconds(1.5)
 export async function benchOwnJobs(
   file: string,
   flags: BenchFlags,
-  { onStage, write }: BenchDeps,
+  { onStage, onRows }: BenchDeps,
   io: Io,
 ): Promise<Outcome> {
   const plan = planRows(file, flags, io)
-  const { scenario, notApplicable } = plan
+  const { scenario } = plan
+  const rows: FileRow[] = []
+  const warnings = [...plan.warnings]
+  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings }, rows, io)
+  if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
   const time = WARM_UP_TIME + plan.rows.length * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
   const estimate = formatDuration(seconds(wholeSeconds(micros(time))))
@@ -52,89 +42,86 @@ export async function benchOwnJobs(
   const mitigated = new Map(plan.rows.map((row) => [row.name, row.scenario]))
   for (const one of mitigated.values()) await warmUp(one, WARM_UP_TIME / mitigated.size, signal)
 
-  const rows: FileRow[] = []
-  const warnings = [...plan.warnings]
   for (const [at, row] of plan.rows.entries()) {
-    onStage(`${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${describeLagPlan(row.scenario.lag)}`)
-    const report = await runLive(row.scenario, { warn: (warning) => warnings.push(warning) }, signal)
-    rows.push(summarizeRun(row.name, report))
+    onStage(`${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}`)
+    const { report, rows: measured } = await measureRow(row, flags, (warning) => warnings.push(warning), signal)
+    signal?.throwIfAborted()
+    rows.push(...measured)
     if (at === 0) warnings.push(...describeNotApplied(report.live.notApplied), ...warnOfRange(report))
     if (report.evaluation.verdict === 'fail') warnings.push(`With ${row.name}: ${judgeRun(report).text}`)
+    if (measured[0]?.check?.verdict === 'pass') warnings.push(...warnOfUncheckedJobs(row.name, report))
+    onRows(summarize)
   }
+  return summarize()
+}
 
-  const standbys = sumBy(scenario.topology, (cluster) => cluster.standbys)
-  const result = { name: scenario.name, standbys, behindStatus: dialectOf(scenario.server).behind.status, rows }
-  const input = [file, ...plan.set.flatMap((setting) => ['--set', setting.join('=')])].map(shellQuote).join(' ')
-  const lags = flags.lags === undefined ? '' : ` --lags ${flags.lags.map((ms) => `${ms}ms`).join(',')}`
-  const command = `fourtwelve bench ${input}${lags} --mitigation ${[...mitigated.keys()].join(',')}`
-  const screen = summarizeFileJobs(result, textStyle(io.stdout, io.env))
-  const allWarnings = [...new Set([...warnings, ...(screen.warnings ?? [])])]
-  write(
-    'jobs.txt',
-    `${command}\n\n${formatScreen({ ...summarizeFileJobs(result, PLAIN), warnings: allWarnings }, PLAIN)}`,
-  )
-  const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
-  const hints = [
-    `open the chart ${write('jobs.svg', drawFileJobs(result))}`,
-    rows.every(({ failed }) => failed > 0)
-      ? `to see why jobs fail: npx fourtwelve run ${input}${lag}`
-      : `to choose a mitigation: npx fourtwelve compare ${input}${lag}`,
+/** Returns the file and the flags that `bench`, `run` and `compare` all take. */
+const formatInput = (file: string, flags: BenchFlags, standbys: number | undefined): string =>
+  [
+    file,
+    ...listSettings(flags, standbys).flatMap((setting) => ['--set', setting.join('=')]),
+    ...(flags.seed === undefined ? [] : ['--seed', String(flags.seed)]),
   ]
-  const whyInvalid = explainInvalidFile(result)
+    .map(shellQuote)
+    .join(' ')
+
+function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
+  const { standbys = [], lags, byClient, check, mitigation } = flags
+  // A named mitigation that does not apply changes the result of `--check`.
+  const names = new Set(((check && mitigation) ?? plan.rows).map(({ name }) => name))
+  return [
+    `fourtwelve bench ${formatInput(file, flags, standbys.length > 1 ? undefined : standbys[0])}`,
+    standbys.length > 1 && `--standbys ${standbys.join(',')}`,
+    lags && `--lags ${lags.map((ms) => `${ms}ms`).join(',')}`,
+    `--mitigation ${[...names].join(',')}`,
+    byClient && '--by-client',
+    check && '--check',
+  ]
+    .filter(Boolean)
+    .join(' ')
+}
+
+function summarizeRows(file: string, flags: BenchFlags, plan: Plan, rows: readonly FileRow[], io: Io): Outcome {
+  const { scenario, notApplicable } = plan
+  const result = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
+  const check = flags.check && checkRows(rows, flags.mitigation === undefined ? [] : Object.keys(notApplicable))
+  const show = (style: TextStyle): Screen => {
+    const screen = summarizeFileJobs(result, style)
+    const warnings = [...new Set([...plan.warnings, ...(screen.warnings ?? [])])]
+    return { ...screen, warnings, ...(check && { verdict: formatCheck(check, style) }) }
+  }
+  const command = formatCommand(file, flags, plan)
+  const chart = join(flags.out, 'jobs.svg')
+  const files = {
+    [join(flags.out, 'jobs.txt')]: `${command}\n\n${formatScreen(show(PLAIN), PLAIN)}`,
+    [chart]: drawFileJobs(result),
+  }
+  const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
+  const input = formatInput(file, flags, flags.standbys?.at(-1)) + lag
+  const mainHints =
+    check === undefined && listThresholds(scenario).length > 0
+      ? ["to apply the file's thresholds to every row, add --check"]
+      : []
+  const hints = [
+    ...mainHints,
+    `open the chart ${chart}`,
+    rows.every(({ failed }) => failed > 0)
+      ? `to see why jobs fail: npx fourtwelve run ${input}`
+      : `to choose a mitigation: npx fourtwelve compare ${input}`,
+  ]
   return {
-    screen: { ...screen, warnings: allWarnings, hints },
+    screen: { ...show(textStyle(io.stdout, io.env)), ...(rows.length === 0 ? { subject: [] } : { hints }) },
     rows: listFileRows(result),
-    whyInvalid,
+    whyInvalid: explainInvalidFile(result),
     notApplicable,
     command,
+    files: rows.length === 0 ? {} : files,
+    check,
+    mainHints,
   }
 }
 
 function warnOfRange(report: LiveReport): readonly string[] {
   const range = assessRange(report.scenario, report.run, true)
   return [(range && findRangeWarning({ ...report, range: { ...range, unchecked: [], repro: null } })) ?? []].flat()
-}
-
-function summarizeRun(name: string, report: LiveReport): FileRow {
-  const { scenario, run, live } = report
-  const { measurements } = run
-  const { jobs } = measurements.counts()
-  const divide = (total: number): number => total / Math.max(1, jobs)
-  // The clients are added up, because the counts of the whole run include the requests of steps.
-  const countPerJob = (metric: CountName): number =>
-    divide(
-      sumBy(scenario.clients, (client) => measurements.value({ name: metric, client: client.name }, { kind: 'count' })),
-    )
-  const findPercentile = (percent: number): number | null => {
-    const time = measurements.jobTimes().value({ kind: 'percentile', percent })
-    return jobs > 0 && Number.isFinite(time) ? time / MICROS_PER_MS : null
-  }
-  const lag = describeLagPlan(scenario.lag)
-  const constant = parseDuration(lag)
-  return {
-    name,
-    lag,
-    lagMs: constant === null ? null : constant / MICROS_PER_MS,
-    jobs,
-    rate: measurements.jobRate(),
-    durationMs: run.ended / MICROS_PER_MS,
-    p50Ms: findPercentile(50),
-    p99Ms: findPercentile(99),
-    failed: countPerJob('failed_jobs'),
-    stale: countPerJob('old_value_jobs') + countPerJob('missed_hand_over_jobs'),
-    rejections: countPerJob('http_412'),
-    forwarded: divide(measurements.forwardedJobs()),
-    activeCpuMicros: null,
-    isOverloaded: live.overload !== null,
-    isP99Disturbed: live.isP99Disturbed,
-    whyInvalid: explainInvalidRun(report),
-  }
-}
-
-/** A failed step leaves the figures valid, because a mitigation can rightly change the response that a step expects. */
-function explainInvalidRun(report: LiveReport): string | undefined {
-  if (report.evaluation.invariants.some(({ verdict }) => verdict === 'violated')) return judgeRun(report).text
-  const unsupported = report.run.measurements.unsupported().join(', ')
-  if (unsupported === '') return describeOverload(report) ?? undefined
-  return `The file needs ${unsupported}, which fourtwelve does not have, so the figures are not valid.`
 }

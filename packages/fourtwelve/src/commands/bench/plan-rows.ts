@@ -3,25 +3,24 @@
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import type { Scenario, Setting } from '@fourtwelve/scenario'
+import type { Scenario, Setting, Threshold } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
-import { checkGiven, nameFlag } from '../../inputs/workload.ts'
+import { checkGiven } from '../../inputs/workload.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { BenchFlags } from './outcome.ts'
 
 export const DEFAULT_ROWS: readonly string[] = ['none', 'go', 'fast-retry', 'new-token-forwarding', 'batch']
 
-interface PlannedRow {
+export interface PlannedRow {
   readonly name: string
   readonly scenario: Scenario
 }
 
-interface Plan {
-  /** This scenario has the flags applied, except for the lags and the mitigations. */
+export interface Plan {
+  /** This scenario has the flags applied, with the first number of standbys, but no lag or mitigation. */
   readonly scenario: Scenario
-  readonly set: readonly Setting[]
   readonly rows: readonly PlannedRow[]
   readonly notApplicable: Readonly<Record<string, string>>
   readonly warnings: readonly string[]
@@ -29,14 +28,36 @@ interface Plan {
 
 const lagAllLinks = (ms: number): LagPlan => ({ default: constantLag(milliseconds(ms)), links: [] })
 
+export const listLagModels = (plan: LagPlan): readonly LagPlan['default'][] => [
+  plan.default,
+  ...plan.links.map(({ lag }) => lag),
+]
+
 const hasSpikes = (lag: LagPlan['default']): boolean => lag.kind === 'sampled' && lag.spikes !== null
 
-export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
-  const { standbys, rate, lags, mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
-  const set: Setting[] = [...(flags.set ?? [])]
-  if (standbys !== undefined) set.push(['standbys', String(standbys)])
-  if (rate !== undefined) set.push(['rate', `${rate}/s`])
-  const loaded = loadRun(file, { set }, io.readText, (warning) => io.stderr.write(`${warning}\n`))
+export const listThresholds = ({ expect }: Scenario): readonly Threshold[] => expect.liveThresholds ?? expect.thresholds
+
+/** Returns the settings of `--set`, followed by those that `--standbys` and `--rate` stand for. */
+export const listSettings = ({ set = [], rate }: BenchFlags, standbys: number | undefined): readonly Setting[] => [
+  ...set,
+  ...(standbys === undefined ? [] : [['standbys', String(standbys)] as const]),
+  ...(rate === undefined ? [] : [['rate', `${rate}/s`] as const]),
+]
+
+function loadJobs(
+  file: string,
+  flags: BenchFlags,
+  standbys: number | undefined,
+  io: Io,
+  warn: (warning: string) => void,
+): Scenario {
+  const nameFlag = (text: string): string =>
+    text
+      .replace(`--set rate=${flags.rate}/s:`, `--rate ${flags.rate}:`)
+      .replace(`--set standbys=${standbys}:`, `--standbys ${standbys}:`)
+  const loaded = loadRun(file, { ...flags, set: listSettings(flags, standbys) }, io.readText, (text) =>
+    warn(nameFlag(text)),
+  )
   if ('problems' in loaded) throw new UserError(loaded.problems.map(nameFlag).join('\n'))
   const { scenario } = loaded
   if (scenario.clients.length === 0)
@@ -45,15 +66,28 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
     throw new UserError(
       `${file} has \`runtime: simulation\`, but bench runs live: add --set runtime=any, or use compare`,
     )
+  if (flags.check === true && listThresholds(scenario).length === 0)
+    throw new UserError(
+      `${file} has no thresholds for --check: add some, as in\n  expect: { thresholds: { wrong_jobs: [count==0] } }`,
+    )
   checkGiven(scenario)
+  return scenario
+}
+
+export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
+  const { standbys: [fewest, ...more] = [], lags, mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
+  const ofFile = new Set<string>()
+  const load = (standbys?: number): Scenario => loadJobs(file, flags, standbys, io, (warning) => ofFile.add(warning))
+  const sizes = [load(fewest), ...more.map(load)] as const
+  for (const warning of ofFile) io.stderr.write(`${warning}\n`)
   const rows: PlannedRow[] = []
   const notApplicable: Record<string, string> = {}
   const warnings: string[] = []
-  if (lags !== undefined && [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)].some(hasSpikes))
+  if (lags !== undefined && sizes.flatMap(({ lag }) => listLagModels(lag)).some(hasSpikes))
     warnings.push("--lags replaces the file's whole `lag`, so its spikes are not applied.")
-  for (const lag of lags?.map(lagAllLinks) ?? [scenario.lag])
+  for (const scenario of sizes.flatMap((size) => lags?.map((ms) => ({ ...size, lag: lagAllLinks(ms) })) ?? size))
     for (const one of mitigation) {
-      const changed = tryMitigation(one, { ...scenario, lag })
+      const changed = tryMitigation(one, scenario)
       if ('reason' in changed) {
         notApplicable[one.name] = changed.reason
         warnings.push(`${one.name} does not apply: ${changed.reason}`)
@@ -62,6 +96,6 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
         if (!isBaseline(one)) warnings.push(...listMitigationWarnings(one, scenario))
       }
     }
-  if (rows.length === 0) throw new UserError(`${file}: ${[...new Set(warnings)].join('; ')}`)
-  return { scenario, set, rows, notApplicable, warnings }
+  if (rows.length === 0 && flags.check !== true) throw new UserError(`${file}: ${[...new Set(warnings)].join('; ')}`)
+  return { scenario: sizes[0], rows, notApplicable, warnings }
 }

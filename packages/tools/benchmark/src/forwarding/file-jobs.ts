@@ -3,7 +3,9 @@
 import { escapeXml, formatJobRate } from '@fourtwelve/report'
 import {
   count,
+  formatMark,
   formatVerdict,
+  PLAIN,
   textWidth,
   truncate,
   wrapText,
@@ -16,23 +18,39 @@ import { formatShare } from './figures.ts'
 import { drawJobs, FILE_PANELS } from './jobs-chart.ts'
 import type { JobsRow } from './result.ts'
 import { MEASURED_COLUMNS, tabulateJobs, type Columns } from './retry-or-forward.ts'
+import type { ChartPart } from './svg.ts'
 import { markHeading, warnOfTail } from './validity.ts'
 
+/** Says whether a run, or all runs together, have met the file's thresholds. */
+export interface Check {
+  readonly verdict: keyof typeof CHECK_STATUSES
+  readonly reason: string
+}
+
+export const CHECK_STATUSES = { pass: 'pass', 'threshold-missed': 'fail', inconclusive: 'unknown' } as const
+
 export interface FileRow extends JobsRow {
+  /** `client` is null if the row has the jobs of all clients. */
+  readonly client: string | null
+  readonly standbys: number
   readonly stale: number
   readonly lag: string
+  /** Unlike `lag`, which scripts read, this text gives the times of a trace. */
+  readonly lagLabel: string
   /** `lagMs` is null unless all links have the same constant lag. */
   readonly lagMs: number | null
   readonly jobs: number
   /** The jobs have really started at this rate a second. It is null if no client repeats its flow. */
   readonly rate: number | null
+  /** The active node has handled this many requests a second, over the same time as in `rate`. */
+  readonly activeRate: number | null
+  readonly check: Check | undefined
   readonly durationMs: number
   readonly whyInvalid: string | undefined
 }
 
 export interface FileJobs {
   readonly name: string
-  readonly standbys: number
   /** A node that is behind returns this status, which depends on the dialect. */
   readonly behindStatus: number
   readonly rows: readonly FileRow[]
@@ -47,27 +65,48 @@ export const explainInvalidFile = ({ rows }: FileJobs): string | undefined =>
 const formatSpan = (values: readonly number[], format: (value: number) => string): string =>
   [...new Set([Math.min(...values), Math.max(...values)].map(format))].join(' to ')
 
-function describeSetup(standbys: number, rows: readonly FileRow[]): string {
+type Group = readonly [FileRow, ...FileRow[]]
+
+function groupRows(rows: readonly FileRow[], keys: readonly ('standbys' | 'lag' | 'client')[]): readonly Group[] {
+  const groups = new Map<string, Group>()
+  for (const row of rows) {
+    const name = JSON.stringify(keys.map((key) => row[key]))
+    const earlier = groups.get(name)
+    groups.set(name, earlier === undefined ? [row] : [...earlier, row])
+  }
+  return [...groups.values()]
+}
+
+const markName = ({ name, check }: FileRow): string =>
+  check === undefined ? name : `${formatMark(CHECK_STATUSES[check.verdict], PLAIN)} ${name}`
+
+function describeSetup(rows: Group): string {
+  const [{ standbys }] = rows
   const [counts, rates] = [rows.map(({ jobs }) => jobs), rows.flatMap(({ rate }) => rate ?? [])]
   const jobs = formatSpan(counts, (value) => count(value, 'job')).replace(/ jobs? to/, ' to')
   return `${count(standbys, 'standby')}, ${jobs} a row${rates.length === 0 ? '' : `, at ${formatSpan(rates, formatJobRate)}`}`
 }
 
 export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
-  const { name, standbys, behindStatus, rows } = result
+  const { name, behindStatus, rows } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  const columns: Columns<FileRow> = Object.fromEntries(
-    Object.entries(MEASURED_COLUMNS).flatMap(([title, format]) => [
-      [title.replace('412', String(behindStatus)), format] as const,
-      ...(title === 'failed' ? [['stale', ({ stale }: FileRow) => formatShare(stale)] as const] : []),
-    ]),
-  )
-  const tabulate = (lag: string): Section => {
-    const own = rows.filter((row) => row.lag === lag)
+  // The titles are short, so that the name of every default row fits into 80 columns.
+  const columns: Columns<FileRow> = {
+    p50: MEASURED_COLUMNS.p50,
+    p99: MEASURED_COLUMNS.p99,
+    fail: MEASURED_COLUMNS.failed,
+    stale: ({ stale }) => formatShare(stale),
+    [`${behindStatus}s`]: MEASURED_COLUMNS['412s/job'],
+    fwd: MEASURED_COLUMNS.forwarded,
+    'active/s': ({ activeRate }) => (activeRate === null ? '' : formatJobRate(activeRate).replace('/s', '')),
+  }
+  const tabulate = (own: Group): Section => {
+    const [{ client, lagLabel }] = own
+    const subject = client === null ? 'Measured' : `Client ${client}`
     const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
     return [
-      ...wrap(markHeading(`Measured at a lag of ${lag}: ${describeSetup(standbys, own)}`, invalid)),
-      ...tabulateJobs(own, columns, style),
+      ...wrap(markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid)),
+      ...tabulateJobs(own, columns, style, markName),
       ...(invalid.length > 0 && invalid.length < own.length ? wrap(`Not valid: ${invalid.join(', ')}`) : []),
     ]
   }
@@ -78,26 +117,29 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
       ...(rows.some((row) => row.name === 'none')
         ? ['The row none is the file as it is, with any retries that its clients have.']
         : []),
+      `${behindStatus}s: per job. fwd: forwarded jobs. active/s: requests on the active node.`,
     ].flatMap(wrap),
-    results: [...new Set(rows.map(({ lag }) => lag))].map(tabulate),
+    results: groupRows(rows, ['standbys', 'lag', 'client']).map(tabulate),
     warnings: warnOfTail(rows),
     verdict:
       whyInvalid === undefined
-        ? wrap('This machine kept up with the jobs. bench checks no thresholds.')
+        ? wrap('This machine kept up with the jobs. No threshold was checked.')
         : formatVerdict('unknown', whyInvalid, style),
   }
 }
 
 export function drawFileJobs(result: FileJobs): string {
-  const { name, standbys, rows } = result
-  const whyInvalid = explainInvalidFile(result)
-  const part = drawJobs({
-    title: `The jobs of ${escapeXml(truncate(name, NAME_LENGTH_MAX))}`,
-    setup: describeSetup(standbys, rows),
-    note: 'A percentile has no bar if it falls on a failed job.',
-    whyInvalid: whyInvalid && escapeXml(whyInvalid),
-    panels: FILE_PANELS,
-    rows: rows.map((row) => ({ ...row, lag: escapeXml(row.lag) })),
-  })
-  return joinParts([part])
+  const draw = (rows: Group): ChartPart => {
+    const [{ client }] = rows
+    const whyInvalid = explainInvalidFile({ ...result, rows })
+    return drawJobs({
+      title: `The jobs of ${escapeXml(truncate(client === null ? result.name : `${client} in ${result.name}`, NAME_LENGTH_MAX))}`,
+      setup: describeSetup(rows),
+      note: 'A percentile has no bar if it falls on a failed job.',
+      whyInvalid: whyInvalid && escapeXml(whyInvalid),
+      panels: FILE_PANELS,
+      rows: rows.map((row) => ({ ...row, lag: escapeXml(row.lagLabel) })),
+    })
+  }
+  return joinParts(groupRows(result.rows, ['standbys', 'client']).map(draw))
 }

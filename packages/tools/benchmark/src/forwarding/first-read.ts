@@ -46,7 +46,12 @@ interface LiveRow {
   readonly live: LiveFigures
 }
 
-export async function measureFirstRead(options: FirstReadOptions, { bin, onStage }: Host): Promise<FirstRead> {
+interface MeasuredLags {
+  readonly pace: Pace
+  readonly rows: readonly LiveRow[]
+}
+
+export async function measureFirstRead(options: FirstReadOptions, { bin, onStage, onRows }: Host): Promise<FirstRead> {
   const { lags = DEFAULT_LAGS_MS, standbys = DEFAULT_STANDBYS, jobs = DEFAULT_JOBS } = options
   onStage('first read: warming up')
   const [usual, forwarding] = await Promise.all([
@@ -55,12 +60,17 @@ export async function measureFirstRead(options: FirstReadOptions, { bin, onStage
   ])
   const clusters = { usual, forwarding }
   const warmUpRate = await warmUp(clusters, Math.min(WARM_UP_JOBS_MAX, WARM_UP_ROWS * jobs))
-  const { pace, rows } = await measureLags(clusters, lags, listPaces(options, warmUpRate), onStage)
+  const simulate = ({ pace, rows }: MeasuredLags): FirstRead => {
+    const setup = { standbys, ...pace }
+    return { ...setup, rows: rows.map(({ live, ...row }) => addSimulation({ ...setup, ...row }, live)) }
+  }
+  const measured = await measureLags(clusters, lags, listPaces(options, warmUpRate), onStage, (finished) =>
+    onRows?.(() => ({ firstRead: simulate(finished) })),
+  )
   await Promise.all([usual, forwarding].map(stopJobCluster))
   // The simulations run last, because their garbage collection would delay live jobs.
   onStage('first read: simulating')
-  const setup = { standbys, ...pace }
-  return { ...setup, rows: rows.map(({ live, ...row }) => addSimulation({ ...setup, ...row }, live)) }
+  return simulate(measured)
 }
 
 /**
@@ -72,15 +82,17 @@ export async function measureLags(
   lags: readonly number[],
   [pace, ...slower]: readonly Pace[],
   onStage: Host['onStage'],
-): Promise<{ readonly pace: Pace; readonly rows: readonly LiveRow[] }> {
+  onLag?: (finished: MeasuredLags) => void,
+): Promise<MeasuredLags> {
   if (pace === undefined) throw new Error('the first read has no rate to measure at')
   const rows: LiveRow[] = []
   for (const lagMs of lags) {
     onStage(`first read: a lag of ${lagMs} ms`, `${count(pace.rate, 'job')} a second`)
     await setLags(clusters, lagMs)
     const measured = await runLiveJobs(clusters, pace, { givesUp: slower.length > 0 })
-    if (measured === null) return measureLags(clusters, lags, slower, onStage)
+    if (measured === null) return measureLags(clusters, lags, slower, onStage, onLag)
     for (const [mitigation, live] of measured) rows.push({ mitigation, lagMs, live })
+    onLag?.({ pace, rows })
   }
   return { pace, rows }
 }

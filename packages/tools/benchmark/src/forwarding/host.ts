@@ -1,4 +1,6 @@
-/** The script path and the progress callback that the caller of the benchmark must provide. */
+/** The script path and the progress callbacks that the caller of the benchmark must provide. */
+
+import type { Forwarding } from './result.ts'
 
 export interface Host {
   /**
@@ -7,4 +9,6 @@ export interface Host {
   readonly bin: string
   /** Receives the name of each stage of the benchmark when that stage begins, or begins again with another detail. */
   readonly onStage: (name: string, detail?: string) => void
+  /** Is called whenever further rows are finished. `collect` returns the rows so far, which can take a moment. */
+  readonly onRows?: (collect: () => Forwarding) => void
 }

@@ -20,18 +20,25 @@ const describeJobs = (row: LiveFigures, valid: boolean): JsonRow => ({
   p99_valid: valid && !row.isP99Disturbed,
 })
 
-export const listFileRows = ({ standbys, rows }: FileJobs): readonly JsonRow[] =>
+export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] =>
   rows.map((row) => ({
     table: 'jobs',
     mitigation: row.name,
     lag: row.lag,
     lag_ms: row.lagMs,
-    standbys,
+    standbys: row.standbys,
     jobs: row.jobs,
     jobs_per_second: row.rate,
     ...describeJobs(row, row.whyInvalid === undefined),
     stale_share: row.stale,
     duration_ms: row.durationMs,
+    active_requests_per_second: row.activeRate,
+    ...(row.client !== null && { client: row.client }),
+    ...(row.check && {
+      passed: row.check.verdict === 'pass',
+      verdict: row.check.verdict,
+      verdict_reason: row.check.reason,
+    }),
   }))
 
 const describeLag = (ms: number): JsonRow => ({ lag: formatDuration(milliseconds(ms)), lag_ms: ms })

@@ -42,7 +42,10 @@ const countStages = (tables: ReadonlySet<TableName>, options: ForwardingOptions)
 /**
  * Measures the tables that `options.only` selects. Every process that it starts is stopped before it returns or throws.
  */
-export async function measureForwarding(options: ForwardingOptions, { bin, onStage }: Host): Promise<Forwarding> {
+export async function measureForwarding(
+  options: ForwardingOptions,
+  { bin, onStage, onRows }: Host,
+): Promise<Forwarding> {
   const { rounds, tokenStandbys } = options
   const tables = chooseTables(options.only)
   const stages = countStages(tables, options)
@@ -51,19 +54,19 @@ export async function measureForwarding(options: ForwardingOptions, { bin, onSta
     if (!begun.includes(name)) begun.push(name)
     onStage(`${begun.indexOf(name) + 1} of ${stages}, ${name}${detail === undefined ? '' : `, ${detail}`}`)
   }
-  const host: Host = { bin, onStage: numberStage }
+  const result: Forwarding = {}
+  const host: Host = { bin, onStage: numberStage, onRows: (collect) => onRows?.(() => ({ ...result, ...collect() })) }
+  const add = (table: Forwarding): void => {
+    Object.assign(result, table)
+    onRows?.(() => result)
+  }
   try {
-    const firstRead = tables.has('first-read') && (await measureFirstRead(options, host))
-    const oneRequest = tables.has('one-request') && (await measureOneRequest(rounds, host))
+    if (tables.has('first-read')) add({ firstRead: await measureFirstRead(options, host) })
+    if (tables.has('one-request')) add({ oneRequest: await measureOneRequest(rounds, host) })
     await stopProcesses('SIGKILL')
-    const tokenTypes = tables.has('token-types') && (await measureTokenTypes(tokenStandbys, rounds, host))
-    const capacity = tables.has('capacity') && (await computeCapacity(options, host))
-    return {
-      ...(firstRead && { firstRead }),
-      ...(oneRequest && { oneRequest }),
-      ...(tokenTypes && { tokenTypes }),
-      ...(capacity && { capacity }),
-    }
+    if (tables.has('token-types')) add({ tokenTypes: await measureTokenTypes(tokenStandbys, rounds, host) })
+    if (tables.has('capacity')) add({ capacity: await computeCapacity(options, host) })
+    return result
   } catch (error) {
     if (!(error instanceof RequestError)) throw error
     throw new UserError(`a request failed: ${error.failure}. If the machine is busy, measure on a quiet one.`)

@@ -16,7 +16,13 @@ const DEFAULT_MAIN_LAG_MS = 100
 /** Returns the lag of the two tables that have only one lag: "Retry or forward?" and capacity. */
 export const chooseMainLag = (lags: readonly number[] = [DEFAULT_MAIN_LAG_MS]): number => Math.max(...lags)
 
-export const addForwardingOptions = (command: Command): Command =>
+const STANDBYS_HELP = 'standbys (default: 2 in first-read, and 1, 3 and 5 in capacity)'
+
+/** If the command `takesFile`, the value of `--standbys` is a list. */
+export const addForwardingOptions = (
+  command: Command,
+  { takesFile = false }: { readonly takesFile?: boolean } = {},
+): Command =>
   command
     .option(
       '--lags <list>',
@@ -33,10 +39,12 @@ export const addForwardingOptions = (command: Command): Command =>
       `jobs to send for each lag and mitigation, not threads (default: ${DEFAULT_JOBS}, or fewer if bench chooses a rate below ${CHOSEN_RATE_MAX})`,
       between(1, JOBS_MAX),
     )
-    .option(
-      '--standbys <n>',
-      'standbys (default: 2 in first-read, and 1, 3 and 5 in capacity)',
-      between(1, STANDBYS_MAX),
+    .addOption(
+      takesFile
+        ? new Option('--standbys <list>', `${STANDBYS_HELP}; with a file, a list such as 1,2,4`).argParser(
+            listOf(between(1, STANDBYS_MAX)),
+          )
+        : new Option('--standbys <n>', STANDBYS_HELP).argParser(between(1, STANDBYS_MAX)),
     )
     .addOption(
       new Option('--token-standbys <list>', 'numbers of standbys to test in token-types')

@@ -14,10 +14,10 @@ const FORWARDING_RULE = 'The rule and its source: docs/vault/replication.md#forw
 
 export const formatPercentile = (ms: number | null): string => (ms === null ? 'never' : `${formatJobTime(ms)} ms`)
 
-export type Columns<Row> = Readonly<Record<string, (row: Row) => string>>
+export type Columns<Row, Title extends string = string> = Readonly<Record<Title, (row: Row) => string>>
 
 /** Maps the title of each column to the function that formats its cells, for the terminal and the README. */
-export const MEASURED_COLUMNS: Columns<LiveFigures> = {
+export const MEASURED_COLUMNS: Columns<LiveFigures, 'p50' | 'p99' | 'failed' | '412s/job' | 'forwarded'> = {
   p50: ({ p50Ms }) => formatPercentile(p50Ms),
   p99: (row) => formatP99(row, formatPercentile),
   failed: ({ failed }) => formatShare(failed),
@@ -35,6 +35,7 @@ export const tabulateJobs = <Row extends JobsRow>(
   rows: readonly Row[],
   columns: Columns<Row>,
   style: TextStyle,
+  formatName: (row: Row) => string = ({ name }) => name,
 ): Section =>
   textTable(
     [
@@ -42,7 +43,7 @@ export const tabulateJobs = <Row extends JobsRow>(
       ...Object.keys(columns).map((title): Column => ({ title, align: 'right' })),
     ],
     rows.map((row) => ({
-      cells: [row.name, ...Object.values(columns).map((format) => format(row))].map((text) => ({
+      cells: [formatName(row), ...Object.values(columns).map((format) => format(row))].map((text) => ({
         text,
         ...(row.failed + (row.stale ?? 0) > 0 && { paint: style.red }),
       })),

@@ -24,7 +24,7 @@ const WARM_UP = { service: 1, batch: 2 } as const
 export async function measureTokenTypes(
   sizes: readonly number[],
   rounds: number,
-  { bin, onStage }: Host,
+  { bin, onStage, onRows }: Host,
 ): Promise<readonly TokenRow[]> {
   const rows: TokenRow[] = []
   for (const standbys of sizes) {
@@ -42,6 +42,7 @@ export async function measureTokenTypes(
         return [await createTokens(cluster, nodes, type, each)]
       }
       rows.push(...(await markFailover([cluster.active], measure)))
+      onRows?.(() => ({ tokenTypes: rows }))
     }
     await cluster.stop()
   }

@@ -1,0 +1,106 @@
+/** Judges the rows of `bench FILE --check` by the file's thresholds. */
+
+import { CHECK_STATUSES, type Check, type FileRow } from '@fourtwelve/benchmark'
+import {
+  formatCondition,
+  isCountedBy,
+  listWrongJobs,
+  UNCHECKED_REASONS,
+  type LiveReport,
+  type ReadCount,
+} from '@fourtwelve/report'
+import { isCountName } from '@fourtwelve/scenario'
+import {
+  count,
+  countOutOf,
+  formatMark,
+  formatVerdict,
+  joinWords,
+  textWidth,
+  wrapText,
+  type Section,
+  type TextStyle,
+} from '@fourtwelve/text'
+import type { LiveRun } from '../../runners/live-run.ts'
+import { listThresholds } from './plan-rows.ts'
+
+export interface TableCheck extends Check {
+  /** Each of these checks has not passed, and its reason begins with the name of its row. */
+  readonly problems: readonly Check[]
+}
+
+/** Returns the checks that decide the verdict. A certain miss comes before a doubt. */
+function findWorst(checks: readonly Check[]): readonly Check[] {
+  const missed = checks.filter(({ verdict }) => verdict === 'threshold-missed')
+  return missed.length > 0 ? missed : checks
+}
+
+const createDoubt = (reason: string): Check => ({ verdict: 'inconclusive', reason })
+
+export function checkRun({ scenario, evaluation, isDisturbed }: LiveRun, whyInvalid: string | undefined): Check {
+  if (whyInvalid !== undefined) return createDoubt(whyInvalid)
+  const disturbed = listThresholds(scenario).map((one) => !isCountName(one.metric.name) && isDisturbed(one))
+  const worst = findWorst(
+    evaluation.thresholds.flatMap((result, at): readonly Check[] => {
+      const { text, holds, unchecked } = result
+      const why = disturbed[at] === true ? 'this machine delayed some jobs' : unchecked && UNCHECKED_REASONS[unchecked]
+      if (why !== undefined) return [createDoubt(`${text} was not checked, because ${why}`)]
+      return holds
+        ? []
+        : [{ verdict: 'threshold-missed', reason: `${text} (got ${formatCondition(scenario, result)})` }]
+    }),
+  )
+  return { verdict: worst[0]?.verdict ?? 'pass', reason: worst.map(({ reason }) => reason).join('; ') }
+}
+
+/** `missing` lists the mitigations that the user has named, but that do not apply. */
+export function checkRows(rows: readonly FileRow[], missing: readonly string[]): TableCheck {
+  const [first] = rows
+  const hasSizes = rows.some(({ standbys }) => standbys !== first?.standbys)
+  // The rows of all clients in a run share one check.
+  const runs = [...new Map(rows.map((row) => [row.check, row])).values()]
+  const problems = [
+    ...runs.flatMap(({ name, lagLabel, standbys, check }) =>
+      check === undefined || check.verdict === 'pass'
+        ? []
+        : {
+            ...check,
+            reason: `${name} at ${lagLabel}${hasSizes ? ` with ${count(standbys, 'standby')}` : ''}: ${check.reason}`,
+          },
+    ),
+    ...missing.map((name) => createDoubt(`${name} does not apply`)),
+  ]
+  const worst = findWorst(problems)
+  const verdict = worst[0]?.verdict ?? 'pass'
+  const total = runs.length + missing.length
+  const finding = {
+    pass: "met the file's thresholds",
+    'threshold-missed': 'missed a threshold',
+    inconclusive: 'could not be checked',
+  }[verdict]
+  return {
+    verdict,
+    reason: `${countOutOf(verdict === 'pass' ? total : worst.length, total, 'run')} ${finding}.`,
+    problems,
+  }
+}
+
+export const formatCheck = ({ verdict, reason, problems }: TableCheck, style: TextStyle): Section => [
+  ...problems.flatMap((problem) =>
+    wrapText(problem.reason, textWidth(style, 2)).map(
+      (line, at) => `${at === 0 ? formatMark(CHECK_STATUSES[problem.verdict], style) : ' '} ${line}`,
+    ),
+  ),
+  ...formatVerdict(CHECK_STATUSES[verdict], reason, style),
+]
+
+export function warnOfUncheckedJobs(mitigation: string, { scenario, run, evaluation }: LiveReport): readonly string[] {
+  const read: ReadCount = (name, client) => run.measurements.value({ name, client }, { kind: 'count' })
+  const groups = listWrongJobs(scenario, read).filter(
+    (group) => !isCountedBy(evaluation.thresholds, group, scenario, read),
+  )
+  const clients = joinWords([...new Set(groups.map(({ client }) => client))])
+  return groups.length === 0
+    ? []
+    : [`With ${mitigation}, jobs of ${clients} failed or read a stale value, and no threshold checks that.`]
+}

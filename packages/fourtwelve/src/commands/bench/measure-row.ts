@@ -1,0 +1,95 @@
+/** Runs one row of a file on a live cluster, and turns the run into figures. */
+
+import type { FileRow } from '@fourtwelve/benchmark'
+import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
+import { describeLagPlan, describeOverload, judgeRun, type LiveReport } from '@fourtwelve/report'
+import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
+import { getWrittenName, type CountName } from '@fourtwelve/scenario'
+import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
+import { checkRun } from './check-rows.ts'
+import { countTraffic, type Traffic } from './count-traffic.ts'
+import type { BenchFlags } from './outcome.ts'
+import { listLagModels, type PlannedRow } from './plan-rows.ts'
+
+/** Returns one row for all clients, or with `--by-client` a row for each. */
+export async function measureRow(
+  { name, scenario }: PlannedRow,
+  flags: BenchFlags,
+  warn: (warning: string) => void,
+  signal?: AbortSignal,
+): Promise<{ readonly report: LiveReport; readonly rows: readonly FileRow[] }> {
+  const traffic = countTraffic()
+  const report = await runLive(scenario, { warn, onJob: traffic.onJob, observe: traffic.observe }, signal)
+  const whyInvalid = explainInvalidRun(report)
+  const check = flags.check && checkRun(report, whyInvalid)
+  const clients = flags.byClient === true ? [...new Set(scenario.clients.map(getWrittenName))] : [null]
+  return {
+    report,
+    rows: clients.map((client) => ({ name, whyInvalid, check, ...summarizeRun(report, traffic, client) })),
+  }
+}
+
+/** Describes a lag like `describeLagPlan`, but gives the range of a trace instead of its length. */
+export const labelLag = (plan: LagPlan): string =>
+  listLagModels(plan).reduce((label, model) => {
+    if (model.kind !== 'sampled' || model.distribution.dist !== 'trace') return label
+    const ends = [0, 1].map(quantileOf(model.distribution)).map((time) => formatDuration(micros(time)))
+    return label.replace(describeLag({ ...model, spikes: null }), `${ends.join(' to ')} from a trace`)
+  }, describeLagPlan(plan))
+
+function summarizeRun(
+  report: LiveRun,
+  traffic: Traffic,
+  client: string | null,
+): Omit<FileRow, 'name' | 'whyInvalid' | 'check'> {
+  const { scenario, run, live } = report
+  const { measurements } = run
+  const names = scenario.clients
+    .filter((one) => client === null || getWrittenName(one) === client)
+    .map(({ name }) => name)
+  // The clients are added up, because the counts of the whole run include the requests of steps.
+  const count = (metric: CountName): number =>
+    sumBy(names, (name) => measurements.value({ name: metric, client: name }, { kind: 'count' }))
+  const jobs = count('jobs')
+  const divideByJobs = (total: number): number => total / Math.max(1, jobs)
+  // All clients share one time, so that their rates add up to that of the run.
+  const arrivalTime = Math.max(0, ...[...measurements.arrivals.values()].map(({ time }) => time))
+  const divideByTime = (total: number): number | null =>
+    arrivalTime === 0 ? null : (total * MICROS_PER_SECOND) / arrivalTime
+  const started = names.flatMap((name) => measurements.arrivals.get(name) ?? [])
+  const metric = { name: 'job_time', client } as const
+  const findPercentile = (percent: number): number | null => {
+    const time = measurements.valueOfWhole(metric, { kind: 'percentile', percent })
+    return jobs > 0 && Number.isFinite(time) ? time / MICROS_PER_MS : null
+  }
+  const lag = describeLagPlan(scenario.lag)
+  const constant = parseDuration(lag)
+  return {
+    client,
+    standbys: sumBy(scenario.topology, ({ standbys }) => standbys),
+    lag,
+    lagLabel: labelLag(scenario.lag),
+    lagMs: constant === null ? null : constant / MICROS_PER_MS,
+    jobs,
+    rate: started.length === 0 ? null : divideByTime(sumBy(started, (arrivals) => arrivals.jobs)),
+    activeRate: divideByTime(sumBy(names, (name) => traffic.activeRequests.get(name) ?? 0)),
+    durationMs: run.ended / MICROS_PER_MS,
+    p50Ms: findPercentile(50),
+    p99Ms: findPercentile(99),
+    failed: divideByJobs(count('failed_jobs')),
+    stale: divideByJobs(count('old_value_jobs') + count('missed_hand_over_jobs')),
+    rejections: divideByJobs(count('http_412')),
+    forwarded: divideByJobs(sumBy(names, (name) => traffic.forwardedJobs.get(name) ?? 0)),
+    activeCpuMicros: null,
+    isOverloaded: live.overload !== null,
+    isP99Disturbed: report.isDisturbed({ metric, aggregate: P99 }),
+  }
+}
+
+/** A failed step leaves the figures valid, because a mitigation can rightly change the response that a step expects. */
+function explainInvalidRun(report: LiveReport): string | undefined {
+  if (report.evaluation.invariants.some(({ verdict }) => verdict === 'violated')) return judgeRun(report).text
+  const unsupported = report.run.measurements.unsupported().join(', ')
+  if (unsupported === '') return describeOverload(report) ?? undefined
+  return `The file needs ${unsupported}, which fourtwelve does not have, so the figures are not valid.`
+}

@@ -1,0 +1,102 @@
+/** Judges and counts simulated runs as `bench FILE` does live ones, so that no result depends on the machine. */
+
+import { summarizeFileJobs } from '@fourtwelve/benchmark'
+import { parseScenario } from '@fourtwelve/scenario'
+import { PLAIN } from '@fourtwelve/text'
+import { resolve } from 'node:path'
+import { expect, test } from 'vitest'
+import { checkRows, checkRun, warnOfUncheckedJobs } from '../../dist/commands/bench/check-rows.js'
+import { countTraffic } from '../../dist/commands/bench/count-traffic.js'
+import { labelLag } from '../../dist/commands/bench/measure-row.js'
+import { planRows } from '../../dist/commands/bench/plan-rows.js'
+import { simulateScenario } from '../../dist/runners/simulate-scenario.js'
+import { command, memoryIo } from '../memory-io.ts'
+
+const READ = 'get: auth/token/lookup-self'
+const writeJob = (keys, request = READ) =>
+  `duration: 1s\n${keys}\nclients: [{ name: app, arrival: once, flow: [{ ${request} }] }]`
+const simulate = (text, listeners = {}) =>
+  simulateScenario(parseScenario(text, { file: 'a.yaml' }).scenario, { realCrypto: null, ...listeners })
+
+test.each([
+  ['failed_jobs: [count==0], job_time: [p(99)<1s]', 'quiet', 'pass'],
+  ['job_time: [p(99)>1s]', 'quiet', 'threshold-missed'],
+  ['write_outage: [max<1s]', 'quiet', 'inconclusive'],
+  ['failed_jobs: [count==0]', 'stalled', 'pass'],
+  ['job_time: [p(99)<1s]', 'stalled', 'inconclusive'],
+  ['job_time: [p(99)>1s]', 'stalled', 'inconclusive'],
+  ['job_time: [p(99)<1s], jobs: [count==2]', 'stalled', 'threshold-missed'],
+  ['failed_jobs: [count==0]', 'overloaded', 'inconclusive'],
+  ['jobs: [count==2]', 'overloaded', 'inconclusive'],
+])('%s on a machine that is %s gives %s, despite a failed step and must_happen', (thresholds, machine, verdict) => {
+  const keys = `steps: [{ ${READ}, node: n0, expect: 404 }]\nexpect: { must_happen: [kills >= 1], thresholds: { ${thresholds} } }`
+  const report = { ...simulate(writeJob(keys)), isDisturbed: () => machine !== 'quiet' }
+  expect(checkRun(report, machine === 'overloaded' ? 'too slow' : undefined).verdict).toBe(verdict)
+})
+
+test.each([
+  [['pass', 'pass'], [], 'pass'],
+  [['pass'], ['batch'], 'inconclusive'],
+  [['pass', 'inconclusive'], [], 'inconclusive'],
+  [['inconclusive', 'threshold-missed'], ['batch'], 'threshold-missed'],
+])('the runs %j without %j give %s', (verdicts, missing, expected) => {
+  expect(
+    checkRows(
+      verdicts.map((verdict) => ({ check: { verdict } })),
+      missing,
+    ).verdict,
+  ).toBe(expected)
+})
+
+test('failed jobs that no threshold counts get a warning', () => {
+  const warn = (threshold) =>
+    warnOfUncheckedJobs('go', simulate(writeJob(`expect: { thresholds: { ${threshold} } }`, 'get: secret/data/none')))
+  expect([warn('http_412: [count==0]').length, warn('failed_jobs: [count<2]').length]).toEqual([1, 0])
+})
+
+test.each([
+  [`${READ}, node: n0`, '', 1, 0],
+  [`${READ}, node: n1`, `steps: [{ ${READ}, node: n0 }]`, 0, 0],
+  ['post: auth/token/create, node: n1', '', 1, 1],
+  ['put: secret/data/a, body: { data: { a: b } }, node: n1', '', 1, 1],
+  [`${READ}, node: n0, pause: 8s`, 'steps: [{ step_down: active }]', 0, 0],
+  [`${READ}, node: n1, pause: 8s`, 'steps: [{ step_down: active }]', 1, 0],
+])('{ %s } with "%s" counts %i times on the active node', (request, keys, active, forwarded) => {
+  const [traffic, records] = [countTraffic(), []]
+  simulate(writeJob(keys, request), { onJob: traffic.onJob, observe: (record) => records.push(record) })
+  for (const record of records) traffic.observe(record)
+  expect([traffic.activeRequests, traffic.forwardedJobs].map((counts) => counts.get('app') ?? 0)).toEqual([
+    active,
+    forwarded,
+  ])
+})
+
+test('every row has the given seed, and the label of a trace gives its times', () => {
+  const files = {
+    'a.yaml': writeJob('lag: { dist: trace, file: lag.csv, column: lag_ms }'),
+    [resolve('lag.csv')]: 'lag_ms\n20\n2000\n10\n',
+  }
+  const { rows } = planRows('a.yaml', { seed: 7 }, memoryIo({ files }))
+  expect(new Set(rows.map(({ scenario }) => `${scenario.seed}, ${labelLag(scenario.lag)}`))).toEqual(
+    new Set(['7, 10ms to 2s from a trace']),
+  )
+})
+
+test('the longest default name fits into 80 columns beside wide figures', () => {
+  const figures = {
+    p50Ms: 12_000,
+    p99Ms: 12_000,
+    failed: 1,
+    stale: 1,
+    rejections: 10,
+    forwarded: 1,
+    activeRate: 20_000,
+  }
+  const row = { ...figures, name: 'new-token-forwarding', standbys: 1, jobs: 1, check: { verdict: 'pass' } }
+  const { results } = summarizeFileJobs({ name: 'a', behindStatus: 412, rows: [row] }, { ...PLAIN, columns: 80 })
+  expect(results.flat().join('\n')).toMatch(/^✓ new-token-forwarding .* 20,000$/m)
+})
+
+test.each(['--check', '--standbys=1,2'])('%s without a file is refused', async (flag) => {
+  expect(await command(['bench', flag])).toMatchObject({ code: 4, err: expect.stringContaining('a file') })
+})
