@@ -117,7 +117,7 @@ function unwrap(read: { readonly scenario: Workload } | { readonly problems: rea
 }
 
 /** Rewrites an error to name the flag that the user typed, such as `--lag 5` instead of `--set lag=5`. */
-export const nameFlag = (problem: string): string =>
+const nameFlag = (problem: string): string =>
   problem.replace(
     /^--set (dialect|lag|standbys|rate|client|can_change|platform|balancing|active_busy|cores)=(.*?): (?:\1(?:\.\w+)*|topology\.standbys|clients\.\d+\.arrival\.rate): /,
     (_, key: string, value: string) => `--${key.replace('_', '-')} ${value}: `,
