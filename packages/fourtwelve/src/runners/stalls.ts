@@ -25,8 +25,8 @@ export const timeJob = (job: FinishedJob, waited: number, client: string = job.c
 })
 
 /**
- * Pings each node's thread until the cluster's timers stop, and returns the list to which it adds the stalls. A stall of
- * this thread delays the pings too. `ping` resolves with null for a node that is down.
+ * Pings each node's thread until the cluster's timers stop, and returns the list to which it adds the stalls. A stall
+ * of this thread delays the pings too. `ping` resolves with null for a node that is down.
  */
 export function watchStalls(cluster: Cluster, ping: (node: NodeId) => Promise<unknown>): readonly Span[] {
   const stalls: Span[] = []

@@ -5,6 +5,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
+import { leaveRowsToLong } from '../../../../test/kit/long-tests.ts'
 import { BIN } from '../start-process.ts'
 
 const BURST = `duration: 1s
@@ -24,13 +25,15 @@ test.each([
   ['connections', 'ulimit -n 200', BURST, 2, /ulimit[^]*UNKNOWN .*could not keep up/],
   ['files for its nodes', 'ulimit -n 100', `${BURST}\ntopology: { standbys: 15 }`, 4, /ulimit -Hn/],
   ['memory for its records', SMALL_HEAP, writeLoop("get: '${long}'"), 4, /max-old-space-size=256/],
-  [
-    'memory on a node',
-    SMALL_HEAP,
-    writeLoop("post: auth/token/create, node: n0, body: { meta: { a: '${long}' } }"),
-    4,
-    /max-old-space-size=256/,
-  ],
+  ...leaveRowsToLong([
+    [
+      'memory on a node',
+      SMALL_HEAP,
+      writeLoop("post: auth/token/create, node: n0, body: { meta: { a: '${long}' } }"),
+      4,
+      /max-old-space-size=256/,
+    ],
+  ]),
 ])('a run that lacks %s', (_, limit, text, code, message) => {
   const cwd = createFolder('limits-')
   writeFileSync(join(cwd, 'a.yaml'), text)

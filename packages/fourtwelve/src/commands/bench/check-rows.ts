@@ -22,12 +22,8 @@ import {
   type TextStyle,
 } from '@fourtwelve/text'
 import type { LiveRun } from '../../runners/live-run.ts'
+import type { TableCheck } from './outcome.ts'
 import { listThresholds } from './plan-rows.ts'
-
-export interface TableCheck extends Check {
-  /** Each of these checks has not passed, and its reason begins with the name of its row. */
-  readonly problems: readonly Check[]
-}
 
 /** Returns the checks that decide the verdict. A certain miss comes before a doubt. */
 function findWorst(checks: readonly Check[]): readonly Check[] {

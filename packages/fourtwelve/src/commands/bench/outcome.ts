@@ -1,10 +1,9 @@
 /** Defines what the benchmarks of the fixed job and of a file have in common. */
 
-import type { ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
+import type { Check, ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
 import type { Setting } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
-import type { TableCheck } from './check-rows.ts'
 
 export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
   readonly standbys?: readonly number[]
@@ -24,6 +23,11 @@ export interface BenchDeps {
   readonly onStage: (name: string) => void
   /** Is called whenever further rows are finished. `summarize` returns the outcome of the rows so far. */
   readonly onRows: (summarize: () => Outcome) => void
+}
+
+export interface TableCheck extends Check {
+  /** Each of these checks has not passed, and its reason begins with the name of its row. */
+  readonly problems: readonly Check[]
 }
 
 export interface Outcome {
