@@ -27,7 +27,7 @@ Examples:
   $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
-With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation.
+With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. --check exits with 3 if a row misses a threshold, or else with 2 if a row cannot be checked.
 
 It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds.
 `
@@ -66,10 +66,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
-    .option(
-      '--check',
-      "apply the file's thresholds to every row; exit with 3 if a row misses one, or else with 2 if a row cannot be checked",
-    )
+    .option('--check', "apply the file's thresholds to every row")
     .option('--only <list>', `without a file: only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`, '')
   addForwardingOptions(command, { takesFile: true })
     .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
