@@ -19,6 +19,7 @@ export {
   type SweepPoint,
 } from './sweep/sweep-json.ts'
 export { sweepCsv } from './sweep/sweep-csv.ts'
+export { describeKeptLags, listKeptLags } from './sweep/kept-lags.ts'
 export { breakPointTexts, listSweepGaps, nameCurves, sweepText } from './sweep/sweep-text.ts'
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createConditionCase, createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
@@ -90,3 +91,4 @@ export { describeNotApplied, describeOverload, describePace, formatJobRate, list
 export { describeLagPlan } from './run/run-summary.ts'
 export { escapeXml, formatCsv } from './escape.ts'
 export { findRangeDoubt } from './run/range-doubt.ts'
+export { findHarm, listConditionWarnings } from './run/unmet-text.ts'

@@ -33,7 +33,7 @@ import {
 import { expectationOf, initialValues, requestOf, saveFrom } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
-import { hasApplied, pollUntil } from './wait-until.ts'
+import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
 import { withRetry } from '../model/retry-override.ts'
@@ -89,6 +89,8 @@ export interface StepReply {
 const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
 /** The time limit of `wait_until: active`, which is enough for many elections. */
 const ACTIVE_TIMEOUT: Micros = seconds(300)
+/** A restarted node that has all entries gets this long to hear from the leader, which it may be cut off from. */
+const RECOVERY_TIMEOUT: Micros = seconds(5)
 
 export interface StepDeps {
   readonly counters: RunCounters
@@ -146,7 +148,8 @@ export function runSteps(
         failures: [],
         ...result,
       })
-      next(at + 1)
+      // A request such as `sys/step-down` changes the roles too, so not only faults need this wait.
+      whenSettled(cluster, () => next(at + 1))
     }
     switch (step.kind) {
       case 'wait':
@@ -157,8 +160,11 @@ export function runSteps(
         const endWait = (problem: string | null): void =>
           end(`wait until ${node} has caught up`, problem === null ? {} : failed(problem))
         if (cluster.awaitApplied !== undefined) return cluster.awaitApplied(node, endWait)
+        const hasRecovered = (): boolean => !cluster.state().some((one) => one.node === node && one.isCatchingUp)
         return pollUntil(cluster, hasApplied(cluster, node), APPLIED_TIMEOUT, (isApplied) =>
-          endWait(isApplied ? null : notApplied(node)),
+          isApplied
+            ? pollUntil(cluster, hasRecovered, RECOVERY_TIMEOUT, () => endWait(null))
+            : endWait(notApplied(node)),
         )
       }
       case 'wait-until-active': {
@@ -235,7 +241,7 @@ export function runSteps(
     )
   }
 
-  next(0)
+  whenSettled(cluster, () => next(0))
 }
 
 function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {

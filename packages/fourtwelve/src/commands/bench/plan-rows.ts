@@ -3,10 +3,11 @@
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import type { Scenario, Setting, Threshold } from '@fourtwelve/scenario'
+import { convertFlag, type Scenario, type Setting, type Threshold } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
+import { warnOfOverride } from '../../inputs/overridden-settings.ts'
 import { checkGiven } from '../../inputs/workload.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { BenchFlags } from './outcome.ts'
@@ -40,8 +41,8 @@ export const listThresholds = ({ expect }: Scenario): readonly Threshold[] => ex
 /** Returns the settings of `--set`, followed by those that `--standbys` and `--rate` stand for. */
 export const listSettings = ({ set = [], rate }: BenchFlags, standbys: number | undefined): readonly Setting[] => [
   ...set,
-  ...(standbys === undefined ? [] : [['standbys', String(standbys)] as const]),
-  ...(rate === undefined ? [] : [['rate', `${rate}/s`] as const]),
+  ...convertFlag('standbys', standbys),
+  ...(rate === undefined ? [] : convertFlag('rate', `${rate}/s`, `--rate ${rate}`)),
 ]
 
 function loadJobs(
@@ -51,14 +52,9 @@ function loadJobs(
   io: Io,
   warn: (warning: string) => void,
 ): Scenario {
-  const nameFlag = (text: string): string =>
-    text
-      .replace(`--set rate=${flags.rate}/s:`, `--rate ${flags.rate}:`)
-      .replace(`--set standbys=${standbys}:`, `--standbys ${standbys}:`)
-  const loaded = loadRun(file, { ...flags, set: listSettings(flags, standbys) }, io.readText, (text) =>
-    warn(nameFlag(text)),
-  )
-  if ('problems' in loaded) throw new UserError(loaded.problems.map(nameFlag).join('\n'))
+  const set = listSettings(flags, standbys)
+  const loaded = loadRun(file, { ...flags, set }, io.readText, warn)
+  if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   if (scenario.clients.length === 0)
     throw new UserError(`${file} has no \`clients\`, and bench times only their jobs: add some, or omit the file`)
@@ -71,6 +67,8 @@ function loadJobs(
       `${file} has no thresholds for --check: add some, as in\n  expect: { thresholds: { wrong_jobs: [count==0] } }`,
     )
   checkGiven(scenario)
+  const after = flags.lags?.map(lagAllLinks)
+  if (after !== undefined) warnOfOverride({ flag: '--lags', key: 'lag', before: [scenario.lag], after }, set, warn)
   return scenario
 }
 
