@@ -102,7 +102,6 @@ export class Measurements {
   readonly #staleReads = new StaleReads()
   readonly #injections = new Map<PlannedFault, Injection>()
   #missedWrites = 0
-  #forwardedJobs = 0
   #lastJobEnd = micros(0)
   readonly #unsupported = new Set<string>()
   /** The active node of each cluster. */
@@ -130,7 +129,6 @@ export class Measurements {
       this.#explain(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
-        job.isForwarded ||= served.forwarded !== null
         this.flowSteps.record(client, position, { request, reply, served }, (node) => this.#isActive(node))
         if (isStale)
           this.flowSteps.recordStale(
@@ -178,8 +176,7 @@ export class Measurements {
     }
   }
 
-  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites, isForwarded }: JobRecord): void {
-    this.#forwardedJobs += Number(isForwarded)
+  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
     this.#missedWrites += missedWrites
     this.#lastJobEnd = ended
     for (const { counts, jobTimes } of this.#tallies(client)) {
@@ -236,10 +233,6 @@ export class Measurements {
   /** Why attempts of a client were rejected, other than for lag. The most frequent reason is first. */
   rejections(client: string): readonly Rejection[] {
     return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
-  }
-
-  forwardedJobs(): number {
-    return this.#forwardedJobs
   }
 
   /** Returns the jobs a second that the clients have started together, or null if no client repeats its flow. */
