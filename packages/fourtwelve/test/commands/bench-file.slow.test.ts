@@ -145,3 +145,15 @@ test.each([
   const { code, err } = await runOn(text, 'bench', ...flags)
   expect([code, err, err.includes('stage')]).toEqual([4, expect.stringContaining(message), false])
 })
+
+test('stale reads that no job depends on, and a spike that never came, are named beside CSV', async () => {
+  const text = `lag: { default: 10m, spikes: { every: 1h, add: 5s, for: 1s } }
+duration: 2s
+clients:
+  - { name: writer, arrival: { rate: 4/s }, flow: [{ put: secret/data/a, node: n0, body: { data: { v: new } } }] }
+  - { name: reader, arrival: { rate: 4/s }, flow: [{ get: secret/data/a, node: n1, pause: 1s }] }
+given: { secrets: { secret/data/a: { v: old } } }`
+  const { err } = await runOn(text, 'bench', '--mitigation', 'none', '--csv')
+  expect(err.match(/hint: \d stale reads? .* hand_over/g)).toHaveLength(1)
+  expect(err).toContain('did not test its spikes of 5s')
+})

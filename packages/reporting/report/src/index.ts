@@ -91,4 +91,5 @@ export { describeNotApplied, describeOverload, describePace, formatJobRate, list
 export { describeLagPlan } from './run/run-summary.ts'
 export { escapeXml, formatCsv } from './escape.ts'
 export { findRangeDoubt } from './run/range-doubt.ts'
-export { findHarm, listConditionWarnings } from './run/unmet-text.ts'
+export { findHarm, listConditionWarnings, listUnrepeated } from './run/unmet-text.ts'
+export { countUnrelatedStaleReads, suggestHandOver } from './run/stale-reads.ts'

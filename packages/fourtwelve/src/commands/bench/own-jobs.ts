@@ -2,7 +2,16 @@
 
 import { drawFileJobs, explainInvalidFile, listFileRows, summarizeFileJobs, type FileRow } from '@fourtwelve/benchmark'
 import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
-import { describeNotApplied, findRangeWarning, judgeRun, type LiveReport } from '@fourtwelve/report'
+import {
+  countUnrelatedStaleReads,
+  describeNotApplied,
+  findRangeWarning,
+  judgeRun,
+  listConditionWarnings,
+  listUnrepeated,
+  suggestHandOver,
+  type LiveReport,
+} from '@fourtwelve/report'
 import { assessRange, sumPlannedTime } from '@fourtwelve/scenario'
 import { count, formatScreen, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
@@ -29,7 +38,8 @@ export async function benchOwnJobs(
   const { scenario } = plan
   const rows: FileRow[] = []
   const warnings = [...plan.warnings]
-  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings }, rows, io)
+  let staleReads = 0
+  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings, staleReads }, rows, io)
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
   const time = WARM_UP_TIME + plan.rows.length * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
@@ -48,6 +58,8 @@ export async function benchOwnJobs(
     signal?.throwIfAborted()
     rows.push(...measured)
     if (at === 0) warnings.push(...describeNotApplied(report.live.notApplied), ...warnOfRange(report))
+    warnings.push(...listConditionWarnings({ ...report, unmet: listUnrepeated(report) }))
+    staleReads += countUnrelatedStaleReads(report)
     if (report.evaluation.verdict === 'fail') warnings.push(`With ${row.name}: ${judgeRun(report).text}`)
     if (measured[0]?.check?.verdict === 'pass') warnings.push(...warnOfUncheckedJobs(row.name, report))
     onRows(summarize)
@@ -81,7 +93,13 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
     .join(' ')
 }
 
-function summarizeRows(file: string, flags: BenchFlags, plan: Plan, rows: readonly FileRow[], io: Io): Outcome {
+function summarizeRows(
+  file: string,
+  flags: BenchFlags,
+  plan: Plan & { readonly staleReads: number },
+  rows: readonly FileRow[],
+  io: Io,
+): Outcome {
   const { scenario, notApplicable } = plan
   const result = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
   const check = flags.check && checkRows(rows, flags.mitigation === undefined ? [] : Object.keys(notApplicable))
@@ -98,10 +116,12 @@ function summarizeRows(file: string, flags: BenchFlags, plan: Plan, rows: readon
   }
   const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
   const input = formatInput(file, flags, flags.standbys?.at(-1)) + lag
-  const mainHints =
-    check === undefined && listThresholds(scenario).length > 0
+  const mainHints = [
+    ...(plan.staleReads === 0 ? [] : [suggestHandOver(plan.staleReads)]),
+    ...(check === undefined && listThresholds(scenario).length > 0
       ? ["to apply the file's thresholds to every row, add --check"]
-      : []
+      : []),
+  ]
   const hints = [
     ...mainHints,
     `open the chart ${chart}`,

@@ -1,7 +1,7 @@
 /** Keeps a run that has not met all lags and faults of its file from passing by luck. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { findHarm, findRangeDoubt, isUnchecked, type RunReport } from '@fourtwelve/report'
+import { findHarm, findRangeDoubt, isUnchecked, listUnrepeated, type RunReport } from '@fourtwelve/report'
 import {
   assessRange,
   listUnmetConditions,
@@ -14,7 +14,7 @@ import {
 import { checkRange, tryCondition } from '@fourtwelve/scenario/simulated'
 
 /** Describes a run of the same file. Unless `keepsLagFlag` is true, `set` replaces the flag `--lag`. */
-export interface Variant {
+export interface RunVariant {
   readonly set: readonly Setting[]
   readonly seed: number
   readonly keepsLagFlag: boolean
@@ -24,8 +24,8 @@ interface RepeatedFile {
   /** `set` has the settings of the first run. */
   readonly set: readonly Setting[]
   readonly readWritten: () => JsonObject
-  readonly load: (variant: Variant) => Scenario | null
-  readonly writeCommand: (variant: Variant) => string
+  readonly load: (variant: RunVariant) => Scenario | null
+  readonly writeCommand: (variant: RunVariant) => string
 }
 
 /** Returns the report with the results of the repeats. Only a range under `lag` can change its verdict. */
@@ -48,8 +48,10 @@ function addRangeCheck(report: RunReport, { set, writeCommand }: RepeatedFile): 
 function addUnmetConditions(report: RunReport, file: RepeatedFile): RunReport {
   const { scenario, run, runtime, events, evaluation } = report
   const conditions = evaluation.verdict === 'pass' ? listUnmetConditions(scenario, run) : []
-  if (conditions.length === 0 || (runtime !== 'live' && isUnchecked(report))) return report
-  const vary = ({ trial, settings }: Repeat): Variant => createVariant(scenario, file.set, trial, settings)
+  if (conditions.length === 0) return report
+  if (runtime === 'live') return { ...report, unmet: listUnrepeated(report) }
+  if (isUnchecked(report)) return report
+  const vary = ({ trial, settings }: Repeat): RunVariant => createVariant(scenario, file.set, trial, settings)
   const deps = {
     firstEvents: events,
     seed: scenario.seed,
@@ -58,10 +60,7 @@ function addUnmetConditions(report: RunReport, file: RepeatedFile): RunReport {
     load: (repeat: Repeat) => file.load(vary(repeat)),
   }
   const unmet = conditions.map((condition) => {
-    const result =
-      runtime === 'live'
-        ? ({ outcome: 'unknown', why: 'Only a simulation repeats a run: try the file without --live.' } as const)
-        : tryCondition(condition, { ...deps, findHarm: (ended) => findHarm(scenario, condition, ended) })
+    const result = tryCondition(condition, { ...deps, findHarm: (ended) => findHarm(scenario, condition, ended) })
     return { ...condition, ...result, repro: result.outcome === 'harm' ? file.writeCommand(vary(result.repeat)) : null }
   })
   return { ...report, unmet }
@@ -72,7 +71,7 @@ function createVariant(
   set: readonly Setting[],
   trial: LagTrial,
   more: readonly Setting[] = [],
-): Variant {
+): RunVariant {
   const keepsLagFlag = trial.links.size === 0
   const [path, value = ''] = set.at(-1) ?? []
   // A mapping may also list links, so only a plain lag is dropped in favor of the trial's.

@@ -30,7 +30,7 @@ import { internalError } from '../../terminal/errors.ts'
 import { createFileWarner, type Mitigate } from '../../inputs/load-mitigation.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import { readScenario } from '../../inputs/shipped-scenarios.ts'
-import { addRepeats, type Variant } from './add-repeats.ts'
+import { addRepeats, type RunVariant } from './add-repeats.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
@@ -70,7 +70,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
   }
   const isStrict = options.strict === true
   const usesLagFlag = needsLagFlag(options.lag, loaded.scenario)
-  const writeCommand = ({ set, seed, keepsLagFlag }: Variant): string =>
+  const writeCommand = ({ set, seed, keepsLagFlag }: RunVariant): string =>
     [
       reproCommand({
         file,
@@ -84,7 +84,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
       ...(isStrict ? ['--strict'] : []),
     ].join(' ')
   const repro = writeCommand({ set: options.set, seed: loaded.scenario.seed, keepsLagFlag: true })
-  const load = ({ set, seed, keepsLagFlag }: Variant): Scenario | null => {
+  const load = ({ set, seed, keepsLagFlag }: RunVariant): Scenario | null => {
     const varied = loadRun(file, { ...(keepsLagFlag ? options : {}), set, seed }, readText)
     return 'scenario' in varied ? deps.mitigate(varied.scenario) : null
   }

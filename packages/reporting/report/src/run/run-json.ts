@@ -18,12 +18,11 @@ import {
   type StepResult,
 } from '@fourtwelve/scenario'
 import { lagsOf, LAG_PERCENTILES, type NodeLag } from './lag-table.ts'
-import { describeTrialLag, findRangeWarning } from './range-text.ts'
+import { formatUnmetJson, lagRangeJson, type LagRangeJson, type UnmetJson } from './repeats-json.ts'
 import { conditionValue } from './verdict-text.ts'
-import type { ReportedCondition, ReportedRange, RunReport } from './run-report.ts'
+import type { RunReport } from './run-report.ts'
 import { LEGACY_RUN_JSON } from './legacy-json.ts'
 import { isUnchecked } from './unchecked.ts'
-import { findConditionWarning } from './unmet-text.ts'
 
 export interface RunJson {
   readonly scenario: string
@@ -44,13 +43,7 @@ export interface RunJson {
   /** `lag_range` is present if the run has passed with only a part of its range of lags. */
   readonly lag_range?: LagRangeJson
   /** `unmet_conditions` is present if the run has passed without meeting a spike, a fault or a range of its file. */
-  readonly unmet_conditions?: readonly {
-    readonly kind: ReportedCondition['kind']
-    readonly name: string
-    readonly harm: string | null
-    readonly repro: string | null
-    readonly warning: string | null
-  }[]
+  readonly unmet_conditions?: readonly UnmetJson[]
   /** `live` is present in a live run. */
   readonly live?: PaceJson & {
     readonly overloaded: boolean
@@ -161,15 +154,7 @@ export function runJson(report: RunReport, repro: string): RunJson {
     thresholds: evaluation.thresholds.map(conditionJson),
     must_happen: evaluation.mustHappen.map(conditionJson),
     ...(report.range === undefined ? {} : { lag_range: lagRangeJson(report, report.range) }),
-    ...(report.unmet && {
-      unmet_conditions: report.unmet.map((one) => ({
-        kind: one.kind,
-        name: one.name,
-        harm: one.outcome === 'harm' ? one.harm : null,
-        repro: one.repro,
-        warning: findConditionWarning(report, one),
-      })),
-    }),
+    ...(report.unmet && { unmet_conditions: report.unmet.map((one) => formatUnmetJson(report, one)) }),
     ...(live && {
       live: {
         ...paceJson(run),
@@ -246,31 +231,6 @@ function latencies({ run }: RunReport): RunJson['latency_ms'] {
     max: of({ kind: 'max' }),
   }
 }
-
-interface LagRangeJson {
-  /** Further runs have confirmed the thresholds that a single job can violate up to this lag, unless it is null. */
-  readonly checked_up_to_ms: number | null
-  /** `failure` describes the further run that has missed a threshold, and is null if none has. */
-  readonly failure: {
-    readonly lag: string
-    readonly thresholds: readonly string[]
-    readonly repro: string | null
-  } | null
-  /** `doubt` describes the further run that makes the pass unchecked, and is null if there is none. */
-  readonly doubt: { readonly lag: string; readonly text: string; readonly repro: string | null } | null
-  /** The warning says which lags the run has seen, if its jobs or a threshold were judged at no others. */
-  readonly warning: string | null
-}
-
-const lagRangeJson = (report: RunReport, { checkedUpTo, failure, doubt, repro }: ReportedRange): LagRangeJson => ({
-  checked_up_to_ms: checkedUpTo === null ? null : inMs(checkedUpTo),
-  failure:
-    failure === null
-      ? null
-      : { lag: describeTrialLag(failure.trial), thresholds: failure.thresholds.map(({ text }) => text), repro },
-  doubt: doubt === null || failure !== null ? null : { lag: describeTrialLag(doubt.trial), text: doubt.text, repro },
-  warning: findRangeWarning(report),
-})
 
 interface LagJson {
   readonly node?: string

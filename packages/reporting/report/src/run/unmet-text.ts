@@ -10,6 +10,7 @@ import {
   isWithinLimit,
   limitsShare,
   listPlannedFaults,
+  listUnmetConditions,
   readTimeline,
   type Scenario,
   type Threshold,
@@ -44,6 +45,15 @@ export function findHarm(
   const ofJobs = findRangeDoubt({ ...scenario, expect: { ...scenario.expect, thresholds } }, measurements, null)
   return ofJobs ?? (missed[0] === undefined ? null : `the run missed ${missed[0].text}`)
 }
+
+/** Lists the unmet conditions of a live run, which is never repeated. */
+export const listUnrepeated = ({ scenario, run }: RunReport): readonly ReportedCondition[] =>
+  listUnmetConditions(scenario, run).map((condition) => ({
+    ...condition,
+    outcome: 'unknown',
+    why: 'To try that, use `run` without --live.',
+    repro: null,
+  }))
 
 export const findHarmful = ({
   unmet = [],
@@ -100,7 +110,7 @@ export function listConditionWarnings(report: RunReport, max: number = WARNINGS_
   ]
   return all.length <= max
     ? all
-    : [...all.slice(0, max - 1), `--json prints ${all.length - max + 1} more such warnings.`]
+    : [...all.slice(0, max - 1), `\`run --json\` prints ${all.length - max + 1} more such warnings.`]
 }
 
 export function listIdleFaults({ scenario, run, unmet = [] }: RunReport): readonly string[] {
