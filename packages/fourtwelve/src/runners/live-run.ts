@@ -31,9 +31,9 @@ import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwel
 import { UserError } from '@fourtwelve/text'
 import { checkHeap, createFullHeapError, isHeapNearlyFull } from './check-heap.ts'
 import { delayClients, isAppliedLive, listNotApplied } from './live-delays.ts'
-import { addSchedule, findConnectionsMax } from './live-schedule.ts'
+import { addSchedule, BACKLOG_MAX } from './live-schedule.ts'
 import { watchQueues } from './node-queues.ts'
-import { namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
+import { countAffordableConnections, namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
 import { isDistorted, timeJob, watchStalls, type TimedJob } from './stalls.ts'
 
 const RECORDS_PER_HEAP_CHECK = 256
@@ -47,7 +47,7 @@ const LAST_RECORDS_MS = 100
 export const P99 = { kind: 'percentile', percent: 99 } as const
 
 export interface LiveRun extends LiveReport {
-  /** Returns whether this machine has distorted a measured time. */
+  /** Returns whether this machine has distorted a figure. */
   readonly isDisturbed: (figure: Pick<Threshold, 'metric' | 'aggregate'>) => boolean
 }
 
@@ -69,7 +69,8 @@ export async function runLive(
   }
   const { topology, server: config, lag, given, network, clients } = scenario
   // Every request of the backlog can have its own connection, so that none waits behind a held response.
-  const connectionsMax = findConnectionsMax(nodesOfTopology(topology).length)
+  const affordable = countAffordableConnections(nodesOfTopology(topology).length)
+  const connectionsMax = Math.min(BACKLOG_MAX, affordable)
   const serving = await startScenarioCluster({ topology, config, lag, given }, addRecords, {
     seed: scenario.seed,
     forwardingDelay: isAppliedLive(network.forwarding) ? network.forwarding : undefined,
@@ -77,7 +78,7 @@ export async function runLive(
     onNodeExit: (node, why) => ending.abort(explainError(new Error(`${node} exited unexpectedly: ${why}`))),
   }).catch((error: unknown) => Promise.reject(explainError(error)))
   const adapter = adaptLiveCluster(serving, scenario.seed, serving.cluster.clock(), records, { connectionsMax })
-  const cluster = addSchedule(adapter.contract, connectionsMax)
+  const cluster = addSchedule(adapter.contract, affordable)
   const progress = setInterval(() => onProgress?.(cluster.now()), PROGRESS_MS)
   const heapCheck = setInterval(() => isHeapNearlyFull() && ending.abort(createFullHeapError()), HEAP_CHECK_MS)
   const interrupt = (): void => ending.abort(signal?.reason)
@@ -156,6 +157,8 @@ export async function runLive(
     clearInterval(heapCheck)
     await adapter.close()
     await serving.stop()
+    // Pending timers and `isDisturbed` would keep the records alive during the next run.
+    records.length = 0
   }
 }
 

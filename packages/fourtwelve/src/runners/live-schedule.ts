@@ -1,23 +1,21 @@
 /** Starts the jobs of a live run when they are due, and stops them if this machine falls too far behind. */
 
 import { DelayTally, type MachineLoad } from '@fourtwelve/benchmark/overload'
-import { micros, MICROS_PER_MS, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_MS, sum, type Micros, type NodeId } from '@fourtwelve/protocol'
 import type { Cluster, Schedule } from '@fourtwelve/runtime-contract'
 import { count } from '@fourtwelve/text'
-import { countAffordableConnections, lacksSpareFiles, namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
+import { lacksSpareFiles, namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
 
 /** Arrivals stop when a client has more overdue jobs than this, or a node more requests without a response. */
-const BACKLOG_MAX = 8_000
+export const BACKLOG_MAX = 8_000
 /** One turn of the event loop starts at most this many overdue jobs, so that responses free connections in between. */
 const STARTS_PER_TURN_MAX = 16
-
-export const findConnectionsMax = (nodes: number): number => Math.min(BACKLOG_MAX, countAffordableConnections(nodes))
 
 export interface ScheduledCluster extends Cluster {
   readonly schedule: Schedule
   judgeStarts(): MachineLoad
   isOutOfFiles(): boolean
-  /** Says why the arrivals have stopped, or null if they have not. */
+  /** Says why the arrivals have stopped, or returns null if they have not. */
   explainStop(): string | null
 }
 
@@ -28,10 +26,13 @@ export function callAt(cluster: Cluster, time: number, then: () => void): void {
   else then()
 }
 
+/** `connectionsMax` is the number of connections that this process can open to all nodes together. */
 export function addSchedule(cluster: Cluster, connectionsMax: number): ScheduledCluster {
   const delays = new DelayTally()
   const waiting = new Set<() => void>()
   const openRequests = new Map<NodeId, number>()
+  /** A node keeps as many connections as it has ever had open requests. */
+  const connections = new Map<NodeId, number>()
   let jobs = 0
   let startsInTurn = 0
   let isFlooded = false
@@ -68,9 +69,11 @@ export function addSchedule(cluster: Cluster, connectionsMax: number): Scheduled
     send(node, id, request, onResult) {
       const open = (openRequests.get(node) ?? 0) + 1
       openRequests.set(node, open)
-      if (open > connectionsMax) {
-        isOutOfFiles ||= connectionsMax < BACKLOG_MAX
-        stop(`${count(connectionsMax, 'open request')} on ${node}`)
+      if (open > BACKLOG_MAX) stop(`${count(BACKLOG_MAX, 'open request')} on ${node}`)
+      else if (open > (connections.get(node) ?? 0)) {
+        connections.set(node, open)
+        isOutOfFiles ||= sum([...connections.values()]) > connectionsMax
+        if (isOutOfFiles) stop(count(connectionsMax, 'open request'))
       }
       cluster.send(node, id, request, (result) => {
         openRequests.set(node, (openRequests.get(node) ?? 1) - 1)

@@ -14,11 +14,11 @@ const LIMITS_FILE = '/proc/self/limits'
 export const OPEN_FILES_WARNING =
   'This machine could not keep up, because the run needs more open files than `ulimit -Hn` allows. Raise that limit.'
 
-/** Returns how many connections to each node fit. Both ends of a connection are open files of this process. */
+/** Returns how many connections fit beside the nodes. Both ends of a connection are open files of this process. */
 export function countAffordableConnections(nodes: number): number {
   const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'utf8') : ''
   const files = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? ASSUMED_FILES_MAX)
-  return Math.max(1, Math.floor(((files - RESERVED_FILES.process) / nodes - RESERVED_FILES.node) / 2))
+  return Math.max(1, Math.floor((files - RESERVED_FILES.process - nodes * RESERVED_FILES.node) / 2))
 }
 
 export const namesOpenFiles = (error: unknown): boolean => /\bE[MN]FILE\b|Too many open files/.test(String(error))

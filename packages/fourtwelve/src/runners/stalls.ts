@@ -3,7 +3,7 @@
 import { DELAY_MS_MAX, disturbsP99, type Span } from '@fourtwelve/benchmark/overload'
 import { MICROS_PER_MS, milliseconds, sumBy, type NodeId } from '@fourtwelve/protocol'
 import type { Cluster } from '@fourtwelve/runtime-contract'
-import { Latencies, type FinishedJob, type Threshold } from '@fourtwelve/scenario'
+import { isCountName, Latencies, type FinishedJob, type Threshold } from '@fourtwelve/scenario'
 
 const PING_MS = 20
 /** A stall of this length can cost a job more than its own time, such as a further retry. */
@@ -52,29 +52,60 @@ function mergeSpans(spans: readonly Span[]): readonly Span[] {
   return merged
 }
 
-/** Returns whether the stalls have distorted a measured time, such as the p99 of one client's `job_time`. */
+interface DelayedJob extends TimedJob {
+  readonly delayMs: number
+  /** A job is spared if it has not run during a long stall. */
+  readonly isSpared: boolean
+}
+
+function addDelays(jobs: readonly TimedJob[], stalls: readonly Span[]): readonly DelayedJob[] {
+  const merged = mergeSpans(stalls)
+  let first = 0
+  return jobs
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .map((job) => {
+      while ((merged[first]?.toMs ?? Infinity) <= job.fromMs) first += 1
+      let end = first
+      while ((merged[end]?.fromMs ?? Infinity) < job.toMs) end += 1
+      const during = merged.slice(first, end)
+      const delayMs = sumBy(during, (stall) => Math.min(job.toMs, stall.toMs) - Math.max(job.fromMs, stall.fromMs))
+      return { ...job, delayMs, isSpared: during.every((stall) => stall.toMs - stall.fromMs < LONG_STALL_MS) }
+    })
+}
+
+const correctTime = ({ timeMs, delayMs }: DelayedJob): number => Math.max(0, timeMs - delayMs)
+
+/** Returns whether the stalls have distorted a figure, such as the p99 of one client's `job_time`. */
 export function isDistorted(
   { metric, aggregate }: Pick<Threshold, 'metric' | 'aggregate'>,
   valueMs: number,
   jobs: readonly TimedJob[],
   stalls: readonly Span[],
 ): boolean {
-  const merged = mergeSpans(stalls)
-  const [delays, corrected, spared] = [new Latencies(), new Latencies(), new Latencies()]
-  const own = jobs.filter(({ client }) => client === (metric.client ?? client)).toSorted((a, b) => a.fromMs - b.fromMs)
-  let first = 0
-  for (const { fromMs, toMs, timeMs } of own) {
-    while ((merged[first]?.toMs ?? Infinity) <= fromMs) first += 1
-    let end = first
-    while ((merged[end]?.fromMs ?? Infinity) < toMs) end += 1
-    const during = merged.slice(first, end)
-    const delayMs = sumBy(during, (stall) => Math.min(toMs, stall.toMs) - Math.max(fromMs, stall.fromMs))
-    delays.add(delayMs)
-    corrected.add(Math.max(0, timeMs - delayMs))
-    if (during.every((stall) => stall.toMs - stall.fromMs < LONG_STALL_MS)) spared.add(timeMs)
+  const own = addDelays(
+    jobs.filter(({ client }) => client === (metric.client ?? client)),
+    stalls,
+  )
+  const byClient = [...new Set(own.map(({ client }) => client))].map((name) =>
+    own.filter(({ client }) => client === name),
+  )
+  // A delayed job can miss its 412, so a count proves nothing if all jobs of a client were delayed.
+  if (isCountName(metric.name))
+    return byClient.some((all) => all.every((job) => !job.isSpared && disturbsP99(job.timeMs, correctTime(job))))
+  const summarize = (times: readonly number[]): number => {
+    const latencies = new Latencies()
+    for (const time of times) latencies.add(time)
+    return latencies.value(aggregate)
   }
-  if (!Number.isFinite(valueMs)) return disturbsP99(delays.value(aggregate), 0)
+  const delayMs = summarize(own.map((job) => job.delayMs))
+  if (!Number.isFinite(valueMs)) return disturbsP99(delayMs, 0)
   // A job's whole delay may have fallen on one of its requests.
-  if (metric.name !== 'job_time') return disturbsP99(valueMs, Math.max(0, valueMs - delays.value(aggregate)))
-  return disturbsP99(valueMs, corrected.value(aggregate)) || valueMs > RISE_MAX * spared.value(aggregate)
+  if (metric.name !== 'job_time') return disturbsP99(valueMs, Math.max(0, valueMs - delayMs))
+  // The spared jobs of a client show how long its other jobs would have taken.
+  const undisturbed = byClient.flatMap((all) => {
+    const spared = all.flatMap((job) => (job.isSpared ? job.timeMs : []))
+    const usualMs = spared.length === 0 ? null : summarize(spared)
+    return all.map((job) => (job.isSpared ? job.timeMs : Math.min(job.timeMs, usualMs ?? correctTime(job))))
+  })
+  return disturbsP99(valueMs, summarize(own.map(correctTime))) || valueMs > RISE_MAX * summarize(undisturbed)
 }

@@ -23,6 +23,8 @@ test.each([
   ['job_time: [p(99)>1s]', 'quiet', 'threshold-missed'],
   ['write_outage: [max<1s]', 'quiet', 'inconclusive'],
   ['failed_jobs: [count==0]', 'stalled', 'pass'],
+  ['failed_jobs: [count==0]', 'stalled in every job', 'inconclusive'],
+  ['jobs: [count==2]', 'stalled in every job', 'threshold-missed'],
   ['job_time: [p(99)<1s]', 'stalled', 'inconclusive'],
   ['job_time: [p(99)>1s]', 'stalled', 'inconclusive'],
   ['job_time: [p(99)<1s], jobs: [count==2]', 'stalled', 'threshold-missed'],
@@ -30,7 +32,10 @@ test.each([
   ['jobs: [count==2]', 'overloaded', 'inconclusive'],
 ])('%s on a machine that is %s gives %s, despite a failed step and must_happen', (thresholds, machine, verdict) => {
   const keys = `steps: [{ ${READ}, node: n0, expect: 404 }]\nexpect: { must_happen: [kills >= 1], thresholds: { ${thresholds} } }`
-  const report = { ...simulate(writeJob(keys)), isDisturbed: () => machine !== 'quiet' }
+  const report = {
+    ...simulate(writeJob(keys)),
+    isDisturbed: ({ metric }) => machine !== 'quiet' && (machine !== 'stalled' || metric.name === 'job_time'),
+  }
   expect(checkRun(report, machine === 'overloaded' ? 'too slow' : undefined).verdict).toBe(verdict)
 })
 

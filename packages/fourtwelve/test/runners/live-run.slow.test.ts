@@ -141,12 +141,12 @@ test('a warning names the values that differ from their defaults and are not app
 })
 
 test('requests that a fault holds stop the arrivals at their limit, but are no overload of the machine', () => {
-  const cluster = addSchedule({ now: () => 0, send() {} }, 2)
+  const cluster = addSchedule({ now: () => 0, send() {} }, 3)
   for (const node of ['n0', 'n1', 'n1']) cluster.send(node)
   expect(cluster.schedule.admit(0, 0)).toBe(true)
   cluster.send('n1')
   expect([cluster.schedule.admit(0, 0), cluster.judgeStarts().isOverloaded]).toEqual([false, false])
-  expect(cluster.explainStop()).toContain('2 open requests on n1')
+  expect(cluster.explainStop()).toContain('3 open requests')
 })
 
 test.each([

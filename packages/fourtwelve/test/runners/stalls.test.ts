@@ -40,3 +40,14 @@ test.each([
   const jobs = [...listJobs(4, 200), createJob(5000, 3000, 'slow')]
   expect(isDistorted({ metric: { name, client }, aggregate }, valueMs, jobs, [{ fromMs: 0, toMs: 196 }])).toBe(expected)
 })
+
+test.each([
+  ['failed_jobs', { kind: 'count' }, 'its only job', [createJob(0, 210)], true],
+  ['failed_jobs', { kind: 'count' }, 'one job of many', listJobs(4, 210), false],
+  ['failed_jobs', { kind: 'count' }, 'a long job', [createJob(0, 4000)], false],
+  ['job_time', P99, 'a long job', [createJob(0, 4000)], false],
+  ['job_time', P99, 'a long job beside a quick client', [createJob(0, 4000), createJob(500, 4, 'quick')], false],
+])('%s %j is judged after a stall in %s', (name, aggregate, _, jobs, expected) => {
+  const stalls = [{ fromMs: 0, toMs: 200 }]
+  expect(isDistorted({ metric: { name, client: null }, aggregate }, jobs[0].timeMs, jobs, stalls)).toBe(expected)
+})

@@ -35,7 +35,11 @@ const createDoubt = (reason: string): Check => ({ verdict: 'inconclusive', reaso
 
 export function checkRun({ scenario, evaluation, isDisturbed }: LiveRun, whyInvalid: string | undefined): Check {
   if (whyInvalid !== undefined) return createDoubt(whyInvalid)
-  const disturbed = listThresholds(scenario).map((one) => !isCountName(one.metric.name) && isDisturbed(one))
+  const disturbed = listThresholds(scenario).map((one, at) => {
+    const { holds = true, value = 0 } = evaluation.thresholds[at] ?? {}
+    // A delay excuses neither a missed count, nor a percentile that falls on a failed job.
+    return (holds || (!isCountName(one.metric.name) && Number.isFinite(value))) && isDisturbed(one)
+  })
   const worst = findWorst(
     evaluation.thresholds.flatMap((result, at): readonly Check[] => {
       const { text, holds, unchecked } = result

@@ -21,7 +21,7 @@ export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
 
 export interface BenchDeps {
   readonly onStage: (name: string) => void
-  /** Is called whenever further rows are finished. `summarize` returns the outcome of the rows so far. */
+  /** The benchmark calls this whenever further rows are finished. `summarize` returns the outcome so far. */
   readonly onRows: (summarize: () => Outcome) => void
 }
 

@@ -118,6 +118,9 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
         ? ['The row none is the file as it is, with any retries that its clients have.']
         : []),
       `${behindStatus}s: per job. fwd: forwarded jobs. active/s: requests on the active node.`,
+      ...(rows.some((row) => row.client !== null && row.check !== undefined)
+        ? ['A mark is the result of the whole run, with all its clients.']
+        : []),
     ].flatMap(wrap),
     results: groupRows(rows, ['standbys', 'lag', 'client']).map(tabulate),
     warnings: warnOfTail(rows),

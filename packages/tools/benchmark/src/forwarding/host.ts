@@ -9,6 +9,6 @@ export interface Host {
   readonly bin: string
   /** Receives the name of each stage of the benchmark when that stage begins, or begins again with another detail. */
   readonly onStage: (name: string, detail?: string) => void
-  /** Is called whenever further rows are finished. `collect` returns the rows so far, which can take a moment. */
+  /** The benchmark calls this whenever further rows are finished. `collect` returns the rows so far. */
   readonly onRows?: (collect: () => Forwarding) => void
 }

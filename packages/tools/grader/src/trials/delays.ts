@@ -8,7 +8,7 @@ import type { Ending, Verdict } from './trial.ts'
 const TURNAROUND_MS_MAX = 30
 /** A script's own work between its commands is not measured, and may take this share of the commands' delay. */
 const SCRIPT_SHARE = 0.1
-/** A longer unexplained gap is always a wait. A sleep of 100 ms stays above it, although Linux rounds start times. */
+/** An unexplained gap above this limit is a wait. A sleep of 100 ms is above it even with rounded start times. */
 const RESTART_MS_MAX = 80
 /** The start time of a process can be wrong by this much, because Linux counts it in ticks. */
 const START_ERROR_MS = 10
