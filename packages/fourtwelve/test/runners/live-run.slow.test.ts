@@ -21,9 +21,8 @@ function parse(text) {
   return scenario
 }
 
-/** Returns a function that blocks this thread for 2.2 s when it is first called. */
-function stallOnce() {
-  let ms = 2200
+/** Returns a function that blocks this thread for `ms` when it is first called. */
+function stallOnce(ms = 2200) {
   return () => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
     ms = 0
@@ -52,6 +51,19 @@ test.each([
   expect([judgeRun(report).status, counters.jobs]).toEqual([status, 150])
   expect(live).toMatchObject({ overloaded: true, arrivals_stopped: false })
   expect(job_time_ms.p95).toBeGreaterThan(1500)
+})
+
+test('one short stall invalidates the p99 of the jobs that were under way, although none started late', async () => {
+  const scenario = parse(`duration: 1s\nclients: [{ name: app, arrival: once, flow: [${READ}, ${READ}] }]`)
+  expect((await runLive(scenario, { onExchange: stallOnce(100) })).live.isP99Disturbed).toBe(true)
+})
+
+test('a connection that fails for lack of files stops the arrivals, but a refused one does not', () => {
+  const cluster = addSchedule({ now: () => 0, send: (_node, _id, reason, done) => done({ kind: 'lost', reason }) }, 9)
+  cluster.send('n0', 1, 'connect ECONNREFUSED', () => undefined)
+  expect(cluster.explainStop()).toBeNull()
+  cluster.send('n0', 2, 'connect EMFILE', () => undefined)
+  expect(cluster.explainStop()).toContain('ulimit')
 })
 
 test('a file with only steps is never overloaded', async () => {
@@ -129,12 +141,12 @@ test('a warning names the values that differ from their defaults and are not app
 })
 
 test('requests that a fault holds stop the arrivals at their limit, but are no overload of the machine', () => {
-  const cluster = addSchedule({ now: () => 0, send() {} }, 2)
+  const cluster = addSchedule({ now: () => 0, send() {} }, 3)
   for (const node of ['n0', 'n1', 'n1']) cluster.send(node)
   expect(cluster.schedule.admit(0, 0)).toBe(true)
   cluster.send('n1')
   expect([cluster.schedule.admit(0, 0), cluster.judgeStarts().isOverloaded]).toEqual([false, false])
-  expect(cluster.explainStop()).toContain('2 open requests on n1')
+  expect(cluster.explainStop()).toContain('3 open requests')
 })
 
 test.each([

@@ -19,6 +19,7 @@ export {
   type SweepPoint,
 } from './sweep/sweep-json.ts'
 export { sweepCsv } from './sweep/sweep-csv.ts'
+export { describeKeptLags, listKeptLags } from './sweep/kept-lags.ts'
 export { breakPointTexts, listSweepGaps, nameCurves, sweepText } from './sweep/sweep-text.ts'
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createConditionCase, createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
@@ -27,7 +28,14 @@ export { runJson, runJsonLine, paceJson, type PaceJson, type RunJson } from './r
 export type { LiveReport, RunReport } from './run/run-report.ts'
 export { runLine, runText } from './run/run-text.ts'
 export { cutLines, fitItems, fitScreen } from './run/fit-screen.ts'
-export { describeUnchecked, isUnchecked, joinUnchecked, suggestCheck, type Unchecked } from './run/unchecked.ts'
+export {
+  describeUnchecked,
+  isUnchecked,
+  joinUnchecked,
+  suggestCheck,
+  UNCHECKED_REASONS,
+  type Unchecked,
+} from './run/unchecked.ts'
 export { describeSkippedChecks } from './run/skipped-checks.ts'
 export { judgeRun } from './run/run-verdict.ts'
 export { isCountedBy, listWrongJobs, type JobGroup, type ReadCount } from './run/unchecked-jobs.ts'
@@ -83,3 +91,5 @@ export { describeNotApplied, describeOverload, describePace, formatJobRate, list
 export { describeLagPlan } from './run/run-summary.ts'
 export { escapeXml, formatCsv } from './escape.ts'
 export { findRangeDoubt } from './run/range-doubt.ts'
+export { findHarm, listConditionWarnings, listUnrepeated } from './run/unmet-text.ts'
+export { countUnrelatedStaleReads, suggestHandOver } from './run/stale-reads.ts'

@@ -51,6 +51,11 @@ export interface Cluster {
    */
   revealCredentials?(body: JsonObject): JsonObject
   inject(fault: Fault): void
+  /**
+   * Calls `then` when all earlier faults have taken effect, including those of earlier callbacks, and `state` is up to
+   * date. Only a live cluster needs this method, because its nodes run in other threads.
+   */
+  settle?(then: () => void): void
   state(): readonly NodeStatus[]
   /** Adds a client's record to the history. The cluster adds the records of its nodes by itself. */
   record(record: HistoryRecord): void
@@ -116,6 +121,8 @@ export interface NodeStatus {
   readonly applied: WalIndex
   /** Digest of everything applied: equal on nodes that have applied the same log. */
   readonly chain: number
+  /** The node has restarted or lost its leadership, and serves no reads until it has heard from the leader. */
+  readonly isCatchingUp?: boolean
   /** In a performance secondary, this names the primary and how far this node has applied the primary's log. */
   readonly primary?: { readonly cluster: ClusterName; readonly applied: WalIndex }
 }

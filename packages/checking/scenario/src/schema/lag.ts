@@ -181,6 +181,7 @@ const DISTRIBUTION_KEYS: readonly string[] = [
 
 const spikes: z.ZodType<Spikes> = strictObject({
   every: positiveDuration,
+  first: duration.optional().describe('When the first spike begins. The default and the maximum is `every`.'),
   add: duration.describe('Added to the lag while the spike lasts.'),
   for: positiveDuration.describe('How long a spike lasts.'),
   jitter: z.number().min(0).max(1).default(0).describe('Share by which `every` varies, 0 to 1. Default 0.'),
