@@ -48,7 +48,7 @@ export const ELECTION: KeyRule = {
     }),
 }
 
-/** Jobs are sent to each standby, and a repeated outage is tried on both roles, which covers standbys that are alike. */
+/** A random target is doubted unless all standbys are alike, and the search tries each role that it can pick. */
 export const RANDOM_TARGET: KeyRule = {
   key: 'target',
   use: 'picks a random node for an outage',
@@ -75,6 +75,21 @@ export const REPEATS: KeyRule = {
       const gap = row.every / 2 - (row.for?.max ?? 0)
       return others.length > 0 || exposed.some((client) => gap < findJobTime(scenario) + sumRetryWaits(client))
     })
+  },
+}
+
+export const MOVED_OUTAGE: KeyRule = {
+  key: 'at',
+  use: 'can coincide with an outage in `steps` that lag delays',
+  applies({ scenario }) {
+    const { clients, steps } = scenario
+    const waitAt = steps.findIndex(({ kind }) => kind === 'wait-until-applied')
+    const parts = [{ steps: [] }, { steps: steps.slice(waitAt), faults: [] }]
+    return (
+      waitAt >= 0 &&
+      !clients.every(followsActiveNode) &&
+      parts.every((part) => listOutages({ ...scenario, ...part }).length > 0)
+    )
   },
 }
 
@@ -121,12 +136,13 @@ export const SESSIONS: KeyRule = {
 
 export const WITHIN: KeyRule = {
   key: 'expect.within',
-  use: 'is shorter than a job that lag delays',
+  use: 'can be exceeded because of lag',
   async applies({ scenario, limit, search }) {
     for (const client of scenario.clients) {
       const within = Math.min(...client.flow.map(({ expect }) => expect?.within ?? Infinity))
       const delay = within === Infinity ? 0 : await measureDelay(scenario, client, chooseLag(limit), search)
-      if (delay > 0 && findJobTime(scenario) + delay > within) return true
+      const requestsTime = Math.max(0, findJobTime(scenario) - sumBy(client.flow, ({ pause }) => pause))
+      if (delay > 0 && requestsTime + delay > within) return true
     }
     return false
   },

@@ -6,7 +6,16 @@
  */
 
 import type { ClientLoad, FaultRow, FlowRequest, ReplyExpectation, Scenario, Step } from '@fourtwelve/scenario'
-import { CLIENT_DELAY, doubtDelay, ELECTION, RANDOM_TARGET, REPEATS, SESSIONS, WITHIN } from './key-doubts.ts'
+import {
+  CLIENT_DELAY,
+  doubtDelay,
+  ELECTION,
+  MOVED_OUTAGE,
+  RANDOM_TARGET,
+  REPEATS,
+  SESSIONS,
+  WITHIN,
+} from './key-doubts.ts'
 import type { KeyRule, SearchedRow } from './key-doubts.ts'
 import type { DoubtedKey } from './limit-test.ts'
 
@@ -40,7 +49,8 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   } satisfies Table<Step>,
   faults: {
     forever: 'kept',
-    ...treat('searched', 'kind', 'at', 'for'),
+    ...treat('searched', 'kind', 'for'),
+    at: MOVED_OUTAGE,
     ...treat(RANDOM_TARGET, 'fault', 'faults'),
     ...treat(REPEATS, 'every', 'from', 'until', 'keepsQuorum'),
   } satisfies Table<FaultRow>,

@@ -11,7 +11,13 @@ import { applyTest, refute, type FoundLimit, type LimitSearch, type ScheduleTest
 import { listOutagesAtLagStart, listOutagesAtRequests } from './outages.ts'
 import { avoidOverlaps, conflictsWithItself, createPlainTest } from './overlaps.ts'
 import { testWritePeaks } from './own-jobs.ts'
-import { listEarlierVariants, listQuickestJobs, listSlowerVariants, replaceClient } from './pauses.ts'
+import {
+  listEarlierVariants,
+  listQuickestJobs,
+  listSlowerVariants,
+  listUnevenVariants,
+  replaceClient,
+} from './pauses.ts'
 import { listPlacements } from './placements.ts'
 import { followsActiveNode } from './routes.ts'
 import { fixDelays } from './schedule.ts'
@@ -64,7 +70,8 @@ async function applySchedules(scenario: Workload, start: FoundLimit, search: Lim
     clients: one.clients,
   }))
   let [found, count] = [start, 0]
-  for (const variant of [...quickest, ...listSlowerVariants(scenario), ...listEarlierVariants(scenario)])
+  const others = [listSlowerVariants, listEarlierVariants, listUnevenVariants].flatMap((list) => list(scenario))
+  for (const variant of [...quickest, ...others])
     for (const client of variant.clients) {
       const isConflicting = conflicting.some(({ name }) => name === client.name)
       const tests: ScheduleTest[] = []

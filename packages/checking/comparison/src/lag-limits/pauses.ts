@@ -5,7 +5,7 @@
  */
 
 import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
-import { listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { findAwaited, listChain, listWriters, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { listLinkedClients } from './dependencies.ts'
 import { listAheads, mayOutliveTtl } from './short-tokens.ts'
 import { eachClient } from '../workloads/workload-changes.ts'
@@ -43,6 +43,28 @@ export const listEarlierVariants = (scenario: Scenario): readonly Variant[] =>
         const clients = earlier.clients.filter((one) => one === job || listChain(one, earlier.clients).includes(job))
         return { scenario: earlier, clients }
       }),
+  )
+
+/**
+ * Returns the variants in which only one side of a hand-over is slow, because each job draws its own pauses. That
+ * matters where the two jobs run side by side: before the reader waits, and after the writer has handed over.
+ */
+export const listUnevenVariants = (scenario: Scenario): readonly Variant[] =>
+  scenario.clients.flatMap((reader) =>
+    listWriters(reader, scenario.clients).flatMap((writer) => {
+      const handsOverAt = writer.flow.findIndex(({ handOver }) => handOver === findAwaited(reader))
+      const varies = (flow: ClientLoad['flow']): boolean => flow.some(({ longerPauses }) => longerPauses !== undefined)
+      const isWriterLate = reader.flow[0]?.after === undefined && varies(writer.flow.slice(0, handsOverAt + 1))
+      const isReaderLate = varies(reader.flow) && varies(writer.flow.slice(handsOverAt + 1))
+      return [isWriterLate ? writer : [], isReaderLate ? reader : []].flat().flatMap((slow) => {
+        const uneven = replaceClient(scenario, listChoices(slow)[0] ?? slow)
+        const isReader = ({ name }: ClientLoad): boolean => name === reader.name
+        return [{ scenario: uneven, clients: uneven.clients }, ...listEarlierVariants(uneven)].map((variant) => ({
+          ...variant,
+          clients: variant.clients.filter(isReader),
+        }))
+      })
+    }),
   )
 
 export const replaceClient = (scenario: Scenario, job: ClientLoad): Scenario =>

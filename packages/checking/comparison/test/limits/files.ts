@@ -524,6 +524,21 @@ const startAhead = (ahead, pause = '2s') => ({
   ),
   ...FORWARDING,
 })
+const pauseBoth = (ofWriter, ofLogin) => ({
+  ...together(
+    client('rotator', [{ ...PUT, hand_over: 'a', pause: ofWriter }], { ...EACH_MINUTE, ...ACTIVE_ONLY }),
+    client(
+      'pod',
+      [
+        { ...LOGIN, pause: ofLogin },
+        { ...READ, after: 'a', pause: '2s' },
+      ],
+      { arrival: { per_hand_over: 1 } },
+    ),
+  ),
+  ...FORWARDING,
+})
+const LATER_CUT = [{ wait_until: 'applied', node: 'n2' }, { wait: '9s' }, { cut: 'n0->n2', for: '1s' }]
 const pauseTwice = (first, second) => app([OWN_PUT, { ...PLAIN_READ, pause: first }, { ...OWN_GET, pause: second }])
 const pauseNode = (step, rest) =>
   jobs([READ], {
@@ -582,6 +597,21 @@ const KEYS = [
   ['a pod that starts with the rotation', startAhead('0s'), 'any'],
   ['a pod that may start ahead', startAhead(['0s', '5s']), '2s timing'],
   ['a pod that pauses longer if it starts ahead', startAhead(['0s', '5s'], ['1s', '3s']), '3s timing'],
+  ['a slow writer beside a quick pod', pauseBoth(['0s', '3s'], ['1s', '5s']), '2s timing'],
+  ['a writer that is only a little slower', pauseBoth(['0s', '100ms'], '50ms'), '2s timing'],
+  [
+    'a cut that lag moves into another',
+    { ...withCut({ at: '15s', for: '1s' }), duration: '20s', steps: LATER_CUT },
+    'unknown at',
+  ],
+  [
+    'a time limit before a long pause',
+    retrying({}, [
+      { ...READ, expect: { within: '1m' } },
+      { ...READ, pause: '1m' },
+    ]),
+    '15s timing',
+  ],
   ['one reader for each hand-over', startReaders(1), 'any', CONDITIONAL],
   ['two readers that write to the same session', startReaders(2), 'unknown shared-data', { ...CONDITIONAL, ...SOON }],
   ['pauses that add up to the same time', pauseTwice(['1s', '4s'], ['4s', '1s']), '5s timing', { failsAt: '7s' }],

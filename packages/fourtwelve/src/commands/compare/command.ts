@@ -34,7 +34,7 @@ import { deliverSignals, unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
-import { checkGiven, loadWorkload } from '../../inputs/workload.ts'
+import { checkGiven, listFlags, loadWorkload } from '../../inputs/workload.ts'
 
 const NAME_WIDTH = 29
 
@@ -166,6 +166,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       acrossClusters,
       readOnlyFix,
       command,
+      settings: [...(options.set ?? []), ...listFlags(options)],
     })
     const isEnough = first !== null && (!wantsDraft || isTableFull(toReport(first), textStyle(io.stdout, io.env)))
     return toReport(isEnough ? first : await (await starting).complete())

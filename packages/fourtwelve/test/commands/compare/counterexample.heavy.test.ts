@@ -67,8 +67,8 @@ test('an unknown limit names its key, and the command to run instead', async () 
   const file = addKeys(writeFile('100ms', WRITE, READ), {
     disk: { flush: { dist: 'uniform', min: '1ms', max: '2ms' } },
   })
-  expect(await compareInOneLine(file, 'go')).toMatch(
-    /go: the search does not cover that `disk.flush` is random. Test it with `npx fourtwelve fuzz \S+ --mitigation go`/,
+  expect(await compareInOneLine(file, 'go', '--standbys', '3')).toMatch(
+    /go: `disk.flush` is random, which .* `npx fourtwelve fuzz \S+ --set standbys=3 --mitigation go --lag 0s..100ms`/,
   )
 })
 

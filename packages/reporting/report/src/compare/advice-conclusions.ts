@@ -55,7 +55,7 @@ export function assessLimit({ best, verdict }: Recommendation, workload: Workloa
   const { mitigation, limit, totals } = best
   if (limit === null)
     return Object.keys(totals.rejections).length === 0 ? NOTHING : { kind: 'other-errors', isCaveat: true }
-  if (best.isLimitUnknown === true) return { kind: 'unknown-limit', isCaveat: true }
+  if (best.isLimitUnknown === true && verdict !== 'by-luck') return { kind: 'unknown-limit', isCaveat: true }
   if (best.isUnconfirmed === true && verdict !== 'by-luck')
     return strandsClients(applyMitigation(mitigation, workload) ?? workload)
       ? { kind: 'stranded', isCaveat: true }

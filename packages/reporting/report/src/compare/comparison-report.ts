@@ -44,6 +44,8 @@ export interface ComparisonReport extends Comparison {
   readonly machineWarning?: string | null
   /** The command that repeats the comparison. */
   readonly command: string
+  /** `settings` has the values of `--set`, and those of the flags that stand for one. */
+  readonly settings?: readonly (readonly [path: string, value: string])[]
 }
 
 export function lagPercentilesMs(results: readonly MitigationResult[]): {

@@ -3,6 +3,7 @@
 import {
   findNeededLimit,
   findUnforwardedWrite,
+  findWorstLag,
   isBaseline,
   isOverloaded,
   judge,
@@ -11,8 +12,10 @@ import {
   type Weakness,
   type Workload,
 } from '@fourtwelve/comparison'
-import { joinWords, shellQuote } from '@fourtwelve/text'
-import { formatDuration, isSuccessStatus } from '@fourtwelve/protocol'
+import { joinWords } from '@fourtwelve/text'
+import { formatDuration, MICROS_PER_MS, milliseconds, isSuccessStatus } from '@fourtwelve/protocol'
+import { MAX_LAG } from '@fourtwelve/runtime-contract'
+import { fuzzCommand } from '../repro-command.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 
 /** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
@@ -55,15 +58,16 @@ const DOUBTS = {
 
 /** Returns why the row's limit is unknown. */
 export const explainUnknownLimit = ({ doubt = 'shared-data' }: ComparedMitigation): string =>
-  typeof doubt === 'string' ? DOUBTS[doubt] : `the search does not cover that \`${doubt.key}\` ${doubt.use}`
+  typeof doubt === 'string' ? DOUBTS[doubt] : `\`${doubt.key}\` ${doubt.use}, which the search does not cover`
 
 /** Returns a sentence with the command that tests a row whose limit a key leaves unknown, or an empty text. */
 export function suggestFuzzing({ doubt, mitigation }: ComparedMitigation, report: ComparisonReport): string {
   if (typeof doubt !== 'object') return ''
-  const file = report.scenario.isBuiltIn === true ? 'FILE' : shellQuote(report.workload)
-  const flag = isBaseline(mitigation) ? '' : ` --mitigation ${mitigation.name}`
-  const settings = report.command.includes(' --set ') ? ', and the same --set' : ''
-  return ` Test it with \`npx fourtwelve fuzz ${file}${flag}\`${settings}.`
+  const { scenario, workload: file, settings: set = [] } = report
+  if (scenario.isBuiltIn === true) return ' To test it with `fuzz`, write your jobs into a scenario file.'
+  const command = fuzzCommand({ file, set, mitigation: isBaseline(mitigation) ? undefined : mitigation.name })
+  const worst = milliseconds(Math.ceil(Math.min(MAX_LAG, findWorstLag(scenario)) / MICROS_PER_MS))
+  return ` Test it up to your worst lag with \`${command} --lag 0s..${formatDuration(worst)}\`.`
 }
 
 /** Returns the words that say when a job fails above the row's limit, such as `with unlucky timing`. */
