@@ -48,7 +48,7 @@ export const ELECTION: KeyRule = {
     }),
 }
 
-/** Jobs are sent to each standby, and a repeated outage is tried on both roles, which covers standbys that are alike. */
+/** Jobs are sent to each standby, and a repeated outage is tried on both roles. That covers unnamed standbys. */
 export const RANDOM_TARGET: KeyRule = {
   key: 'target',
   use: 'picks a random node for an outage',

@@ -230,7 +230,7 @@ export interface ClientLoad {
   /** The requests that each job sends. There is at least one. */
   readonly flow: readonly FlowRequest[]
   readonly observed?: Observed | undefined
-  /** Whether the flow comes from an audit log, and so may lack settings and later uses of the tokens that it creates. */
+  /** Whether the flow comes from an audit log, and so may lack settings and later uses of its new tokens. */
   readonly isImported?: true
 }
 

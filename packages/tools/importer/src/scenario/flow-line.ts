@@ -81,3 +81,6 @@ export interface FlowLine extends Written {
    */
   readonly at: number | null
 }
+
+export const createsToken = ({ request: { post } }: FlowLine): boolean =>
+  typeof post === 'string' && post.endsWith('auth/token/create')

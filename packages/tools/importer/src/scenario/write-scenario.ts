@@ -2,15 +2,7 @@
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { SavedProbe } from '@fourtwelve/probe'
-import {
-  asText,
-  formatDuration,
-  seconds,
-  sumBy,
-  type DialectName,
-  type JsonObject,
-  type JsonValue,
-} from '@fourtwelve/protocol'
+import { formatDuration, seconds, sumBy, type DialectName, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { count } from '@fourtwelve/text'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
@@ -28,6 +20,7 @@ import { writePlatform } from './platform.ts'
 import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD, writeGuesses } from './servers.ts'
 import type { Sources } from './sources.ts'
 import { toObserved } from '../log/access-log.ts'
+import { createsToken } from './flow-line.ts'
 import { writeFlows, type Flow, type OtherWrites } from './flows.ts'
 import {
   countFewSamples,
@@ -260,12 +253,11 @@ function writeClient(flow: Flow, duration: number, hasLog: boolean): readonly st
   const { reads, oldReads, missingReads, afterOwnWrite } = client.observed
   const ownWrite = afterOwnWrite > 0 && afterOwnWrite === oldReads + missingReads ? { own_write: true } : {}
   const observed = { jobs: countJobs(client), old_reads: oldReads, missing_reads: missingReads, ...ownWrite }
-  const createsToken = lines.some(({ request }) => asText(request['post']).endsWith('auth/token/create'))
   return [
     ...(hasLog ? comment(describeClient(client), '  ') : []),
     `  - name: ${inline(client.name)}`,
     ...writeProgram(client),
-    ...(createsToken ? ['    imported: true'] : []),
+    ...(lines.some(createsToken) ? ['    imported: true'] : []),
     ...(reads === 0 ? [] : [`    observed: ${inline(observed)}`]),
     `    arrival: ${inline(writeArrival(flow, duration))}`,
     '    routing: random',
