@@ -12,7 +12,7 @@ import { findSharedReads, hasSiblings, listLinkedClients, type SharedRead } from
 import { keepsIndex } from './learned-index.ts'
 import type { LimitSearch, ScheduleTest } from './limit-test.ts'
 import { findSlack, measureDelay } from './overlaps.ts'
-import { findCluster, moveToStandby, ON_ACTIVE, restrictRoute, restrictRoutes } from './routes.ts'
+import { findCluster, listNamedStandbys, moveToStandby, ON_ACTIVE, restrictRoute, restrictRoutes } from './routes.ts'
 import { findOneWayTime, findTraced, routeFirstJob, traceSchedule, type Job, type Schedule } from './schedule.ts'
 import { findLagToCoincide, placeWrite, turnStepsIntoClient } from './single-writes.ts'
 
@@ -100,7 +100,9 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: L
     return reach >= gap || reach + (await measureDelay(scenario, reader, lag, search)) > gap
   }
   const linked = listLinkedClients(scenario, [reader])
-  return linked.flatMap((client) => {
+  const timings = listNamedStandbys(scenario).length > 0 ? [false, true] : [false]
+  const choices = linked.flatMap((client) => timings.map((awaitsStandby) => ({ client, awaitsStandby })))
+  return choices.flatMap(({ client, awaitsStandby }) => {
     const routes = client.flow.flatMap((request, from) =>
       (client === reader && from === read) || usesValueOf(reader, read)(request) ? [moveToStandby(from)] : [],
     )
@@ -116,7 +118,7 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: L
       let schedule: Schedule | undefined
       return {
         weakness: 'shared-data',
-        schedule: () => (schedule ??= interrupt(alone, reader, shared)),
+        schedule: () => (schedule ??= interrupt(alone, reader, shared, awaitsStandby)),
         countsOnlyFailures: true,
         needsStandby: scenario.topology.length === 1,
         isPossible,
@@ -131,9 +133,15 @@ const mayKeepJobsApart = ({ arrival, sessions }: ClientLoad): boolean =>
 
 /**
  * Adds the writer's job, timed so that its write is committed just before the read arrives. The lag starts at that
- * write. Unless the writer runs only once, an earlier job of it has created the data.
+ * write. Unless the writer runs only once, an earlier job of it has created the data. With `awaitsStandby`, the read
+ * waits as long again as the commit took, so that a standby without lag has the write, too.
  */
-function interrupt(alone: Schedule, reader: ClientLoad, { writer, write, read }: SharedRead): Schedule {
+function interrupt(
+  alone: Schedule,
+  reader: ClientLoad,
+  { writer, write, read }: SharedRead,
+  awaitsStandby: boolean,
+): Schedule {
   const { scenario } = alone
   const origin = findFirstWriter(writer, scenario.clients)
   const isLinked = origin === findFirstWriter(reader, scenario.clients)
@@ -150,6 +158,7 @@ function interrupt(alone: Schedule, reader: ClientLoad, { writer, write, read }:
   const readAt = (findTraced(traceSchedule(afterEarlier), reader, read)?.sent ?? 0) - (isLinked ? 0 : begins)
   const { sent: writeAt = 0, ended = 0 } = findTraced(trace, writer, write) ?? {}
   const lagsFrom = begins + MARGIN + Math.max(readAt, writeAt)
+  const commitTime = Math.max(0, ended - writeAt - 2 * findOneWayTime(scenario))
   const aim =
     (client: ClientLoad, position: number, time: number, delay: number) =>
     (job: Job): Job => ({
@@ -163,7 +172,7 @@ function interrupt(alone: Schedule, reader: ClientLoad, { writer, write, read }:
   const renumber = (job: Job): Job => ({ ...job, nth: Number(isLinked && !(isOfSibling && job.client === origin)) })
   const jobs = [
     ...writing.map(renumber).map(aim(writer, write, writeAt, 0)),
-    ...alone.jobs.map(aim(reader, read, readAt, Math.max(0, ended - writeAt - 2 * findOneWayTime(scenario)) + 1)),
+    ...alone.jobs.map(aim(reader, read, readAt, (awaitsStandby ? 2 : 1) * commitTime + 1)),
   ]
   return { scenario, jobs: [...earlier, ...jobs.toSorted((a, b) => (a.startsAt ?? 0) - (b.startsAt ?? 0))], lagsFrom }
 }

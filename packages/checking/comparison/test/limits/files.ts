@@ -512,6 +512,14 @@ const inSecondaries = (cluster) => ({
   ...writeAndRead({ cluster: 'west' }, { cluster, pause: '20ms' }),
   topology: { clusters: { east: { standbys: 0 }, west: { standbys: 0 }, north: { standbys: 0 } } },
 })
+const decryptOn = (node, ofEncryption, rest) =>
+  besideRotation(
+    [
+      { ...ENCRYPT, pause: '700ms', ...ofEncryption },
+      { ...DECRYPT, node },
+    ],
+    rest,
+  )
 function renewOn(first, last) {
   const file = renewAndRead('1s', '26s')
   const flow = file.clients[0].flow.map((request, at) => ({ ...request, node: at < 2 ? first : last }))
@@ -577,6 +585,9 @@ const KEYS = [
     [`a write on ${node}, and a read anywhere`, writeAndRead({ node }), '10ms timing'],
     [`a write on ${node}, and a sticky read`, writeAndRead({ node }, {}, STICKY), '10ms timing'],
     [`a write and a read on ${node}`, writeAndRead({ node }, { node }), '2s timing'],
+    [`encryption on ${node}, and decryption on ${other}`, decryptOn(other, { node }), '10ms shared-data'],
+    [`sticky encryption, and decryption on ${other}`, decryptOn(other, {}, STICKY), '10ms shared-data'],
+    [`encryption and decryption on ${node}`, decryptOn(node, { node }), 'any'],
     [`a renewal on ${node}, and a read on ${other}`, renewOn(node, other), '2s timing'],
   ]),
   ['a pod that starts with the rotation', startAhead('0s'), 'any'],
