@@ -24,6 +24,7 @@ import {
   type PlannedFault,
   type RepeatedFault,
   type Scenario,
+  type TimedFault,
 } from '../model/scenario.ts'
 import { findIdleFault } from './idle-faults.ts'
 import { clusterOfTarget, resolveFault } from './resolve-target.ts'
@@ -98,6 +99,14 @@ export function createFaultRunner(
     return fault
   }
 
+  const injectTimed = (row: TimedFault): void => {
+    if (cluster.settle === undefined) return void inject(row.fault, lastingOf(row))
+    // The end is scheduled at once, so that a slow live cluster gets the starts and ends in the file's order.
+    let fault: Fault | null = null
+    cluster.settle(() => (fault = inject(row.fault, row.forever === true ? 'forever' : null)))
+    if (row.for !== null) after(row.for, () => fault !== null && end(fault))
+  }
+
   const isPaused = (node: NodeId): boolean => active.get('pause', node) !== undefined
 
   /** Returns whether the target's cluster keeps a majority if one more node stops. */
@@ -148,13 +157,15 @@ export function createFaultRunner(
       for (const row of rows) {
         if (row.kind === 'repeated') repeat(row)
         // A live timer would let the first step overtake a fault at the start.
-        else if (row.at === 0 && cluster.settle !== undefined) cluster.settle(() => inject(row.fault, lastingOf(row)))
-        else after(row.at, () => inject(row.fault, lastingOf(row)))
+        else if (row.at === 0 && cluster.settle !== undefined) injectTimed(row)
+        else cluster.after(row.at, () => injectTimed(row))
       }
     },
     endAll() {
-      isOver = true
-      for (const fault of active.all()) end(fault)
+      whenSettled(cluster, () => {
+        isOver = true
+        for (const fault of active.all()) end(fault)
+      })
     },
   }
 }

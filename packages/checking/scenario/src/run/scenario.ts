@@ -22,7 +22,7 @@ import { createFaultRunner, type FaultRunner } from './faults.ts'
 import type { RunCounters } from '../requests/operation.ts'
 import { runSteps, type StepResult } from './steps.ts'
 import type { Scenario } from '../model/scenario.ts'
-import { pollUntil, waitUntil } from './wait-until.ts'
+import { pollUntil, waitUntil, whenSettled } from './wait-until.ts'
 
 export interface ScenarioRun {
   readonly steps: readonly StepResult[]
@@ -100,7 +100,7 @@ function start(
   const coolDown = (): void => {
     if (isCooling) return
     isCooling = true
-    cluster.after(micros(untilDuration() + cooldown), () => {
+    const finish = (): void => {
       const end = (): void => over({ steps, measurements, ended: cluster.now() })
       if (!checksFinalState) return end()
       // Count the pending operations now, so that one which ends only during the following wait still counts as late.
@@ -108,7 +108,8 @@ function start(
       const record = (): void => recordFinalState(cluster, pending, end)
       if (cluster.nodes.some((node) => faults.staysDown(node))) awaitMajority(scenario, cluster, faults, record)
       else awaitRecovery(scenario, cluster, measurements, record)
-    })
+    }
+    cluster.after(micros(untilDuration() + cooldown), () => whenSettled(cluster, finish))
   }
   const ended = (): void => {
     running -= 1
