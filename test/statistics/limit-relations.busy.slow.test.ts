@@ -27,7 +27,9 @@ const stopsActiveNode = ({ faults = [], steps = [] }) =>
 test('renaming the standbys changes no limit', () =>
   checkFiles(
     (file) => swapStandbys(file.clients) !== JSON.stringify(file.clients) && !stopsActiveNode(file),
-    async (file) => expect(await findLimit(JSON.parse(swapStandbys(file)))).toBe(await findLimit(file)),
+    async (file) => {
+      expect(await findLimit(JSON.parse(swapStandbys(file)))).toBe(await findLimit(file))
+    },
   ))
 
 test('adding notes and a seed changes no limit', () =>

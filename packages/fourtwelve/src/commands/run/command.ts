@@ -16,7 +16,7 @@ import { formatFilesVerdict } from './files-verdict.ts'
 import { worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import type { Io, TextSink } from '../../terminal/io.ts'
-import { runFile, type RunFileResult } from './run-file.ts'
+import { rememberFiles, runFile, type RunFileResult } from './run-file.ts'
 import {
   checkRunOptions,
   readAddresses,
@@ -108,12 +108,14 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   const page = openReport(options.report, io)
   const results: RunFileResult[] = []
   const isList = (files.length > 1 || options.steps === true) && options.verbose !== true
+  const readText = rememberFiles(io.readText)
   const label = labelsOf(files)
   for (const [at, file] of files.entries()) {
     if (at > 0 && (!isList || options.steps === true) && options.json !== true) io.stdout.write('\n')
     results.push(
       await runFile(file, {
         io,
+        readText,
         options,
         mitigate,
         history,

@@ -50,6 +50,8 @@ export interface RunFileResult extends FileEnding {
 
 export interface RunDeps {
   readonly io: Io
+  /** `readText` returns the same text whenever it reads a path. */
+  readonly readText: ReadText
   readonly options: RunOptions
   readonly mitigate: Mitigate
   readonly history: HistoryWriter | null
@@ -60,9 +62,8 @@ export interface RunDeps {
 }
 
 export async function runFile(file: string, deps: RunDeps): Promise<RunFileResult> {
-  const { io, options } = deps
+  const { io, options, readText } = deps
   const began = io.now()
-  const readText = readOnce(io.readText)
   const loaded = loadRun(file, options, readText, (warning) => io.stderr.write(`${warning}\n`))
   if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
   if (options.live === true && loaded.scenario.runtime === 'simulation') {
@@ -130,7 +131,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
 }
 
 /** Remembers each file for the repeats, because a pipe can be read only once, and a file can change. */
-function readOnce(readText: ReadText): ReadText {
+export function rememberFiles(readText: ReadText): ReadText {
   const texts = new Map<string, ReturnType<ReadText>>()
   return (path, ...rest) => {
     const read = texts.get(path) ?? readText(path, ...rest)
