@@ -42,8 +42,8 @@ const MOVES = {
       { condition: { node: 'active', condition: 'normal' } },
     ],
   },
-  pauseStandby: { steps: () => [{ pause: 'standby' }, { resume: 'standby' }] },
-  restartStandby: { steps: () => [CAUGHT_UP, { restart: 'standby' }, CAUGHT_UP, read('standby')] },
+  pauseStandby: { interrupts: true, steps: () => [{ pause: 'standby' }, { resume: 'standby' }] },
+  restartStandby: { interrupts: true, steps: () => [CAUGHT_UP, { restart: 'standby' }, CAUGHT_UP, read('standby')] },
   killStandby: { kills: true, steps: () => [{ kill: 'standby' }, { get: 'sys/init', node: 'standby' }] },
   killActive: { kills: true, elects: true, steps: (n) => [{ kill: 'active' }, ELECTED, write(n)] },
   restartActive: { elects: true, steps: (n) => [{ restart: 'active' }, ELECTED, write(n)] },
@@ -56,7 +56,11 @@ const anyList = fc
     standbys: fc.constantFrom(2, 4),
     moves: fc.array(fc.tuple(fc.constantFrom(...Object.keys(MOVES)), fc.nat(99)), { minLength: 2, maxLength: 4 }),
   })
-  .filter(({ standbys, moves }) => 2 * moves.filter(([name]) => MOVES[name].kills).length <= standbys)
+  .filter(({ standbys, moves }) => {
+    // Without a majority, the speed of the machine decides whether the active node outlasts a standby's interruption.
+    const interrupted = Number(moves.some(([name]) => MOVES[name].interrupts))
+    return 2 * (moves.filter(([name]) => MOVES[name].kills).length + interrupted) <= standbys
+  })
 
 async function runBoth(file) {
   const text = JSON.stringify({ server: { election_timeout: '500ms' }, ...file })
