@@ -95,6 +95,7 @@ const REASONS = {
   lag_errors: 'is evidence from a log',
   unsimulated_reads: 'is evidence from a log',
   'clients.app.observed': 'is evidence from a log',
+  'clients.app.imported': 'limits the mitigations that are recommended',
 }
 
 /** A comparison has its own guesses of programs, and `fuzz` its own name, expectations and places of `given`. */
