@@ -9,7 +9,7 @@ function countHarmed(scenario, { client, ignoresStale }) {
   return outcomes.filter((outcome) => (ignoresStale ? outcome === 'failed' : outcome !== 'right')).length
 }
 
-/** Takes only the schedule of a planned client, and its choice among the times that the file lists. */
+/** Returns the file's own client, with the schedule and the listed times that the search has chosen for it. */
 function restoreClient({ name, scheduled, flowsMax, flow, arrival }, workload) {
   const written = workload.clients.find((client) => client.name === name)
   const restore = (request, at) => {

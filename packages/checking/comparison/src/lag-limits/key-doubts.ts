@@ -1,4 +1,4 @@
-/** Has the rules of the doubted keys in `keys.ts`. */
+/** Defines the rules that make a lag limit unknown, one for each key that `keys.ts` marks as doubted. */
 
 import { CLIENT_PRESETS, listWaits } from '@fourtwelve/client'
 import { micros, sumBy } from '@fourtwelve/protocol'

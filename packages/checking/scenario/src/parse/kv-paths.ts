@@ -5,7 +5,7 @@ import type { ReplyExpectation, RequestTemplate } from '../model/request-templat
 import type { Scenario } from '../model/scenario.ts'
 import type { Finding } from '../problems/problem.ts'
 
-/** Matches the paths that such a mount has, and those whose first segment has a placeholder and so is not known yet. */
+/** Matches the valid paths of a KV version 2 mount, and those with a placeholder in their first segment. */
 const VALID_KEY = /^\/*(?:(?:data|(?:detailed-)?metadata|subkeys|(?:un)?delete|destroy)(?:\/|$)|config\/?$|[^/]*\$)/
 
 /** Lists the mounts that have KV version 2 whenever they exist, whatever the order of the writes. */

@@ -19,7 +19,7 @@ export interface Timeline {
   readonly offsets: readonly number[]
 }
 
-/** Of more times than this, an evenly spaced selection is tried. */
+/** If a run has more request times than this, the repeats try an evenly spaced selection of them. */
 const TIMES_MAX = 16
 
 function selectTimes(times: readonly number[]): readonly number[] {

@@ -47,7 +47,7 @@ export interface Repeat {
   readonly until: number
 }
 
-/** A share is decided by a run that has about this many spikes or faults. */
+/** A run needs about this many spikes or faults to judge a threshold such as `rate<1%`. */
 const DECIDING_PERIODS = 5
 /** A condition that picks its nodes at random gets this many repeats, so that it very likely hits each role. */
 const RANDOM_REPEATS = 12

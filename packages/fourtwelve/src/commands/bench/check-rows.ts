@@ -37,7 +37,7 @@ export function checkRun({ scenario, evaluation, isDisturbed }: LiveRun, whyInva
   if (whyInvalid !== undefined) return createDoubt(whyInvalid)
   const disturbed = listThresholds(scenario).map((one, at) => {
     const { holds = true, value = 0 } = evaluation.thresholds[at] ?? {}
-    // A delay excuses neither a missed count, nor a percentile that falls on a failed job.
+    // A missed count, or a percentile that falls on a failed job, fails the check even if the machine has stalled.
     return (holds || (!isCountName(one.metric.name) && Number.isFinite(value))) && isDisturbed(one)
   })
   const worst = findWorst(

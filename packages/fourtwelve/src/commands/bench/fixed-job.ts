@@ -49,7 +49,7 @@ export async function benchFixedJob(
 }
 
 function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
-  // An incomplete table can end before the main lag.
+  // If the benchmark ended before the lag that the summary usually shows, the summary shows the last measured lag.
   const lagMs = Math.min(chooseMainLag(flags.lags), result.firstRead?.rows.at(-1)?.lagMs ?? Infinity)
   const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true }, textStyle(io.stdout, io.env))
   const command = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`

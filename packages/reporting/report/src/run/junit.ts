@@ -152,7 +152,7 @@ function rangeCases(report: RunReport): Case[] {
   return [{ ...named, outcome: warning === null ? 'passed' : 'skipped', message: warning ?? '' }]
 }
 
-/** A harmful condition is left out here, because it has a case as an unchecked one. */
+/** Lists a test case for each unmet condition without harm. `createUncheckedCase` reports a harmful condition. */
 const listUnmetCases = (report: RunReport): Case[] =>
   (report.unmet ?? []).flatMap((condition) => {
     const warning = findConditionWarning(report, condition)

@@ -62,7 +62,7 @@ export interface SweepPoint {
   readonly standbys: number
   /** The total rate of jobs, or null if the clients have no rate. */
   readonly jobs_per_second: number | null
-  /** What else delays replication, such as `600ms on n0->n1`. It is absent if nothing does. */
+  /** This text names the delays besides the default lag, such as `600ms on n0->n1`. It is absent if there are none. */
   readonly kept_lags?: readonly string[]
   readonly rows: readonly SweepRow[]
 }

@@ -65,7 +65,7 @@ export const linkSeed = (seed: number, link: LinkId): number => mixText(mixNumbe
 export function lagFunction(model: SampledLag, seed: number): LagFunction {
   const { startsAt = 0 } = model
   const calm = withoutSpikes(model, seed)
-  // An offset into the timeline decides by itself when the first spike comes.
+  // `startsAt` overrides `spikes.first`, because a comparison uses that offset to place the first spike.
   const phase = startsAt === 0 ? {} : { first: undefined }
   const lagAt = model.spikes === null ? calm : addSpikes(calm, { ...model.spikes, ...phase }, seed)
   return startsAt === 0 ? lagAt : (time) => lagAt(micros(time + startsAt))

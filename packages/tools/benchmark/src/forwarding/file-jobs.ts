@@ -35,7 +35,7 @@ export interface FileRow extends JobsRow {
   readonly standbys: number
   readonly stale: number
   readonly lag: string
-  /** Unlike `lag`, which scripts read, this text gives the times of a trace. */
+  /** `lagLabel` describes the lag for people. Unlike `lag`, it gives the lowest and highest value of a trace. */
   readonly lagLabel: string
   /** `lagMs` is null unless all links have the same constant lag. */
   readonly lagMs: number | null

@@ -16,7 +16,7 @@ const START_ERROR_MS = 10
 export interface Delay {
   /** This is the part of the gaps between the requests that does not count as a wait. */
   readonly ms: number
-  /** This replaces a pass if the delay explains the gaps. It is no failure, since a delay can overlap a wait. */
+  /** The doubt replaces a pass if delays explain the gaps. The client does not fail, since a delay can hide a wait. */
   readonly doubt: Omit<Verdict, 'met'> | null
 }
 
