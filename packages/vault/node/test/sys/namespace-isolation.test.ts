@@ -11,13 +11,11 @@ import { CONNECTION } from '../../../plugins/test/secrets/database/database-moun
 /** The paths come from the router's tables, so that a new one with such a field is tested at once. */
 const PATHS = Object.entries({ 'auth/token/': tokenStore, 'sys/': namespaceSystem }).flatMap(([at, backend]) => {
   const { fixed, patterns } = backend.paths({} as Mount)
-  return (
-    [...fixed.values(), ...patterns.map(({ spec }) => spec)]
-      .filter(({ fields = {} }) => ['token', 'accessor', 'lease_id', 'prefix'].some((name) => name in fields))
-      // A wrapping token opens for whoever has it, and the others ignore the field.
-      .filter(({ path, wrappingToken }) => wrappingToken !== true && !path.endsWith('-self'))
-      .map(({ path }) => at + path)
-  )
+  return [...fixed.values(), ...patterns.map(({ spec }) => spec)]
+    .filter(({ fields = {} }) => ['token', 'accessor', 'lease_id', 'prefix'].some((name) => name in fields))
+    // A wrapping token opens for whoever has it, and the others ignore the field.
+    .filter(({ path, wrappingToken }) => wrappingToken !== true && !path.endsWith('-self'))
+    .map(({ path }) => at + path)
 })
 
 const NAMESPACES = ['', 'a/', 'ab/', 'a/c/']
