@@ -149,7 +149,7 @@ describe('step by step', () => {
     expect(lookupSelf(group, made(1_000_000), 0).reply.status).toBe(412)
   })
 
-  test('before 1.10.5 it did: a token that can be read returns a spurious 412', () => {
+  test('before Vault 1.10.5 it did: a token that can be read returns a spurious 412', () => {
     const group = new NodeGroup({ config: withConfig({ storage: 'consul', consul_index_check: 'on' }) })
     const token = fresh(group)
     expect(group.node(1).raft.log.applied).toBe(group.active.raft.log.lastIndex)
