@@ -12,16 +12,30 @@ const READ = `
     setTimeout(process.exit, Number(process.argv[1]), 1)
   })`
 
+/** This launcher computes for a while, and then runs its arguments as a child, as `npm run` does. */
+const LAUNCH = `"$1" -e 'while (performance.now() < 300); process.exit(
+  child_process.spawnSync(process.argv[1], process.argv.slice(2)).status)' -- "$@"`
+/** This launcher runs a helper, and then replaces itself with its arguments, as the shims of pyenv do. */
+const SHIM = `sh -c '"$1" -e "while (performance.now() < 300);"; exec "$@"' sh "$@"`
+
 describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands', () => {
   test.each([
     ['between its commands', 'until "$@"; do sleep 0.3; done'],
+    ['between its launchers', `until ${LAUNCH}; do sleep 0.3; done`],
+    ['between its shims', `until ${SHIM}; do sleep 0.3; done`],
+    ['in a subshell, before its command', 'until (sleep 0.3; "$@" || exit 1); do :; done'],
+    ['in a subshell, after its command', 'until ("$@" || { sleep 0.3; exit 1; }); do :; done'],
     ['before a command exits', 'until "$@" 300; do :; done'],
   ])('passes if it sleeps %s', async (_, script) => {
     expect(await gradeLoop(script)).toMatchObject({ code: 0, results: { 'rate-limit': 'pass' } })
   })
 
-  test('does not pass without a wait', async () => {
-    const { code, trials } = await gradeLoop('until "$@"; do :; done')
+  test.each([
+    ['directly', '"$@"'],
+    ['through a launcher', LAUNCH],
+    ['through a shim', SHIM],
+  ])('does not pass without a wait, if it starts them %s', async (_, command) => {
+    const { code, trials } = await gradeLoop(`until ${command}; do :; done`)
     const reason = 'Its commands start too slowly to show whether it waits.'
     expect(trials['rate-limit']).toMatchObject({ result: 'not-exercised', reason, coverage: 'partial' })
     expect(code).toBe(2)

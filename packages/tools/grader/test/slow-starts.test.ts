@@ -11,7 +11,10 @@ import { longOutage } from '../dist/trials/long-outage.js'
 const BEHIND = { status: 412, headers: [], body: '{"errors":["required index state not present"]}' }
 const EXIT_MS = 100
 
-async function judgeLoop(trial, { commands, startMs = 500, sleepMs = 0, code = 1, changesPath = false }) {
+async function judgeLoop(
+  trial,
+  { commands, startMs = 500, sleepMs = 0, firstSleepMs = 0, code = 1, changesPath = false },
+) {
   const dialect = dialectOf({})
   const position = { number: 1, occurrence: 1, usual: { key: 'GET kv/0', served: {} } }
   const log = new ExchangeLog(dialect, { take: (key) => (key === position.usual.key ? position : null) })
@@ -19,7 +22,7 @@ async function judgeLoop(trial, { commands, startMs = 500, sleepMs = 0, code = 1
   const plan = trial({ stage, positions: [position], baselineMs: 0 })
   const run = await plan.start({ targets: new Set([position]), endAfter: () => undefined })
   for (let pid = 0; pid < commands; pid++) {
-    const startedAt = pid * (startMs + EXIT_MS + sleepMs)
+    const startedAt = pid * (startMs + EXIT_MS + sleepMs) + Math.min(pid, 1) * firstSleepMs
     const at = startedAt + startMs
     const arrival = {
       ...log.describe({ method: 'GET', target: `/v1/kv/${changesPath ? pid : 0}`, headers: [] }, at),
@@ -36,6 +39,7 @@ test.each([
   ['would hammer with faster commands', { commands: 9 }, 'not-exercised', undefined],
   ['is too slow for many retries', { commands: 4, startMs: 3000, code: null }, 'not-exercised', undefined],
   ['never waits, and changes its path', { commands: 22, changesPath: true }, 'not-exercised', undefined],
+  ['sleeps only once', { commands: 10, firstSleepMs: 1000 }, 'not-exercised', undefined],
   ['gives up before it would hammer', { commands: 8 }, 'pass', 0],
   ['retries once, and then sleeps for long', { commands: 2, code: null }, 'pass', 0],
   ['sleeps between its commands', { commands: 9, startMs: 3000, sleepMs: 100 }, 'pass', 800],
@@ -47,6 +51,11 @@ test.each([
 
 test.each([
   [{ commands: 9 }, { result: 'not-exercised', obstacle: 'delay' }],
+  [
+    { commands: 10, firstSleepMs: 1000 },
+    { result: 'not-exercised', obstacle: 'delay' },
+  ],
+  [{ commands: 9, firstSleepMs: 1000 }, { result: 'pass' }],
   [{ commands: 8 }, { result: 'pass' }],
   [{ commands: 9, sleepMs: 100 }, { result: 'pass' }],
 ])('long-outage judges the script %o', async (script, verdict) => {
@@ -69,6 +78,33 @@ test.each([
   ['a retry by a process that was already running', [sent(2, 100, 1500)], 0, false],
 ])('measures the delay of %s', (_, later, ms, isDoubted) => {
   const all = [sent(1, 0, 500), ...later]
+  const delay = measureDelay([all[0], all.at(-1)], all)
+  expect([delay.ms, delay.doubt !== null]).toEqual([ms, isDoubted])
+})
+
+const SHELL = { pid: 10, startedAt: 0, busyMs: 5000, exitMs: 5000 }
+const launcher = (pid: number, startedAt: number, busyMs: number) => ({
+  pid,
+  startedAt,
+  busyMs,
+  exitMs: 50,
+  parent: SHELL,
+})
+const launched = (request, parent) => ({ ...request, sender: { ...request.sender, parent } })
+
+test.each([
+  ['is slow', [launched(sent(2, 1300, 1500), launcher(12, 650, 900))], 1000, true],
+  ['sleeps before its command', [launched(sent(2, 1300, 1500), launcher(12, 650, 20))], 370, false],
+  ['starts after a sleep', [launched(sent(2, 1300, 1500), launcher(12, 800, 900))], 850, false],
+  ['has started the first attempt too', [launched(sent(2, 1300, 1500), launcher(11, 0, 900))], 300, false],
+  [
+    'sleeps between two commands',
+    [sent(2, 900, 1000), sent(3, 1400, 1500)].map((request) => launched(request, launcher(12, 650, 900))),
+    700,
+    false,
+  ],
+])('measures the delay of a launcher that %s', (_, later, ms, isDoubted) => {
+  const all = [launched(sent(1, 300, 500), launcher(11, 0, 300)), ...later]
   const delay = measureDelay([all[0], all.at(-1)], all)
   expect([delay.ms, delay.doubt !== null]).toEqual([ms, isDoubted])
 })

@@ -1,7 +1,7 @@
 /** Separates a client's waits from its delays, which are the queue for a CPU and the starts of its processes. */
 
-import { sumBy } from '@fourtwelve/protocol'
-import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
+import { sum, sumBy } from '@fourtwelve/protocol'
+import { WAIT_MS_MIN, type Exchange, type Sender } from '../gateway/exchanges.ts'
 import type { Ending, Verdict } from './trial.ts'
 
 /** A client can need this much CPU time between a response and its retry without having waited at all. */
@@ -36,15 +36,17 @@ const listGaps = (requests: readonly Exchange[], all: readonly Exchange[]): read
   })
 
 /** Measures the delays between requests that follow each other, such as the attempts of one request. */
-export function measureDelay(requests: readonly Exchange[], all: readonly Exchange[]): Delay {
-  const gaps = listGaps(requests, all)
+export const measureDelay = (requests: readonly Exchange[], all: readonly Exchange[]): Delay =>
+  explainGaps(listGaps(requests, all))
+
+function explainGaps(gaps: readonly Gap[]): Delay {
   const delayMs = sumBy(gaps, (gap) => gap.delayMs)
   const turnaroundMs = sumBy(gaps, ({ startMs }) =>
     Math.min(RESTART_MS_MAX, TURNAROUND_MS_MAX + SCRIPT_SHARE * startMs),
   )
-  const explainsGaps = sumBy(gaps, ({ ms }) => ms) - delayMs < Math.min(delayMs, turnaroundMs)
+  const isExplained = sumBy(gaps, ({ ms }) => ms) - delayMs < Math.min(delayMs, turnaroundMs)
   const startMs = sumBy(gaps, (gap) => gap.startMs)
-  if (!explainsGaps) return { ms: startMs, doubt: null }
+  if (!isExplained) return { ms: startMs, doubt: null }
   const reason = `${startMs > 0 ? 'Its commands start too slowly' : 'It got too little CPU time'} to show whether it waits.`
   return { ms: delayMs, doubt: { result: 'not-exercised', obstacle: 'delay', reason } }
 }
@@ -59,9 +61,12 @@ export function doubtBackoff(
   repeatsMax: number,
   watchedMs: number = Infinity,
 ): Delay['doubt'] {
-  const { ms, doubt } = measureDelay(requests, exchanges)
-  const hasty = listGaps(requests, exchanges).filter((gap) => gap.ms - gap.delayMs < WAIT_MS_MIN)
-  return hasty.length >= repeatsMax || (code === null && ms > watchedMs / 2) ? doubt : null
+  const gaps = listGaps(requests, exchanges)
+  const { ms, doubt } = explainGaps(gaps)
+  if (doubt !== null && code === null && ms > watchedMs / 2) return doubt
+  // The hasty gaps are judged alone, because a real wait elsewhere does not make up for them.
+  const hasty = gaps.filter((gap) => gap.ms - gap.delayMs < WAIT_MS_MIN)
+  return hasty.length >= repeatsMax ? explainGaps(hasty).doubt : null
 }
 
 /**
@@ -72,11 +77,30 @@ function measureRestart(before: Exchange, after: Exchange, all: readonly Exchang
   if (after.sender === undefined || after.sender.pid === before.sender?.pid) return 0
   const between = all.slice(all.indexOf(before) + 1, all.indexOf(after) + 1)
   const starts = [...new Map(between.map((each) => [each.sender?.pid, each])).values()].flatMap(({ sender, at }) =>
-    sender === undefined || sender.startedAt < before.at - START_ERROR_MS ? [] : [{ ...sender, at }],
+    sender === undefined || !isStartedAfter(sender, before) ? [] : [{ ...sender, at }],
   )
   const isParallel = starts.some(({ startedAt }, place) => startedAt < (starts[place - 1]?.at ?? 0) - START_ERROR_MS)
   const counted = isParallel ? starts.filter(({ pid }) => pid === after.sender?.pid) : starts
-  const startMs = sumBy(counted, ({ at, startedAt, busyMs }) => Math.max(0, Math.min(at - startedAt, busyMs)))
-  const exited = [before.sender, ...counted.slice(0, -1)]
-  return startMs === 0 ? 0 : startMs + sumBy(exited, (sender) => sender?.exitMs ?? 0)
+  const startMs = sum(counted.map((sender, place) => measureStart(sender, sender.at, counted[place - 1] ?? before)))
+  const survivors = new Set(listLineage(after.sender).map(({ pid }) => pid))
+  const exited = [before.sender, ...counted.slice(0, -1)].flatMap(listLineage).filter(({ pid }) => !survivors.has(pid))
+  // Several commands can share a launcher, which exits only after the last of them.
+  const exits = new Map(exited.map(({ pid, exitMs = 0 }) => [pid, exitMs]))
+  return startMs === 0 ? 0 : startMs + sum([...exits.values()])
+}
+
+const listLineage = (sender: Sender | undefined): readonly Sender[] =>
+  sender === undefined ? [] : [sender, ...listLineage(sender.parent)]
+
+const isStartedAfter = ({ startedAt }: Sender, { at }: Pick<Exchange, 'at'>): boolean =>
+  startedAt >= at - START_ERROR_MS
+
+/**
+ * Returns how long a new process was busy before the time `until`, plus the time that its launchers took to start it.
+ * Only processes that began after the request `before` count.
+ */
+function measureStart(sender: Sender | undefined, until: number, before: Pick<Exchange, 'at'>): number {
+  if (sender === undefined || !isStartedAfter(sender, before)) return 0
+  const { startedAt, busyMs, parent } = sender
+  return Math.max(0, Math.min(until - startedAt, busyMs)) + measureStart(parent, startedAt, before)
 }
