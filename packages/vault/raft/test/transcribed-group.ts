@@ -4,6 +4,10 @@ import { formatDuration, micros, type Micros } from '@fourtwelve/protocol'
 import type { Effect, NodeEvent, PeerMessage } from '@fourtwelve/vault-node'
 import { BEGINS_AT, NodeGroup } from '../../node/test/node-group.ts'
 
+const LEGEND = `# An entry is written as term/index. Heartbeats and their responses are left out.
+# A probe-response can arrive twice, because a follower also sends it unasked.
+`
+
 const formatTime = (time: Micros): string => formatDuration(micros(time - BEGINS_AT))
 
 function describeMessage({ kind, ...fields }: PeerMessage): string {
@@ -22,7 +26,7 @@ export class TranscribedGroup extends NodeGroup {
   transcript: string | undefined
 
   note(sentence: string): void {
-    this.transcript ??= '# An entry is written as term/index.\n'
+    this.transcript ??= LEGEND
     this.transcript += `\n# ${sentence}\n`
   }
 
