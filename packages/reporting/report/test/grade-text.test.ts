@@ -52,6 +52,11 @@ test.each([
   [[inapplicable], {}, 'UNCHECKED  The client works without faults, but no fault could be injected.'],
   [[limited], {}, 'UNCHECKED  The client fails 0 of 1 trial: 1 was not fully tested.'],
   [
+    [passed, { ...limited, has_doubtful_waits: true }],
+    {},
+    'UNCHECKED  The client fails no trial, but may not have waited in overload.',
+  ],
+  [
     [passed, limited],
     { result: 'inconclusive', incomplete: ['overload'] },
     'UNKNOWN  The client was not fully tested in overload, which --strict requires.',

@@ -38,6 +38,8 @@ export interface ClientProcess {
   watchDelays(): void
   /** Returns the process that has most likely sent the current request. */
   readSender(now: () => number): Sender | undefined
+  /** Measures how long that process and its script are busy from now until the next request. */
+  followSender(sender: Sender | undefined, hasFailed: boolean): void
   /** Returns a running total of the time that the grader and the command have spent in the queue for a CPU. */
   readQueuedMs(): number
   /** Stops the command and the processes that it started, and returns the end of its output. */
@@ -107,6 +109,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
       senders.watch(connected)
     },
     readSender: (now) => senders.read(now),
+    followSender: (sender, hasFailed) => senders.follow(sender, hasFailed),
     readQueuedMs: () => cpuQueue.readTotalMs(),
     readPrinted: () => printed.map(({ text }) => text),
     readErrorLine: () => findErrorLine(cleanOutput(output)),

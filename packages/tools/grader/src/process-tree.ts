@@ -112,8 +112,10 @@ function readProcesses(file: 'stat' | 'environ'): readonly (readonly [pid: numbe
     .flatMap((name) => readProcess(Number(name), file).map((text) => [Number(name), text] as const))
 }
 
+type ProcessFile = 'stat' | 'environ' | 'cmdline' | 'schedstat' | `task/${number}/children`
+
 /** Returns the text of `/proc/PID/<file>` as a list of one, or an empty list if the file cannot be read. */
-export function readProcess(pid: number, file: 'stat' | 'environ' | 'cmdline' | 'schedstat'): readonly string[] {
+export function readProcess(pid: number, file: ProcessFile): readonly string[] {
   try {
     return [readFileSync(`/proc/${pid}/${file}`, 'latin1')]
   } catch {

@@ -17,7 +17,6 @@ import { PathRedirects } from './gateway/path-redirects.ts'
 import { createLocator } from './gateway/positions.ts'
 import type { Stage } from './gateway/stage.ts'
 import { removeWaitWarning } from './gateway/write-wait.ts'
-import { createExitFollower } from './senders.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
 import { UntilWatch, type StartCheck, type UntilCompanion } from './until-command.ts'
 
@@ -130,7 +129,6 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   // During an election, keep sending to the former active node, as a load balancer does.
   const findActive = async (): Promise<NodeId> => (active = (await stage.findActive()) ?? active)
   let client: ClientProcess | undefined
-  const followExit = createExitFollower()
   const readQueuedMs = (): number => client?.readQueuedMs() ?? 0
   setup.receive((received, forward, peer) => {
     const request = removeRedirectMark(received)
@@ -183,7 +181,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
           })
           recorder.add(exchange, request, response)
           respond(fault === 'lose' ? null : response)
-          followExit(exchange.sender, isFailure(exchange))
+          client?.followSender(exchange.sender, isFailure(exchange))
           return exchange
         }
         await run.handle(arrival, send)

@@ -1,58 +1,38 @@
 /**
  * Finds the process that has sent a request, and measures how long it takes to start and to exit. A script that runs
- * one command for each attempt spends that time between its requests, even if it never waits. This needs Linux.
+ * one command for each attempt spends that time between its requests, even if it never waits. The same holds for the
+ * script's other commands, such as `jq`, and for launchers, such as `npm run`. This needs Linux.
  */
 
+import { sum, sumBy } from '@fourtwelve/protocol'
 import { uptime } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Sender } from './gateway/exchanges.ts'
-import { hasEnded, hasSocket, isBusy, readBusyMs, readParent, readStartMs } from './process-state.ts'
+import {
+  hasEnded,
+  hasSocket,
+  isBusy,
+  isThreadBusy,
+  listChildren,
+  listThreads,
+  readParent,
+  readSchedule,
+  readStartMs,
+} from './process-state.ts'
 
 const POLL_INTERVAL_MS = 5
-const EXIT_MS_MAX = 2_000
+/** A sender that sleeps for this long after its response is no longer polled, because it clearly waits. */
+const SLEEP_MS_MAX = 100
+const POLLING_MS_MAX = 30_000
 const ANCESTORS_MAX = 8
-
-/**
- * Returns a function to call after each response. It follows senders from the run's first error on, but not beyond
- * their own first error, because a process that goes on after that retries by itself.
- */
-export function createExitFollower(): (sender: Sender | undefined, hasFailed: boolean) => void {
-  let failedPid: number | undefined
-  let latest: Sender | undefined
-  return (sender, hasFailed) => {
-    latest = sender
-    if (sender === undefined || sender.pid === failedPid) return
-    if (hasFailed) failedPid = sender.pid
-    if (failedPid !== undefined) void followExit(sender, () => latest === sender)
-  }
-}
-
-/**
- * Polls a process until it sleeps or has ended, because its times vanish with it. If it has ended, its parent is polled
- * next. A later response ends the polling too.
- */
-async function followExit(sender: Sender, isLatest: () => boolean, start = performance.now()): Promise<void> {
-  // One poll can miss a process whose work is just moving to another thread, so two must agree.
-  for (let idlePolls = 0; idlePolls < 2 && isLatest() && performance.now() - start < EXIT_MS_MAX;) {
-    await sleep(POLL_INTERVAL_MS, null, { ref: false })
-    const elapsedMs = performance.now() - start
-    idlePolls = isBusy(sender.pid) ? 0 : idlePolls + 1
-    if (idlePolls === 0) sender.exitMs = elapsedMs
-    else if (sender.parent !== undefined && hasEnded(sender.pid))
-      return followExit(sender.parent, isLatest, start + (sender.exitMs ?? 0))
-  }
-}
-
-/** Reads the times of a process, and those of its ancestors below the grader. `bootedAt` is on the trial's clock. */
-function readSender(pid: number, bootedAt: number, ancestorsMax: number): Sender {
-  const parentPid = readParent(pid)
-  const hasParent = ancestorsMax > 0 && parentPid > 1 && parentPid !== process.pid
-  const parent = hasParent ? readSender(parentPid, bootedAt, ancestorsMax - 1) : undefined
-  return { pid, startedAt: bootedAt + readStartMs(pid), busyMs: readBusyMs(pid), parent }
-}
+/** Only this many of a script's processes are polled, because each one costs several file reads. */
+const PROCESSES_MAX = 32
 
 export class SenderWatch {
   #pid: number | undefined
+  #failedPid: number | undefined
+  #latest: Sender | undefined
+  #lineage: readonly Ancestor[] = []
   readonly #listPids: () => readonly number[]
 
   constructor(listPids: () => readonly number[]) {
@@ -61,12 +41,69 @@ export class SenderWatch {
 
   /** Takes the youngest of these processes for the sender, because an older one may be a proxy or its parent. */
   watch(connected: readonly number[]): void {
-    this.#pid = connected.toSorted((a, b) => readStartMs(b) - readStartMs(a))[0] ?? this.#pid
+    const pid = connected.toSorted((a, b) => readStartMs(b) - readStartMs(a))[0] ?? this.#pid
+    if (pid !== undefined && pid !== this.#pid) this.#lineage = listAncestors(pid)
+    this.#pid = pid
   }
 
   /** Listing all processes is slow, so this method looks for a new sender only if the last one has no connection. */
   read(now: () => number): Sender | undefined {
     if (this.#pid !== undefined && !hasSocket(this.#pid)) this.watch(this.#listPids().filter(hasSocket))
-    return this.#pid === undefined ? undefined : readSender(this.#pid, now() - uptime() * 1000, ANCESTORS_MAX)
+    const pid = this.#pid
+    if (pid === undefined) return undefined
+    const busyMs = sumBy(listThreads(pid), (thread) => sum(readSchedule(thread) ?? []))
+    this.#latest = { pid, startedAt: readStartMs(pid) + now() - uptime() * 1000, busyMs }
+    return this.#latest
   }
+
+  /**
+   * Follows a sender from its response until the next request. Senders are followed from the run's first error on, but
+   * not beyond their own first error, because a process that goes on after that retries by itself.
+   */
+  follow(sender: Sender | undefined, hasFailed: boolean): void {
+    if (sender === undefined || sender.pid === this.#failedPid) return
+    if (hasFailed) this.#failedPid = sender.pid
+    if (this.#failedPid !== undefined) void measureBusyTimes(sender, this.#lineage, () => this.#latest === sender)
+  }
+}
+
+interface Ancestor {
+  readonly pid: number
+  /** This is the start time of the ancestor's child that leads to the sender. */
+  readonly childStartMs: number
+}
+
+/** Lists the ancestors of a process below the grader, beginning with its parent. */
+function listAncestors(child: number, limit = ANCESTORS_MAX): readonly Ancestor[] {
+  const pid = readParent(child)
+  if (limit === 0 || pid <= 1 || pid === process.pid) return []
+  return [{ pid, childStartMs: readStartMs(child) }, ...listAncestors(pid, limit - 1)]
+}
+
+/** Polls the sender and then its script, because the times of a process vanish when it ends. */
+async function measureBusyTimes(sender: Sender, ancestors: readonly Ancestor[], goesOn: () => boolean): Promise<void> {
+  const start = performance.now()
+  for (let last = start, sleptMs = 0; sleptMs < SLEEP_MS_MAX && last - start < POLLING_MS_MAX;) {
+    await sleep(POLL_INTERVAL_MS, null, { ref: false })
+    if (!goesOn()) return
+    const now = performance.now()
+    const intervalMs = now - last
+    last = now
+    if (hasEnded(sender.pid)) sender.scriptMs = (sender.scriptMs ?? 0) + (isScriptBusy(ancestors) ? intervalMs : 0)
+    // One reading can miss a process whose work is just moving to another thread, so two must agree.
+    else if (isBusy(sender.pid) || isBusy(sender.pid)) sender.exitMs = (sender.exitMs ?? 0) + intervalMs
+    else sleptMs += intervalMs
+  }
+}
+
+/**
+ * Returns whether the nearest ancestor that still runs is busy, or one of its commands. Commands from before the
+ * sender's, and the ancestor's other threads, do not count, because they can work while the script waits.
+ */
+function isScriptBusy(ancestors: readonly Ancestor[]): boolean {
+  const script = ancestors.find(({ pid }) => !hasEnded(pid))
+  if (script === undefined) return false
+  const commands = listChildren(script.pid).filter((pid) => readStartMs(pid) >= script.childStartMs)
+  for (const pid of commands) if (commands.length < PROCESSES_MAX) commands.push(...listChildren(pid))
+  return commands.some(isBusy) || isThreadBusy(script.pid)
 }

@@ -66,6 +66,7 @@ export function summarize(
       result: verdict.result,
       reason: verdict.reason,
       ...findCoverage(name, one, stage, name === stoppedAt),
+      has_doubtful_waits: one.outcomes.some(({ obstacle }) => obstacle === 'delay'),
       differences: (verdict.result === 'fail' ? (run?.ending.differences ?? []) : []).map(({ text, ignore }) => ({
         text,
         ignore,

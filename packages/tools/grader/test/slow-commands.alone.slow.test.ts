@@ -17,12 +17,16 @@ const LAUNCH = `"$1" -e 'while (performance.now() < 300); process.exit(
   child_process.spawnSync(process.argv[1], process.argv.slice(2)).status)' -- "$@"`
 /** This launcher runs a helper, and then replaces itself with its arguments, as the shims of pyenv do. */
 const SHIM = `sh -c '"$1" -e "while (performance.now() < 300);"; exec "$@"' sh "$@"`
+/** This attempt passes the output to a slow helper, as a script with `jq` does. */
+const PARSE = `{ out=$("$@"); code=$?; echo "$out" | "$1" -e 'while (performance.now() < 300);'; [ $code = 0 ]; }`
 
 describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands', () => {
   test.each([
     ['between its commands', 'until "$@"; do sleep 0.3; done'],
     ['between its launchers', `until ${LAUNCH}; do sleep 0.3; done`],
     ['between its shims', `until ${SHIM}; do sleep 0.3; done`],
+    ['after a helper', `until ${PARSE}; do sleep 0.3; done`],
+    ['while an earlier job computes', `"$1" -e 'for (;;);' & until "$@"; do sleep 0.3; done; kill $!`],
     ['in a subshell, before its command', 'until (sleep 0.3; "$@" || exit 1); do :; done'],
     ['in a subshell, after its command', 'until ("$@" || { sleep 0.3; exit 1; }); do :; done'],
     ['before a command exits', 'until "$@" 300; do :; done'],
@@ -34,13 +38,22 @@ describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands',
     ['directly', '"$@"'],
     ['through a launcher', LAUNCH],
     ['through a shim', SHIM],
+    ['in turn with a helper', PARSE],
   ])('does not pass without a wait, if it starts them %s', async (_, command) => {
     const { code, trials } = await gradeLoop(`until ${command}; do :; done`)
-    const reason = 'Its commands start too slowly to show whether it waits.'
+    const reason = 'The time that its commands take explains its waits: sleep at least 100 ms between attempts.'
     expect(trials['rate-limit']).toMatchObject({ result: 'not-exercised', reason, coverage: 'partial' })
-    expect(code).toBe(2)
+    expect([code, trials['rate-limit']?.has_doubtful_waits]).toEqual([2, true])
+  })
+
+  test.each([
+    [':', 'not-exercised'],
+    ['sleep 0.3', 'pass'],
+  ])('that runs `%s` between its attempts is judged %s in a real failover', async (wait, result) => {
+    const { results } = await gradeLoop(`until "$@"; do ${wait}; done`, ['--only', 'crash', '--failover', 'real'])
+    expect(results['crash']).toBe(result)
   })
 })
 
-const gradeLoop = (script: string) =>
-  grade(['--strict', '--only', 'rate-limit'], ['sh', '-c', script, 'sh', process.execPath, '-e', READ])
+const gradeLoop = (script: string, flags = ['--strict', '--only', 'rate-limit']) =>
+  grade(flags, ['sh', '-c', script, 'sh', process.execPath, '-e', READ])

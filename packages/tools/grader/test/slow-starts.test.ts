@@ -82,29 +82,14 @@ test.each([
   expect([delay.ms, delay.doubt !== null]).toEqual([ms, isDoubted])
 })
 
-const SHELL = { pid: 10, startedAt: 0, busyMs: 5000, exitMs: 5000 }
-const launcher = (pid: number, startedAt: number, busyMs: number) => ({
-  pid,
-  startedAt,
-  busyMs,
-  exitMs: 50,
-  parent: SHELL,
-})
-const launched = (request, parent) => ({ ...request, sender: { ...request.sender, parent } })
-
 test.each([
-  ['is slow', [launched(sent(2, 1300, 1500), launcher(12, 650, 900))], 1000, true],
-  ['sleeps before its command', [launched(sent(2, 1300, 1500), launcher(12, 650, 20))], 370, false],
-  ['starts after a sleep', [launched(sent(2, 1300, 1500), launcher(12, 800, 900))], 850, false],
-  ['has started the first attempt too', [launched(sent(2, 1300, 1500), launcher(11, 0, 900))], 300, false],
-  [
-    'sleeps between two commands',
-    [sent(2, 900, 1000), sent(3, 1400, 1500)].map((request) => launched(request, launcher(12, 650, 900))),
-    700,
-    false,
-  ],
-])('measures the delay of a launcher that %s', (_, later, ms, isDoubted) => {
-  const all = [launched(sent(1, 300, 500), launcher(11, 0, 300)), ...later]
+  ['works until the next request', 900, [sent(2, 1300, 1500)], 1000, true],
+  ['works, and sleeps', 800, [sent(2, 1300, 1500)], 900, false],
+  ['was polled for only a part of the start', 300, [sent(2, 600, 1500)], 1000, true],
+  ['runs the commands of several workers at once', 900, [sent(2, 600, 1300), sent(3, 1100, 1500)], 500, false],
+])('measures the delay of a script that %s', (_, scriptMs, later, ms, isDoubted) => {
+  const first = sent(1, 0, 500)
+  const all = [{ ...first, sender: { ...first.sender, scriptMs } }, ...later]
   const delay = measureDelay([all[0], all.at(-1)], all)
   expect([delay.ms, delay.doubt !== null]).toEqual([ms, isDoubted])
 })

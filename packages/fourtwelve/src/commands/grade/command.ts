@@ -32,7 +32,7 @@ ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 lost-response, redirect and long-outage run only with --strict or --only. long-outage waits up to --timeout for the client to give up.
 own-write sends every request after a write to a standby that lacks the write. It goes beyond --positions for requests without that write's X-Vault-Index, until five of them get a wrong response.
 With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
-A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN.
+A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN. The same result replaces a pass if slow commands or a lack of CPU time explain the client's waits.
 To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same secrets as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
 To set an environment variable for the command, let --setup append a line NAME=value to the file $FOURTWELVE_ENV.
 Create the command's users, roles and secrets with --setup, or under \`given\` in --config:
@@ -44,7 +44,7 @@ Create the command's users, roles and secrets with --setup, or under \`given\` i
 What your commands write to ~/.vault-token and to local Terraform state is undone afterwards, and every run starts from the state that --setup left. See docs/guides/your-files.md.
 --markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output and --json are not redacted.
 
-Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
+Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request or a wait that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `
 
 const CLIENTS = ['node', ...PROGRAM_NAMES]

@@ -124,6 +124,8 @@ export interface GradedTrial {
   readonly coverage: TrialCoverage
   /** Says what a `partial` trial has left out. Null for any other coverage. */
   readonly untested: string | null
+  /** Whether a request was not tested because slow commands or a lack of CPU time explain the client's waits. */
+  readonly has_doubtful_waits: boolean
   /**
    * How the effects of the failed run, such as the data that it stored in Vault, differ from those of the runs without
    * faults.

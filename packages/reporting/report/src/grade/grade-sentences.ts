@@ -20,10 +20,11 @@ export const isStopped = ({ result, incomplete }: GradeReport): boolean =>
 
 /**
  * Returns the status that the verdict line shows. The result `pass` is shown as `unchecked` unless the client passed at
- * least one trial with a fault.
+ * least one trial with a fault. Doubtful waits make it `unchecked` too, because a faster client might have failed.
  */
 export function findGradeStatus({ result, trials }: GradeReport): Status {
   if (result !== 'pass') return result === 'fail' ? 'fail' : 'unknown'
+  if (trials.some((trial) => trial.has_doubtful_waits)) return 'unchecked'
   return trials.slice(1).some((trial) => trial.result === 'pass') ? 'pass' : 'unchecked'
 }
 
@@ -52,6 +53,8 @@ export function writeGradeHeadline(report: GradeReport): string {
     const reasons = countResults('fail') === 1 ? '' : `, for ${count(causes, 'reason')}`
     return `The client fails ${countOutOf(countResults('fail'), trials.length, 'trial')}${reasons}.`
   }
+  const doubted = trials.filter((trial) => trial.has_doubtful_waits).map(({ name }) => name)
+  if (doubted.length > 0) return `The client fails no trial, but may not have waited in ${joinWords(doubted)}.`
   const [passed, partial] = [countResults('pass'), countResults('not fully tested')]
   const inapplicable = trials.length - passed - partial
   if (passed + partial === 0) return 'The client works without faults, but no fault could be injected.'

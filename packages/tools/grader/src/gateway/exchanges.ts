@@ -22,12 +22,12 @@ export interface Sender {
   readonly pid: number
   /** This is the time at which the process started, on the clock of `Arrival.at`. */
   readonly startedAt: number
-  /** This is how long the threads and the ended children of the process together have run or queued for a CPU. */
+  /** This is how long all threads of the process together have run or queued for a CPU. */
   readonly busyMs: number
-  /** This is how long the process stayed busy after the response, or after its child's exit. `followExit` sets it. */
+  /** This is how long the process stayed busy after the response. `SenderWatch.follow` sets it. */
   exitMs?: number
-  /** The process that started this one can be a launcher, such as `npm run`, that is started for each attempt too. */
-  readonly parent?: Sender | undefined
+  /** This is how long the script and its other commands were busy between the exit and the next request. */
+  scriptMs?: number
 }
 
 export interface Arrival {

@@ -1,7 +1,7 @@
 /** Separates a client's waits from its delays, which are the queue for a CPU and the starts of its processes. */
 
-import { sum, sumBy } from '@fourtwelve/protocol'
-import { WAIT_MS_MIN, type Exchange, type Sender } from '../gateway/exchanges.ts'
+import { sumBy } from '@fourtwelve/protocol'
+import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
 import type { Ending, Verdict } from './trial.ts'
 
 /** A client can need this much CPU time between a response and its retry without having waited at all. */
@@ -47,7 +47,10 @@ function explainGaps(gaps: readonly Gap[]): Delay {
   const isExplained = sumBy(gaps, ({ ms }) => ms) - delayMs < Math.min(delayMs, turnaroundMs)
   const startMs = sumBy(gaps, (gap) => gap.startMs)
   if (!isExplained) return { ms: startMs, doubt: null }
-  const reason = `${startMs > 0 ? 'Its commands start too slowly' : 'It got too little CPU time'} to show whether it waits.`
+  const reason =
+    startMs > 0
+      ? 'The time that its commands take explains its waits: sleep at least 100 ms between attempts.'
+      : 'It got too little CPU time to show whether it waits.'
   return { ms: delayMs, doubt: { result: 'not-exercised', obstacle: 'delay', reason } }
 }
 
@@ -70,37 +73,20 @@ export function doubtBackoff(
 }
 
 /**
- * Returns how long processes took to exit and to start between two requests. If the new processes overlap, only the
- * sender of `after` counts, because the others may have run while the client waited.
+ * Returns how long processes took to exit, to start and to work between two requests. If the new senders overlap, only
+ * the sender of `after` counts, because the others may have run while the client waited.
  */
 function measureRestart(before: Exchange, after: Exchange, all: readonly Exchange[]): number {
   if (after.sender === undefined || after.sender.pid === before.sender?.pid) return 0
   const between = all.slice(all.indexOf(before) + 1, all.indexOf(after) + 1)
   const starts = [...new Map(between.map((each) => [each.sender?.pid, each])).values()].flatMap(({ sender, at }) =>
-    sender === undefined || !isStartedAfter(sender, before) ? [] : [{ ...sender, at }],
+    sender === undefined || sender.startedAt < before.at - START_ERROR_MS ? [] : [{ ...sender, at }],
   )
   const isParallel = starts.some(({ startedAt }, place) => startedAt < (starts[place - 1]?.at ?? 0) - START_ERROR_MS)
   const counted = isParallel ? starts.filter(({ pid }) => pid === after.sender?.pid) : starts
-  const startMs = sum(counted.map((sender, place) => measureStart(sender, sender.at, counted[place - 1] ?? before)))
-  const survivors = new Set(listLineage(after.sender).map(({ pid }) => pid))
-  const exited = [before.sender, ...counted.slice(0, -1)].flatMap(listLineage).filter(({ pid }) => !survivors.has(pid))
-  // Several commands can share a launcher, which exits only after the last of them.
-  const exits = new Map(exited.map(({ pid, exitMs = 0 }) => [pid, exitMs]))
-  return startMs === 0 ? 0 : startMs + sum([...exits.values()])
-}
-
-const listLineage = (sender: Sender | undefined): readonly Sender[] =>
-  sender === undefined ? [] : [sender, ...listLineage(sender.parent)]
-
-const isStartedAfter = ({ startedAt }: Sender, { at }: Pick<Exchange, 'at'>): boolean =>
-  startedAt >= at - START_ERROR_MS
-
-/**
- * Returns how long a new process was busy before the time `until`, plus the time that its launchers took to start it.
- * Only processes that began after the request `before` count.
- */
-function measureStart(sender: Sender | undefined, until: number, before: Pick<Exchange, 'at'>): number {
-  if (sender === undefined || !isStartedAfter(sender, before)) return 0
-  const { startedAt, busyMs, parent } = sender
-  return Math.max(0, Math.min(until - startedAt, busyMs)) + measureStart(parent, startedAt, before)
+  const startMs = sumBy(counted, ({ at, startedAt, busyMs }) => Math.max(0, Math.min(at - startedAt, busyMs)))
+  const exited = [before.sender, ...counted.slice(0, -1)]
+  // The polled time of the script includes the starts, but can miss a part of them.
+  const scriptMs = isParallel ? 0 : sumBy(exited, (sender) => sender?.scriptMs ?? 0)
+  return startMs === 0 ? 0 : Math.max(startMs, scriptMs) + sumBy(exited, (sender) => sender?.exitMs ?? 0)
 }

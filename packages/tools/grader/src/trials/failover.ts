@@ -65,6 +65,7 @@ const createTrial =
             // client that retries without waiting fails the trial.
             isLasting: ({ waitedMs }, { isFirst }) =>
               context.isStrict && !stage.isRealFailover && waitedMs < (isFirst ? firstWaitMs : WAITED_MS),
+            lastsByItself: stage.isRealFailover,
             amend: noteMissingWait,
           }),
         )

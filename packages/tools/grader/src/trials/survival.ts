@@ -38,6 +38,8 @@ export interface Fault {
   isMet?(exchange: Exchange): boolean
   /** Returns whether the fault is also injected into this retry. By default, only the first attempt gets the fault. */
   isLasting?(retry: Arrival, hit: Hit): boolean
+  /** Whether the cluster itself goes on failing the retries, for as long as its outage takes. */
+  readonly lastsByItself?: boolean
   /** Is called after every response of the run, whether or not its request was targeted. */
   observe?(exchange: Exchange): Promise<void>
   /** Adjusts the standard verdict on one request according to the trial's own rules. */
@@ -81,10 +83,19 @@ export function createSurvivalRun(
 
 /** Returns a doubt if delays explain the gaps between attempts, and the fault would have gone on without them. */
 function doubtWaits(hit: Hit, fault: Fault, { exchanges }: Ending): Delay['doubt'] {
+  if (fault.lastsByItself === true) return doubtRealOutage(hit.attempts, exchanges)
   const retry = hit.attempts.find(({ previous }) => previous === hit.met.at(-1))
   if (retry === undefined || fault.isLasting?.(retry, hit) !== false) return null
   const { ms, doubt } = measureDelay(listAttempts(retry), exchanges)
   return fault.isLasting({ ...retry, at: retry.at - ms, waitedMs: retry.waitedMs - ms }, hit) ? doubt : null
+}
+
+/** Returns a doubt if the last attempt would have come before the last failure without the delays. */
+function doubtRealOutage(attempts: readonly Exchange[], all: readonly Exchange[]): Delay['doubt'] {
+  const last = attempts.at(-1)
+  if (last?.previous == null) return null
+  const { ms, doubt } = measureDelay(listAttempts(last), all)
+  return last.at - ms < last.previous.at ? doubt : null
 }
 
 /** The minimum time that a daemon must be watched after a failed renewal before it can fail for not retrying it. */

@@ -163,6 +163,7 @@ export function startProgram(code: string, surroundings: Surroundings): [ClientP
     listProcesses: () => client.processes,
     watchDelays: () => undefined,
     readSender: () => undefined,
+    followSender: () => undefined,
     readQueuedMs: () => 0,
     stop: async () => (end(null), printed.join('').trim()),
     readPrinted: () => printed,
