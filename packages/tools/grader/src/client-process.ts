@@ -38,7 +38,7 @@ export interface ClientProcess {
   watchDelays(): void
   /** Returns the process that has most likely sent the current request. */
   readSender(now: () => number): Sender | undefined
-  /** Measures how long that process and its script are busy from now until the next request. */
+  /** Measures how long a request's sender and its script are busy from now until the next request. */
   followSender(sender: Sender | undefined, hasFailed: boolean): void
   /** Returns a running total of the time that the grader and the command have spent in the queue for a CPU. */
   readQueuedMs(): number
@@ -114,6 +114,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
     readPrinted: () => printed.map(({ text }) => text),
     readErrorLine: () => findErrorLine(cleanOutput(output)),
     async stop() {
+      senders.stop()
       for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
         tree.signal(signal)
         const end = performance.now() + GRACE_MS

@@ -21,11 +21,11 @@ import {
 } from './process-state.ts'
 
 const POLL_INTERVAL_MS = 5
-/** A sender that sleeps for this long after its response is no longer polled, because it clearly waits. */
-const SLEEP_MS_MAX = 100
+/** A sender that sleeps for this long is no longer polled, because each poll adds to the grader's queue for a CPU. */
+const SLEEP_MS_MAX = 20
 const POLLING_MS_MAX = 30_000
 const ANCESTORS_MAX = 8
-/** Only this many of a script's processes are polled, because each one costs several file reads. */
+/** The search for a script's descendants stops at this many, because each one costs several file reads. */
 const PROCESSES_MAX = 32
 
 export class SenderWatch {
@@ -58,26 +58,32 @@ export class SenderWatch {
 
   /**
    * Follows a sender from its response until the next request. Senders are followed from the run's first error on, but
-   * not beyond their own first error, because a process that goes on after that retries by itself.
+   * not after a success that follows their own error, because such a process has retried by itself.
    */
   follow(sender: Sender | undefined, hasFailed: boolean): void {
-    if (sender === undefined || sender.pid === this.#failedPid) return
+    if (sender === undefined || (sender.pid === this.#failedPid && !hasFailed)) return
     if (hasFailed) this.#failedPid = sender.pid
     if (this.#failedPid !== undefined) void measureBusyTimes(sender, this.#lineage, () => this.#latest === sender)
+  }
+
+  stop(): void {
+    this.#latest = undefined
   }
 }
 
 interface Ancestor {
   readonly pid: number
-  /** This is the start time of the ancestor's child that leads to the sender. */
-  readonly childStartMs: number
+  /** These children of the ancestor began before the one that leads to the sender. */
+  readonly earlier: readonly number[]
 }
 
 /** Lists the ancestors of a process below the grader, beginning with its parent. */
 function listAncestors(child: number, limit = ANCESTORS_MAX): readonly Ancestor[] {
   const pid = readParent(child)
   if (limit === 0 || pid <= 1 || pid === process.pid) return []
-  return [{ pid, childStartMs: readStartMs(child) }, ...listAncestors(pid, limit - 1)]
+  // Start times are counted in ticks, so the IDs decide between two processes of the same tick.
+  const earlier = listChildren(pid).filter((other) => (readStartMs(other) - readStartMs(child) || other - child) < 0)
+  return [{ pid, earlier }, ...listAncestors(pid, limit - 1)]
 }
 
 /** Polls the sender and then its script, because the times of a process vanish when it ends. */
@@ -90,7 +96,7 @@ async function measureBusyTimes(sender: Sender, ancestors: readonly Ancestor[], 
     const intervalMs = now - last
     last = now
     if (hasEnded(sender.pid)) sender.scriptMs = (sender.scriptMs ?? 0) + (isScriptBusy(ancestors) ? intervalMs : 0)
-    // One reading can miss a process whose work is just moving to another thread, so two must agree.
+    // One reading can miss a process whose work is just moving to another thread, so it is read twice.
     else if (isBusy(sender.pid) || isBusy(sender.pid)) sender.exitMs = (sender.exitMs ?? 0) + intervalMs
     else sleptMs += intervalMs
   }
@@ -103,7 +109,7 @@ async function measureBusyTimes(sender: Sender, ancestors: readonly Ancestor[], 
 function isScriptBusy(ancestors: readonly Ancestor[]): boolean {
   const script = ancestors.find(({ pid }) => !hasEnded(pid))
   if (script === undefined) return false
-  const commands = listChildren(script.pid).filter((pid) => readStartMs(pid) >= script.childStartMs)
+  const commands = listChildren(script.pid).filter((pid) => !script.earlier.includes(pid))
   for (const pid of commands) if (commands.length < PROCESSES_MAX) commands.push(...listChildren(pid))
   return commands.some(isBusy) || isThreadBusy(script.pid)
 }

@@ -19,6 +19,11 @@ const LAUNCH = `"$1" -e 'while (performance.now() < 300); process.exit(
 const SHIM = `sh -c '"$1" -e "while (performance.now() < 300);"; exec "$@"' sh "$@"`
 /** This attempt passes the output to a slow helper, as a script with `jq` does. */
 const PARSE = `{ out=$("$@"); code=$?; echo "$out" | "$1" -e 'while (performance.now() < 300);'; [ $code = 0 ]; }`
+/** This command retries once by itself, without a wait, and a slow helper follows its second error. */
+const TWICE = `"$1" -e 'const read = (left) => http.get(process.env.VAULT_ADDR + "/v1/secret/data/app",
+  { headers: { "X-Vault-Token": process.env.VAULT_TOKEN } },
+  ({ statusCode }) => statusCode === 200 || left === 0 ? process.exit(Number(statusCode !== 200)) : read(0))
+  read(1)' || ! "$1" -e 'while (performance.now() < 1200);'`
 
 describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands', () => {
   test.each([
@@ -39,6 +44,7 @@ describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands',
     ['through a launcher', LAUNCH],
     ['through a shim', SHIM],
     ['in turn with a helper', PARSE],
+    ['with a retry of their own', TWICE],
   ])('does not pass without a wait, if it starts them %s', async (_, command) => {
     const { code, trials } = await gradeLoop(`until ${command}; do :; done`)
     const reason = 'The time that its commands take explains its waits: sleep at least 100 ms between attempts.'
@@ -52,6 +58,12 @@ describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands',
   ])('that runs `%s` between its attempts is judged %s in a real failover', async (wait, result) => {
     const { results } = await gradeLoop(`until "$@"; do ${wait}; done`, ['--only', 'crash', '--failover', 'real'])
     expect(results['crash']).toBe(result)
+  })
+
+  test('does not pass a real failover that ends during one slow helper', async () => {
+    const script = `"$@" || { "$1" -e 'while (performance.now() < 4000);'; "$@"; }`
+    const { results } = await gradeLoop(script, ['--only', 'step-down', '--failover', 'real'])
+    expect(results['step-down']).toMatch(/^(not-exercised|fail)$/)
   })
 })
 

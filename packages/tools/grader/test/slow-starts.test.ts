@@ -13,7 +13,7 @@ const EXIT_MS = 100
 
 async function judgeLoop(
   trial,
-  { commands, startMs = 500, sleepMs = 0, firstSleepMs = 0, code = 1, changesPath = false },
+  { commands, startMs = 500, sleepMs = 0, firstSleepMs = 0, round = 1, code = 1, changesPath = false },
 ) {
   const dialect = dialectOf({})
   const position = { number: 1, occurrence: 1, usual: { key: 'GET kv/0', served: {} } }
@@ -22,7 +22,7 @@ async function judgeLoop(
   const plan = trial({ stage, positions: [position], baselineMs: 0 })
   const run = await plan.start({ targets: new Set([position]), endAfter: () => undefined })
   for (let pid = 0; pid < commands; pid++) {
-    const startedAt = pid * (startMs + EXIT_MS + sleepMs) + Math.min(pid, 1) * firstSleepMs
+    const startedAt = pid * (startMs + EXIT_MS) + Math.floor(pid / round) * sleepMs + Math.min(pid, 1) * firstSleepMs
     const at = startedAt + startMs
     const arrival = {
       ...log.describe({ method: 'GET', target: `/v1/kv/${changesPath ? pid : 0}`, headers: [] }, at),
@@ -40,6 +40,7 @@ test.each([
   ['is too slow for many retries', { commands: 4, startMs: 3000, code: null }, 'not-exercised', undefined],
   ['never waits, and changes its path', { commands: 22, changesPath: true }, 'not-exercised', undefined],
   ['sleeps only once', { commands: 10, firstSleepMs: 1000 }, 'not-exercised', undefined],
+  ['sleeps between rounds of paths', { commands: 30, round: 5, sleepMs: 500, changesPath: true }, 'pass', 0],
   ['gives up before it would hammer', { commands: 8 }, 'pass', 0],
   ['retries once, and then sleeps for long', { commands: 2, code: null }, 'pass', 0],
   ['sleeps between its commands', { commands: 9, startMs: 3000, sleepMs: 100 }, 'pass', 800],

@@ -1,4 +1,4 @@
-/** Separates a client's waits from its delays, which are the queue for a CPU and the starts of its processes. */
+/** Separates a client's waits from its delays, which are the queue for a CPU and the time of a script's commands. */
 
 import { sumBy } from '@fourtwelve/protocol'
 import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
@@ -18,6 +18,12 @@ export interface Delay {
   readonly ms: number
   /** The doubt replaces a pass if delays explain the gaps. The client does not fail, since a delay can hide a wait. */
   readonly doubt: Omit<Verdict, 'met'> | null
+}
+
+/** This many requests without a wait count as hammering, either in total or only in a row. */
+interface HastyRepeats {
+  readonly max: number
+  readonly areInRow: boolean
 }
 
 interface Gap {
@@ -55,21 +61,24 @@ function explainGaps(gaps: readonly Gap[]): Delay {
 }
 
 /**
- * Returns a doubt if only delays may have kept a client from hammering the server. Such a client has either repeated
- * its request `repeatsMax` times, or was still repeating it late in the `watchedMs` that the trial gave it.
+ * Returns a doubt if only delays may have kept a client from hammering the server. Such a client has either reached
+ * the number of hasty `repeats`, or was still repeating its request late in the `watchedMs` that the trial gave it.
  */
 export function doubtBackoff(
   requests: readonly Exchange[],
   { code, exchanges }: Ending,
-  repeatsMax: number,
+  repeats: HastyRepeats,
   watchedMs: number = Infinity,
 ): Delay['doubt'] {
   const gaps = listGaps(requests, exchanges)
   const { ms, doubt } = explainGaps(gaps)
   if (doubt !== null && code === null && ms > watchedMs / 2) return doubt
   // The hasty gaps are judged alone, because a real wait elsewhere does not make up for them.
-  const hasty = gaps.filter((gap) => gap.ms - gap.delayMs < WAIT_MS_MIN)
-  return hasty.length >= repeatsMax ? explainGaps(hasty).doubt : null
+  let hasty: Gap[] = []
+  for (const gap of gaps)
+    if (gap.ms - gap.delayMs < WAIT_MS_MIN) hasty.push(gap)
+    else if (repeats.areInRow && hasty.length < repeats.max) hasty = []
+  return hasty.length >= repeats.max ? explainGaps(hasty).doubt : null
 }
 
 /**

@@ -225,8 +225,8 @@ export const stuckStandby: Trial = (context) => {
         const extra = met.filter((each) => each.position === null)
         const doubt =
           attempts.length > 1
-            ? doubtBackoff(attempts, ending, HASTY_RETRIES_MAX, STUCK_MS)
-            : doubtBackoff(extra, ending, HASTY_REQUESTS_MAX, STUCK_MS)
+            ? doubtBackoff(attempts, ending, { max: HASTY_RETRIES_MAX, areInRow: false }, STUCK_MS)
+            : doubtBackoff(extra, ending, { max: HASTY_REQUESTS_MAX, areInRow: true }, STUCK_MS)
         return [
           { position, result: 'pass', reason: describeBackoff(attempts, met, ending.code !== null), met, ...doubt },
         ]

@@ -56,7 +56,7 @@ function judgeOutage(position: Position, met: readonly Exchange[], ending: Endin
     ...base,
     result: 'pass',
     reason: `It did no harm after ${retries}.`,
-    ...doubtBackoff(met, ending, HASTY_RETRIES_MAX),
+    ...doubtBackoff(met, ending, { max: HASTY_RETRIES_MAX, areInRow: false }),
   }
 }
 

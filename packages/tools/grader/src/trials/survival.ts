@@ -10,6 +10,7 @@ import {
   isRenewal,
   isStored,
   listAttempts,
+  WAIT_MS_MIN,
   type Arrival,
   type Exchange,
   type Position,
@@ -83,19 +84,18 @@ export function createSurvivalRun(
 
 /** Returns a doubt if delays explain the gaps between attempts, and the fault would have gone on without them. */
 function doubtWaits(hit: Hit, fault: Fault, { exchanges }: Ending): Delay['doubt'] {
-  if (fault.lastsByItself === true) return doubtRealOutage(hit.attempts, exchanges)
+  if (fault.lastsByItself === true)
+    return doubtRealOutage(listAttempts(hit.attempts.at(-1) ?? hit.attempts[0]), exchanges)
   const retry = hit.attempts.find(({ previous }) => previous === hit.met.at(-1))
   if (retry === undefined || fault.isLasting?.(retry, hit) !== false) return null
   const { ms, doubt } = measureDelay(listAttempts(retry), exchanges)
   return fault.isLasting({ ...retry, at: retry.at - ms, waitedMs: retry.waitedMs - ms }, hit) ? doubt : null
 }
 
-/** Returns a doubt if the last attempt would have come before the last failure without the delays. */
+/** Returns a doubt if delays as long as a wait have spread the attempts, because the outage may have ended in them. */
 function doubtRealOutage(attempts: readonly Exchange[], all: readonly Exchange[]): Delay['doubt'] {
-  const last = attempts.at(-1)
-  if (last?.previous == null) return null
-  const { ms, doubt } = measureDelay(listAttempts(last), all)
-  return last.at - ms < last.previous.at ? doubt : null
+  const { ms, doubt } = measureDelay(attempts, all)
+  return ms >= WAIT_MS_MIN ? doubt : null
 }
 
 /** The minimum time that a daemon must be watched after a failed renewal before it can fail for not retrying it. */

@@ -1,0 +1,20 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, onTestFinished, test } from 'vitest'
+import { until } from '../../../../test/kit/waiting.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
+import { startClient } from '../dist/client-process.js'
+
+test.skipIf(lacks('cat', '/proc/self/schedstat'))('a sender is no longer polled when its run has ended', async () => {
+  const program = `net.createServer().listen(0, '127.0.0.1', () => { console.log('ready'); for (;;); })`
+  const client = startClient([process.execPath, '-e', program], process.env)
+  onTestFinished(async () => void (await client.stop()))
+  await until(() => client.readPrinted()[0].includes('ready'))
+  client.watchDelays()
+  const sender = client.readSender(() => 0)
+  client.followSender(sender, true)
+  await until(() => sender.exitMs > 0)
+  await client.stop()
+  await sleep(50)
+  // A poll that finds the sender ended would set this time.
+  expect(sender.scriptMs).toBeUndefined()
+})
