@@ -23,6 +23,8 @@ import {
 const POLL_INTERVAL_MS = 5
 /** A sender that sleeps for this long is no longer polled, because each poll adds to the grader's queue for a CPU. */
 const SLEEP_MS_MAX = 20
+/** A command such as `vault` makes three attempts by itself. Polling after more would only slow down the gateway. */
+const ERRORS_MAX = 3
 const POLLING_MS_MAX = 30_000
 const ANCESTORS_MAX = 8
 /** The search for a script's descendants stops at this many, because each one costs several file reads. */
@@ -31,6 +33,7 @@ const PROCESSES_MAX = 32
 export class SenderWatch {
   #pid: number | undefined
   #failedPid: number | undefined
+  #errors = 0
   #latest: Sender | undefined
   #lineage: readonly Ancestor[] = []
   readonly #listPids: () => readonly number[]
@@ -62,7 +65,11 @@ export class SenderWatch {
    */
   follow(sender: Sender | undefined, hasFailed: boolean): void {
     if (sender === undefined || (sender.pid === this.#failedPid && !hasFailed)) return
-    if (hasFailed) this.#failedPid = sender.pid
+    if (hasFailed) {
+      this.#errors = sender.pid === this.#failedPid ? this.#errors + 1 : 1
+      this.#failedPid = sender.pid
+      if (this.#errors > ERRORS_MAX) return
+    }
     if (this.#failedPid !== undefined) void measureBusyTimes(sender, this.#lineage, () => this.#latest === sender)
   }
 
