@@ -80,7 +80,7 @@ export class SenderWatch {
 
 interface Ancestor {
   readonly pid: number
-  /** These children of the ancestor began before the one that leads to the sender. */
+  /** These are the ancestor's background jobs, which began before the command that sent the request. */
   readonly earlier: readonly number[]
 }
 
@@ -93,7 +93,7 @@ function listAncestors(child: number, limit = ANCESTORS_MAX): readonly Ancestor[
   return [{ pid, earlier }, ...listAncestors(pid, limit - 1)]
 }
 
-/** Polls the sender and then its script, because the times of a process vanish when it ends. */
+/** Sets `exitMs` and `scriptMs` of a sender by polling, because Linux drops the times of a process when it ends. */
 async function measureBusyTimes(sender: Sender, ancestors: readonly Ancestor[], goesOn: () => boolean): Promise<void> {
   const start = performance.now()
   for (let last = start, sleptMs = 0; sleptMs < SLEEP_MS_MAX && last - start < POLLING_MS_MAX;) {

@@ -15,6 +15,6 @@ test.skipIf(lacks('cat', '/proc/self/schedstat'))('a sender is no longer polled 
   await until(() => sender.exitMs > 0)
   await client.stop()
   await sleep(50)
-  // A poll that finds the sender ended would set this time.
+  // If polling had gone on after `stop`, it would have set `scriptMs`.
   expect(sender.scriptMs).toBeUndefined()
 })

@@ -20,7 +20,7 @@ export interface Delay {
   readonly doubt: Omit<Verdict, 'met'> | null
 }
 
-/** This many requests without a wait count as hammering, either in total or only in a row. */
+/** A client hammers if it repeats `max` times without a wait. With `areInRow`, only consecutive repeats count. */
 interface HastyRepeats {
   readonly max: number
   readonly areInRow: boolean
@@ -95,7 +95,7 @@ function measureRestart(before: Exchange, after: Exchange, all: readonly Exchang
   const counted = isParallel ? starts.filter(({ pid }) => pid === after.sender?.pid) : starts
   const startMs = sumBy(counted, ({ at, startedAt, busyMs }) => Math.max(0, Math.min(at - startedAt, busyMs)))
   const exited = [before.sender, ...counted.slice(0, -1)]
-  // The polled time of the script includes the starts, but can miss a part of them.
+  // `scriptMs` includes the start of the next command, but polling can miss a part of it, so the larger time counts.
   const scriptMs = isParallel ? 0 : sumBy(exited, (sender) => sender?.scriptMs ?? 0)
   return startMs === 0 ? 0 : Math.max(startMs, scriptMs) + sumBy(exited, (sender) => sender?.exitMs ?? 0)
 }
