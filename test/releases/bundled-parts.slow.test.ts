@@ -23,6 +23,7 @@ test.each([
   ['6f13d49', [WITH_WAIT]],
   ['7cb5acf', []],
   ['5adfc4a', []],
+  ['87daef7', []],
 ])('the parts of %s continue, except for %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')

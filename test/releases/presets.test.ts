@@ -33,6 +33,7 @@ test.each([
   ['6f13d49', '1.7.0'],
   ['7cb5acf', '1.8.0'],
   ['5adfc4a', '1.9.0'],
+  ['87daef7', '1.10.0'],
 ])('the presets of %s have their names, or those with -%s or a later suffix', (release, version) => {
   for (const [name, policy] of Object.entries<ClientPolicy>(JSON.parse(readReleased(release, 'presets.json'))))
     expect(expandFormula(findPreset(name, version)), name).toEqual({

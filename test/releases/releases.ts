@@ -17,6 +17,7 @@ export const RELEASES = [
   '6f13d49',
   '7cb5acf',
   '5adfc4a',
+  '87daef7',
 ]
 
 export const readReleased = (release: string, name: string) =>
