@@ -3,6 +3,7 @@
  * because it may come from someone else.
  */
 
+import { getOrCreate } from '@fourtwelve/protocol'
 import type { ReadText, Trace, TraceSource } from '@fourtwelve/scenario'
 import { realpathSync, statSync } from 'node:fs'
 import { isAbsolute, relative, resolve, sep } from 'node:path'
@@ -52,9 +53,7 @@ export function createTraceSource(directory: string, readText: ReadText, typed: 
   return (file, column) => {
     const path = resolve(directory, file)
     const key = JSON.stringify([path, column])
-    const trace = traces.get(key) ?? readTrace(file, path, column)
-    traces.set(key, trace)
-    return trace
+    return getOrCreate(traces, key, () => readTrace(file, path, column))
   }
 }
 

@@ -3,8 +3,8 @@
  * keep succeeding until the run ends (docs/guides/grade.md#daemons).
  */
 
+import { groupBy } from '@fourtwelve/protocol'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { groupBy } from './effects/difference.ts'
 import type { Exchange } from './gateway/exchanges.ts'
 import type { Ending } from './trials/trial.ts'
 import { runCheck, type StartCheck } from './until-command.ts'

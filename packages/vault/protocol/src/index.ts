@@ -160,6 +160,7 @@ export {
   type ServerConfig,
   type UnauthenticatedAccess,
 } from './server-config.ts'
+export { addTo, getOrCreate, groupBy } from './maps.ts'
 export { countLeading } from './binary-search.ts'
 export { sum, sumBy } from './sum.ts'
 export { SWITCHES, type Switches, type SwitchName } from './switches.ts'

@@ -3,7 +3,7 @@
  * then do the simulated jobs show which mitigations protect that request.
  */
 
-import { asObject, micros, milliseconds, type Micros } from '@fourtwelve/protocol'
+import { asObject, getOrCreate, micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import {
   listChain,
   type ClientLoad,
@@ -38,8 +38,7 @@ const KNOWN = new WeakMap<Workload, Map<LoggedRow, boolean>>()
 export function isCovered(row: LoggedRow, workload: Workload): boolean {
   const { pause, simulatedAs = [] } = row
   if (pause === undefined) return false
-  const known = KNOWN.get(workload) ?? new Map<LoggedRow, boolean>()
-  KNOWN.set(workload, known)
+  const known = getOrCreate(KNOWN, workload, () => new Map())
   const lag = micros(Math.round(Math.max(pause, findWorstLag(workload)) * EXCESS.factor) + EXCESS.time)
   const covered =
     known.get(row) ??

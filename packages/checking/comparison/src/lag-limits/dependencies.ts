@@ -3,7 +3,7 @@
  * counts as a read too, if a standby that lacks an earlier write answers it instead of forwarding it.
  */
 
-import { isReadMethod, micros, nodeId, sharesKey } from '@fourtwelve/protocol'
+import { getOrCreate, isReadMethod, micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
   findAwaited,
@@ -89,8 +89,7 @@ function findTriedResult(scenario: Scenario, later: Place, earlier: Place): Trie
   if (scenario.server.switches.standby_writes === 'forwarded' || !second?.lastWritten || !first?.lastWritten)
     return null
   if (!sharesKey(second, first) || !isTriedStep(listSteps(scenario, later[0])[later[1]])) return null
-  const known = TRIED.get(flowSteps) ?? new Map<string, TriedResult | null>()
-  TRIED.set(flowSteps, known)
+  const known = getOrCreate(TRIED, flowSteps, () => new Map())
   const key = `${later[1]} ${later[0].name}`
   if (!known.has(key)) known.set(key, tryOnStuckStandby(scenario, later))
   return known.get(key) ?? null

@@ -3,7 +3,7 @@
  * jobs start later instead. A random sample has few jobs at those times.
  */
 
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { getOrCreate, micros, type Micros } from '@fourtwelve/protocol'
 import { isDelay, isOutageThat } from '@fourtwelve/runtime-contract'
 import type { ClientLoad, Scenario, TimedFault } from '@fourtwelve/scenario'
 import { delayJob, findJobTime } from './arrivals.ts'
@@ -48,8 +48,7 @@ export function listOutagesAtRequests(
       choose: (request: TracedRequest, write: TracedRequest) => number,
     ): readonly ScheduleTest[] =>
       placeOutages(scenario, test, shares, (schedule, lag) => {
-        const trace = traces.get(lag) ?? traceSchedule(schedule, lag)
-        traces.set(lag, trace)
+        const trace = getOrCreate(traces, lag, () => traceSchedule(schedule, lag))
         const request = findTraced(trace, client, at)
         return request === undefined ? 0 : choose(request, findWriteBefore(trace, request) ?? request) - 1
       })

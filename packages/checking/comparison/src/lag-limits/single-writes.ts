@@ -1,6 +1,6 @@
 /** Describes the writes that happen only once, and finds out which requests of a job they can coincide with. */
 
-import { isReadMethod, micros, sumBy, type ClusterName } from '@fourtwelve/protocol'
+import { getOrCreate, isReadMethod, micros, sumBy, type ClusterName } from '@fourtwelve/protocol'
 import { listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 import { listJobs } from './arrivals.ts'
 import { findTraced, traceSchedule, type TracedRequest } from './schedule.ts'
@@ -62,8 +62,9 @@ const TIMES = new WeakMap<Scenario, readonly TracedRequest[]>()
 
 /** Returns the earliest and the latest time at which a client's first job sends a request, if no standby lags. */
 function findTimes(scenario: Scenario, { client, at }: FlowPosition): readonly [earliest: number, latest: number] {
-  const times = TIMES.get(scenario) ?? traceSchedule({ scenario, jobs: listJobs(scenario, scenario.clients) })
-  TIMES.set(scenario, times)
+  const times = getOrCreate(TIMES, scenario, () =>
+    traceSchedule({ scenario, jobs: listJobs(scenario, scenario.clients) }),
+  )
   const earliest = findTraced(times, client, at)?.sent
   if (earliest === undefined) return [0, Infinity]
   const before = [...client.flow.slice(0, at + 1), ...listChain(client, scenario.clients).flatMap(({ flow }) => flow)]

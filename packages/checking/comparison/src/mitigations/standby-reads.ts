@@ -3,6 +3,7 @@
  * sample of simulated jobs happens to show.
  */
 
+import { getOrCreate } from '@fourtwelve/protocol'
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import type { ChangeName } from './changes.ts'
@@ -39,8 +40,7 @@ export const hasStandbyReads = (scenario: Scenario): boolean =>
 const KNOWN = new WeakMap<Workload, Map<string, boolean>>()
 
 export function leavesReadsToStandbys(mitigation: Mitigation, workload: Workload): boolean {
-  const known = KNOWN.get(workload) ?? new Map<string, boolean>()
-  KNOWN.set(workload, known)
+  const known = getOrCreate(KNOWN, workload, () => new Map())
   if (!known.has(mitigation.name)) {
     const changed = applyMitigation(mitigation, workload) ?? workload
     known.set(mitigation.name, hasStandbyReads(changed))

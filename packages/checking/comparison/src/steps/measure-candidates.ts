@@ -1,5 +1,6 @@
 /** Turns a candidate into a row with its sample and its lag limit. Each candidate is measured and tested once. */
 
+import { getOrCreate } from '@fourtwelve/protocol'
 import type { AdviceChecks } from './check-advice.ts'
 import type { Candidate } from './choose-candidates.ts'
 import { applyGaps, type Evidence } from '../evidence/gaps.ts'
@@ -72,9 +73,7 @@ export function createMeasuring(
     },
     preview(candidate, runs) {
       const key = `${candidate.mitigation.name} ${runs}`
-      const times = previews.get(key) ?? samples.preview(candidate, runs)
-      previews.set(key, times)
-      return times
+      return getOrCreate(previews, key, () => samples.preview(candidate, runs))
     },
   }
 }

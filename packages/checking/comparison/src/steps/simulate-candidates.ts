@@ -1,6 +1,6 @@
 /** Simulates a random sample of jobs under each candidate, and decides how many runs that sample needs. */
 
-import { micros, type Micros } from '@fourtwelve/protocol'
+import { getOrCreate, micros, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import type { Candidate } from './choose-candidates.ts'
 import { hasCertainHandOvers } from '../measuring/certain-hand-overs.ts'
@@ -82,8 +82,7 @@ function createSampler({ run, onProgress }: SampleOptions): Sampler {
     return sum
   }
   return (candidate, runs) => {
-    const sample = samples.get(candidate) ?? { runs: 0, totals: Promise.resolve(NO_JOBS) }
-    samples.set(candidate, sample)
+    const sample = getOrCreate(samples, candidate, () => ({ runs: 0, totals: Promise.resolve(NO_JOBS) }))
     for (; sample.runs < runs; sample.runs += 1) {
       planned += 1
       sample.totals = addRun(sample.totals, candidate.changed, sample.runs)

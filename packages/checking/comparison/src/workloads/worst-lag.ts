@@ -1,7 +1,7 @@
 /** Finds the worst lag of a scenario, which a mitigation must survive with a margin to be called safe. */
 
 import { findHighLag, isDelay, TAIL_END } from '@fourtwelve/runtime-contract'
-import { micros, nodeId, type Micros } from '@fourtwelve/protocol'
+import { getOrCreate, micros, nodeId, type Micros } from '@fourtwelve/protocol'
 import type { TimedFault } from '@fourtwelve/scenario'
 import { listStepsWithFaults } from './fault-requests.ts'
 import { findHeldTimes } from './held-times.ts'
@@ -42,9 +42,7 @@ const WORST_LAGS = new WeakMap<Workload, Micros>()
  * partition or a crash, do not count as lag.
  */
 export function findWorstLag(workload: Workload): Micros {
-  const lag = WORST_LAGS.get(workload) ?? computeWorstLag(workload)
-  WORST_LAGS.set(workload, lag)
-  return lag
+  return getOrCreate(WORST_LAGS, workload, () => computeWorstLag(workload))
 }
 
 function computeWorstLag(workload: Workload): Micros {

@@ -1,6 +1,6 @@
 /** Records what each request of a flow did in a run, so that nobody has to guess it from the request's path. */
 
-import { clusterOf, isBehind, type ClusterName, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, getOrCreate, isBehind, type ClusterName, type NodeId } from '@fourtwelve/protocol'
 import type { MissedLimit } from './check-reply.ts'
 import type { Exchange } from './judge-read.ts'
 
@@ -50,9 +50,7 @@ export interface FlowStep {
 }
 
 function findWork<Key>(works: Map<Key, NodeWork>, key: Key): NodeWork {
-  const work = works.get(key) ?? { ...NO_WORK }
-  works.set(key, work)
-  return work
+  return getOrCreate(works, key, () => ({ ...NO_WORK }))
 }
 
 function recordWork(step: FlowStep, { reply, served }: Exchange, isActive: (node: NodeId) => boolean): void {
@@ -97,8 +95,7 @@ export class FlowSteps {
   }
 
   find(client: string, position: number): FlowStep {
-    const steps = this.#steps.get(client) ?? []
-    this.#steps.set(client, steps)
+    const steps = getOrCreate(this.#steps, client, () => [])
     return (steps[position] ??= {
       example: null,
       rejection: null,

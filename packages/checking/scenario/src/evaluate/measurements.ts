@@ -5,6 +5,7 @@
 import type { Fault } from '@fourtwelve/runtime-contract'
 import {
   clusterOf,
+  getOrCreate,
   isBehind,
   isSuccessStatus,
   micros,
@@ -298,19 +299,14 @@ export class Measurements {
     if (status < 400 || isBehind(reply)) return
     const reason = rejectionReason(reply, served)
     const key = `${status} ${reason}`
-    const rejections = this.#rejections.get(client) ?? new Map<string, Rejection>()
-    this.#rejections.set(client, rejections)
+    const rejections = getOrCreate(this.#rejections, client, () => new Map())
     const known = rejections.get(key)
     if (known !== undefined) known.count += 1
     else if (rejections.size < REASONS_MAX) rejections.set(key, { status, reason, count: 1 })
   }
 
   #tallies(client: string): readonly Tally[] {
-    let tally = this.#clients.get(client)
-    if (tally === undefined) {
-      tally = newTally()
-      this.#clients.set(client, tally)
-    }
+    const tally = getOrCreate(this.#clients, client, () => newTally())
     const whole = this.#wholes.get(client)
     return whole === undefined ? [this.#all, tally] : [this.#all, tally, whole]
   }

@@ -8,6 +8,7 @@ import {
   clusterLink,
   clusterOf,
   countLeading,
+  getOrCreate,
   micros,
   milliseconds,
   NO_INDEX,
@@ -123,12 +124,7 @@ export class ReplicationLag {
   }
 
   #measuring(target: NodeId | LinkId): Measuring {
-    let measuring = this.#measured.get(target)
-    if (measuring === undefined) {
-      measuring = { lags: new Latencies(), falls: 0, longestFall: null }
-      this.#measured.set(target, measuring)
-    }
-    return measuring
+    return getOrCreate(this.#measured, target, () => ({ lags: new Latencies(), falls: 0, longestFall: null }))
   }
 }
 

@@ -19,6 +19,7 @@ import type { SendResult, Random, Cluster } from '@fourtwelve/runtime-contract'
 import {
   callRecord,
   clusterOf,
+  getOrCreate,
   isBehind,
   micros,
   replyRecord,
@@ -62,9 +63,7 @@ export const createSession = (
 function findMemory({ policy: { index }, memory }: Session, node: NodeId): SessionMemory {
   if (index.kind === 'forget' || index.sharedBy !== 'session-in-cluster') return memory
   memory.byCluster ??= new Map()
-  const found = memory.byCluster.get(clusterOf(node)) ?? createMemory()
-  memory.byCluster.set(clusterOf(node), found)
-  return found
+  return getOrCreate(memory.byCluster, clusterOf(node), () => createMemory())
 }
 
 /** The last ids of attempts and operations in a run. */

@@ -2,7 +2,7 @@
 
 import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
-import { clusterOf, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, getOrCreate, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
 import { withRetry } from '../model/retry-override.ts'
 import type { ClientLoad } from '../model/scenario.ts'
 import { createMemory, createSession, type Session, type SessionMemory } from '../requests/operation.ts'
@@ -63,8 +63,7 @@ export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dial
 function createRoutes(cluster: Cluster, load: ClientLoad, session: number): (name: ClusterName) => NodeId {
   const routes = new Map<ClusterName, () => NodeId>()
   return (name) => {
-    const route = routes.get(name) ?? createRoute(cluster, load, session, name)
-    routes.set(name, route)
+    const route = getOrCreate(routes, name, () => createRoute(cluster, load, session, name))
     return route()
   }
 }

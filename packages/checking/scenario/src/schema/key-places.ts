@@ -1,6 +1,6 @@
 /** Searches a schema for the places where a key belongs. A place is a path of keys, such as `clients.N.flow`. */
 
-import type { JsonValue } from '@fourtwelve/protocol'
+import { getOrCreate, type JsonValue } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type { Path } from '../problems/problem.ts'
 import { isImported, PARSE_OPTIONS } from './strict-object.ts'
@@ -49,8 +49,7 @@ const compareCandidates = (a: Candidate, b: Candidate): number =>
  * nearest to `path`, and then the shallowest.
  */
 export function findKeyPlaces(schema: z.ZodType, path: Path, value: JsonValue | undefined): readonly Path[] {
-  const places = placesOf.get(schema) ?? listKeyPlaces(schema)
-  placesOf.set(schema, places)
+  const places = getOrCreate(placesOf, schema, () => listKeyPlaces(schema))
   const isShared = (part: Path[number], at: number): boolean =>
     part === path[at] || part === ANY_NAME || (part === ANY_ITEM && typeof path[at] === 'number')
   // The items of two lists are different things, so the `wait` of a client is not a misplaced step.

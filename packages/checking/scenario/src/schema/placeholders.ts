@@ -3,7 +3,7 @@
  * `$${name}` is the literal text `${name}`.
  */
 
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { getOrCreate, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { RequestTemplate } from '../model/request-template.ts'
 import { isMapping } from './strict-object.ts'
 
@@ -45,11 +45,7 @@ export function namesUsedBy({ path, query, body, token, index, expect }: Request
 const distinctNames = new WeakMap<RequestTemplate, readonly string[]>()
 
 export function unsavedNames(request: RequestTemplate, saved: ReadonlyMap<string, JsonValue>): readonly string[] {
-  let names = distinctNames.get(request)
-  if (names === undefined) {
-    names = [...new Set(namesUsedBy(request).map(({ name }) => name))]
-    distinctNames.set(request, names)
-  }
+  const names = getOrCreate(distinctNames, request, () => [...new Set(namesUsedBy(request).map(({ name }) => name))])
   return names.filter((name) => !saved.has(name))
 }
 

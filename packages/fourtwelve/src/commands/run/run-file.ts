@@ -21,7 +21,7 @@ import {
   type WrongJob,
 } from '@fourtwelve/report'
 import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
-import type { HistoryRecord, JsonObject } from '@fourtwelve/protocol'
+import { getOrCreate, type HistoryRecord, type JsonObject } from '@fourtwelve/protocol'
 import { readScenarioValue, type FinishedJob, type ReadText, type Scenario } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
@@ -134,9 +134,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
 export function rememberFiles(readText: ReadText): ReadText {
   const texts = new Map<string, ReturnType<ReadText>>()
   return (path, ...rest) => {
-    const read = texts.get(path) ?? readText(path, ...rest)
-    texts.set(path, read)
-    return read
+    return getOrCreate(texts, path, () => readText(path, ...rest))
   }
 }
 

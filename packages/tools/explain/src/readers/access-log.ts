@@ -1,6 +1,6 @@
 /** Counts the HTTP statuses in an access log of any size, in total and by node, path and minute. */
 
-import { sum, sumBy } from '@fourtwelve/protocol'
+import { getOrCreate, sum, sumBy } from '@fourtwelve/protocol'
 import { readAccessLine, type AccessFormat, type AccessLine } from './access-line.ts'
 import { isAboutVault } from './find-source.ts'
 import { hideSecrets } from './hide-secrets.ts'
@@ -134,8 +134,7 @@ export class AccessLogCounter {
   }
 
   #addRequest({ time, status, node }: AccessLine, path: string): void {
-    const seen = this.#statuses.get(status) ?? { count: 0, first: time, last: time }
-    this.#statuses.set(status, seen)
+    const seen = getOrCreate(this.#statuses, status, () => ({ count: 0, first: time, last: time }))
     seen.count += 1
     if (time < seen.first) seen.first = time
     if (time > seen.last) seen.last = time

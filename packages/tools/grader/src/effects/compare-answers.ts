@@ -3,11 +3,11 @@
  * program did not give up on a failed request.
  */
 
-import { isJsonObject, isSuccessStatus } from '@fourtwelve/protocol'
+import { groupBy, isJsonObject, isSuccessStatus } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { isDeepStrictEqual } from 'node:util'
 import { hasWritten, isAnswered, isFailure, isRenewal } from '../gateway/exchanges.ts'
-import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
+import { showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import { isExecuted, type Recording, type Transfer } from './recording.ts'
 
 const isRedirect = (status: number): boolean => status >= 300 && status < 400

@@ -3,7 +3,8 @@
  * after a fault. Two fields count as copies if they are equal within every run without faults.
  */
 
-import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
+import { groupBy } from '@fourtwelve/protocol'
+import { showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import { listLeaves, type Recording } from './recording.ts'
 import { listWritten } from './written-data.ts'
 

@@ -1,8 +1,9 @@
 /** Compares the data that a run with faults has left in Vault with the data that the runs without faults have left. */
 
+import { groupBy } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { compareFields, type Side } from './compare-fields.ts'
-import { groupBy, showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
+import { showName, writeIgnoreFlag, type Comparison, type Difference } from './difference.ts'
 import type { Recording } from './recording.ts'
 import { listWritten, type Written } from './written-data.ts'
 

@@ -6,10 +6,10 @@
  * Vault response if it did in the baselines.
  */
 
+import { groupBy } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import {
   createGeneralizer,
-  groupBy,
   showName,
   showValue,
   writeIgnoreFlag,

@@ -56,14 +56,3 @@ export function createGeneralizer(baselines: readonly (readonly string[])[]): (w
   const vocabularies = baselines.map((words) => new Set(words))
   return (word) => (vocabularies.every((vocabulary) => vocabulary.has(word)) ? word : '*')
 }
-
-export function groupBy<Item>(items: Iterable<Item>, name: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>()
-  for (const item of items) {
-    const key = name(item)
-    const group = groups.get(key) ?? []
-    groups.set(key, group)
-    group.push(item)
-  }
-  return groups
-}

@@ -3,6 +3,7 @@
  * baseline (the run without faults), other than a retry, a status check or a request that the client abandoned.
  */
 
+import { groupBy } from '@fourtwelve/protocol'
 import { isRenewal, type Exchange, type Locator, type Position } from './exchanges.ts'
 
 export function listPositions(baseline: readonly Exchange[]): readonly Position[] {
@@ -35,15 +36,8 @@ export function findUnrepeated(first: readonly Exchange[], second: readonly Exch
   return subtract(first, second).find(({ key }) => !generated.has(findShape(key)))
 }
 
-function groupPositions(positions: readonly Position[], name: (usual: Exchange) => string): Map<string, Position[]> {
-  const groups = new Map<string, Position[]>()
-  for (const position of positions) {
-    const group = groups.get(name(position.usual)) ?? []
-    groups.set(name(position.usual), group)
-    group.push(position)
-  }
-  return groups
-}
+const groupPositions = (positions: readonly Position[], name: (usual: Exchange) => string): Map<string, Position[]> =>
+  groupBy(positions, ({ usual }) => name(usual))
 
 /**
  * Returns a locator that matches each new request of a run (not a retry) to the corresponding request of the baseline.

@@ -1,8 +1,7 @@
 /** Lists the writes of a run field by field, and traces their values to the responses that they were copied from. */
 
-import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { groupBy, isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { isEmpty } from '../effects/compare-fields.ts'
-import { groupBy } from '../effects/difference.ts'
 import { TRACED_LENGTH_MIN } from '../effects/origins.ts'
 import { listSecretLeaves } from '../effects/printed-secrets.ts'
 import { isExecuted, listLeaves, type Leaf, type Recording, type Scalar, type Transfer } from '../effects/recording.ts'

@@ -1,17 +1,12 @@
 /** Finds the write that was overwritten by the latest change of a request's data. */
 
+import { addTo } from '@fourtwelve/protocol'
 import { isStored, type Exchange, type Position } from '../gateway/exchanges.ts'
 import { findMount } from './wrong-answers.ts'
 
 /** A write to one of these paths can decide whether any request is allowed. */
 const ACCESS_PATH = /^(?:sys\/polic(?:y|ies)|identity)\//
 const ACCESS = 'access'
-
-function append<Value>(lists: Map<string, Value[]>, name: string, value: Value): void {
-  const list = lists.get(name)
-  if (list === undefined) lists.set(name, [value])
-  else list.push(value)
-}
 
 const nameTopic = (path: string, segment: string = ''): string => `${findMount(path)} ${segment}`
 
@@ -28,11 +23,11 @@ export class Overwrites {
       const earlier = this.#byStorageKey.get(key)?.findLast(({ usual }) => usual.answeredAt <= at)
       if (earlier !== undefined && earlier.number > (this.#overwritten.get(write)?.number ?? 0))
         this.#overwritten.set(write, earlier)
-      append(this.#byStorageKey, key, write)
+      addTo(this.#byStorageKey, key, write)
     }
     if (!isStored(write.usual) || grant !== null) return
-    for (const segment of ['', ...path.split('/')]) append(this.#byTopic, nameTopic(path, segment), write)
-    if (ACCESS_PATH.test(path)) append(this.#byTopic, ACCESS, write)
+    for (const segment of ['', ...path.split('/')]) addTo(this.#byTopic, nameTopic(path, segment), write)
+    if (ACCESS_PATH.test(path)) addTo(this.#byTopic, ACCESS, write)
   }
 
   /**

@@ -3,7 +3,7 @@
  * change to their token's policy.
  */
 
-import { sumBy } from '@fourtwelve/protocol'
+import { addTo, groupBy, sumBy } from '@fourtwelve/protocol'
 import { isDeletion, isLoginAttempt, maskKey, needsWrite } from '../log/operation.ts'
 import { findChangedPolicies } from '../log/changed-policies.ts'
 import type { RequestLog } from '../log/request-log.ts'
@@ -45,17 +45,9 @@ export interface Sample extends TimedRead {
   readonly began: number
 }
 
-export function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
-  const list = lists.get(key)
-  if (list === undefined) lists.set(key, [value])
-  else list.push(value)
-}
-
-const groupBy = <Value>(values: readonly Value[], findKey: (value: Value) => number): readonly Value[][] => {
-  const groups = new Map<number, Value[]>()
-  for (const value of values) addTo(groups, findKey(value), value)
-  return [...groups.values()]
-}
+const listGroups = <Value>(values: readonly Value[], findKey: (value: Value) => number): readonly Value[][] => [
+  ...groupBy(values, findKey).values(),
+]
 
 /**
  * Returns the reads of paths that other tokens write, each with its timing relative to those writes. There is one list
@@ -152,8 +144,8 @@ function endIntervals(samples: readonly Sample[]): readonly Sample[] {
 export function chooseFollowers(samples: readonly Sample[], writes: WriteIndex): readonly Sample[] {
   const isTimer = (reads: readonly Sample[]): boolean =>
     reads.length >= TIMER.readsMin && isEven(Float64Array.from(reads, ({ began }) => began))
-  const timers = groupBy(samples, ({ path }) => path).flatMap((ofPath) =>
-    isTimer(ofPath) ? [ofPath] : groupBy(ofPath, ({ token }) => token).filter(isTimer),
+  const timers = listGroups(samples, ({ path }) => path).flatMap((ofPath) =>
+    isTimer(ofPath) ? [ofPath] : listGroups(ofPath, ({ token }) => token).filter(isTimer),
   )
   const onTimer = new Set(timers.flat())
   const inStep = timers.filter((reads) => {
@@ -171,7 +163,7 @@ export function chooseFollowers(samples: readonly Sample[], writes: WriteIndex):
  * after the read, so the delays look random although the order is regular.
  */
 function takesTurns(samples: readonly Sample[], writes: WriteIndex): boolean {
-  const turns = groupBy(samples, ({ write }) => write).map(({ length }) => length)
+  const turns = listGroups(samples, ({ write }) => write).map(({ length }) => length)
   const usual = turns.toSorted((a, b) => a - b)[turns.length >> 1] ?? 0
   const paths = [...new Set(samples.map(({ path }) => path))]
   const written = sumBy(paths, (path) => writes.count(path))
@@ -185,7 +177,7 @@ function takesTurns(samples: readonly Sample[], writes: WriteIndex): boolean {
  * job's.
  */
 function keepsCount(samples: readonly Sample[], writes: WriteIndex): boolean {
-  const paths = groupBy(samples, ({ path }) => path)
+  const paths = listGroups(samples, ({ path }) => path)
   let [unmatched, waiting] = [0, 0]
   for (const reads of paths) {
     const unread = reads.map(({ path, began }, nth) => writes.count(path, began) - nth - 1)

@@ -4,10 +4,10 @@
  * hash links it to a secret ID, a token, a wrapped response or a ciphertext.
  */
 
+import { addTo } from '@fourtwelve/protocol'
 import { canGiveSecretId, isLoginAttempt, type Operation } from '../log/operation.ts'
 import type { LoggedRequest, RequestLog } from '../log/request-log.ts'
 import {
-  addTo,
   chooseFollowers,
   choosePolicyUses,
   PAIRS_MAX,

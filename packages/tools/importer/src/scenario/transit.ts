@@ -1,6 +1,6 @@
 /** Writes the requests of a job to transit, with made-up keys. */
 
-import type { JsonObject } from '@fourtwelve/protocol'
+import { getOrCreate, type JsonObject } from '@fourtwelve/protocol'
 import { createCipheriv } from 'node:crypto'
 import type { Kind, TypicalStep } from '../jobs/kinds.ts'
 import { isWrite, readTransitRequest, type Action } from '../log/operation.ts'
@@ -107,8 +107,7 @@ function writeRequest({ verb, action, mount, key, number }: KeyUse): Written {
   const { canSign } = key
   const post = (path: string, body: JsonObject): JsonObject => ({ post: `${mount}/${path}/${key.name}`, body })
   const produce = (path: string, body: JsonObject, field: string): JsonObject => {
-    const name = key.saved.get(field) ?? `${field}${number}`
-    key.saved.set(field, name)
+    const name = getOrCreate(key.saved, field, () => `${field}${number}`)
     return { ...post(path, body), save: { [name]: `data.${field}` } }
   }
   const recall = (field: string): JsonObject | null =>

@@ -6,6 +6,7 @@
  * created.
  */
 
+import { getOrCreate } from '@fourtwelve/protocol'
 import {
   awaitLateWrites,
   encodePath,
@@ -41,8 +42,7 @@ export class Creations {
     const policy = body?.['policy']
     const text = typeof policy === 'string' ? policy : null
     const key = JSON.stringify([path, text])
-    const creation = this.#creations.get(key) ?? { created, path, text, writes: 0, unsettled: 0 }
-    this.#creations.set(key, creation)
+    const creation = getOrCreate(this.#creations, key, () => ({ created, path, text, writes: 0, unsettled: 0 }))
     creation.writes += 1
     creation.unsettled += 1
     return (answer) => {

@@ -3,7 +3,7 @@
  * times stand in for indexes: a value is older than a write only if it was acknowledged before that write was sent.
  */
 
-import { isJsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'
+import { getOrCreate, isJsonObject, type JsonValue, type Method } from '@fourtwelve/protocol'
 import { returnsWrites } from '../plan/read-backs.ts'
 import type { SandboxedRequest } from '../sandbox/state.ts'
 import { bodyOf, isDoubtful, isSuccess, type Answer } from './operator.ts'
@@ -36,8 +36,7 @@ export class WriteOrder {
         return write === undefined ? 0 : write.open > 0 ? UNBOUNDED : write.acknowledged
       }
     const key = `${moved.path} ${method === 'DELETE' ? ABSENT : describeValue(moved.body)}`
-    const write = this.#writes.get(key) ?? { open: 0, acknowledged: 0 }
-    this.#writes.set(key, write)
+    const write = getOrCreate(this.#writes, key, () => ({ open: 0, acknowledged: 0 }))
     write.open += 1
     return (answer, now) => {
       if (!isDoubtful(answer)) write.open -= 1

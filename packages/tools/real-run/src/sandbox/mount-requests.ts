@@ -4,7 +4,7 @@
  * in the file.
  */
 
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { getOrCreate, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { parsePublicKey, parseToken } from '@fourtwelve/vault-sdk/formats'
 import { randomUUID } from 'node:crypto'
 import { isAuthMount, type Mount } from './layout.ts'
@@ -149,8 +149,7 @@ function moveAuthRequest(
   if (route.kind !== 'login' && typeof body['role_id'] === 'string') state.roleIds.set(role, body['role_id'])
   if (route.kind === 'role' && mount.type === 'approle') {
     // The role ID is always set, because one that the server generates would lack the run's prefix.
-    const id = state.roleIds.get(role) ?? state.layout.nameAlias(randomUUID())
-    state.roleIds.set(role, id)
+    const id = getOrCreate(state.roleIds, role, () => state.layout.nameAlias(randomUUID()))
     body['role_id'] = id
   }
   if (route.kind === 'role') return { body: moveRole({ ...asked, body }, rest, mount, state) }

@@ -1,5 +1,6 @@
 /** Decides into which request a fault with a `requestKind` is injected. A kind is a method and a path. */
 
+import { getOrCreate } from '@fourtwelve/protocol'
 import { REQUEST_KINDS_MAX } from '../conditions/conditions.ts'
 import type { FaultPlan } from '../options/read-options.ts'
 import type { LoggedRequest } from './request-log.ts'
@@ -40,9 +41,7 @@ export function createFaultPlacement(planned: readonly FaultPlan[]): FaultPlacem
 
 /** Returns the position of a name among the names seen so far, counted from 0. A new name is added at the end. */
 function assignPosition(positions: Map<string, number>, name: string): number {
-  const position = positions.get(name) ?? positions.size
-  positions.set(name, position)
-  return position
+  return getOrCreate(positions, name, () => positions.size)
 }
 
 function createKindNumbering(): (request: LoggedRequest) => number {
@@ -50,8 +49,7 @@ function createKindNumbering(): (request: LoggedRequest) => number {
   const folders = new Map<string, Map<string, number>>()
   return ({ method, path }) => {
     const folder = `${method} ${path.split('/').slice(0, -1).slice(0, FOLDER_DEPTH_MAX).join('/')}`
-    const paths = folders.get(folder) ?? new Map<string, number>()
-    folders.set(folder, paths)
+    const paths = getOrCreate(folders, folder, () => new Map())
     const shared = `${paths.has(path) ? 'known' : 'new'} paths of ${folder}`
     const kind = assignPosition(paths, path) < PATHS_PER_FOLDER_MAX ? `${method} ${path}` : shared
     return (assignPosition(kinds, kind) % REQUEST_KINDS_MAX) + 1
