@@ -22,3 +22,12 @@ export function systemError(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : ''
   return SYSTEM_ERRORS[code] ?? (error instanceof Error ? error.message : String(error))
 }
+
+/** Returns the result of `attempt`, or `fallback` if it throws. Use it only where the cause does not matter. */
+export function tryOr<const Fallback, Result>(fallback: Fallback, attempt: () => Result): Result | Fallback {
+  try {
+    return attempt()
+  } catch {
+    return fallback
+  }
+}

@@ -1,6 +1,6 @@
 /** Creates directories, replaces files, and removes temporary files at exit. */
 
-import { systemError } from '@fourtwelve/text'
+import { systemError, tryOr } from '@fourtwelve/text'
 import { closeSync, mkdirSync, openSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 
@@ -77,13 +77,8 @@ const creationError = (error: unknown): string =>
     ? 'its file system does not allow new files'
     : systemError(error)
 
-function kindOf(path: string): 'directory' | 'file' | 'missing' {
-  try {
-    return statSync(path).isDirectory() ? 'directory' : 'file'
-  } catch {
-    return 'missing'
-  }
-}
+const kindOf = (path: string): 'directory' | 'file' | 'missing' =>
+  tryOr('missing', () => (statSync(path).isDirectory() ? 'directory' : 'file'))
 
 /**
  * Replaces a file atomically, so that a reader never sees half of it, even if this process crashes. Throws the file

@@ -1,5 +1,6 @@
 /** Reads what Linux reports about one process in `/proc`. A process that has ended has no threads, times or sockets. */
 
+import { tryOr } from '@fourtwelve/text'
 import { readdirSync, statSync } from 'node:fs'
 import { readProcess } from './process-tree.ts'
 
@@ -37,21 +38,13 @@ export const listChildren = (pid: number): readonly number[] =>
     .flatMap((thread) => readProcess(pid, `task/${thread}/children`))
     .flatMap((text) => text.split(' ').filter(Boolean).map(Number))
 
-export function listThreads(pid: number): readonly number[] {
-  try {
-    return readdirSync(`/proc/${pid}/task`).map(Number)
-  } catch {
-    return []
-  }
-}
+export const listThreads = (pid: number): readonly number[] =>
+  tryOr([], () => readdirSync(`/proc/${pid}/task`).map(Number))
 
 /** Returns whether a process has an open socket other than its standard streams, which Node.js creates as sockets. */
-export function hasSocket(pid: number): boolean {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).some(
+export const hasSocket = (pid: number): boolean =>
+  tryOr(false, () =>
+    readdirSync(`/proc/${pid}/fd`).some(
       (fd) => Number(fd) > 2 && statSync(`/proc/${pid}/fd/${fd}`, { throwIfNoEntry: false })?.isSocket() === true,
-    )
-  } catch {
-    return false
-  }
-}
+    ),
+  )

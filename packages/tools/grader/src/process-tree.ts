@@ -3,6 +3,7 @@
  * inherited the command's marker, a unique environment variable. A daemon keeps the marker after its parent has exited.
  */
 
+import { tryOr } from '@fourtwelve/text'
 import { spawnSync, type ChildProcess } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -61,13 +62,8 @@ export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup
 }
 
 /** Sends a signal to a process. Returns false if that fails, usually because the process has already ended. */
-export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(pid, signal)
-  } catch {
-    return false
-  }
-}
+export const sendSignal = (pid: number, signal: NodeJS.Signals | 0): boolean =>
+  tryOr(false, () => process.kill(pid, signal))
 
 /**
  * Lists all descendants of the process `root`. This also finds those that have left its process group, as the children
@@ -115,10 +111,5 @@ function readProcesses(file: 'stat' | 'environ'): readonly (readonly [pid: numbe
 type ProcessFile = 'stat' | 'environ' | 'cmdline' | 'schedstat' | `task/${number}/children`
 
 /** Returns the text of `/proc/PID/<file>` as a list of one, or an empty list if the file cannot be read. */
-export function readProcess(pid: number, file: ProcessFile): readonly string[] {
-  try {
-    return [readFileSync(`/proc/${pid}/${file}`, 'latin1')]
-  } catch {
-    return []
-  }
-}
+export const readProcess = (pid: number, file: ProcessFile): readonly string[] =>
+  tryOr([], () => [readFileSync(`/proc/${pid}/${file}`, 'latin1')])

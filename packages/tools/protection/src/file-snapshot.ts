@@ -3,7 +3,7 @@
  * listener.
  */
 
-import { UserError } from '@fourtwelve/text'
+import { tryOr, UserError } from '@fourtwelve/text'
 import * as fs from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { findKind } from './user-commands.ts'
@@ -70,13 +70,7 @@ function readFile(path: string, bytesMax: number): SavedFile | null {
   }
 }
 
-function readLink(path: string): string | null {
-  try {
-    return fs.readlinkSync(path)
-  } catch {
-    return null
-  }
-}
+const readLink = (path: string): string | null => tryOr(null, () => fs.readlinkSync(path))
 
 export const readEntry = (path: string): SavedEntry | undefined => takeSnapshot([path]).get(path)
 
@@ -98,13 +92,7 @@ export function resolvePath(directory: string, path: string): string {
 }
 
 /** Lists the names in a directory, which are none if it is missing or unreadable. */
-export function listNames(directory: string): readonly string[] {
-  try {
-    return fs.readdirSync(directory)
-  } catch {
-    return []
-  }
-}
+export const listNames = (directory: string): readonly string[] => tryOr([], () => fs.readdirSync(directory))
 
 /** Lists the paths that differ between two snapshots. A directory comes after the files in it. */
 export const listChanges = (before: FileSnapshot, after: FileSnapshot): readonly string[] =>

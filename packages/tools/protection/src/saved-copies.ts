@@ -7,7 +7,7 @@
 
 import { createDir, dirError } from '@fourtwelve/files'
 import { findLockHolder } from '@fourtwelve/test-cluster'
-import { systemError, UserError } from '@fourtwelve/text'
+import { systemError, tryOr, UserError } from '@fourtwelve/text'
 import { createHash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
@@ -162,13 +162,8 @@ export function readPhase(directory: string): 'running' | 'ending' | 'ended' | '
 }
 
 /** Returns the text of one of the `RUN_FILES`, which is empty if the file is missing or unreadable. */
-export function readRunFile(directory: string, name: string): string {
-  try {
-    return fs.readFileSync(join(directory, name), 'utf8')
-  } catch {
-    return ''
-  }
-}
+export const readRunFile = (directory: string, name: string): string =>
+  tryOr('', () => fs.readFileSync(join(directory, name), 'utf8'))
 
 export const readPaths = (directory: string, name: string): readonly string[] =>
   readRunFile(directory, name).split('\0').filter(Boolean)

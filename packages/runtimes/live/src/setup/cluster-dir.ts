@@ -9,7 +9,7 @@
  * - The disks of nodes are removed only while the directory is marked as unfinished.
  */
 
-import { readJson } from '@fourtwelve/text'
+import { readJson, tryOr } from '@fourtwelve/text'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import zlib from 'node:zlib'
@@ -192,13 +192,7 @@ export function requireNoData(folder: string): void {
 }
 
 /** Lists a directory. Returns an empty list for a file or an unreadable directory, such as `lost+found`. */
-function listNames(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
-}
+const listNames = (folder: string): readonly string[] => tryOr([], () => readdirSync(folder))
 
 /** Removes the files of nodes, and no others. */
 export function clearClusterDir(folder: string, nodes: readonly NodeId[]): void {

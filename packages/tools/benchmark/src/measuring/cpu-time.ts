@@ -1,5 +1,6 @@
 /** Reads the CPU time of a server process, or of one node's thread in `serve`, from Linux's `/proc`. */
 
+import { tryOr } from '@fourtwelve/text'
 import { sum } from '@fourtwelve/protocol'
 import { readdirSync, readFileSync } from 'node:fs'
 
@@ -17,22 +18,14 @@ export interface Process {
 function readCounters({ pid, thread }: Process, file: string, counter: RegExp): ReadonlyMap<string, number> {
   const counters = new Map<string, number>()
   if (pid === null) return counters
-  const threads = thread === undefined ? unlessUnreadable(() => readdirSync(`/proc/${pid}/task`)) : [thread]
+  const threads = thread === undefined ? tryOr(null, () => readdirSync(`/proc/${pid}/task`)) : [thread]
   for (const id of threads ?? []) {
-    const text = unlessUnreadable(() => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8'))
+    const text = tryOr(null, () => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8'))
     const value = Number(counter.exec(text ?? '')?.[1])
     // A value of 0 is treated as unknown, because a kernel that does not maintain the counter shows 0.
     if (value > 0) counters.set(id, value)
   }
   return counters
-}
-
-function unlessUnreadable<Content>(read: () => Content): Content | null {
-  try {
-    return read()
-  } catch {
-    return null
-  }
 }
 
 /** Returns a function that gives the growth of each thread's counter since this call. */

@@ -1,5 +1,6 @@
 /** Finds out whether the process that a lock file names still holds it. Ids are reused, above all after a reboot. */
 
+import { tryOr } from '@fourtwelve/text'
 import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { findStartTime } from './process-start.ts'
@@ -56,16 +57,13 @@ function isAlive(pid: number): boolean {
 }
 
 /** Returns null where the operating system does not tell: outside of Linux, and for a process of another user. */
-function listOpenFiles(pid: number): readonly { readonly link: string; readonly path: string }[] | null {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).map((name) => {
+const listOpenFiles = (pid: number): readonly { readonly link: string; readonly path: string }[] | null =>
+  tryOr(null, () =>
+    readdirSync(`/proc/${pid}/fd`).map((name) => {
       const link = `/proc/${pid}/fd/${name}`
       return { link, path: readOpenPath(link) }
-    })
-  } catch {
-    return null
-  }
-}
+    }),
+  )
 
 /** Returns an empty text for a file that was closed meanwhile. */
 function readOpenPath(link: string): string {

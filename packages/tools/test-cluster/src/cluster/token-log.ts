@@ -3,6 +3,7 @@
  * files uses the log to tell a login at this cluster from a login at the user's real server.
  */
 
+import { tryOr } from '@fourtwelve/text'
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { createHash } from 'node:crypto'
 import { appendFileSync, readFileSync } from 'node:fs'
@@ -36,13 +37,8 @@ export function openTokenLog(file: string): (exchange: TokenExchange) => void {
   }
 }
 
-export function isInTokenLog(file: string, token: string): boolean {
-  try {
-    return readFileSync(file).includes(digestToken(token))
-  } catch {
-    return false
-  }
-}
+export const isInTokenLog = (file: string, token: string): boolean =>
+  tryOr(false, () => readFileSync(file).includes(digestToken(token)))
 
 function listTokens({ path, token, status, responseBody }: TokenExchange): readonly string[] {
   if (status !== 200 || !isJsonObject(responseBody)) return []
