@@ -2,15 +2,22 @@
 
 import type { FuzzTask } from '@fourtwelve/fuzzer'
 
-/** Returns the flags as text to append to a command, with a space before each flag. */
-export const formatTaskFlags = ({
+export type TaskFlags = Pick<FuzzTask, 'mutant' | 'failover' | 'dialect' | 'wide' | 'liveness' | 'skipIdleTime'>
+
+/** Leaves out the command's other options, because the task is copied to a thread. */
+export function pickTaskFlags({
   mutant,
   failover,
-  dialect,
+  dialect = 'vault',
   wide,
   liveness,
   skipIdleTime,
-}: Pick<FuzzTask, 'mutant' | 'failover' | 'dialect' | 'wide' | 'liveness' | 'skipIdleTime'>): string =>
+}: TaskFlags): TaskFlags {
+  return { mutant, failover, dialect, wide, liveness, skipIdleTime }
+}
+
+/** Returns the flags as text to append to a command, with a space before each flag. */
+export const formatTaskFlags = ({ mutant, failover, dialect, wide, liveness, skipIdleTime }: TaskFlags): string =>
   [
     wide === true ? ' --wide' : '',
     liveness === true ? ' --liveness' : '',

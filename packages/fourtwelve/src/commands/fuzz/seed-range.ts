@@ -1,7 +1,7 @@
 /** `fourtwelve fuzz --seeds A..B`: runs every seed of a range, or those of one shard. */
 
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
-import { isJsonObject, type DialectName } from '@fourtwelve/protocol'
+import { isJsonObject } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { digestOf } from '../../shards/digest.ts'
@@ -20,24 +20,18 @@ import {
   SEED_RANGE_VERSION,
   type SeedRangeJson,
 } from '../../fuzzing/seed-range-json.ts'
-import { generateDraft, type Failover } from '../../fuzzing/shrink-finding.ts'
-import { formatTaskFlags } from '../../fuzzing/task-flags.ts'
+import { generateDraft } from '../../fuzzing/shrink-finding.ts'
+import { formatTaskFlags, pickTaskFlags, type TaskFlags } from '../../fuzzing/task-flags.ts'
 import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
 
 /** A range of seeds that includes both of its ends. */
 export type Seeds = SeedRangeJson['seeds']
 
-interface SeedRangeOptions extends SeedRangePrintOptions {
+interface SeedRangeOptions extends SeedRangePrintOptions, TaskFlags {
   readonly seeds: Seeds
   readonly jobs: number
   readonly shard: Shard | null
   readonly save?: string
-  readonly mutant: string | null
-  readonly failover?: Failover
-  readonly skipIdleTime?: boolean
-  readonly wide?: true
-  readonly liveness?: true | undefined
-  readonly dialect: DialectName
 }
 
 /** These are the salts of the digests. Changing one would make the saved parts of earlier releases unusable. */
@@ -116,20 +110,8 @@ async function runSeeds(
   return range
 }
 
-const taskOf = ({
-  mutant,
-  failover,
-  dialect,
-  wide,
-  liveness,
-  skipIdleTime,
-}: SeedRangeOptions): Omit<FuzzTask, 'first' | 'endsAt'> => ({
-  mutant,
-  failover,
-  dialect,
-  wide,
-  liveness,
-  skipIdleTime,
+const taskOf = (options: TaskFlags): Omit<FuzzTask, 'first' | 'endsAt'> => ({
+  ...pickTaskFlags(options),
   step: 1,
   count: 1,
   milliseconds: null,

@@ -1,30 +1,24 @@
 /** `fourtwelve fuzz --for TIME`: how far it gets depends on the machine. */
 
+import { pickTaskFlags, type TaskFlags } from '../../fuzzing/task-flags.ts'
 import { addTotals, NO_TOTALS, type FuzzFinding } from '@fourtwelve/fuzzer'
-import { addLegacyFields, type DialectName, type Micros } from '@fourtwelve/protocol'
+import { addLegacyFields, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { writeFuzzJunit } from '../../fuzzing/result-files.ts'
 import { writeFinding } from '../../fuzzing/finding-file.ts'
-import type { Failover } from '../../fuzzing/shrink-finding.ts'
 import { describeFinding, formatFuzzProgress, fuzzJson, fuzzText, type SeedsRun } from '../../fuzzing/text.ts'
 import { startFuzzThread } from '../../fuzzing/threads.ts'
 import { LEGACY_FUZZ_JSON } from './legacy-json.ts'
 
-interface TimedFuzzOptions {
+interface TimedFuzzOptions extends TaskFlags {
   readonly time: Micros
   /** The first seed. */
   readonly seed: number
   readonly jobs: number
   readonly shard: Shard
-  readonly mutant: string | null
-  readonly failover?: Failover
-  readonly skipIdleTime?: boolean
-  readonly wide?: true
-  readonly liveness?: true | undefined
-  readonly dialect: DialectName
   readonly out: string
   readonly json?: true
   readonly junit?: string
@@ -44,12 +38,7 @@ export async function fuzzUntilViolation(options: TimedFuzzOptions, io: Io): Pro
   const fuzzThreads = threads.map((thread) =>
     startFuzzThread(
       {
-        mutant,
-        failover: options.failover,
-        dialect: options.dialect,
-        wide: options.wide,
-        liveness: options.liveness,
-        skipIdleTime: options.skipIdleTime,
+        ...pickTaskFlags(options),
         first: thread.first,
         step,
         count: Number.MAX_SAFE_INTEGER,
