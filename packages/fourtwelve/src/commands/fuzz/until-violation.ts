@@ -1,6 +1,5 @@
 /** `fourtwelve fuzz --for TIME`: how far it gets depends on the machine. */
 
-import { pickTaskFlags, type TaskFlags } from '../../fuzzing/task-flags.ts'
 import { addTotals, NO_TOTALS, type FuzzFinding } from '@fourtwelve/fuzzer'
 import { addLegacyFields, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
@@ -10,6 +9,7 @@ import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { writeFuzzJunit } from '../../fuzzing/result-files.ts'
 import { writeFinding } from '../../fuzzing/finding-file.ts'
 import { describeFinding, formatFuzzProgress, fuzzJson, fuzzText, type SeedsRun } from '../../fuzzing/text.ts'
+import { pickTaskFlags, type TaskFlags } from '../../fuzzing/task-flags.ts'
 import { startFuzzThread } from '../../fuzzing/threads.ts'
 import { LEGACY_FUZZ_JSON } from './legacy-json.ts'
 
