@@ -64,17 +64,17 @@ const LAST_WAIT_MAX_MS = 1_000
 const readRealTime = (): number => runOutside(() => performance.now())
 
 /**
- * Advances the simulation until the program returns or fails, and then returns null. If the program is stuck or exceeds
- * a limit, returns a message that explains why.
+ * Advances the simulation until the program returns, fails or is aborted, and then returns null. If the program is
+ * stuck or exceeds a limit, returns a message that explains why.
  */
-export async function drive(run: Run): Promise<string | null> {
+export async function drive(run: Run, signal: AbortSignal | undefined): Promise<string | null> {
   const { servers, timers, io, loop, sockets, status } = run
   let wait: { readonly real: string | null; readonly since: number } | null = null
   let busyRounds = 0
   for (;;) {
     const requestsBefore = servers.log.length
     const isAtRest = await loop.settle()
-    if (status.hasFailed) return null
+    if (status.hasFailed || signal?.aborted === true) return null
     const operation = io.findOperation() ?? (sockets.isStarting() ? 'a client that reads no response' : null)
     if (status.hasReturned && operation === null) return null
     const endless = explainLimit(run)

@@ -1,12 +1,12 @@
 /**
  * Runs one program against a simulated cluster, and decides whether the run has failed.
  *
- * Invariants:
- * - Only one program runs at a time, because clients share connection pools.
- * - After a run, all globals are restored, and none of the program's simulated connections or own timers are left.
+ * Invariant: after a run, all globals are restored, and none of the program's simulated connections or own timers are
+ * left.
  */
 
 import type { HistoryRecord } from '@fourtwelve/protocol'
+import { throwIfAborted } from '../fixture/abort.ts'
 import { findAddress } from '../fixture/read-cluster-options.ts'
 import { testControl } from '../fixture/test-control.ts'
 import { createCommittedReaders } from './cluster/committed-data.ts'
@@ -40,8 +40,7 @@ import {
 import { interceptSockets, waitForClosingSockets } from './process/sockets.ts'
 import { createTimers } from './process/timers.ts'
 import { isObject, readOptions, type Settings } from './options/read-options.ts'
-
-let queue: Promise<unknown> = Promise.resolve()
+import { runInTurn } from './take-turns.ts'
 
 export async function queueProgram<Result>(options: SimulateOptions, program: Program<Result>): Promise<Result> {
   if (!isObject(options) || typeof program !== 'function')
@@ -49,7 +48,7 @@ export async function queueProgram<Result>(options: SimulateOptions, program: Pr
   if (isInRunningProgram())
     throw new Error('simulate: it was called inside a simulated program: run several clients in one program instead')
   const settings = readOptions(options)
-  const result = queue.then(async () => {
+  return runInTurn(options.signal, async () => {
     const failed: { history?: readonly HistoryRecord[] } = {}
     try {
       return await runInScope((undo) =>
@@ -61,8 +60,6 @@ export async function queueProgram<Result>(options: SimulateOptions, program: Pr
       throw error
     }
   })
-  queue = result.catch(() => undefined)
-  return result
 }
 
 async function runProgram<Result>(
@@ -117,7 +114,8 @@ async function runProgram<Result>(
     (error: unknown) => fail('the program failed', error),
   )
   try {
-    const endless = await drive(run)
+    const endless = await drive(run, options.signal)
+    throwIfAborted('simulate', options.signal)
     const failure = judge(cluster, run, settings, failures[0] ?? (endless === null ? null : { problem: endless }))
     if (failure === null) {
       runOutside(() => warnBeyondReach(options.faults, publishRequests(run.servers.log)))
