@@ -69,10 +69,17 @@ export { CORES_MAX } from './schema/situation.ts'
 export { Latencies } from './evaluate/latencies.ts'
 export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
-export { listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
+export { findHighestTried, listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export { assessRange, isOfJobs, type RangeCheck, type RangeFailure } from './run/range-check.ts'
-export { readTimeline } from './run/run-timeline.ts'
-export { listUnmetConditions, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
+export { listUnmetConditions, nameSpikes, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
+export {
+  findUnmetByAny,
+  findUnmetByBoth,
+  listMissedFaults,
+  listUnmet,
+  UNMET_KINDS,
+  type Unmet,
+} from './run/unmet-list.ts'
 export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
 export { rejectionReason, joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'
@@ -134,4 +141,3 @@ export {
   type PlannedFaultName,
   type TimeRange,
 } from './schema/condition-bounds.ts'
-export { endsTooEarly } from './run/faults.ts'

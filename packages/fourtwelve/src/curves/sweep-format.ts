@@ -4,7 +4,7 @@ import { getLegacySwitches, isJsonObject, type JsonObject, type JsonValue } from
 import { SWEEP_MODEL, sweepJson, type SweepHead, type SweepJson, type SweepPoint } from '@fourtwelve/report'
 import { PARTS, type Scenario } from '@fourtwelve/scenario'
 import { z } from 'zod'
-import { PART_FIELDS, type PartFormat } from '../shards/part.ts'
+import { PART_FIELDS, UNMET_LIST, type PartFormat } from '../shards/part.ts'
 import { VERSION } from '../terminal/version.ts'
 import type { SweepRuns } from './sweep-runs.ts'
 
@@ -37,6 +37,7 @@ const row = z.object({
   max_jobs_per_second: z.number().min(0).nullable().exactOptional(),
   parts: z.array(z.enum(PARTS)).exactOptional(),
   model: z.int().min(1).exactOptional(),
+  unmet_conditions: UNMET_LIST.exactOptional(),
 })
 
 // A scenario is not validated in depth, because only the page runs it.
@@ -62,7 +63,7 @@ const runs = z.object({
 const sweep: z.ZodType<SweepPart> = z.object({
   kind: z.literal('sweep'),
   ...PART_FIELDS,
-  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]),
   release: z.string().exactOptional(),
   earlier_digests: z.array(z.string()).exactOptional(),
   workload: z.string(),
@@ -81,6 +82,7 @@ const sweep: z.ZodType<SweepPart> = z.object({
       text: z.string(),
     }),
   ),
+  unmet_conditions: UNMET_LIST.exactOptional(),
   runs: runs.optional(),
 })
 
@@ -93,7 +95,7 @@ export const isOfOtherRelease = ({ release }: SweepHead, points: readonly SweepP
 export function joinSweeps(parts: readonly [SweepPart, ...(readonly SweepPart[])]): SweepJson {
   // Only the newest format among the parts can hold the rows of all of them.
   const newest = parts.reduce((best, part) => (part.version > best.version ? part : best))
-  const { points: _, break_points: __, runs: ___, ...head } = newest
+  const { points: _, break_points: __, runs: ___, unmet_conditions: ____, ...head } = newest
   return sweepJson(
     { ...head, shard: null },
     parts.flatMap(({ points }) => points),

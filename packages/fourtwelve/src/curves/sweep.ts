@@ -24,6 +24,7 @@ import {
   SWEEP_MODEL,
   type FigureRow,
   type SweepPoint,
+  type SweepRow,
 } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 
@@ -79,10 +80,7 @@ export async function sweep(options: SweepOptions): Promise<Visited> {
     const earlier = known.get(keyOf(place, mitigation.name))
     const changed = applyMitigation(mitigation, scenario)
     if (changed === null) throw new Error(`${mitigation.name} does not apply`)
-    const row = earlier ?? {
-      ...figureRow({ mitigation, totals: await runEnough(changed, options.run) }, scenario),
-      model: SWEEP_MODEL,
-    }
+    const row = earlier ?? createRow(mitigation, await runEnough(changed, options.run), scenario)
     points += 1
     if (earlier === undefined) options.onPoint({ ...place, rows: [row] }, { points, finishedCurves })
     else places.push({ ...place, rows: [] })
@@ -102,6 +100,12 @@ export async function sweep(options: SweepOptions): Promise<Visited> {
   }
   await Promise.all(Array.from({ length: RUNNING_CURVES_MAX }, runCurves))
   return { coordinatesOf: (point) => coordinates.get(keyOf(point)) ?? {}, places }
+}
+
+function createRow(mitigation: Mitigation, totals: JobTotals, scenario: Scenario): SweepRow {
+  const { unmet = [] } = totals
+  const figures = figureRow({ mitigation, totals }, scenario)
+  return { ...figures, model: SWEEP_MODEL, ...(unmet.length === 0 ? {} : { unmet_conditions: unmet }) }
 }
 
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {

@@ -6,11 +6,11 @@
 import { addFileTotals, type FileTotals } from '@fourtwelve/fuzzer'
 import { PLANNED_FAULTS } from '@fourtwelve/scenario'
 import { z } from 'zod'
-import { findOldestVersion, PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
+import { findOldestVersion, PART_FIELDS, UNMET_LIST, type Part, type PartFormat } from '../shards/part.ts'
 import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
 
 /** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
-export const FILE_RESULT_VERSION = 8
+export const FILE_RESULT_VERSION = 9
 
 export interface FileFinding {
   readonly seed: number
@@ -31,14 +31,17 @@ export interface FileResult extends Part, FileTotals {
   readonly kind: 'fuzz-file'
   /**
    * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. The later formats
-   * differ in how their seeds were run, and format 8 also adds `forwarded_reads`.
+   * differ in how their seeds were run, and format 8 also adds `forwarded_reads`. Format 9 adds `kept_lags` and
+   * `unmet_conditions`.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   readonly name: string
   readonly mutant: string | null
   readonly mitigation?: string
   readonly lag: string
+  /** These texts name the file's higher lags and spikes that the runs have besides `lag`, if there are any. */
+  readonly kept_lags?: readonly string[]
   readonly faults: readonly string[]
   readonly expectations: readonly string[]
   /** The number of seeds that have been run. A shard runs its seeds in order, so this number is enough to resume it. */
@@ -80,7 +83,7 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),
@@ -92,6 +95,7 @@ const schema: z.ZodType<FileResult> = z.object({
   mutant: z.string().nullable(),
   mitigation: z.string().exactOptional(),
   lag: z.string(),
+  kept_lags: texts.exactOptional(),
   faults: texts,
   expectations: texts,
   seeds_run: count,
@@ -117,6 +121,13 @@ const schema: z.ZodType<FileResult> = z.object({
       cut_short: z.boolean(),
     })
     .nullable(),
+  unmet_conditions: UNMET_LIST.optional(),
 })
 
-export const FILE_RESULT_FORMAT: PartFormat<FileResult> = { kind: 'fuzz-file', command: 'fuzz FILE', schema }
+export const FILE_RESULT_FORMAT: PartFormat<FileResult> = {
+  kind: 'fuzz-file',
+  command: 'fuzz FILE',
+  schema,
+  // Before format 9, a command without `--lag` was saved with the default range.
+  listCommands: ({ command, version }) => [command, ...(version < 9 ? [command.replace(/ --lag 0s\.\.5s$/, '')] : [])],
+}

@@ -1,7 +1,7 @@
 /** Prints the result of `fuzz FILE`, and writes the counterexample, if there is one, to a scenario file. */
 
 import { bypassesStandbys } from '@fourtwelve/comparison'
-import { applyCurrentWording } from '@fourtwelve/report'
+import { applyCurrentWording, warnOfUnmet } from '@fourtwelve/report'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import {
   JOB_TERMS,
@@ -43,11 +43,12 @@ export function printFileResult(
   const written =
     finding === null ? null : writeFinding({ ...finding, invariant: name, mitigation }, mutant, options.out, io)
   const text = `${verdict === 'inconclusive' ? 'The search is inconclusive. ' : ''}${applyCurrentWording(describeVerdict(result))}`
-  const warnings = [...fileWarnings, ...listWarnings(result)]
+  const unmet = finding === null ? warnOfUnmet('These runs', result.unmet_conditions) : []
+  const warnings = [...fileWarnings, ...listWarnings(result), ...unmet]
   if (verdict === 'pass') writeFuzzJunit(options.junit, name, null, io, warnings)
   else writeFuzzJunit(options.junit, name, `${text}\n${written?.repro ?? result.command}`, io)
   if (options.json === true) {
-    for (const warning of fileWarnings) io.stderr.write(`warning: ${warning}\n`)
+    for (const warning of [...fileWarnings, ...unmet]) io.stderr.write(`warning: ${warning}\n`)
     // A failure to write the counterexample's file goes to stderr, because the JSON result must be the same on every
     // machine.
     if (written?.problem != null) io.stderr.write(`${written.problem}\n`)
@@ -96,7 +97,8 @@ function describeRuns(result: FileResult): readonly string[] {
   if (seeds_run === 0) return []
   const work = jobs === 0 ? count(operations, 'operation') : count(jobs, 'job')
   const part = shard === null ? '' : ` of part ${shard.place}/${shard.of}`
-  const drawn = `random lags of ${lag} and ${faults.length === 0 ? 'no added faults' : `random faults (${faults.join(', ')})`}`
+  const kept = result.kept_lags === undefined ? '' : ` (with ${joinWords(result.kept_lags)})`
+  const drawn = `random lags of ${lag}${kept} and ${faults.length === 0 ? 'no added faults' : `random faults (${faults.join(', ')})`}`
   const applied = mitigation === undefined ? '' : ` and the mitigation ${mitigation}`
   const failed =
     finding === null
@@ -120,7 +122,7 @@ const listWarnings = ({
   ...explainJwtDate(finding === null ? [] : [finding.sentence]),
   ...(verdict === 'pass' && on_standbys === 0 && (forwarded_reads ?? 0) === 0 && !bypassesStandbys(mitigation)
     ? [
-        `The active node handled every request, so no response could be stale.${forwarded_reads === 0 ? ` ${suggestStandby(mitigation)}` : ''}`,
+        `The active node handled every request${forwarded_reads === 0 ? `, and no read went to a standby. ${suggestStandby(mitigation)}` : '.'}`,
       ]
     : []),
 ]

@@ -15,7 +15,7 @@ import {
   type Subject,
 } from '@fourtwelve/fuzzer'
 import { MICROS_PER_MS, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { formatProblem, interpretScenario, parseScenario, type Scenario } from '@fourtwelve/scenario'
+import { formatProblem, interpretScenario, parseScenario, type Scenario, type Unmet } from '@fourtwelve/scenario'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
@@ -29,6 +29,7 @@ export interface FileTask extends SeedPlan {
   /** `ownLag` is the value of `lag` in the user's file, if it has one. `file` lacks that key. */
   readonly ownLag: JsonValue | undefined
   readonly bounds: Bounds
+  readonly dropped: readonly Unmet[]
   readonly mutant: string | null
   readonly mitigation: string | undefined
   readonly shrinks: boolean
@@ -86,9 +87,9 @@ export function fuzzFileSeeds(
   post: (message: FileSeedRun | FileFound) => void,
   mitigate?: Mitigate,
 ): void {
-  const { file, bounds, mitigation } = task
+  const { file, bounds, dropped, mitigation } = task
   const simulator = createSimulator(mitigate)
-  const subject: Subject = { file, bounds, simulator, scenario: parsePrepared(file, simulator) }
+  const subject: Subject = { file, bounds, dropped, simulator, scenario: parsePrepared(file, simulator) }
   const end = performance.now() + (task.milliseconds ?? Infinity)
   for (let nth = 0; nth < task.count && (nth === 0 || performance.now() < end); nth += 1) {
     const seed = task.first + nth * task.step

@@ -4,6 +4,7 @@
  */
 
 import type { Shard } from '@fourtwelve/report'
+import { UNMET_KINDS, type Unmet } from '@fourtwelve/scenario'
 import { readJson, UserError } from '@fourtwelve/text'
 import { z } from 'zod'
 
@@ -28,6 +29,8 @@ export interface PartFormat<P extends Part> {
   /** The command's name in error messages. The default is `kind`. */
   readonly command?: string
   readonly schema: z.ZodType<P>
+  /** Lists the commands that may continue a saved part. By default, only the part's own command may. */
+  readonly listCommands?: (part: P) => readonly string[]
 }
 
 /** The schema fields that all parts share. Their order matters, so that a parsed part is written back unchanged. */
@@ -40,6 +43,10 @@ export const PART_FIELDS: {
   shard: z.object({ place: z.int().min(1), of: z.int().min(1) }).nullable(),
   finished: z.boolean(),
 }
+
+export const UNMET_LIST: z.ZodType<readonly Unmet[]> = z.array(
+  z.object({ kind: z.enum(UNMET_KINDS), name: z.string(), occurred: z.boolean() }),
+)
 
 export interface PartFile {
   readonly path: string

@@ -57,7 +57,8 @@ function readEarlier<P extends Part>(
   const read = readTextFile(path)
   if ('error' in read) throw new UserError(`--save ${path} cannot be read: ${read.error}`)
   const earlier = parsePart({ path, text: read.text }, format)
-  if (earlier.command === head.command && isSameShard(earlier, head)) {
+  const commands = format.listCommands?.(earlier) ?? [earlier.command]
+  if (commands.includes(head.command) && isSameShard(earlier, head)) {
     if (listDigests(head).includes(earlier.digest) || isSameInOlderFormat(earlier)) return earlier
     throw new UserError(
       `--save ${path} has another result, because the scenario has changed since it was saved: restore the scenario to continue, or name another file to start again`,

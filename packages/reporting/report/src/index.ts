@@ -17,6 +17,7 @@ export {
   type SweepHead,
   type SweepJson,
   type SweepPoint,
+  type SweepRow,
 } from './sweep/sweep-json.ts'
 export { sweepCsv } from './sweep/sweep-csv.ts'
 export { describeKeptLags, listKeptLags } from './sweep/kept-lags.ts'
@@ -91,5 +92,5 @@ export { describeNotApplied, describeOverload, describePace, formatJobRate, list
 export { describeLagPlan } from './run/run-summary.ts'
 export { escapeXml, formatCsv } from './escape.ts'
 export { findRangeDoubt } from './run/range-doubt.ts'
-export { findHarm, listConditionWarnings, listUnrepeated } from './run/unmet-text.ts'
+export { findHarm, joinUnmet, listConditionWarnings, listUnrepeated, warnOfUnmet } from './run/unmet-text.ts'
 export { countUnrelatedStaleReads, suggestHandOver } from './run/stale-reads.ts'

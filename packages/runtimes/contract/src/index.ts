@@ -88,7 +88,7 @@ export {
 export { findHighLag, RAFT_LAG_MAX } from './lag/high-lag.ts'
 export { lagOfLink, type LagPlan } from './lag/lag-plan.ts'
 export { medianLag, withMedianLag } from './lag/median-lag.ts'
-export type { Spikes } from './lag/spikes.ts'
+export { formatSpikes, type Spikes } from './lag/spikes.ts'
 export {
   nodesOfCluster,
   nodesOfTopology,

@@ -3,11 +3,14 @@
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { isReadMethod, micros, sumBy, type Micros } from '@fourtwelve/protocol'
 import {
+  findUnmetByBoth,
   isUncheckedStep,
+  listUnmet,
   type ClientLoad,
   type CountName,
   type FlowRequest,
   type ScenarioRun,
+  type Unmet,
 } from '@fourtwelve/scenario'
 import { addRejections, countRejections, NO_REJECTIONS, type Rejections } from './logged-requests.ts'
 import { estimateLoad, type Load } from './node-load.ts'
@@ -49,6 +52,8 @@ export interface JobTotals extends Load {
   readonly lagErrors: readonly Rejections[]
   /** The features that requests needed, but that are not simulated. */
   readonly unsupported: readonly string[]
+  /** `unmet` has the conditions of the workload that none of the runs has met. */
+  readonly unmet?: readonly Unmet[] | undefined
   /** `uncheckedStep` is the number of the first step that got an error which the file does not check. */
   readonly uncheckedStep?: number | undefined
   /** Measured replication lags of all standbys, evenly spread over their distribution. */
@@ -138,6 +143,7 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
     rejections,
     lagErrors: countRejections(run, workload),
     unsupported: measurements.unsupported(),
+    unmet: listUnmet(workload, run),
     uncheckedStep: run.steps.find(isUncheckedStep)?.step,
     lags: sorted(
       lags.flatMap((lag) =>
@@ -176,6 +182,7 @@ export function addTotals(a: JobTotals, b: JobTotals): JobTotals {
     rejections,
     lagErrors: b.lagErrors.map((counts, at) => addRejections(counts, a.lagErrors[at])),
     unsupported: [...new Set([...a.unsupported, ...b.unsupported])].sort(),
+    unmet: findUnmetByBoth(a.unmet, b.unmet),
     uncheckedStep: a.uncheckedStep ?? b.uncheckedStep,
     lags: sorted([...a.lags, ...b.lags]),
     fingerprint: a === NO_JOBS ? b.fingerprint : null,
@@ -199,6 +206,7 @@ export const weighTotals = (stalled: JobTotals, calm: JobTotals, weight: number)
   activeLoad: Math.max(stalled.activeLoad, calm.activeLoad),
   standbyLoad: Math.max(stalled.standbyLoad, calm.standbyLoad),
   lags: calm.lags,
+  unmet: stalled.unmet,
   strata: [
     { weight, totals: stalled },
     { weight: 1 - weight, totals: calm },

@@ -5,11 +5,16 @@
 
 import { clusterLink, clusterOf, formatDuration, isJsonObject, linkId, micros, nodeId } from '@fourtwelve/protocol'
 import type { JsonObject, JsonValue, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
+import { formatSpikes, type Spikes } from '@fourtwelve/runtime-contract'
 import type { PlannedFaultName, Scenario, TimeRange } from '@fourtwelve/scenario'
 import { without } from '../reductions.ts'
 
 export interface Bounds {
   readonly lag: TimeRange
+  /** The ranges of these standbys and secondary clusters end at a higher lag than `lag.max`. */
+  readonly higherLags?: Conditions['lags']
+  /** Every run has these spikes on top of its random lags. */
+  readonly spikes?: Spikes | undefined
   readonly faults: readonly PlannedFaultName[]
   /** The range of a fault's duration. */
   readonly outage: TimeRange
@@ -33,6 +38,7 @@ export interface Conditions {
    * between `min` and its value in `lags`.
    */
   readonly changes: { readonly every: Micros; readonly min: Micros } | null
+  readonly spikes?: Spikes | undefined
   /**
    * `ownLag` is the value of `lag` in the user's file, and is set if the run has that lag instead of a generated one.
    * `lags` then has the upper end of each lag.
@@ -45,6 +51,9 @@ export interface Conditions {
   readonly routes: Readonly<Record<string, readonly NodeId[]>>
   readonly faults: readonly DrawnFault[]
 }
+
+export const findLagMax = ({ lag, higherLags = {} }: Bounds, follower: string): Micros =>
+  higherLags[follower] ?? lag.max
 
 export const listNodes = ({ topology }: Pick<Scenario, 'topology'>): readonly NodeId[] =>
   topology.flatMap(({ name, standbys }) => Array.from({ length: standbys + 1 }, (_, at) => nodeId(at, name)))
@@ -117,7 +126,7 @@ function pinRoute(client: JsonObject, routes: Conditions['routes']): JsonObject 
  * failover.
  */
 function writeLag(conditions: Conditions, scenario: Scenario): JsonValue {
-  const { lags, changes } = conditions
+  const { lags, changes, spikes } = conditions
   const write = (lag: Micros): JsonValue =>
     changes === null || lag <= changes.min
       ? formatDuration(lag)
@@ -133,7 +142,12 @@ function writeLag(conditions: Conditions, scenario: Scenario): JsonValue {
     if (node === undefined) return [[name, write(lag)] as const]
     return lag === highest ? [] : [[`${findFirstNode(node)}->${node}`, write(lag)] as const]
   })
-  return links.length === 0 ? write(highest) : { default: write(highest), links: Object.fromEntries(links) }
+  if (links.length === 0 && spikes === undefined) return write(highest)
+  return {
+    default: write(highest),
+    ...(links.length === 0 ? {} : { links: Object.fromEntries(links) }),
+    ...(spikes === undefined ? {} : { spikes: formatSpikes(spikes) }),
+  }
 }
 
 function writeFault({ name, node, at, lasts }: DrawnFault, scenario: Scenario): readonly JsonObject[] {
@@ -157,7 +171,7 @@ function writeFault({ name, node, at, lasts }: DrawnFault, scenario: Scenario): 
  * an empty list if there is no lag and no fault.
  */
 export function describeConditions(conditions: Conditions): readonly string[] {
-  const { changes, ownLag, faults } = conditions
+  const { changes, ownLag, spikes, faults } = conditions
   const highest = findHighestLag(conditions)
   const lags = Object.entries(conditions.lags)
   const amount = lags.every(([, lag]) => lag === highest)
@@ -166,6 +180,7 @@ export function describeConditions(conditions: Conditions): readonly string[] {
   const lag = changes === null && ownLag === undefined ? `a lag of ${amount}` : `a changing lag of up to ${amount}`
   return [
     ...(highest === 0 ? [] : [lag]),
+    ...(spikes === undefined ? [] : [`a spike of ${formatDuration(spikes.add)}`]),
     ...faults.map(({ name, node, at, lasts }) => {
       const time = `at ${formatDuration(at)}`
       if (name !== 'step-down') return `a ${name} of ${node} ${time} for ${formatDuration(lasts)}`

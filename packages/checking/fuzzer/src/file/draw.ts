@@ -14,7 +14,15 @@ import {
   type TimeRange,
 } from '@fourtwelve/scenario'
 import type { Dice } from '../dice.ts'
-import { findFirstNode, listFollowers, listNodes, type Bounds, type Conditions, type DrawnFault } from './conditions.ts'
+import {
+  findFirstNode,
+  findLagMax,
+  listFollowers,
+  listNodes,
+  type Bounds,
+  type Conditions,
+  type DrawnFault,
+} from './conditions.ts'
 import type { Simulator } from './simulate-once.ts'
 
 /**
@@ -57,14 +65,22 @@ const SHAPES = [
   ['changing', 1],
 ] as const
 
-export function drawLags(dice: Dice, scenario: Scenario, { lag }: Bounds): Conditions {
+/** With `isHighest`, each lag is the upper end of its range. */
+export function drawLags(dice: Dice, scenario: Scenario, bounds: Bounds, isHighest: boolean = false): Conditions {
+  const { min } = bounds.lag
+  const draw = (max: Micros): Micros => drawTime(dice, { min: isHighest ? max : min, max })
   const shape = dice.weighted(SHAPES)
-  const same = shape === 'same' ? drawTime(dice, lag) : lag.max
-  const lags = listFollowers(scenario).map((name) => [name, shape === 'each' ? drawTime(dice, lag) : same] as const)
+  const highest = micros(Math.max(bounds.lag.max, ...Object.values(bounds.higherLags ?? {})))
+  const same = shape === 'same' ? draw(highest) : highest
+  const lags = listFollowers(scenario).map((name) => {
+    const max = findLagMax(bounds, name)
+    return [name, shape === 'each' ? draw(max) : micros(Math.min(same, max))] as const
+  })
   const every = milliseconds(dice.pick([20, 200, 2_000]))
   return {
     lags: Object.fromEntries(lags),
-    changes: shape === 'changing' && lag.min < lag.max ? { every, min: lag.min } : null,
+    changes: shape === 'changing' && !isHighest && min < highest ? { every, min } : null,
+    spikes: bounds.spikes,
     routes: {},
     faults: [],
   }
@@ -85,9 +101,8 @@ export function drawWorstCases(
 ): readonly Conditions[] {
   if (balanced.length === 0 || !scenario.expect.thresholds.some(isAbsolute)) return []
   return Array.from({ length: WORST_CASE_RUNS }, (_, nth) => {
-    const lag = nth % 2 === 0 ? { min: bounds.lag.max, max: bounds.lag.max } : bounds.lag
     const routes = balanced.map((client) => [client.name, drawRoute(dice, scenario, client)] as const)
-    return { ...drawLags(dice, scenario, { ...bounds, lag }), routes: Object.fromEntries(routes) }
+    return { ...drawLags(dice, scenario, bounds, nth % 2 === 0), routes: Object.fromEntries(routes) }
   })
 }
 

@@ -5,15 +5,18 @@ import {
   checksContent,
   checksNothing,
   findJobRate,
+  findUnmetByBoth,
   interpretScenario,
   isAbsolute,
   isUncheckedStep,
+  listUnmet,
   METRICS,
   type Scenario,
+  type Unmet,
 } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
 import { without } from '../reductions.ts'
-import { addConditions, listFollowers, type Bounds, type Conditions } from './conditions.ts'
+import { addConditions, findLagMax, listFollowers, type Bounds, type Conditions } from './conditions.ts'
 import { drawFaults, drawLags, drawWorstCases, listBalanced } from './draw.ts'
 import { simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
 
@@ -23,6 +26,8 @@ export interface Subject {
   readonly scenario: Scenario
   readonly bounds: Bounds
   readonly simulator: Simulator
+  /** `dropped` has the file's spikes and lags that lie outside the bounds. */
+  readonly dropped?: readonly Unmet[]
 }
 
 export interface Trial {
@@ -34,6 +39,8 @@ export interface Trial {
 export interface SimulatedTrial extends Trial, SimulatedRun {
   /** The parsed file with its conditions. The mitigation is left out, so that the requests match those of the file. */
   readonly scenario: Scenario
+  /** This scenario has the mitigation too, and is the one that was run. */
+  readonly mitigated: Scenario
 }
 
 export interface FileTotals {
@@ -52,6 +59,11 @@ export interface FileTotals {
    * pass.
    */
   readonly gaps: readonly string[]
+  /**
+   * No run has met these conditions of the file. Unlike a gap, they leave a pass a pass. The list is absent before the
+   * first seed, and if 1.10.0 or older has run all seeds.
+   */
+  readonly unmet_conditions?: readonly Unmet[] | undefined
 }
 
 export interface FileSeed {
@@ -90,7 +102,7 @@ export function simulateTrial({ scenario, simulator }: Subject, trial: Trial): S
   const isPinned = Object.keys(trial.conditions.routes).length > 0
   const skipped = parsed.expect.thresholds.flatMap((one) => (isPinned && !isAbsolute(one) ? one.text : []))
   const broken = simulated.broken.filter(({ name }) => !skipped.includes(name))
-  return { file: trial.file, conditions: trial.conditions, scenario: parsed, ...simulated, broken }
+  return { file: trial.file, conditions: trial.conditions, scenario: parsed, mitigated, ...simulated, broken }
 }
 
 /**
@@ -170,15 +182,17 @@ function hasSucceeded({ result }: SimulatedRun, at: number): boolean {
 function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): readonly Goal[] {
   const count = ({ result }: SimulatedRun, name: 'operations' | 'jobs' | 'wrong_jobs', client: string | null): number =>
     result?.run.measurements.value({ name, client }, { kind: 'count' }) ?? 0
+  const isEven = Object.keys(bounds.higherLags ?? {}).length === 0
+  const highest = isEven ? `a lag of ${formatDuration(bounds.lag.max)}` : 'the highest lag'
   return [
     ['No run has sent a request.', (trial) => count(trial, 'operations', null) > 0],
     [
-      `No run had a lag of ${formatDuration(bounds.lag.max)} on all standbys: run more seeds.`,
+      `No run had ${highest} on all standbys: run more seeds.`,
       // A run with fixed routes counts only if it skips none of the thresholds.
       ({ conditions: { lags, changes, routes } }) =>
         (Object.keys(routes).length === 0 || scenario.expect.thresholds.every(isAbsolute)) &&
         changes === null &&
-        Object.values(lags).every((lag) => lag === bounds.lag.max),
+        Object.entries(lags).every(([name, lag]) => lag === findLagMax(bounds, name)),
     ],
     ...bounds.faults.map((name): Goal => [
       `No run had a ${name} among its requests: run more seeds, or raise \`duration\`.`,
@@ -220,6 +234,7 @@ export function startFileTotals(scenario: Scenario, bounds: Bounds): FileTotals 
 function countRun(subject: Subject, trial: SimulatedTrial): FileTotals {
   const measurements = trial.result?.run.measurements
   const { jobs = 0, wrong_jobs = 0, operations = 0, on_active_node = 0 } = measurements?.counts() ?? {}
+  const unmet = trial.result === null ? undefined : listUnmet(trial.mitigated, trial.result.run)
   return {
     runs: 1,
     jobs,
@@ -229,6 +244,8 @@ function countRun(subject: Subject, trial: SimulatedTrial): FileTotals {
     forwarded_reads: trial.forwardedReads,
     unsupported: measurements?.unsupported() ?? [],
     gaps: listGoals(subject).flatMap(([gap, isMet]) => (isMet(trial) ? [] : gap)),
+    // A range under steps is the fuzzer's own, and not one of the file.
+    unmet_conditions: unmet && [...(subject.dropped ?? []), ...unmet.filter(({ kind }) => kind !== 'step-range')],
   }
 }
 
@@ -244,4 +261,5 @@ export const addFileTotals = (a: FileTotals, b: FileTotals): FileTotals => ({
       : a.forwarded_reads + b.forwarded_reads,
   unsupported: [...new Set([...a.unsupported, ...b.unsupported])].toSorted(),
   gaps: a.gaps.filter((gap) => b.gaps.includes(gap)),
+  unmet_conditions: findUnmetByBoth(a.unmet_conditions, b.unmet_conditions),
 })

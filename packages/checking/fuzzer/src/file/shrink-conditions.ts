@@ -40,6 +40,7 @@ export function shrinkLags(search: Search): void {
   const { min } = search.subject.bounds.lag
   const current = (): Conditions => search.best.conditions
   const level = (lag: number): Partial<Trial> => ({ conditions: { ...setLags(current(), () => lag), changes: null } })
+  if (current().spikes !== undefined) search.attempt(change(search, { spikes: undefined }))
   if (current().ownLag !== undefined) search.attempt({ conditions: setLags(current(), (lag) => lag) })
   const distinct = [...new Set([min, ...Object.values(current().lags)])].toSorted((a, b) => a - b)
   const isLevel = (): boolean => new Set(Object.values(current().lags)).size === 1

@@ -14,6 +14,7 @@ import { topologyIn } from '../schema/topology.ts'
 import { readYaml } from './yaml-source.ts'
 import { applySettings, SCENARIO_SHORT_NAMES, type Setting } from './set-value.ts'
 import { LEGACY_SCENARIO } from './legacy-keys.ts'
+import { findFaultWarnings } from './fault-warnings.ts'
 import { findKvPathWarnings } from './kv-paths.ts'
 import { findRetryWarnings } from './retry-warnings.ts'
 import { findSavedHeaders } from './saved-headers.ts'
@@ -60,6 +61,7 @@ export function parseScenario(
         findSavedHeaders,
         findThresholdWarnings,
         findRetryWarnings,
+        findFaultWarnings,
         ...(options.findWarnings ?? []),
       ].flatMap((find) => find(scenario, written)),
   })

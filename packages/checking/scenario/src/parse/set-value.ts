@@ -38,6 +38,7 @@ export function applySettings(
   const applied: AppliedSetting[] = []
   const problems: SettingProblem[] = []
   let current = upgradeNames(value, legacy)
+  const lastStandbys = settings.findLast(([path]) => path === 'standbys')
   for (const setting of settings) {
     if (setting[0].startsWith('lag.links.')) current = openLag(current)
     const paths = pathsOf(current, upgradePath(current, setting[0].split('.'), legacy).join('.'), shortNames)
@@ -48,13 +49,15 @@ export function applySettings(
       problems.push({ setting, message: given.error, suggestion: given.suggestion })
     } else {
       for (const path of paths.found) {
-        current = upgradeNames(replaceAt(current, path, given.found), legacy)
+        current = replaceAt(current, path, given.found)
+        // Only a mapping or a list can bring old keys, which the paths of later settings would not find.
+        if (typeof given.found === 'object') current = upgradeNames(current, legacy)
         applied.push({ setting, path })
       }
-      if (setting === settings.findLast(([path]) => path === 'standbys')) current = dropLagsAbove(current, given.found)
+      if (setting === lastStandbys) current = dropLagsAbove(current, given.found)
     }
   }
-  return { value: current, applied, problems }
+  return { value: settings.length === 0 ? current : upgradeNames(current, legacy), applied, problems }
 }
 
 /** Rewrites a lag such as `400ms` as `{ default: 400ms }`, so that a link can be added to it. */

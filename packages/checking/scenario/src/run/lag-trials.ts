@@ -4,6 +4,7 @@ import { formatDuration, micros, type LinkId, type Micros } from '@fourtwelve/pr
 import {
   formatLag,
   lagOfLink,
+  RAFT_LAG_MAX,
   statedLag,
   type LagModel,
   type LagPlan,
@@ -29,9 +30,14 @@ interface VaryingLag {
   readonly stated: StatedLag
 }
 
-/** Returns the statistics of a range or a distribution, or null for a constant lag, a trace and `raft`. */
-export const readVarying = (model: LagModel): StatedLag | null =>
-  model.kind === 'raft' || ['constant', 'trace'].includes(model.distribution.dist) ? null : statedLag(model)
+export const isTrace = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist === 'trace'
+
+/** Returns the statistics of a range, a distribution or a trace, or null for a constant lag and `raft`. */
+export const readChanging = (model: LagModel): StatedLag | null =>
+  model.kind === 'raft' || model.distribution.dist === 'constant' ? null : statedLag(model)
+
+/** A trace is left out, because it changes in the same way with every seed. */
+const readVarying = (model: LagModel): StatedLag | null => (isTrace(model) ? null : readChanging(model))
 
 /** Lists the links to the standbys and secondaries whose lag is a range or a distribution. */
 export const listVaryingLags = ({ topology, lag }: Scenario): readonly VaryingLag[] =>
@@ -49,11 +55,17 @@ export const isRange = (model: LagModel): boolean => model.kind === 'sampled' &&
 
 /** Returns the lag at a level, which goes from 0 for the lowest lag that is tried to 1 for the highest. */
 export function findLagAt(model: LagModel, { quantile }: StatedLag, level: number): Micros {
-  if (isRange(model)) return quantile(level)
+  if (isRange(model) || isTrace(model)) return quantile(level)
   const exact = quantile(TAIL + level * (1 - 2 * TAIL))
   // The lag is rounded down, so that it is short to print and still within the distribution.
   const digits = String(exact)
   return micros(Number(digits.slice(0, LAG_DIGITS).padEnd(digits.length, '0')))
+}
+
+/** Returns the highest lag that `run` tries for a link, without its spikes. */
+export function findHighestTried(model: LagModel): Micros {
+  const stated = readChanging(model)
+  return stated === null ? (statedLag(model)?.quantile(1) ?? RAFT_LAG_MAX) : findLagAt(model, stated, 1)
 }
 
 /**

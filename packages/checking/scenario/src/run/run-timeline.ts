@@ -79,10 +79,9 @@ export function findMoment(timeline: Timeline, nth: number, from: number, until:
 export function covers(
   { gap, end, singles }: Timeline,
   start: number,
-  lasts: number | null,
+  lasts: number,
   period: number = Infinity,
 ): boolean {
-  if (lasts === null) return start <= end
   if (gap === null) return singles.some((time) => time >= start && (time - start) % period < lasts)
   return start + lasts <= end && gap <= lasts
 }

@@ -3,7 +3,7 @@
  * consists of values for `--set`, so that the user can run exactly the same.
  */
 
-import { faultSpec, isOutageThat, lagOfLink, type LagModel } from '@fourtwelve/runtime-contract'
+import { faultSpec, isOutageThat, lagOfLink, type LagModel, type Spikes } from '@fourtwelve/runtime-contract'
 import {
   formatDuration,
   isJsonObject,
@@ -19,14 +19,26 @@ import { valueAt } from '../requests/request.ts'
 import { linksAtStart } from '../schema/names.ts'
 import { describeFault, isRandomFault, listPlannedFaults } from './describe-fault.ts'
 import { endsTooEarly } from './faults.ts'
-import { listLagTrials, listLevels, findLagAt, listVaryingLags, readVarying, type LagTrial } from './lag-trials.ts'
+import {
+  applyTrial,
+  findHighestTried,
+  findLagAt,
+  isTrace,
+  listLagTrials,
+  listLevels,
+  listVaryingLags,
+  readChanging,
+  type LagTrial,
+} from './lag-trials.ts'
 import { countMoments, covers, findMoment, readTimeline, type Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
 
 export interface UnmetCondition {
-  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range'
-  /** The name completes the sentence "This run did not test …". */
+  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace'
+  /** The name is the same in every run of the file, for example `its spikes of 2s`. */
   readonly name: string
+  /** This flag is true if the run had the condition, but only in part, or maybe not at a moment at which it harms. */
+  readonly occurred: boolean
   /** A run of this duration meets the condition by itself. It is null if no duration alone does. */
   readonly needed: Micros | null
   /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
@@ -64,6 +76,7 @@ export function listUnmetConditions(scenario: Scenario, run: ScenarioRun): reado
     ...listStepRanges(scenario, timeline),
     ...listFaultRanges(scenario, run, timeline),
     ...listSpikes(scenario, timeline),
+    ...listTraces(scenario, timeline),
     ...scenario.faults.flatMap((row, at) =>
       row.kind === 'once' || endsTooEarly(row)
         ? []
@@ -86,14 +99,18 @@ function listStepRanges(scenario: Scenario, { stepsEnd }: Timeline): readonly Un
   if (!hasRequestSteps(scenario) || listVaryingLags(scenario).length === 0) return []
   const repeats = listLagTrials(scenario).map((trial) => ({ trial, settings: [], until: stepsEnd }))
   const name = 'its steps in the whole range of lags'
-  return [{ kind: 'step-range', name, needed: null, repeatsMin: repeats.length, plan: (nth) => repeats[nth] ?? null }]
+  const plan = (nth: number): Repeat | null => repeats[nth] ?? null
+  return [{ kind: 'step-range', name, occurred: true, needed: null, repeatsMin: repeats.length, plan }]
 }
 
 function listFaultRanges(scenario: Scenario, run: ScenarioRun, timeline: Timeline): readonly UnmetCondition[] {
-  const ranges = listPlannedFaults(scenario).flatMap(({ fault, path, row }) => {
-    const stated = fault.kind === 'lag' ? readVarying(fault.lag) : null
+  const changing = listPlannedFaults(scenario).flatMap(({ fault, ...place }) => {
+    const stated = fault.kind === 'lag' ? readChanging(fault.lag) : null
+    return fault.kind === 'lag' && stated !== null ? [{ fault, stated, ...place }] : []
+  })
+  const ranges = changing.flatMap(({ fault, stated, path, row }) => {
     const injection = run.measurements.findInjection(fault)
-    if (fault.kind !== 'lag' || stated === null || injection?.idle !== null) return []
+    if (injection?.idle !== null) return []
     const round = stated.values * Math.max(stated.changesEvery, timeline.gap ?? Infinity)
     const isTooShort = row.kind === 'repeated' || (row.for ?? Infinity) < round
     return [{ path, model: fault.lag, stated, needed: isTooShort ? Infinity : injection.at + round }]
@@ -106,7 +123,8 @@ function listFaultRanges(scenario: Scenario, run: ScenarioRun, timeline: Timelin
   return [
     {
       kind: 'fault-range',
-      name: `the whole range of ${ranges.length === 1 ? 'its `lag` fault' : 'its `lag` faults'}`,
+      name: `the whole range of ${changing.length === 1 ? 'its `lag` fault' : 'its `lag` faults'}`,
+      occurred: true,
       needed: Number.isFinite(needed) ? micros(needed) : null,
       repeatsMin: levels.length + Number(lowest !== undefined),
       remove: (repeated) =>
@@ -131,7 +149,9 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
     .map((link) => lagOfLink(scenario.lag, link))
     .find((lag) => lag.kind === 'sampled' && lag.spikes !== null)
   if (model?.kind !== 'sampled' || model.spikes === null || model.spikes.add === 0) return []
-  const { every, add, jitter, for: lasts, first = every } = model.spikes
+  const { every, add, jitter, for: lasts } = model.spikes
+  const { startsAt = 0 } = model
+  const first = startsAt === 0 ? (model.spikes.first ?? every) : findNextTime(0, startsAt, every)
   if (covers(timeline, first + every * jitter, lasts, every)) return []
   const plan = (nth: number): Repeat => {
     // With jitter, the links stall at different times, so every second repeat moves their spikes apart.
@@ -146,8 +166,48 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
   }
   const needed = timeline.gap === null ? null : micros(DECIDING_PERIODS * every + lasts + add)
   const repeatsMin = jitter === 0 ? countMoments(timeline) : Math.max(RANDOM_REPEATS, 2 * countMoments(timeline))
-  const name = nameEvent(`its spikes of ${writeTime(add)}`, first - every * jitter < timeline.end)
-  return [{ kind: 'spike', name, needed, repeatsMin, plan, remove: removeSpikes }]
+  const occurred = first - every * jitter < timeline.end
+  return [{ kind: 'spike', name: nameSpikes(model.spikes), occurred, needed, repeatsMin, plan, remove: removeSpikes }]
+}
+
+export const nameSpikes = ({ add }: Spikes): string => `its spikes of ${writeTime(add)}`
+
+/** Returns when a run that `startsAt` some time of a lag's cycle reaches another `time` of that cycle. */
+const findNextTime = (time: number, startsAt: number, cycle: number): number =>
+  (time + cycle - (startsAt % cycle)) % cycle
+
+function listTraces(scenario: Scenario, timeline: Timeline): readonly UnmetCondition[] {
+  const traces = linksAtStart(scenario.topology).flatMap((link) => {
+    const model = lagOfLink(scenario.lag, link)
+    if (model.kind === 'raft' || model.distribution.dist !== 'trace') return []
+    const { distribution, changesEvery, startsAt = 0 } = model
+    const peak = findHighestTried(model)
+    const cycle = distribution.values.length * changesEvery
+    const start = findNextTime(distribution.values.indexOf(peak) * changesEvery, startsAt, cycle)
+    return [{ link, peak, cycle, start, isMet: covers(timeline, start, changesEvery, cycle) }]
+  })
+  const unmet = traces.filter(({ isMet }) => !isMet)
+  if (unmet.length === 0) return []
+  const plan = (nth: number): Repeat => {
+    const { default: usual, links, seed } = findHighest(scenario, nth)
+    const trial = {
+      default: isTrace(scenario.lag.default) ? findHighestTried(scenario.lag.default) : usual,
+      links: new Map([...links, ...traces.map(({ link, peak }) => [link, peak] as const)]),
+      seed,
+    }
+    return { trial, settings: [], until: Infinity }
+  }
+  return [
+    {
+      kind: 'trace',
+      name: `the highest lag of its trace (${writeTime(Math.max(...traces.map(({ peak }) => peak)))})`,
+      occurred: unmet.every(({ start }) => start < timeline.end),
+      needed: timeline.gap === null ? null : micros(Math.max(...traces.map(({ cycle }) => cycle))),
+      repeatsMin: 1,
+      remove: (repeated) => ({ ...repeated, lag: applyTrial(scenario, findHighest(scenario, 0)).lag }),
+      plan,
+    },
+  ]
 }
 
 function removeSpikes({ lag, ...scenario }: Scenario): Scenario {
@@ -162,7 +222,8 @@ const removeRows = (scenario: Scenario, paths: readonly string[]): Scenario => (
   steps: scenario.steps.filter((_, at) => !paths.includes(`steps.${at}`)),
 })
 
-const nameEvent = (name: string, mayHaveCome: boolean): string => (mayHaveCome ? `other moments for ${name}` : name)
+export const nameRepeatedFault = (row: RepeatedFault, fault: PlannedFault): string =>
+  `its repeated fault \`${describeFault(fault, findLength(row, fault))}\``
 
 function hasMetFault(row: RepeatedFault, fault: PlannedFault, run: ScenarioRun, timeline: Timeline): boolean {
   const injection = run.measurements.findInjection(fault)
@@ -171,7 +232,9 @@ function hasMetFault(row: RepeatedFault, fault: PlannedFault, run: ScenarioRun, 
   if (injection.idle !== null) return !isRandomFault(fault)
   const isDrawn = isRandomFault(fault) || row.for?.min !== row.for?.max
   const draws = sumBy(row.faults, (one) => run.measurements.findInjection(one)?.times ?? 0)
-  return (!isDrawn || draws >= DRAWS_MIN) && covers(timeline, injection.at, findLength(row, fault))
+  // A fault without a length, such as a step-down, can always have come between two requests.
+  const lasts = findLength(row, fault)
+  return lasts !== null && (!isDrawn || draws >= DRAWS_MIN) && covers(timeline, injection.at, lasts)
 }
 
 const findLength = (row: RepeatedFault, { kind }: PlannedFault): Micros | null =>
@@ -185,14 +248,14 @@ function planFault(
 ): UnmetCondition {
   const lasts = findLength(row, fault)
   const stops = ({ kind }: PlannedFault): boolean => isOutageThat('stopsNode', kind)
-  const mayLoseQuorum =
+  const mayLoseQuorum = (): boolean =>
     scenario.topology.some(({ standbys }) => standbys < 2) ||
     listPlannedFaults(scenario).some((other) => other.row !== row && stops(other.fault))
   const plan = (nth: number, written: JsonObject): Repeat => {
     const moment = findMoment(timeline, nth, row.from, row.until ?? Infinity)
     const forced = {
       // Only a row with `every` leaves out a fault that would cost the majority.
-      ...(row.keepsQuorum && stops(fault) && mayLoseQuorum
+      ...(row.keepsQuorum && stops(fault) && mayLoseQuorum()
         ? { every: '1ms', from: writeTime(moment), until: writeTime(moment + 1500) }
         : { at: writeTime(moment) }),
       ...(lasts === null ? {} : { for: writeTime(lasts) }),
@@ -206,10 +269,8 @@ function planFault(
   const periods = DECIDING_PERIODS * row.faults.length * Math.max(row.every, lasts ?? 0)
   return {
     kind: 'repeated-fault',
-    name: nameEvent(
-      `its repeated fault \`${describeFault(fault, lasts)}\``,
-      measurements.findInjection(fault)?.idle === null,
-    ),
+    name: nameRepeatedFault(row, fault),
+    occurred: measurements.findInjection(fault)?.idle === null,
     needed: timeline.gap === null || row.until !== null ? null : micros(row.from + periods + (lasts ?? 0)),
     repeatsMin: Math.max(countMoments(timeline), isRandomFault(fault) ? RANDOM_REPEATS : 0),
     row: at,
@@ -229,8 +290,7 @@ function writeFault(fault: PlannedFault, row: ReturnType<typeof valueAt>): JsonO
 }
 
 function writeHighest(model: LagModel): JsonObject {
-  const stated = readVarying(model)
-  return stated === null ? {} : { lag: writeTime(findLagAt(model, stated, 1)) }
+  return readChanging(model) === null ? {} : { lag: writeTime(findHighestTried(model)) }
 }
 
 /** Writes a valid fault as YAML. Its texts are names and durations, which need no quotes. */

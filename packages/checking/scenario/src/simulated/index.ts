@@ -4,4 +4,4 @@ export { checkGivenReplies, GivenError, givenRequests } from './given-requests.t
 export { explainJwtDate } from './jwt-date.ts'
 export { runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
 export { checkRange } from './check-range.ts'
-export { tryCondition, type ConditionOutcome, type RepeatResult } from './try-condition.ts'
+export { tryConditions, type ConditionOutcome, type RepeatResult } from './try-condition.ts'

@@ -1,5 +1,5 @@
 /**
- * Repeats a passing run with a condition that it has not met.
+ * Repeats a passing run with each condition that it has not met.
  *
  * Invariants:
  * - Harm is reported only from a repeat with exactly the settings that the user gets to see.
@@ -25,13 +25,11 @@ export type ConditionOutcome =
 interface RepeatDeps {
   /** `firstEvents` is the number of events of the first run. */
   readonly firstEvents: number
-  readonly seed: number
-  /** The repeats of this many conditions share the limit on events. */
-  readonly conditions: number
+  readonly scenario: Scenario
   readonly written: JsonObject
   /** Returns the file's scenario with the settings of a repeat, or null if they exceed a limit. */
   readonly load: (repeat: Repeat) => Scenario | null
-  readonly findHarm: (result: RepeatResult) => string | null
+  readonly findHarm: (condition: UnmetCondition, result: RepeatResult) => string | null
 }
 
 /**
@@ -42,33 +40,61 @@ const EVENTS_FACTOR = 4
 const SPARE_EVENTS = 1_000_000
 /** Repeats beyond a condition's minimum end after this many repeats or events in total. */
 const FURTHER_MAX = { repeats: 30, events: 100_000 }
+/** Loading a repeat takes about as long as one event for each so many characters of the scenario as JSON. */
+const CHARACTERS_PER_EVENT = 16
 
 const TOO_LONG = 'Its repeats would take too long.'
 
-export function tryCondition(condition: UnmetCondition, deps: RepeatDeps): ConditionOutcome {
+/** The repeats of all conditions spend one budget, which is counted in events. */
+interface Budget {
+  left: number
+  readonly ofLoad: number
+  readonly furtherMax: number
+  readonly bootstrapCache: BootstrapCache
+}
+
+export function tryConditions(
+  conditions: readonly UnmetCondition[],
+  deps: RepeatDeps,
+): readonly (UnmetCondition & ConditionOutcome)[] {
+  const budget: Budget = {
+    left: EVENTS_FACTOR * deps.firstEvents + SPARE_EVENTS,
+    ofLoad: JSON.stringify(deps.scenario).length / CHARACTERS_PER_EVENT,
+    furtherMax: FURTHER_MAX.events / conditions.length,
+    bootstrapCache: new Map(),
+  }
+  // Each condition may spend an equal share of what the earlier ones have left.
+  return conditions.map((condition, at) => ({
+    ...condition,
+    ...tryCondition(condition, deps, budget, budget.left - budget.left / (conditions.length - at)),
+  }))
+}
+
+/** The repeats leave `reserved` events for the other conditions, unless they need some to confirm harm. */
+function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budget, reserved: number): ConditionOutcome {
   const { kind, repeatsMin, row, remove } = condition
-  const ofFile = EVENTS_FACTOR * deps.firstEvents + SPARE_EVENTS
-  const eventsMax = ofFile / deps.conditions
-  const furtherMax = FURTHER_MAX.events / deps.conditions
-  const bootstrapCache: BootstrapCache = new Map()
+  const { ofLoad, furtherMax, bootstrapCache } = budget
   let events = 0
-  const simulate = (scenario: Scenario, limit: number = ofFile): RepeatResult => {
+  const simulate = (scenario: Scenario, limit: number = budget.left): RepeatResult => {
     const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
     const started = startRun({ ...scenario, crypto: 'fake' }, { isLean, bootstrapCache, realCrypto: null })
     const result = started.runAtMost(limit, () => false)
     events += started.simulation.events()
+    budget.left -= started.simulation.events()
     return result
   }
   let doubt: string | null = null
   let whyIdle = row === undefined ? null : 'it would have cost the majority (keep_quorum)'
   for (let nth = 0; nth < repeatsMin || (nth < FURTHER_MAX.repeats && events < furtherMax); nth++) {
     const repeat = condition.plan(nth, deps.written)
-    if (repeat === null) break
-    const scenario = events < eventsMax ? deps.load(repeat) : null
+    const isAffordable = budget.left - reserved > ofLoad
+    if (repeat === null || (nth >= repeatsMin && !isAffordable)) break
+    const scenario = isAffordable ? deps.load(repeat) : null
     if (scenario === null) return { outcome: 'unknown', why: doubt ?? TOO_LONG }
+    budget.left -= ofLoad
     const isShortened = repeat.until < (scenario.duration ?? 0)
     const duration = isShortened ? micros(Math.ceil(repeat.until) + 1) : scenario.duration
-    const result = simulate({ ...scenario, duration }, eventsMax - events)
+    const result = simulate({ ...scenario, duration }, budget.left - reserved)
     const [unsupported] = result.measurements.unsupported()
     if (unsupported !== undefined)
       return { outcome: 'unknown', why: `A repeat needed ${unsupported}, which is not simulated.` }
@@ -76,13 +102,18 @@ export function tryCondition(condition: UnmetCondition, deps: RepeatDeps): Condi
     const forced = listPlannedFaults(scenario).find(({ path }) => path === `faults.${row}`)
     const injection = forced && result.measurements.findInjection(forced.fault)
     if (whyIdle !== null && injection != null) whyIdle = injection.idle?.reason ?? null
-    const suspected = deps.findHarm(result)
-    const harm = suspected !== null && isShortened ? deps.findHarm(simulate(scenario)) : suspected
+    if (deps.findHarm(condition, result) === null) continue
+    const whole = isShortened ? simulate(scenario) : result
+    const harm = deps.findHarm(condition, whole)
+    if (whole.run === null) doubt ??= TOO_LONG
     if (harm === null) continue
-    const isOnlyChange = kind === 'fault-range' && repeat.trial.seed === deps.seed && repeat.trial.links.size === 0
-    if (remove === undefined || isOnlyChange || deps.findHarm(simulate(remove(scenario))) === null)
-      return { outcome: 'harm', harm, repeat }
-    doubt ??= `A repeat with seed ${repeat.trial.seed} showed harm that has another cause.`
+    const { seed, links } = repeat.trial
+    const isOnlyChange = kind === 'fault-range' && seed === deps.scenario.seed && links.size === 0
+    if (remove === undefined || isOnlyChange) return { outcome: 'harm', harm, repeat }
+    const control = simulate(remove(scenario))
+    const hasOtherCause = deps.findHarm(condition, control) !== null
+    if (!hasOtherCause && control.run !== null) return { outcome: 'harm', harm, repeat }
+    doubt ??= `A repeat with seed ${seed} showed harm ${hasOtherCause ? 'that has another cause' : 'whose cause is unknown'}.`
   }
   const why = doubt ?? (whyIdle === null ? null : `The fault had no effect in a repeat, because ${whyIdle}.`)
   return why === null ? { outcome: 'no-harm' } : { outcome: 'unknown', why }

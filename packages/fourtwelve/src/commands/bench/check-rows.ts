@@ -4,12 +4,13 @@ import { CHECK_STATUSES, type Check, type FileRow } from '@fourtwelve/benchmark'
 import {
   formatCondition,
   isCountedBy,
+  joinUnmet,
   listWrongJobs,
   UNCHECKED_REASONS,
   type LiveReport,
   type ReadCount,
 } from '@fourtwelve/report'
-import { isCountName } from '@fourtwelve/scenario'
+import { isCountName, type Unmet } from '@fourtwelve/scenario'
 import {
   count,
   countOutOf,
@@ -83,6 +84,14 @@ export function checkRows(rows: readonly FileRow[], missing: readonly string[]):
     reason: `${countOutOf(verdict === 'pass' ? total : worst.length, total, 'run')} ${finding}.`,
     problems,
   }
+}
+
+/** Names what a table has not tested. With `--strict`, a condition that never occurred leaves a pass undecided. */
+export function addUnmet(check: TableCheck, unmet: readonly Unmet[], isStrict: boolean): TableCheck {
+  if (unmet.length === 0) return check
+  const isUndecided = isStrict && check.verdict === 'pass' && unmet.some(({ occurred }) => !occurred)
+  const reason = `${check.reason} Not tested: ${joinUnmet(unmet)}.`
+  return { ...check, verdict: isUndecided ? 'inconclusive' : check.verdict, reason }
 }
 
 export const formatCheck = ({ verdict, reason, problems }: TableCheck, style: TextStyle): Section => [

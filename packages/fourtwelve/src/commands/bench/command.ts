@@ -73,7 +73,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--out <dir>', 'directory for the chart and the tables; earlier ones are replaced', 'fourtwelve-bench')
     .addOption(new Option('--json', 'print JSON').conflicts('csv'))
     .option('--csv', 'print CSV')
-    .option('--strict', 'exit with 2 after UNKNOWN, which means that the figures are not valid')
+    .option('--strict', 'exit with 2 if the figures are not valid, or if --check has missed a condition or setting')
     .option('-v, --verbose', 'print all tables in full')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: BenchFlags) => {

@@ -2,7 +2,7 @@
 
 import type { Check, ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
-import type { Setting } from '@fourtwelve/scenario'
+import type { Setting, Unmet } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
 
 export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
@@ -36,6 +36,8 @@ export interface Outcome {
   readonly whyInvalid: string | undefined
   /** Maps each mitigation that has no row to the reason. */
   readonly notApplicable: Readonly<Record<string, string>>
+  /** `unmet` has the conditions of the file that some run has not met. The fixed job has none. */
+  readonly unmet?: readonly Unmet[]
   /** This command repeats the benchmark. */
   readonly command: string
   /** Maps the path of each file for `--out` to its text. */

@@ -7,18 +7,17 @@ import {
   describeNotApplied,
   findRangeWarning,
   judgeRun,
-  listConditionWarnings,
-  listUnrepeated,
   suggestHandOver,
+  warnOfUnmet,
   type LiveReport,
 } from '@fourtwelve/report'
-import { assessRange, sumPlannedTime } from '@fourtwelve/scenario'
+import { assessRange, findUnmetByAny, listUnmet, sumPlannedTime, type Unmet } from '@fourtwelve/scenario'
 import { count, formatScreen, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
-import { checkRows, formatCheck, warnOfUncheckedJobs } from './check-rows.ts'
+import { addUnmet, checkRows, formatCheck, warnOfUncheckedJobs } from './check-rows.ts'
 import { labelLag, measureRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { listSettings, listThresholds, planRows, type Plan } from './plan-rows.ts'
@@ -39,7 +38,8 @@ export async function benchOwnJobs(
   const rows: FileRow[] = []
   const warnings = [...plan.warnings]
   let staleReads = 0
-  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings, staleReads }, rows, io)
+  let unmet: readonly Unmet[] = []
+  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings, staleReads, unmet }, rows, io)
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
   const time = WARM_UP_TIME + plan.rows.length * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
@@ -58,7 +58,7 @@ export async function benchOwnJobs(
     signal?.throwIfAborted()
     rows.push(...measured)
     if (at === 0) warnings.push(...describeNotApplied(report.live.notApplied), ...warnOfRange(report))
-    warnings.push(...listConditionWarnings({ ...report, unmet: listUnrepeated(report) }))
+    unmet = findUnmetByAny([unmet, listUnmetLive(report)])
     staleReads += countUnrelatedStaleReads(report)
     if (report.evaluation.verdict === 'fail') warnings.push(`With ${row.name}: ${judgeRun(report).text}`)
     if (measured[0]?.check?.verdict === 'pass') warnings.push(...warnOfUncheckedJobs(row.name, report))
@@ -88,6 +88,7 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
     `--mitigation ${[...names].join(',')}`,
     byClient && '--by-client',
     check && '--check',
+    check && flags.strict && '--strict',
   ]
     .filter(Boolean)
     .join(' ')
@@ -96,16 +97,19 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
 function summarizeRows(
   file: string,
   flags: BenchFlags,
-  plan: Plan & { readonly staleReads: number },
+  plan: Plan & { readonly staleReads: number; readonly unmet: readonly Unmet[] },
   rows: readonly FileRow[],
   io: Io,
 ): Outcome {
-  const { scenario, notApplicable } = plan
+  const { scenario, notApplicable, unmet } = plan
   const result = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
-  const check = flags.check && checkRows(rows, flags.mitigation === undefined ? [] : Object.keys(notApplicable))
+  const missing = flags.mitigation === undefined ? [] : Object.keys(notApplicable)
+  const check = flags.check && addUnmet(checkRows(rows, missing), unmet, flags.strict === true)
+  // A setting and a range have their own warnings, which say what to do.
+  const others = unmet.filter(({ kind }) => kind !== 'setting' && kind !== 'lag')
   const show = (style: TextStyle): Screen => {
     const screen = summarizeFileJobs(result, style)
-    const warnings = [...new Set([...plan.warnings, ...(screen.warnings ?? [])])]
+    const warnings = [...new Set([...plan.warnings, ...warnOfUnmet('These runs', others), ...(screen.warnings ?? [])])]
     return { ...screen, warnings, ...(check && { verdict: formatCheck(check, style) }) }
   }
   const command = formatCommand(file, flags, plan)
@@ -134,12 +138,21 @@ function summarizeRows(
     rows: listFileRows(result),
     whyInvalid: explainInvalidFile(result),
     notApplicable,
+    unmet,
     command,
     files: rows.length === 0 ? {} : files,
     check,
     mainHints,
   }
 }
+
+const listUnmetLive = ({ scenario, run, live }: LiveReport): readonly Unmet[] => [
+  ...live.notApplied.map((name): Unmet => ({ kind: 'setting', name, occurred: false })),
+  ...listUnmet(scenario, run),
+  ...(assessRange(scenario, run, true) === null ? [] : [UNMET_RANGE]),
+]
+
+const UNMET_RANGE: Unmet = { kind: 'lag', name: 'the whole range of its lag', occurred: true }
 
 function warnOfRange(report: LiveReport): readonly string[] {
   const range = assessRange(report.scenario, report.run, true)

@@ -39,6 +39,7 @@ export function printOutcome(
     rows,
     not_applicable: Object.keys(notApplicable),
     not_applicable_reasons: notApplicable,
+    unmet_conditions: outcome.unmet ?? [],
     warnings: [...unused, ...warnings],
     command,
     complete: isComplete,

@@ -22,9 +22,10 @@ export interface BoundFlags {
 }
 
 export const createBoundOptions = (): readonly Option[] => [
-  new Option('--lag <a..b>', `with a file: the range of each standby's lag (default: ${DEFAULT_RANGE})`).argParser(
-    readRange,
-  ),
+  new Option(
+    '--lag <a..b>',
+    `with a file: the range of each standby's lag, without spikes (default: ${DEFAULT_RANGE}, plus the file's higher lags and spikes)`,
+  ).argParser(readRange),
   new Option(
     '--faults <names>',
     `with a file: the faults to inject, from ${PLANNED_FAULTS.join(', ')} (default: none)`,

@@ -129,7 +129,7 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
 function listSettings({ set = [], dialect, failover, skipIdleTime }: FuzzOptions): readonly Setting[] {
   const lag = set.find(([path]) => /^lag(\.|$)/.test(path))
   if (lag !== undefined)
-    throw new UserError(`--set ${lag[0]} has no effect, because fuzz chooses the lag: use --lag 0s..5s`)
+    throw new UserError(`--set ${lag[0]} is not for fuzz, which chooses the lag: use --lag 0s..5s, or edit the file`)
   const settings = [...set, ...convertFlag('server.switches.failover', failover)]
   if (!skipIdleTime) settings.push(...convertFlag('skip_idle_time', 'false', '--no-skip-idle-time'))
   return withDialect(dialect, settings)

@@ -1,7 +1,7 @@
 /** Implements `fourtwelve fuzz FILE`, which simulates a user's scenario under random lags and faults. */
 
 import { strandsClients } from '@fourtwelve/comparison'
-import { findObstacle, startFileTotals, type Bounds } from '@fourtwelve/fuzzer'
+import { findObstacle, listDroppedLags, startFileTotals, widenBounds, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import { describeSkippedChecks, type Shard } from '@fourtwelve/report'
 import {
@@ -17,6 +17,7 @@ import { count, shellQuote } from '@fourtwelve/text'
 import { createFileWarner, loadMitigation } from '../../inputs/load-mitigation.ts'
 import { digestOf, digestScenario } from '../../shards/digest.ts'
 import { listWordings } from '../../shards/legacy-scenarios.ts'
+import { listDigests } from '../../shards/part.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -46,6 +47,8 @@ import { resume } from './resume.ts'
 
 interface FileOptions extends PrintOptions {
   readonly bounds: Bounds
+  /** Without `--lag`, the bounds are widened to the file's own lag. */
+  readonly lag?: TimeRange
   readonly set: readonly Setting[]
   /**
    * The range of seeds to run. If it is absent, the search starts at `seed` and continues until a seed fails, a seed
@@ -68,19 +71,25 @@ const PROGRESS_INTERVAL_MS = 250
 const QUICK_JOBS_MAX = 20_000
 
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
-  const { bounds, mutant, mitigation, seeds, shard } = options
+  const { mutant, mitigation, seeds, shard } = options
   const mitigate = await loadMitigation(mitigation)
-  const { name, file, ownLag, stated } = loadFile(path, options.set, io)
+  const { name, file, ownLag, parsed, stated } = loadFile(path, options.set, io)
+  const bounds = options.lag === undefined ? widenBounds(options.bounds, parsed) : options.bounds
+  const kept = listKeptLags(bounds)
+  const isWidened = kept.length > 0 || bounds.lag.max > options.bounds.lag.max
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
   const mitigated = mitigate(interpretScenario(scenario), createFileWarner(path, io))
-  const head = {
-    kind: 'fuzz-file',
-    version: FILE_RESULT_VERSION,
-    command: writeCommand(path, options),
+  const lagless = {
     digest: digestScenario(stated, scenario, SEEDS_SINCE),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
     earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SEEDS_SINCE)),
+  }
+  const head = {
+    kind: 'fuzz-file',
+    version: FILE_RESULT_VERSION,
+    command: `${writeCommand(path, options)}${isWidened ? '' : ` --lag ${formatRange(bounds.lag)}`}`,
+    ...(isWidened ? { digest: digestOf(bounds, lagless.digest), earlier_digests: [] } : lagless),
   } as const
   const start: FileResult = {
     ...head,
@@ -91,6 +100,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     mutant,
     ...(mitigation === undefined ? {} : { mitigation }),
     lag: formatRange(bounds.lag),
+    ...(kept.length === 0 ? {} : { kept_lags: kept }),
     faults: bounds.faults,
     expectations: listExpectations(scenario),
     seeds_run: 0,
@@ -99,7 +109,12 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     ...startFileTotals(scenario, bounds),
     finding: null,
   }
-  const saved = openSavedPart(options.save, start, FILE_RESULT_FORMAT)
+  const saved = openSavedPart(
+    options.save,
+    start,
+    FILE_RESULT_FORMAT,
+    ({ version, digest }) => version < start.version && listDigests({ ...start, ...lagless }).includes(digest),
+  )
   let result = resume(saved.earlier, start, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
   const warnings = [
     ...describeSkippedChecks(scenario, false),
@@ -109,7 +124,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   ]
   const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
   if (result.finished) return print()
-  const task = { file, ownLag, bounds, mutant, mitigation }
+  const task = { file, ownLag, bounds, dropped: listDroppedLags(bounds, parsed), mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
   const [began, line] = [io.now(), startProgressLine(io, `fuzzing ${path}`)]
@@ -166,7 +181,7 @@ const describeTimeUp = ({ time, seed }: FileOptions): string =>
 
 async function shrinkSeed(
   seed: number,
-  task: Pick<FileTask, 'file' | 'ownLag' | 'bounds' | 'mutant' | 'mitigation'>,
+  task: Pick<FileTask, 'file' | 'ownLag' | 'bounds' | 'dropped' | 'mutant' | 'mitigation'>,
 ): Promise<FileFinding> {
   const plan = { first: seed, step: 1, count: 1, milliseconds: null }
   const found = await runFuzzThread<FileSeedRun, FileFound>({ ...task, ...plan, shrinks: true }, () => undefined)
@@ -208,6 +223,11 @@ const listPlatformWarnings = (scenario: Scenario): readonly string[] =>
     ? ['On this platform, open connections stay on a former active node. Only compare simulates that.']
     : []
 
+const listKeptLags = ({ higherLags = {}, spikes }: Bounds): readonly string[] => [
+  ...Object.entries(higherLags).map(([name, lag]) => `up to ${formatDuration(lag)} on ${name}`),
+  ...(spikes === undefined ? [] : [`spikes of ${formatDuration(spikes.add)} every ${formatDuration(spikes.every)}`]),
+]
+
 const formatRange = ({ min, max }: TimeRange): string => `${formatDuration(min)}..${formatDuration(max)}`
 
 const listExpectations = ({ expect, steps }: Scenario): readonly string[] => [
@@ -228,5 +248,5 @@ function writeCommand(path: string, { bounds, set, seeds, seed, time, mutant, mi
       ? ['--for', formatDuration(time), '--seed', `${seed}`]
       : ['--seeds', `${seeds.from}..${seeds.to}`]),
   ]
-  return `npx fourtwelve fuzz ${words.map(shellQuote).join(' ')} --lag ${formatRange(bounds.lag)}`
+  return `npx fourtwelve fuzz ${words.map(shellQuote).join(' ')}`
 }

@@ -8,6 +8,7 @@ import {
   findStorageWarnings,
   readScenarioValue,
   type ReadText,
+  type Scenario,
   type Setting,
 } from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
@@ -23,6 +24,8 @@ interface LoadedFile {
   readonly file: JsonObject
   /** The file's `lag` is kept apart from `file`, because the fuzzer chooses other lags. */
   readonly ownLag: JsonValue | undefined
+  /** `parsed` is the scenario with the file's own lag. */
+  readonly parsed: Scenario
   /**
    * The file with the user's own thresholds, even if they check nothing. The digest of a saved part is computed from
    * it, so that parts from earlier releases still match.
@@ -55,7 +58,7 @@ export function loadFile(path: string, set: readonly Setting[], io: Io): LoadedF
   const value = readScenarioValue('text' in read ? read.text : '', set)
   const { lag: ownLag, ...file } = resolveTraces(prepareFile(value, scenario), dirname(path))
   const stated = scenario.expect.thresholds.length === 0 ? file : { ...file, expect: value['expect'] ?? null }
-  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag, stated }
+  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag, parsed: scenario, stated }
 }
 
 /**

@@ -11,7 +11,7 @@ import {
   type Scenario,
   type Setting,
 } from '@fourtwelve/scenario'
-import { checkRange, tryCondition } from '@fourtwelve/scenario/simulated'
+import { checkRange, tryConditions } from '@fourtwelve/scenario/simulated'
 
 /** Describes a run of the same file. Unless `keepsLagFlag` is true, `set` replaces the flag `--lag`. */
 export interface RunVariant {
@@ -54,15 +54,15 @@ function addUnmetConditions(report: RunReport, file: RepeatedFile): RunReport {
   const vary = ({ trial, settings }: Repeat): RunVariant => createVariant(scenario, file.set, trial, settings)
   const deps = {
     firstEvents: events,
-    seed: scenario.seed,
-    conditions: conditions.length,
+    scenario,
     written: file.readWritten(),
     load: (repeat: Repeat) => file.load(vary(repeat)),
+    findHarm: findHarm.bind(null, scenario),
   }
-  const unmet = conditions.map((condition) => {
-    const result = tryCondition(condition, { ...deps, findHarm: (ended) => findHarm(scenario, condition, ended) })
-    return { ...condition, ...result, repro: result.outcome === 'harm' ? file.writeCommand(vary(result.repeat)) : null }
-  })
+  const unmet = tryConditions(conditions, deps).map((tried) => ({
+    ...tried,
+    repro: tried.outcome === 'harm' ? file.writeCommand(vary(tried.repeat)) : null,
+  }))
   return { ...report, unmet }
 }
 
@@ -76,8 +76,9 @@ function createVariant(
   const [path, value = ''] = set.at(-1) ?? []
   // A mapping may also list links, so only a plain lag is dropped in favor of the trial's.
   const isReplaced = !keepsLagFlag && path === 'lag' && trial.default !== null && !value.includes(':')
+  const paths = new Set(more.map(([replaced]) => replaced))
   const settings = [
-    ...(isReplaced ? set.slice(0, -1) : set),
+    ...(isReplaced ? set.slice(0, -1) : set).filter(([given]) => !paths.has(given)),
     ...(keepsLagFlag ? [] : writeLagSettings(scenario, trial)),
     ...more,
     // A condition that does not hold in the repeat would make the run inconclusive, and hide the missed threshold.

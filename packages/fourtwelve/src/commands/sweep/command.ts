@@ -157,7 +157,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   }
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 11,
+    version: 12,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',

@@ -9,7 +9,7 @@ import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { escapeXml } from '../escape.ts'
 import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
-import { findConditionWarning, findRepeatCommand, listIdleFaults } from './unmet-text.ts'
+import { findConditionWarning, findRepeatCommand, listIdleFaults, nameUnmet } from './unmet-text.ts'
 import type { RunReport } from './run-report.ts'
 
 export type JunitSuite =
@@ -156,7 +156,7 @@ function rangeCases(report: RunReport): Case[] {
 const listUnmetCases = (report: RunReport): Case[] =>
   (report.unmet ?? []).flatMap((condition) => {
     const warning = findConditionWarning(report, condition)
-    const named = { name: `repeats of the run with ${condition.name}`, seconds: 0, message: warning ?? '' }
+    const named = { name: `repeats of the run with ${nameUnmet(condition)}`, seconds: 0, message: warning ?? '' }
     return condition.outcome === 'harm' ? [] : [{ ...named, outcome: warning === null ? 'passed' : 'skipped' }]
   })
 

@@ -3,7 +3,7 @@
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { describeTrialLag, findRangeWarning } from './range-text.ts'
 import type { ReportedCondition, ReportedRange, RunReport } from './run-report.ts'
-import { findConditionWarning } from './unmet-text.ts'
+import { findConditionWarning, nameUnmet } from './unmet-text.ts'
 
 export interface LagRangeJson {
   /** Further runs have confirmed the thresholds that a single job can violate up to this lag, unless it is null. */
@@ -40,7 +40,7 @@ export interface UnmetJson extends Pick<ReportedCondition, 'kind' | 'name' | 're
 
 export const formatUnmetJson = (report: RunReport, condition: ReportedCondition): UnmetJson => ({
   kind: condition.kind,
-  name: condition.name,
+  name: nameUnmet(condition),
   harm: condition.outcome === 'harm' ? condition.harm : null,
   repro: condition.repro,
   warning: findConditionWarning(report, condition),

@@ -1,23 +1,21 @@
 /** Judges and describes the conditions that a file states, but that its run has not met. */
 
-import { formatDuration } from '@fourtwelve/protocol'
 import {
   describeFault,
-  endsTooEarly,
   isAbsolute,
   isUncheckedStep,
   isUpperLimit,
   isWithinLimit,
   limitsShare,
-  listPlannedFaults,
+  listMissedFaults,
   listUnmetConditions,
-  readTimeline,
   type Scenario,
   type Threshold,
+  type Unmet,
   type UnmetCondition,
 } from '@fourtwelve/scenario'
 import type { RepeatResult } from '@fourtwelve/scenario/simulated'
-import { joinWords } from '@fourtwelve/text'
+import { count, joinWords } from '@fourtwelve/text'
 import { findRangeDoubt } from './range-doubt.ts'
 import { adviseDuration, describeTrialLag } from './range-text.ts'
 import type { ReportedCondition, RunReport } from './run-report.ts'
@@ -46,6 +44,24 @@ export function findHarm(
   return ofJobs ?? (missed[0] === undefined ? null : `the run missed ${missed[0].text}`)
 }
 
+/** The result completes the sentence "This run did not test …". */
+export const nameUnmet = ({ kind, name, occurred }: Unmet): string =>
+  occurred && ['spike', 'repeated-fault', 'trace'].includes(kind) ? `other moments for ${name}` : name
+
+/** A sentence names at most this many conditions, so that it stays short. */
+const NAMED_MAX = 3
+
+/** Names the conditions, beginning with those that never occurred. */
+export function joinUnmet(unmet: readonly Unmet[]): string {
+  const names = unmet.toSorted((a, b) => Number(a.occurred) - Number(b.occurred)).map(nameUnmet)
+  const others = count(names.length - NAMED_MAX + 1, 'more condition')
+  return joinWords(names.length > NAMED_MAX ? [...names.slice(0, NAMED_MAX - 1), `${others} (see --json)`] : names)
+}
+
+/** Returns the one warning of a command that does not repeat its runs. `subject` names those runs. */
+export const warnOfUnmet = (subject: string, unmet: readonly Unmet[] = []): readonly string[] =>
+  unmet.length === 0 ? [] : [`${subject} did not test ${joinUnmet(unmet)}. To check that, use \`fourtwelve run\`.`]
+
 /** Lists the unmet conditions of a live run, which is never repeated. */
 export const listUnrepeated = ({ scenario, run }: RunReport): readonly ReportedCondition[] =>
   listUnmetConditions(scenario, run).map((condition) => ({
@@ -73,12 +89,21 @@ export function describeHarm(report: RunReport): string | null {
     'repeated-fault': 'In a repeat with that fault',
     'fault-range': `In a repeat with a lag of ${joinWords([...new Set(settings.map(([, lag]) => lag))])}`,
     'step-range': `At a lag of ${describeTrialLag(trial)}`,
+    trace: 'In a repeat with that lag',
   }
-  return `This run did not test ${found.name}. ${where[found.kind]}, ${found.harm}.`
+  return `This run did not test ${nameUnmet(found)}. ${where[found.kind]}, ${found.harm}.`
 }
 
 export function describeTriedConditions(report: RunReport): readonly string[] {
-  const names = (report.unmet ?? []).flatMap((one) => (findConditionWarning(report, one) === null ? [one.name] : []))
+  const tried = (report.unmet ?? []).filter((one) => findConditionWarning(report, one) === null)
+  const faults = tried.filter(({ kind }) => kind === 'repeated-fault')
+  const names =
+    faults.length > 1
+      ? [
+          ...tried.filter(({ kind }) => kind !== 'repeated-fault').map(nameUnmet),
+          count(faults.length, 'repeated fault'),
+        ]
+      : tried.map(nameUnmet)
   return names.length === 0 ? [] : [`Repeats of the run tried ${joinWords(names)}.`]
 }
 
@@ -88,8 +113,8 @@ const allowsSome = (threshold: Threshold): boolean =>
 
 /** Says what remains unknown about a condition that no repeat has shown to be harmful, or returns null. */
 export function findConditionWarning({ scenario }: RunReport, condition: ReportedCondition): string | null {
-  const { kind, name, needed, outcome } = condition
-  const start = `This run did not test ${name}`
+  const { kind, needed, outcome } = condition
+  const start = `This run did not test ${nameUnmet(condition)}`
   const isLongEnough = needed !== null && needed <= (scenario.duration ?? 0)
   const mayEndEarly = scenario.clients.some(({ flowsMax }) => flowsMax !== null)
   const advice = needed === null || (isLongEnough && !mayEndEarly) ? null : adviseDuration({ needed, mayEndEarly })
@@ -113,18 +138,5 @@ export function listConditionWarnings(report: RunReport, max: number = WARNINGS_
     : [...all.slice(0, max - 1), `\`run --json\` prints ${all.length - max + 1} more such warnings.`]
 }
 
-export function listIdleFaults({ scenario, run, unmet = [] }: RunReport): readonly string[] {
-  return listPlannedFaults(scenario).flatMap(({ fault, row, path }) => {
-    if (unmet.some((one) => path === `faults.${one.row}`)) return []
-    const injection = run.measurements.findInjection(fault)
-    const name = `\`${describeFault(fault, null)}\``
-    if (injection?.idle != null) return [`The fault ${name} had no effect, because ${injection.idle.reason}.`]
-    if (row.kind === 'repeated' && endsTooEarly(row))
-      return [`The fault ${name} can never come: lower its \`every\`, or raise its \`until\`.`]
-    if (row.kind !== 'once') return []
-    const { end, stepsEnd } = readTimeline(scenario, run)
-    // A fault after the last request still matters to a cooldown, which checks the recovery.
-    const isLate = injection === null || (scenario.cooldown === 0 && row.at > Math.max(end, stepsEnd))
-    return isLate ? [`The fault ${name} is due at ${formatDuration(row.at)}, after the last request.`] : []
-  })
-}
+export const listIdleFaults = ({ scenario, run, unmet = [] }: RunReport): readonly string[] =>
+  listMissedFaults(scenario, run, unmet).map(({ fault, why }) => `The fault \`${describeFault(fault, null)}\` ${why}.`)

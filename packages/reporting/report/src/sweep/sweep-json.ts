@@ -6,6 +6,7 @@
  */
 
 import { breakPoints, type AxisName, type BreakPointKind } from '@fourtwelve/comparison'
+import { findUnmetByAny, type Unmet } from '@fourtwelve/scenario'
 import { count } from '@fourtwelve/text'
 import { addOutdatedShares, formatLagMs, type FigureRow, type SituationFigures } from '../compare/comparison-rows.ts'
 
@@ -22,8 +23,9 @@ export interface SweepJson {
    * and the limits on writes also apply to the tokens that jobs create.
    * Format 11 has rows of model 8, in which a Vault standby tries a write before it forwards it. It adds the
    * `kept_lags` of points.
+   * Format 12 has rows of model 9, with corrected Java presets and rules of forwarding. It adds `unmet_conditions`.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
   readonly release?: string
   /** The command that repeats the sweep. It is the same for all shards. */
@@ -48,6 +50,8 @@ export interface SweepJson {
   readonly axis: AxisName
   readonly points: readonly SweepPoint[]
   readonly break_points: readonly SweepBreakPoint[]
+  /** This list joins those of all rows. It is absent before format 12. */
+  readonly unmet_conditions?: readonly Unmet[]
 }
 
 export interface Shard {
@@ -71,10 +75,12 @@ export type SweepRow = FigureRow &
   Partial<SituationFigures> & {
     /** The SWEEP_MODEL of the release that has simulated the row. It is absent if that was 1.4.0 or older. */
     readonly model?: number
+    /** No run of this row has met these conditions of the file. The field is absent if there are none. */
+    readonly unmet_conditions?: readonly Unmet[]
   }
 
 /** Raise this number when a release corrects how points are sampled or computed, so that saved points get a mark. */
-export const SWEEP_MODEL = 8
+export const SWEEP_MODEL = 9
 
 /** The load of a row from 1.3.0 or older lacks forwarding and standbys, and can be too high or too low. */
 const hasLoadOfEachNode = (row: SweepRow): boolean => row.standby_busy !== undefined
@@ -99,7 +105,7 @@ export const AXIS_KEYS: Readonly<Record<AxisName, 'lag_ms' | 'standbys' | 'jobs_
   rate: 'jobs_per_second',
 }
 
-export type SweepHead = Omit<SweepJson, 'points' | 'break_points'>
+export type SweepHead = Omit<SweepJson, 'points' | 'break_points' | 'unmet_conditions'>
 
 /** `points` may have any order, and several entries for the same place. */
 export function sweepJson(head: SweepHead, points: readonly SweepPoint[]): SweepJson {
@@ -117,7 +123,9 @@ export function sweepJson(head: SweepHead, points: readonly SweepPoint[]): Sweep
         (a.jobs_per_second ?? 0) - (b.jobs_per_second ?? 0) ||
         (a.lag_ms ?? 0) - (b.lag_ms ?? 0),
     )
-  return { ...head, points: sorted, break_points: breakPointsOf(head, sorted) }
+  const unmet = findUnmetByAny(sorted.flatMap(({ rows }) => rows.map((row) => row.unmet_conditions ?? [])))
+  const result = { ...head, points: sorted, break_points: breakPointsOf(head, sorted) }
+  return head.version < 12 ? result : { ...result, unmet_conditions: unmet }
 }
 
 /** The points of each curve: one mitigation, and the same values on all axes but one. */

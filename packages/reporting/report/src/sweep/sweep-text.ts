@@ -7,6 +7,7 @@ import { jobText } from '../compare/comparison-report.ts'
 import { groupByReason } from '../compare/comparison-text.ts'
 import { addOutdatedShares, formatJobTime, formatLagMs, percent } from '../compare/comparison-rows.ts'
 import { applyCurrentWording } from '../released-wording.ts'
+import { warnOfUnmet } from '../run/unmet-text.ts'
 import { describeKeptLags } from './kept-lags.ts'
 import {
   AXIS_KEYS,
@@ -147,7 +148,10 @@ function warnOfBusyNode(rows: readonly SweepRow[]): readonly string[] {
 export function listSweepGaps(sweep: SweepJson): readonly string[] {
   const { shard, left_out: leftOut = {} } = sweep
   const reasons = Object.entries(leftOut).map(([mitigation, reason]) => ({ mitigation, reason }))
+  const { unmet_conditions: unmet = [], points } = sweep
+  const isUnmetByAll = points.every(({ rows }) => rows.every((row) => row.unmet_conditions?.length === unmet.length))
   return [
+    ...warnOfUnmet(isUnmetByAll ? 'These runs' : 'The runs of some points', unmet),
     ...describeOlderModel(sweep),
     ...groupByReason('Left out', reasons),
     ...(shard === null ? [] : [`This is only part ${shard.place} of ${shard.of}.`]),
