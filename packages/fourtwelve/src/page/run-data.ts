@@ -30,6 +30,7 @@ export function runData(report: RunReport, { file, recording, command, isChanged
     reason: text,
     scenario: runtime === 'live' ? null : scenario,
     lag: lag === null ? null : lag / MICROS_PER_MS,
+    ...(runtime === 'live' && { liveLag: scenario.lag }),
     zones: zoneKindsOf(scenario),
     hasClients: scenario.clients.length > 0,
     unit: 'job',

@@ -4,6 +4,7 @@ import { APP_MARK, findCauseOfSimilarRun, listAnswers, renderPage, simulate } fr
 import { parseScenario } from '@fourtwelve/scenario'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { getHandleLag } from '../dist/lag/handle-lag.js'
 import { createRunState } from '../dist/report/run-store.js'
 
 const GIVEN = `
@@ -28,11 +29,12 @@ const READER = jobs('{ get: secret/data/app, node: n1 }')
 const kill = (node: string, at: number): string => `{ at: ${at}s, for: 500ms, do: kill, target: ${node} }`
 const STEP_DOWN = 'faults: [{ at: 2s, do: step-down }]\n'
 
-function run(text: string, mitigation: string | null = null) {
-  const { scenario, problems } = parseScenario(GIVEN + text, { file: 's' })
+function run(text: string, mitigation: string | null = null, lag = '300ms') {
+  const { scenario, problems } = parseScenario(GIVEN.replace('300ms', lag) + text, { file: 's' })
   expect(problems).toBeUndefined()
   const result = simulate({ scenario, mitigation, needsCause: mitigation === null })
-  return { ...result, scenario, view: 'run', unit: 'job', lag: 300, verdict: null, violation: null, hasClients: true }
+  const data = { view: 'run', unit: 'job', verdict: null, violation: null, hasClients: true }
+  return { ...result, ...data, scenario, lag: getHandleLag(scenario.lag).time }
 }
 
 const readHeading = (data: object): string | undefined =>
@@ -98,6 +100,33 @@ faults: [{ at: 400ms, for: 1s, do: kill, target: n2 }]`,
   ],
 ])('names %s', (_, text, heading) => {
   expect(readHeading(run(text))).toMatch(heading)
+})
+
+it.each([
+  ['{ default: 5ms, links: { n0->n2: 2s } }', '5ms (2s on n0->n2)'],
+  ['300ms..1s', 'uniform, min 300ms, max 1s'],
+])('describes the lag %s as the terminal does, also for a live run', (lag, words) => {
+  const data = run(jobs(useToken('app')), null, lag)
+  expect(readHeading(data)).toContain(`The lag was ${words}. `)
+  expect(readHeading({ ...data, scenario: null, liveLag: data.scenario.lag })).toContain(`The lag was ${words}. `)
+})
+
+it('says that jobs fail without lag, if they succeed only without network and disk delays', () => {
+  expect(run(jobs(useToken('app'))).cause.tests).toEqual([
+    'Simulated without lag: 20 of 20 jobs failed.',
+    'Simulated without network and disk delays, too: All 20 jobs succeeded.',
+  ])
+})
+
+it('removes spikes and the lags of links when the handle is at 0', () => {
+  const lag = '{ default: 300ms, links: { n0->n2: raft }, spikes: { every: 1s, add: 2s, for: 500ms } }'
+  const { scenario, cause } = run(`network: { client: 5ms }\n${jobs(useToken('app'))}`, null, lag)
+  expect(cause.tests).toEqual(['Simulated without lag: All 20 jobs succeeded.'])
+  expect(simulate({ scenario, mitigation: null, lag: 0 }).totals).toMatchObject({ jobs: 20, failed: 0 })
+})
+
+it('keeps a time together with its unit', () => {
+  expect(renderPage(APP_MARK, run(jobs(useToken('app'))))).toContain('<span class="with-unit">300 ms</span>')
 })
 
 it('offers less lag, and not a faster restart, if the lag explains most', () => {

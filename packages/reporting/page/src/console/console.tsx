@@ -3,6 +3,7 @@
 import type { NodeStatusJson } from '@fourtwelve/runtime-contract'
 import { clusterName, dialectOf } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { Bar } from '../frame/bar.tsx'
 import { useWidth } from '../frame/use-width.ts'
 import { FaultForm, LastingFaults } from './fault-form.tsx'
@@ -37,8 +38,10 @@ export function ConsoleView({ state }: { readonly state: Console }): JSX.Element
           <div>
             <h1 class="sentence">
               {sentence.subject}
-              {sentence.strong === '' ? null : <b class={sentence.isProblem ? 'bad' : ''}>{sentence.strong}</b>}
-              {sentence.rest}
+              {sentence.strong === '' ? null : (
+                <b class={sentence.isProblem ? 'bad' : ''}>{keepUnits(sentence.strong)}</b>
+              )}
+              {keepUnits(sentence.rest)}
             </h1>
             <VaultAddress state={state} figures={figures} />
             <Explanation state={state} hasRequests={requests.length > 0} />

@@ -1,6 +1,7 @@
 /** The lag as a word in a sentence that can be dragged. */
 
-import type { ComponentChildren, JSX } from 'preact'
+import type { JSX } from 'preact'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { dragAlongScale, type LagControl } from './lag-control.ts'
 
 /** The drag distance from no lag to the end of the scale. */
@@ -8,11 +9,11 @@ const PIXELS = 360
 
 interface LagWordProps {
   readonly control: LagControl
-  readonly children: ComponentChildren
+  readonly children: string
 }
 
 export const LagWord = ({ control, children }: LagWordProps): JSX.Element => (
   <span class="lag-word" {...dragAlongScale(control, PIXELS)}>
-    {children}
+    {keepUnits(children)}
   </span>
 )

@@ -3,6 +3,7 @@
 import type { Snippet } from '@fourtwelve/comparison'
 import { JOB_TERMS } from '@fourtwelve/text'
 import type { JSX } from 'preact'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { ClientTable } from '../frame/client-table.tsx'
 import type { PageAdvice } from '../simulator/advise.ts'
 import { shortenCost } from './shorten-cost.ts'
@@ -15,7 +16,7 @@ export const Badge = ({ advice }: { readonly advice: PageAdvice }): JSX.Element 
 export const Cost = ({ text }: { readonly text: string }): JSX.Element | null =>
   text === '' ? null : (
     <p class="cost">
-      <b>Cost:</b> {text}
+      <b>Cost:</b> {keepUnits(text)}
     </p>
   )
 
@@ -81,7 +82,7 @@ interface AdviceBodyProps {
 
 export const AdviceBody = ({ advice, isBrief = false }: AdviceBodyProps): JSX.Element => (
   <>
-    <p>{`${advice.text} ${advice.scope} ${JOB_TERMS}`}</p>
+    <p>{keepUnits(`${advice.text} ${advice.scope} ${JOB_TERMS}`)}</p>
     <Reasons advice={advice} />
     <OwnClients {...advice.ownClients} />
     <Snippets code={advice.code} />

@@ -3,6 +3,7 @@
 import type { DialectName } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { AdviceBody, BriefCost, Doubt, Snippets } from './advice.tsx'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { Bar } from '../frame/bar.tsx'
 import { formatLag } from '../frame/format.ts'
 import { DESKTOP, PHONE, type Geometry } from '../timeline/geometry.ts'
@@ -265,7 +266,7 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
     <aside class="answer">
       <Recommendation state={state} />
       <h2>{title}</h2>
-      <p>{key === 'none' && recorded.hasHandOver === true ? UNNOTICED : text}</p>
+      <p>{keepUnits(key === 'none' && recorded.hasHandOver === true ? UNNOTICED : text)}</p>
       {key !== 'none' && state.figures.value.missedHandOver > 0 ? (
         <p class="warning">
           This does not protect a hand-over: nothing tells the reader's standby which write it needs.

@@ -3,10 +3,11 @@
 import { joinWords } from '@fourtwelve/text'
 import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { listOutdated } from '../frame/wrong-words.ts'
 import type { Answer } from '../simulator/answers.ts'
 import { LagWord } from '../lag/lag-word.tsx'
-import { describeShownLag, type Playground } from './store.ts'
+import { describeShownLag, findShownLag, type Playground } from './store.ts'
 import { countWrong } from '../frame/fates.ts'
 import { nameOverloadedNode, type Figures } from '../lag/sweep-data.ts'
 
@@ -24,7 +25,13 @@ export function Sentence({ state }: { readonly state: Playground }): JSX.Element
   return (
     <>
       <h1 class="sentence">
-        <Words lag={lag} answer={state.current.value} figures={state.figures.value} isEstimate={state.isEstimate.value}>
+        <Words
+          lag={lag}
+          isUneven={isUneven(state)}
+          answer={state.current.value}
+          figures={state.figures.value}
+          isEstimate={state.isEstimate.value}
+        >
           <LagWord control={state}>{lagWords(state)}</LagWord>
         </Words>
       </h1>
@@ -37,6 +44,8 @@ export function Sentence({ state }: { readonly state: Playground }): JSX.Element
 
 const lagWords = (state: Playground): string => (state.lag.value === 0 ? 'keep up' : describeShownLag(state))
 
+const isUneven = (state: Playground): boolean => findShownLag(state)?.uneven !== undefined
+
 /** The sentence again, for screen readers: only after a change, and not for every step of a drag. */
 function Announcement({ state }: { readonly state: Playground }): JSX.Element | null {
   const { initial } = state.data
@@ -45,7 +54,13 @@ function Announcement({ state }: { readonly state: Playground }): JSX.Element | 
   const isMoving = state.drag.value !== null || state.isShowing.value
   if (!isMoving && (told.current !== null || lag !== initial.lag || current.key !== initial.answer))
     told.current = (
-      <Words lag={lag} answer={current} figures={figures} isEstimate={state.isEstimate.value}>
+      <Words
+        lag={lag}
+        isUneven={isUneven(state)}
+        answer={current}
+        figures={figures}
+        isEstimate={state.isEstimate.value}
+      >
         {lagWords(state)}
       </Words>
     )
@@ -54,6 +69,8 @@ function Announcement({ state }: { readonly state: Playground }): JSX.Element | 
 
 interface WordsProps {
   readonly lag: number
+  /** `isUneven` is true if the standbys have different lags. */
+  readonly isUneven: boolean
   readonly answer: Answer
   readonly figures: Figures
   readonly isEstimate: boolean
@@ -61,12 +78,12 @@ interface WordsProps {
   readonly children: ComponentChildren
 }
 
-function Words({ lag, answer, figures, isEstimate, children }: WordsProps): JSX.Element {
+function Words({ lag, answer, figures, isEstimate, children, ...props }: WordsProps): JSX.Element {
+  const [before, after] = props.isUneven ? ['the lag is', ''] : ['standbys are', ' behind']
   return (
     <>
-      When standbys {lag === 0 ? '' : 'are '}
-      {children}
-      {lag === 0 ? ', ' : ` behind ${answer.who}, `}
+      When {lag === 0 ? 'standbys' : before} {children}
+      {lag === 0 ? ', ' : keepUnits(`${after} ${answer.who}, `)}
       <Result figures={figures} isEstimate={isEstimate} />
     </>
   )

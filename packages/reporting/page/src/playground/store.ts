@@ -2,7 +2,7 @@
 
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { batch, computed, signal, type ReadonlySignal, type Signal } from '@preact/signals'
-import { describeLag, getHandleLag } from '../lag/handle-lag.ts'
+import { describeLag, getHandleLag, type HandleLag } from '../lag/handle-lag.ts'
 import { USUAL_SCALE } from '../lag/lag-scale.ts'
 import { fitJob, measureLag, type JobWindow } from '../timeline/fit-window.ts'
 import { firstProblem, type RecordedJob, type RecordedRequest, type Recording } from '../recording/recording.ts'
@@ -195,11 +195,11 @@ export function findFlow({ data, wanted }: Playground): string | null {
   return scenario !== null && Object.hasOwn(data.flows, scenario) ? scenario : null
 }
 
-/** Describes the lag, as in `about 28 ms`. The kind of lag is unknown until the workload's first run. */
-export function describeShownLag({ lag, recorded, wanted }: Playground): string {
+/** Returns the lag of the workload that is shown, which is unknown until the workload's first run. */
+export function findShownLag({ recorded, wanted }: Playground): HandleLag | null {
   const { plan } = recorded.value
-  return describeLag(
-    lag.value,
-    plan !== undefined && isSameWorkload(recorded.value, wanted.value) ? getHandleLag(plan) : null,
-  )
+  return plan !== undefined && isSameWorkload(recorded.value, wanted.value) ? getHandleLag(plan) : null
 }
+
+/** Describes the lag, as in `about 28 ms`. */
+export const describeShownLag = (state: Playground): string => describeLag(state.lag.value, findShownLag(state))

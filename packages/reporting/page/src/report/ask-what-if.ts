@@ -14,7 +14,7 @@ import type { RunState } from './run-store.ts'
 export function askWhatIf(state: RunState, simulator: SimulatorClient): void {
   const { data, asItRan, causeHandle, times, whatIf, limit, taskOf } = state
   if (data.scenario === null || !data.hasClients) return
-  if (causeHandle !== null && clientJobs(asItRan).some(isWrong)) limit.value = 'calculating'
+  if (causeHandle !== null && causeHandle.initial > 0 && clientJobs(asItRan).some(isWrong)) limit.value = 'calculating'
   const answers = listAnswers(data.scenario.server.dialect)
   whatIf.value = answers.map((answer) => ({ answer, times: '', outcomes: 'calculating' }))
   effect(() => {

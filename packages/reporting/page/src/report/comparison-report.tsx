@@ -1,12 +1,11 @@
 /** The report of a comparison: the advice, the alternatives, and the assumptions. */
 
-import { withMedianLag } from '@fourtwelve/runtime-contract'
 import { getStatedLag } from '@fourtwelve/comparison'
-import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { ComponentChildren, JSX } from 'preact'
 import { AdviceBody, Doubt } from '../playground/advice.tsx'
 import { Bar } from '../frame/bar.tsx'
-import { describeLag } from '../lag/handle-lag.ts'
+import { keepUnits } from '../frame/keep-units.tsx'
+import { changeLag, describeLag } from '../lag/handle-lag.ts'
 import { CopyLink } from '../frame/copy-link.tsx'
 import { lagOption } from '../lag/lag-option.ts'
 import { LagWord } from '../lag/lag-word.tsx'
@@ -103,7 +102,7 @@ function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element {
     <>
       <Heading class="sentence short">
         <Words state={state}>
-          {lag === null ? null : again === null ? <b>{text}</b> : <LagWord control={state}>{text}</LagWord>}
+          {lag === null ? null : again === null ? <b>{keepUnits(text)}</b> : <LagWord control={state}>{text}</LagWord>}
         </Words>
       </Heading>
       <p class="hidden" aria-live="polite">
@@ -138,21 +137,17 @@ function Words({ state, children }: WordsProps): JSX.Element {
   )
   const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : [...problems].join(', or ')}`
   const lag = state.lag.value
+  const behind = state.data.lag?.uneven === undefined ? <>standbys {children} behind</> : <>a lag of {children}</>
   if (mitigations.length === 0)
     return (
       <>
         The jobs as they are today
-        {children === null ? null : lag === 0 ? (
-          <>, when standbys {children}</>
-        ) : (
-          <>, with standbys {children} behind</>
-        )}
-        .
+        {children === null ? null : lag === 0 ? <>, when standbys {children}</> : <>, with {behind}</>}.
       </>
     )
   return (
     <>
-      {children === null ? null : lag === 0 ? <>When standbys {children}, </> : <>With standbys {children} behind, </>}
+      {children === null ? null : lag === 0 ? <>When standbys {children}, </> : <>With {behind}, </>}
       <b class={right > 0 ? 'ok' : 'bad'}>
         {children === null ? result.charAt(0).toUpperCase() + result.slice(1) : result}
       </b>{' '}
@@ -165,8 +160,7 @@ function Words({ state, children }: WordsProps): JSX.Element {
 /** Shows the command that reproduces the displayed figures. */
 function Command({ state }: { readonly state: ComparisonState }): JSX.Element | null {
   const { command, again } = state.data
-  const lag = micros(Math.round(state.lag.value * MICROS_PER_MS))
-  const option = again === null ? null : lagOption(withMedianLag(getStatedLag(again.scenario), lag))
+  const option = again === null ? null : lagOption(changeLag(getStatedLag(again.scenario), state.lag.value))
   const shown = again === null || state.isAsCompared.value ? command : option && `${again.command} ${option}`
   if (shown === null) return null
   return (

@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals'
 import type { RefCallback, JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { Badge, Cost, Snippets } from '../playground/advice.tsx'
 import { formatRoundTime, formatShare } from '../frame/format.ts'
 import { endsTooEarly } from '../timeline/fit-window.ts'
@@ -139,7 +140,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
               How to apply it, and its cost
             </button>
           )}
-          {again === null ? <span class="subtitle">{describeLimit(row.limit, claim)}</span> : null}
+          {again === null ? <span class="subtitle">{keepUnits(describeLimit(row.limit, claim))}</span> : null}
           <RunOpener row={row} state={state} />
         </th>
         {range !== null ? null : (

@@ -3,6 +3,7 @@
 import { isSuccessStatus } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { formatRunTime, formatTime } from '../frame/format.ts'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { explainStaleRead } from '../timeline/steps.ts'
 import { isOutdated, isRefused, type RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
@@ -38,7 +39,7 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
               <td class={isSuccessStatus(request.status) ? (isOutdated(request) ? 'old' : '') : 'bad'}>
                 {request.status === 0 ? 'lost' : request.status}
               </td>
-              <td>{explainStaleRead(request, state.recording.value) || explain(request)}</td>
+              <td>{keepUnits(explainStaleRead(request, state.recording.value) || explain(request))}</td>
             </tr>
           ))}
         </tbody>

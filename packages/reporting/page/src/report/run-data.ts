@@ -1,5 +1,6 @@
 /** The report of one run: what happened, and the scenario to run it again. */
 
+import { getStatedLag } from '@fourtwelve/comparison'
 import { isSuccessStatus } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ZoneKinds } from '../timeline/marks.ts'
@@ -22,6 +23,8 @@ export interface RunData {
   readonly mitigation?: string
   /** The median lag of the slowest standby in milliseconds. Null if it is not known. */
   readonly lag: number | null
+  /** `liveLag` is the stated lag of a live run, whose `scenario` is null. */
+  readonly liveLag?: Scenario['lag']
   readonly zones: ZoneKinds
   /** Whether the scenario has clients, to which the page can apply mitigations. */
   readonly hasClients: boolean
@@ -34,6 +37,11 @@ export interface RunData {
   /** The command that repeats the run or the check, or null if there is none. */
   readonly command: string | null
 }
+
+export const findStatedLag = ({ scenario, liveLag }: RunData): Scenario['lag'] | undefined =>
+  scenario === null ? liveLag : getStatedLag(scenario)
+
+export const isLagUneven = (data: RunData): boolean => (findStatedLag(data)?.links.length ?? 0) > 0
 
 /** Turns each operation of a history into a job of its own. */
 export function withOperations(recording: Recording): Recording {

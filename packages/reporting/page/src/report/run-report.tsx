@@ -20,7 +20,7 @@ import { Brackets } from './brackets.tsx'
 import { Jump } from './jump.tsx'
 import { lastingFaults } from './lasting-faults.ts'
 import { Requests } from './requests.tsx'
-import { clientJobs } from './run-data.ts'
+import { clientJobs, isLagUneven } from './run-data.ts'
 import { Handles, RunSentence } from './run-sentence.tsx'
 import { selectRunJob, showViolation, type RunState } from './run-store.ts'
 import { WhatIfList } from './what-if.tsx'
@@ -205,6 +205,7 @@ function Picture({ state, job }: { readonly state: RunState; readonly job: Recor
   const perPixel = length / (size.width - before - after)
   const window = { from: began - before * perPixel, to: began + length + after * perPixel }
   const nth = state.job.value + (recording.hasSteps ? 0 : 1)
+  const commonLag = endsTooEarly(recording, job, stated) ? stated : choosePreviewLag(state)
   const moveTo = (time: number): void => {
     state.cursor.value = time
   }
@@ -219,7 +220,7 @@ function Picture({ state, job }: { readonly state: RunState; readonly job: Recor
         cursor={state.cursor}
         onMove={moveTo}
         kinds={state.zones.value}
-        lag={endsTooEarly(recording, job, stated) ? stated : choosePreviewLag(state)}
+        lag={isLagUneven(state.data) ? null : commonLag}
         heads={isPhone ? 'inside' : 'left'}
         hasOthers={true}
         label={nth === 0 ? 'The steps in time' : `Job ${nth} in time`}

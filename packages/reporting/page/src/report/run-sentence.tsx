@@ -2,7 +2,8 @@
 
 import type { JSX } from 'preact'
 import { formatLag } from '../frame/format.ts'
-import { describeLag, getHandleLag, type HandleLag } from '../lag/handle-lag.ts'
+import { keepUnits } from '../frame/keep-units.tsx'
+import { describeLag, describePlan, getHandleLag } from '../lag/handle-lag.ts'
 import { listCausingFaults } from '../recording/problems.ts'
 import { isOutdated } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
@@ -10,7 +11,7 @@ import { LagWord } from '../lag/lag-word.tsx'
 import { describeFaults, type Handle } from './cause.ts'
 import { describeStaleReads, refusedText, resultText } from '../frame/result-text.ts'
 import { nodeOf } from './lasting-faults.ts'
-import { clientJobs } from './run-data.ts'
+import { clientJobs, findStatedLag, isLagUneven } from './run-data.ts'
 import { showAsItRan, type RunState } from './run-store.ts'
 
 export function RunSentence({ state }: { readonly state: RunState }): JSX.Element {
@@ -53,36 +54,33 @@ function Causes({ state }: { readonly state: RunState }): JSX.Element {
 
 function Stall({ state: { fault, stall } }: { readonly state: RunState }): JSX.Element | null {
   if (fault === null) return null
+  const time = formatLag(stall?.lag.value ?? fault.ended - fault.began)
   return (
     <>
-      {fault.node} {fault.past} for <Time handle={stall} initial={fault.ended - fault.began} />.{' '}
+      {fault.node} {fault.past} for <Time handle={stall} text={time} />.{' '}
     </>
   )
 }
 
-function Lag({ state }: { readonly state: RunState }): JSX.Element | null {
-  const { lag } = state
-  const initial = lag?.initial ?? state.data.lag
-  if (initial === null) return null
-  const stated = state.data.scenario === null ? null : getHandleLag(state.data.scenario.lag)
+/** A lag that differs between standbys or over time gets the terminal's description, because one time would mislead. */
+function Lag({ state: { lag, data } }: { readonly state: RunState }): JSX.Element | null {
+  const time = lag?.lag.value ?? data.lag
+  if (time === null) return null
+  const plan = findStatedLag(data)
+  const stated = plan === undefined ? null : getHandleLag(plan)
+  const isPlan = plan !== undefined && stated?.kind === 'random'
   return (
     <>
-      Standbys were <Time handle={lag} initial={initial} stated={stated} /> behind.{' '}
+      {isPlan ? 'The lag was ' : 'Standbys were '}
+      <Time handle={lag} text={isPlan ? describePlan(time, plan) : describeLag(time, stated)} />
+      {isPlan ? '. ' : ' behind. '}
     </>
   )
 }
 
-interface TimeProps {
-  /** The control for dragging the time, or null if the time cannot be changed. */
-  readonly handle: Handle | null
-  readonly initial: number
-  readonly stated?: HandleLag | null
-}
-
-function Time({ handle, initial, stated = null }: TimeProps): JSX.Element {
-  if (handle === null) return <b>{formatLag(initial)}</b>
-  return <LagWord control={handle}>{describeLag(handle.lag.value, stated)}</LagWord>
-}
+/** Shows a time, which can be dragged if it has a handle. */
+const Time = ({ handle, text }: { readonly handle: Handle | null; readonly text: string }): JSX.Element =>
+  handle === null ? <b>{keepUnits(text)}</b> : <LagWord control={handle}>{text}</LagWord>
 
 /**
  * Sliders for the fault's duration and the lag. They work with a keyboard, and offer the lag even if a fault is the
@@ -96,7 +94,9 @@ export function Handles({ state }: { readonly state: RunState }): JSX.Element | 
       {stall === null || fault === null ? null : (
         <Slider handle={stall} label={`How long ${fault.node} ${fault.past}`} />
       )}
-      {lag === null ? null : <Slider handle={lag} label="Lag of the standbys" />}
+      {lag === null ? null : (
+        <Slider handle={lag} label={`Lag of the ${isLagUneven(state.data) ? 'slowest standby' : 'standbys'}`} />
+      )}
       {state.data.hasClients || state.isAsItRan.value ? null : (
         <button type="button" class="jump" onClick={() => showAsItRan(state)}>
           as it ran

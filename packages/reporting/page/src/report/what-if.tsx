@@ -6,6 +6,7 @@
 import { batch } from '@preact/signals'
 import type { JSX } from 'preact'
 import { formatLag, formatTime } from '../frame/format.ts'
+import { keepUnits } from '../frame/keep-units.tsx'
 import { isSameJob, type RecordedJob } from '../recording/recording.ts'
 import { MarkIcon } from '../timeline/shapes.tsx'
 import { resultText } from '../frame/result-text.ts'
@@ -91,7 +92,7 @@ function Limit({ state }: { readonly state: RunState }): JSX.Element | null {
         {isEnough
           ? limit === 0
             ? ' all jobs work only without it'
-            : ` all jobs work up to ${formatLag(limit)}`
+            : keepUnits(` all jobs work up to ${formatLag(limit)}`)
           : limit === 'calculating'
             ? CALCULATING
             : 'would not make all jobs work'}
@@ -131,7 +132,7 @@ function Fate({
   const others = kind === 'ok' ? outcomes.jobs.filter(({ outcome }) => outcome !== 'right').length : 0
   return (
     <td class={kind}>
-      <MarkIcon kind={kind} /> {texts[found.outcome]}
+      <MarkIcon kind={kind} /> {keepUnits(texts[found.outcome])}
       {others === 0 ? '' : `, but ${others} of ${outcomes.jobs.length} jobs fail or read stale data`}
     </td>
   )

@@ -51,7 +51,7 @@ function testCause(scenario: Scenario, recording: Recording): Cause {
   const suspects = listSuspects(scenario)
   const hasFaults = suspects.length > 0
   const withoutFaults = hasFaults ? record(removeFaults(scenario, suspects)) : recording
-  const [instant, withoutLag] = recordWithoutLag(scenario)
+  const [instant, withoutLag, lagTests] = recordWithoutLag(scenario)
   const cured = [withoutFaults, withoutLag].find((variant) => measureProblems(variant) === 0)
   const withoutBoth = cured ?? (hasFaults ? record(removeFaults(instant, suspects)) : withoutLag)
   // Another lag also shifts the jobs, which can then miss a short fault by chance. A lag that does no harm without the
@@ -63,13 +63,13 @@ function testCause(scenario: Scenario, recording: Recording): Cause {
   }
   const faults = findFaults()
   const isLagFirst = isLag && (faults.length === 0 || measureProblems(withoutLag) < measureProblems(withoutFaults))
-  const tests = [...(hasFaults ? [describeTest('faults', withoutFaults)] : []), describeTest('lag', withoutLag)]
+  const tests = [hasFaults ? [describeTest('faults', withoutFaults)] : [], lagTests]
   return {
     isLag,
     isLagFirst,
     faults,
     error: describeCommonError(withoutBoth),
-    tests: isLagFirst ? tests.toReversed() : tests,
+    tests: (isLagFirst ? tests.toReversed() : tests).flat(),
   }
 }
 
@@ -104,19 +104,22 @@ function record(scenario: Scenario): Recording {
 const showsLag = ({ requests }: Recording): boolean => requests.some((each) => isRefused(each) || isOutdated(each))
 
 /**
- * Returns the scenario without lag, and its recording. Even at a lag of 0, a request can overtake a write that is on
- * the network or a disk. Their delays are removed only if that happens, because they can also cause timeouts.
+ * Returns the scenario without lag, its recording, and a sentence for each simulation. Even at a lag of 0, a request can
+ * overtake a write that is on the network or a disk. Their delays are removed only if that happens, because they can
+ * also cause timeouts.
  */
-function recordWithoutLag(scenario: Scenario): readonly [Scenario, Recording] {
+function recordWithoutLag(scenario: Scenario): readonly [Scenario, Recording, readonly string[]] {
   const { lag, network, disk, clients } = removeLag(scenario)
   const recording = record({ ...scenario, lag })
-  if (measureProblems(recording) === 0 || !showsLag(recording)) return [{ ...scenario, lag }, recording]
+  const test = describeTest(recording.faults.length === 0 ? 'lag' : 'lag, but with the faults', recording)
+  if (measureProblems(recording) === 0 || !showsLag(recording)) return [{ ...scenario, lag }, recording, [test]]
   const steps = scenario.steps.flatMap((step) => (step.kind === 'request' ? [step, SETTLING] : [step]))
   const instant = { ...scenario, lag, network, disk, clients, steps }
-  return [instant, record(instant)]
+  const withoutDelays = record(instant)
+  return [instant, withoutDelays, [test, describeTest('network and disk delays, too', withoutDelays)]]
 }
 
-const describeTest = (removed: 'lag' | 'faults', recording: Recording): string =>
+const describeTest = (removed: string, recording: Recording): string =>
   `Simulated without ${removed}: ${recording.jobs.length === 0 ? refusedText(recording) : resultText(recording.jobs, 'job')}`
 
 /**

@@ -9,7 +9,9 @@ import { shorten, textWidth } from './text-width.ts'
 const STEP_SIZE = 12.5
 /** A step joins a label if it is closer than this many pixels to the label's first step. */
 const STEPS_TOGETHER = 100
-const STEP_GAP = 10
+/** Labels that would be closer than this many pixels are joined, because they would read as one text. */
+const STEP_GAP = 28
+const STEP_SEPARATOR = ' → '
 const STEPS_WIDTH = 560
 
 interface StepLabel extends Label {
@@ -47,7 +49,7 @@ export function stepLabels(marks: readonly Mark[], geometry: Geometry, isActiveA
   })
 }
 
-/** Joins steps, as in `logs in, tries again ×3`. If the text is too wide, its first steps are dropped. */
+/** Joins steps, as in `logs in → tries again ×3`. If the text is too wide, its first steps are dropped. */
 function textOf(words: readonly string[], width: number): string {
   const parts = words.flatMap((word, at) => {
     if (word === words[at - 1]) return []
@@ -56,8 +58,8 @@ function textOf(words: readonly string[], width: number): string {
     return [times === 1 ? word : `${word} ×${times}`]
   })
   const room = Math.min(width - 24, STEPS_WIDTH)
-  while (parts.length > 1 && textWidth(parts.join(', '), STEP_SIZE) > room) parts.shift()
-  return shorten(parts.join(', '), STEP_SIZE, room)
+  while (parts.length > 1 && textWidth(parts.join(STEP_SEPARATOR), STEP_SIZE) > room) parts.shift()
+  return shorten(parts.join(STEP_SEPARATOR), STEP_SIZE, room)
 }
 
 const belongTogether = (before: StepLabel, { first, x, y }: StepLabel): boolean =>

@@ -9,6 +9,7 @@ const WIDTHS: readonly (readonly [characters: string, width: number])[] = [
   ['aceksvxyzJLF?*', 0.58],
   ['ACDGHKNOQUVXY', 0.74],
   ['mwMW%@…', 0.92],
+  ['→', 1],
 ]
 const OTHERS = 0.64
 

@@ -17,7 +17,7 @@ import { createCountReader } from './unchecked-jobs.ts'
 /** Returns a text such as `20ms (400ms on n0->n1)`. */
 export function describeLagPlan(lag: LagPlan): string {
   const links = lag.links
-    .filter((row) => row.lag !== lag.default)
+    .filter((row) => JSON.stringify(row.lag) !== JSON.stringify(lag.default))
     .map((row) => `${describeLag(row.lag)} on ${row.link}`)
   const others = links.length > 1 ? ` (other on ${links.length} links)` : links.map((text) => ` (${text})`).join('')
   return `${describeLag(lag.default)}${others}`
