@@ -127,7 +127,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     best: { retry: 'hvac-retry-5', index: 'hvac-read-your-writes' },
     row: {
       place: 5,
-      vault: { setting: '5 retries on 412', mitigation: 'hvac-retry-5' },
+      vault: { setting: 'X-Vault-Index, retries', mitigation: 'hvac-read-your-writes' },
       openbao: { title: 'Python (hvac), curl', setting: 'X-Vault-Index', mitigation: 'index-forward' },
     },
   },

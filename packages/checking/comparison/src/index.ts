@@ -21,7 +21,7 @@ export {
 } from './mitigations/mitigation.ts'
 export { ALL_MITIGATIONS, listMitigations, MITIGATIONS, parseMitigation } from './mitigations/all-mitigations.ts'
 export { compareAcrossClusters, type AcrossClusters } from './recommending/across-clusters.ts'
-export { clientResults, isHelped, type ClientResult } from './recommending/known-clients.ts'
+export { clientResults, type ClientResult } from './recommending/known-clients.ts'
 export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './recommending/rank.ts'
 export {
   addEffort,

@@ -65,7 +65,7 @@ export { type ReadText, type Trace, type TraceSource } from './schema/context.ts
 export { closestMatch } from './problems/closest-match.ts'
 export { MITIGATIONS } from './schema/clients.ts'
 export type { NodeWork } from './evaluate/flow-steps.ts'
-export { CORES_MAX } from './schema/situation.ts'
+export { CORES_MAX, keepOpenParts } from './schema/situation.ts'
 export { Latencies } from './evaluate/latencies.ts'
 export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'

@@ -77,7 +77,7 @@ test('"no change" gives the highest rate and the cores', async () => {
 
 test('the cost says which node crashes', async () => {
   const [text] = await print('write-and-read', { only: 'active-only' })
-  expect(text).toContain('If the active node crashes, reads stop')
+  expect(text).toContain('crashes, clients with a token cannot read')
 })
 
 test.each(['400ms', '3s'])("the advice names a user's first login in a secondary that lags by %s", async (lag) => {

@@ -18,7 +18,7 @@ import {
   pauseAfterLogin,
   writeBatchSnippets,
 } from './login-changes.ts'
-import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change, type NotApplicable } from './mitigation.ts'
+import { ALL_ON_ACTIVE, EFFORT, RESTART, type Change, type Mitigation, type NotApplicable } from './mitigation.ts'
 import { listNamedNodes } from './named-nodes.ts'
 import { OPENBAO_CHANGES, type OpenBaoChangeName } from './openbao-changes.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
@@ -164,6 +164,8 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
 
   ...OPENBAO_CHANGES,
 }
+
+export const NO_CHANGE: Mitigation = { name: 'none', changes: [CHANGES.none] }
 
 function withRouting(scenario: Scenario, kind: 'sticky' | 'active-only'): Scenario | NotApplicable {
   const isFixed = scenario.clients.every((client) => listNamedNodes(client).length === client.flow.length)

@@ -6,7 +6,7 @@
 import type { Scenario } from '@fourtwelve/scenario'
 import { describeCure } from '../workloads/kept-connections.ts'
 import { SNIPPETS, type Snippet } from '../snippets/index.ts'
-import { pointClients } from '../snippets/platforms.ts'
+import { ALB_ACTIVE_ONLY, pointClients } from '../snippets/platforms.ts'
 import { findPlatform } from '../workloads/situation.ts'
 import { getSituation } from '../workloads/workload.ts'
 
@@ -47,7 +47,7 @@ const pickHaproxySnippet = (name: 'activeOnly' | 'sticky' | 'baoActiveOnly', sce
 export function routeToActive(scenario: Scenario): Routing {
   const isOpenBao = scenario.server.dialect === 'openbao'
   const platform = findPlatform(scenario)
-  const { activeAddress } = getSituation(scenario)
+  const { activeAddress, balancing } = getSituation(scenario)
   switch (platform) {
     case 'kubernetes':
       return {
@@ -67,7 +67,7 @@ export function routeToActive(scenario: Scenario): Routing {
     case 'aws':
       return {
         line: 'health check /v1/sys/health',
-        code: [SNIPPETS.awsActiveOnly],
+        code: [balancing === 'request' ? ALB_ACTIVE_ONLY : SNIPPETS.awsActiveOnly],
         cost: [
           'For about 10 s after a failover, standbys may get requests.',
           describeCure(scenario),

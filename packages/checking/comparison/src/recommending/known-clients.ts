@@ -5,59 +5,57 @@
 
 import { nameProgram, PROGRAM_NAMES, PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
-import type { MitigationResult } from './rank.ts'
+import { judge, type ComparedMitigation } from './recommend.ts'
+import { NO_CHANGE } from '../mitigations/changes.ts'
 import { hasStep } from '../measuring/dry-run.ts'
 import { findPreflight, hasPreflight } from '../workloads/kv-preflight.ts'
 import type { Workload } from '../workloads/workload.ts'
-import { failedShare, outdatedShare, type JobTotals } from '../measuring/results.ts'
+import type { JobTotals } from '../measuring/results.ts'
 
 const IN_ORDER = PROGRAM_NAMES.toSorted((a, b) => (PROGRAMS[a].row?.place ?? 0) - (PROGRAMS[b].row?.place ?? 0))
 
 export interface ClientResult {
+  readonly program: ProgramName
   readonly client: string
   readonly asItComes: JobTotals
   readonly setting: string | null
   readonly withSetting: JobTotals | null
+  /** What makes the client safe. It is null if neither does, or if the client sends other requests than these jobs. */
+  readonly safeWith: 'defaults' | 'setting' | null
 }
 
 /**
  * Returns a row for each well-known client whose defaults and setting were both simulated. The result without any
  * mitigation stands for a client without retries, but only if the scenario's own clients do not retry either.
  */
-export function clientResults(results: readonly MitigationResult[], scenario: Workload): readonly ClientResult[] {
+export function clientResults(results: readonly ComparedMitigation[], scenario: Workload): readonly ClientResult[] {
   const { clients, server } = scenario
   const hasRetries = clients.some(
     ({ mitigation, retry }) => (mitigation !== 'none' && mitigation !== 'go-no-retry') || retry.max !== null,
   )
-  const totalsOf = (name: string | undefined): JobTotals | null =>
-    results.find(({ mitigation }) => mitigation.name === name)?.totals ?? null
+  const findRow = (name: string | undefined): ComparedMitigation | undefined =>
+    results.find(({ mitigation }) => mitigation.name === name)
   const dialect = dialectOf(server)
+  const sendsSameRequests = (program: ProgramName): boolean =>
+    scenario.isBuiltIn !== true ||
+    clients.every((client) => hasPreflight(client) === (findPreflight({ program }) !== undefined))
   // OpenBao refuses a new token only in the request for the KV version, so that request decides a program's result.
   const isSimulated = (program: ProgramName): boolean =>
-    dialect.name !== 'openbao' ||
-    clients.every((client) => hasPreflight(client) === (findPreflight({ program }) !== undefined)) ||
-    scenario.isBuiltIn !== true ||
-    !hasStep(scenario, 'login')
+    dialect.name !== 'openbao' || sendsSameRequests(program) || !hasStep(scenario, 'login')
   return IN_ORDER.filter(isSimulated).flatMap((name): ClientResult[] => {
     const { preset, row } = PROGRAMS[name]
     const help = row?.[dialect.name]
     // With OpenBao, a client's default retries change nothing, because a lagging standby returns 429 only to clients
     // that send an index.
     const asItComes = preset === 'go-no-retry' || dialect.name === 'openbao' ? 'none' : preset
-    const totals = asItComes === 'none' && hasRetries ? null : totalsOf(asItComes)
-    if (help === undefined || totals === null) return []
-    const { title = nameProgram(name, dialect), setting = null, mitigation } = help
-    const withSetting = totalsOf(mitigation)
-    return setting !== null && withSetting === null ? [] : [{ client: title, asItComes: totals, setting, withSetting }]
+    const today = asItComes === 'none' && hasRetries ? undefined : findRow(asItComes)
+    if (help === undefined || today === undefined) return []
+    const { title: client = nameProgram(name, dialect), setting = null, mitigation } = help
+    const changed = findRow(mitigation)
+    if (setting !== null && changed === undefined) return []
+    const isSafe = (result: ComparedMitigation | undefined): boolean =>
+      result !== undefined && sendsSameRequests(name) && judge(result, scenario) === 'safe'
+    const safeWith = isSafe({ ...today, mitigation: NO_CHANGE }) ? 'defaults' : isSafe(changed) ? 'setting' : null
+    return [{ program: name, client, asItComes: today.totals, setting, withSetting: changed?.totals ?? null, safeWith }]
   })
-}
-
-/**
- * Returns whether the setting improves the client's result: fewer jobs fail, or equally many fail and fewer read a
- * stale value.
- */
-export function isHelped({ asItComes, withSetting }: ClientResult): boolean {
-  if (withSetting === null) return false
-  const failed = failedShare(asItComes) - failedShare(withSetting)
-  return failed > 0 || (failed === 0 && outdatedShare(withSetting) < outdatedShare(asItComes))
 }

@@ -5,7 +5,7 @@
  */
 
 import { micros, seconds, type Micros } from '@fourtwelve/protocol'
-import { PARTS, type Part } from '@fourtwelve/scenario'
+import { keepOpenParts, PARTS, type Part } from '@fourtwelve/scenario'
 import { showsHarm } from '../workloads/logged-harm.ts'
 import type { FoundLimit } from '../lag-limits/limit-test.ts'
 import type { LagLimit } from '../lag-limits/search-lags.ts'
@@ -27,7 +27,7 @@ import { needsOwnCode } from '../mitigations/own-code.ts'
 import { TIME_PERCENT, type MitigationResult } from './rank.ts'
 import { activeShare, countOutdated, failedShare, jobTime, outdatedShare, wrongShare } from '../measuring/results.ts'
 import { leavesReadsToStandbys } from '../mitigations/standby-reads.ts'
-import type { Workload } from '../workloads/workload.ts'
+import { getSituation, type Workload } from '../workloads/workload.ts'
 import type { ThresholdCheck } from './check-thresholds.ts'
 
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
@@ -66,12 +66,15 @@ export interface Recommendation {
   /** The results that tie with `best` within the tolerances. Their lag limit may be lower. */
   readonly equal: readonly ComparedMitigation[]
   /**
-   * A safe result that loads the active node less. One is sought only if `best` sends nearly everything to that node.
+   * The recommendation for an active node that other traffic keeps busy, if it is safe and is not `best`. It is sought
+   * only if `best` sends nearly everything to that node.
    */
   readonly whenBusy: ComparedMitigation | null
   /** The best safe choice that leaves reads to standbys in a failover. Null unless `best` takes them away. */
   readonly keepsReads: ComparedMitigation | null
-  /** The best safe result if the user could change every part. It is null if `best` is safe, or if there is none. */
+  /** The best safe change, if `best` is to change nothing, although it lacks the margin that a change must have. */
+  readonly withMargin: ComparedMitigation | null
+  /** The best safe result if the user could change all that the platform allows. It is null if `best` is safe. */
   readonly outOfReach: ComparedMitigation | null
   /** For each part, the best result that changes only this part, if it helps and is not `best`. */
   readonly alternatives: readonly { readonly only: Part; readonly result: ComparedMitigation }[]
@@ -83,9 +86,9 @@ export interface Recommendation {
 
 /**
  * Is called for each choice that affects the recommendation, apart from its `order`. `dependsOnEarlier` says that
- * earlier choices may have determined the candidates in `among`.
+ * earlier choices may have determined the candidates in `among`, and `workload` is the one that the choice assumes.
  */
-type OnChoice = (among: Results, chosen: Results, dependsOnEarlier: boolean) => void
+type OnChoice = (among: Results, chosen: Results, dependsOnEarlier: boolean, workload: Workload) => void
 
 export interface RecommendOptions {
   readonly onChoice?: OnChoice
@@ -108,6 +111,8 @@ export const MUCH_FASTER = 2
 
 /** If the active node is busy for more than this share of its time, its queues grow quickly. */
 export const BUSY_MAX = 0.7
+/** `whenBusy` assumes that other traffic takes this share of the active node's time. */
+const BUSY_NODE = 0.75
 const MARGIN = 2
 /** A change must outlast a stall of this length to count as safe, because every cluster stalls now and then. */
 const STALL: Micros = seconds(3)
@@ -170,16 +175,18 @@ export function recommend(
           ({ mitigation }) =>
             [...listFixedParts(mitigation, workload), ...listPlatformObstacles(mitigation, workload)].length === 0,
         )
-  const decide = (among: Results, dependsOnEarlier: boolean = true): Results => {
-    const chosen = choose(among, workload)
-    onChoice?.(among, chosen, dependsOnEarlier)
+  const decide = (among: Results, dependsOnEarlier: boolean = true, assumed: Workload = workload): Results => {
+    const chosen = choose(among, assumed)
+    onChoice?.(among, chosen, dependsOnEarlier, assumed)
     return chosen
   }
   const [best, ...equal] = decide(offered, false)
   if (best === undefined) return null
   const verdict = judge(best, workload)
-  const chooseSafe = (among: Results): ComparedMitigation | null =>
-    decide(among.filter((result) => judge(result, workload) === 'safe'))[0] ?? null
+  const chooseSafe = (among: Results, assumed: Workload = workload): ComparedMitigation | null => {
+    const safe = among.filter((result) => judge(result, assumed) === 'safe')
+    return decide(safe, true, assumed)[0] ?? null
+  }
   const baseline = results.find(({ mitigation }) => isBaseline(mitigation))
   const helpful = offered.filter(
     (result) => baseline === undefined || !keepCorrect([result, baseline], workload).includes(baseline),
@@ -193,21 +200,24 @@ export function recommend(
   })
   const leavesReads = ({ mitigation }: MitigationResult): boolean => leavesReadsToStandbys(mitigation, workload)
   const keepsReads = leavesReads(best) ? null : chooseSafe(offered.filter(leavesReads))
-  const whenBusy =
-    isLoading(best) && (!isBrief || keepsReads === null)
-      ? chooseSafe(
-          offered.filter(
-            (result) => !isLoading(result) && result.totals.activeLoad * TOLERANCE.share < best.totals.activeLoad,
-          ),
-        )
+  const situation = getSituation(workload)
+  const ifBusy =
+    isLoading(best) && situation.activeBusy <= BUSY_MAX && (!isBrief || keepsReads === null)
+      ? chooseSafe(offered, { ...workload, situation: { ...situation, activeBusy: BUSY_NODE } })
       : null
-  const outOfReach =
-    verdict === 'safe' ? null : chooseSafe(results.filter(({ mitigation }) => isEligible(mitigation, workload)))
+  const whenBusy = ifBusy === best ? null : ifBusy
+  const limit = best.simulatedLimit ?? best.limit
+  const lacksMargin = best === baseline && verdict === 'safe' && typeof limit === 'number' && limit <= STALL
+  const withMargin = lacksMargin ? chooseSafe(offered.filter((result) => result !== best)) : null
+  const openParts = keepOpenParts(PARTS, situation.platform)
+  const isAllowed = ({ mitigation }: MitigationResult): boolean =>
+    isEligible(mitigation, workload) && listParts(mitigation, workload).every((part) => openParts.includes(part))
+  const outOfReach = verdict === 'safe' ? null : chooseSafe(results.filter(isAllowed))
   const putInOrder = (among: Results): Results => [...takeInTurn(among, (rest) => choose(rest, workload))]
   const first = new Set([baseline ?? best, best])
   const rows = first.size + ALTERNATIVES_MAX
   const byPart = putInOrder(offered.filter((one) => alternatives.some(({ result }) => result === one)))
-  const main = new Set([...first, whenBusy ?? best, keepsReads ?? best, ...byPart])
+  const main = new Set([...first, withMargin ?? best, whenBusy ?? best, keepsReads ?? best, ...byPart])
   if (main.size < rows && deferredParts.length === 0)
     for (const result of takeInTurn(offered, decide)) if (main.add(result).size === rows) break
   return {
@@ -216,12 +226,17 @@ export function recommend(
     equal,
     whenBusy,
     keepsReads,
+    withMargin,
     outOfReach,
     alternatives,
     order: putInOrder(offered),
     main: [...new Set([...[...main].slice(0, rows), ...offered.filter(({ mitigation }) => isAlwaysShown(mitigation))])],
   }
 }
+
+/** Lists the results that the advice tells the user to apply, now or in other circumstances. */
+export const listNamedResults = ({ best, withMargin, whenBusy, keepsReads }: Recommendation): Results =>
+  [best, withMargin, whenBusy, keepsReads].filter((result) => result !== null)
 
 /** Yields the best, then the best of the rest, and so on. */
 function* takeInTurn(results: Results, chooseBest: (among: Results) => Results): Generator<ComparedMitigation> {

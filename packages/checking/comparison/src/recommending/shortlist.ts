@@ -106,11 +106,11 @@ function findOpen(
     isBaseline(mitigation) || (isAlwaysShown(mitigation) && findObstacle(mitigation, workload) === null)
   const needed = new Set<ComparedMitigation>(results.filter((result) => isShown(result) && isAssumed(result)))
   if (needed.size > 0) return { leading, needed }
-  const onChoice: RecommendOptions['onChoice'] = (among, chosen, dependsOnEarlier) => {
+  const onChoice: RecommendOptions['onChoice'] = (among, chosen, dependsOnEarlier, assumedWorkload) => {
     if (dependsOnEarlier && leading.size + needed.size > 0) return
     const [winner] = chosen
     for (const result of chosen.filter(isAssumed)) leading.add(result)
-    if (winner !== undefined && !chosen.some(isAssumed) && !isSafeWithoutDrawback(winner, workload))
+    if (winner !== undefined && !chosen.some(isAssumed) && !isSafeWithoutDrawback(winner, assumedWorkload))
       for (const result of among.filter(isAssumed)) needed.add(result)
   }
   recommend(rank(results), workload, { ...options, onChoice })

@@ -85,3 +85,6 @@ aws elbv2 modify-target-group-attributes --target-group-arn "$ARN" \\
     'NLB',
   ),
 }
+
+/** The health check is enough only for an ALB, so advice that was computed for an ALB does not mention an NLB. */
+export const ALB_ACTIVE_ONLY: Snippet = configureAws(PLATFORM_SNIPPETS.awsActiveOnly.text, 'ALB')

@@ -6,7 +6,7 @@
 import type { CheckedRows } from './find-limits.ts'
 import type { Mitigation } from '../mitigations/mitigation.ts'
 import type { ThresholdCheck } from '../recommending/check-thresholds.ts'
-import { missesThreshold, recommend, type ComparedMitigation } from '../recommending/recommend.ts'
+import { listNamedResults, missesThreshold, recommend, type ComparedMitigation } from '../recommending/recommend.ts'
 import type { Workload } from '../workloads/workload.ts'
 
 type Results = readonly ComparedMitigation[]
@@ -52,9 +52,10 @@ export async function checkAdvice(
   }
   for (let round = 0; round <= ROUNDS_PER_CANDIDATE * candidateCount; round += 1) {
     const results = await findRows(checked)
-    const { best, keepsReads, whenBusy } = recommend(results, workload, { isBrief }) ?? {}
-    if (await lowerLimits(results.filter((row) => testsAll || row === best))) continue
-    if (await findMisses(results.filter((row) => [best, keepsReads, whenBusy].includes(row)))) continue
+    const recommendation = recommend(results, workload, { isBrief })
+    const named = recommendation === null ? [] : listNamedResults(recommendation)
+    if (await lowerLimits(results.filter((row) => testsAll || row === recommendation?.best))) continue
+    if (await findMisses(results.filter((row) => named.includes(row)))) continue
     return results.map((row) => checked.get(row.mitigation) ?? row)
   }
   throw new Error(`the advice still changed after every check of its ${candidateCount} candidates`)

@@ -18,6 +18,7 @@ import {
   ALTERNATIVES_MAX,
   isSafeWithoutDrawback,
   judge,
+  listNamedResults,
   MUCH_FASTER,
   recommend,
   type ComparedMitigation,
@@ -89,15 +90,14 @@ function listLeadingRows(
   candidates: readonly Candidate[],
   workload: Workload,
 ): Results {
-  const { best, whenBusy, keepsReads, main } = recommendation
   const deferredEffort = Math.min(
     ...candidates.filter((one) => isDeferred(one, workload)).map((one) => addEffort(one, workload)),
   )
   const isNamed = (row: ComparedMitigation): boolean =>
-    isBaseline(row.mitigation) || [best, whenBusy, keepsReads].includes(row)
+    isBaseline(row.mitigation) || listNamedResults(recommendation).includes(row)
   const beatsDeferred = (row: ComparedMitigation): boolean =>
     isSafeWithoutDrawback(row, workload) && addEffort(row, workload) < deferredEffort
-  return main.filter((row) => isNamed(row) || (isAlternative(row, recommendation) && beatsDeferred(row)))
+  return recommendation.main.filter((row) => isNamed(row) || (isAlternative(row, recommendation) && beatsDeferred(row)))
 }
 
 /**
@@ -106,10 +106,9 @@ function listLeadingRows(
  * have at most one row.
  */
 function hasFinalOrder(rows: Results, recommendation: Recommendation, workload: Workload): boolean {
-  const { whenBusy, keepsReads, alternatives } = recommendation
-  const known = new Set(
-    [whenBusy, keepsReads, ...alternatives.map(({ result }) => result)].filter((row) => row !== null),
-  )
+  const { best, alternatives } = recommendation
+  const known = new Set([...listNamedResults(recommendation), ...alternatives.map(({ result }) => result)])
+  known.delete(best)
   const hasRoom = known.size + DEFERRED_PARTS.length <= ALTERNATIVES_MAX
   const groups = new Set(rows.map((row) => isAlternative(row, recommendation)))
   return hasRoom && groups.size === rows.length && !rows.some((one) => isDeferred(one, workload))

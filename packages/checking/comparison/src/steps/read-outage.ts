@@ -5,7 +5,7 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import { micros, nodeId, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import type { ClientLoad, FinishedJob, FlowRequest, Scenario } from '@fourtwelve/scenario'
-import { CHANGES } from '../mitigations/changes.ts'
+import { NO_CHANGE } from '../mitigations/changes.ts'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import type { ComparedMitigation, Recommendation } from '../recommending/recommend.ts'
 import { readsOnStandbys } from '../mitigations/standby-reads.ts'
@@ -51,8 +51,6 @@ export interface Failover {
   /** This is the outage with the alternative that keeps reads on the standbys. A brief comparison has null here. */
   readonly alternative: ReadOutage | null
 }
-
-const NO_CHANGE: Mitigation = { name: 'none', changes: [CHANGES.none] }
 
 export function measureFailover(
   { best, keepsReads }: Recommendation,

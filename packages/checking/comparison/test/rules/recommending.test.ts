@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseMitigation } from '../../dist/mitigations/all-mitigations.js'
 import { EFFORT } from '../../dist/mitigations/mitigation.js'
-import { clientResults, isHelped } from '../../dist/recommending/known-clients.js'
+import { clientResults } from '../../dist/recommending/known-clients.js'
 import { isUncertain } from '../../dist/recommending/rank.js'
 import { findReadOnlyFix } from '../../dist/recommending/read-only-fix.js'
 import { addEffort, isSafeWithoutDrawback, judge, recommend } from '../../dist/recommending/recommend.js'
@@ -20,7 +20,6 @@ import {
   RENEW,
   row,
   S,
-  totals,
   withLag,
   withSituation,
   workload,
@@ -147,11 +146,25 @@ describe('the recommendation', () => {
     expect(recommend(rows, GO).alternatives).toEqual([{ only: 'jobs', result: rows[2] }])
   })
 
-  it('names a lighter choice only if the active node gets nearly everything', () => {
-    const findLighter = (...rows) => nameOf(recommend(rows, GO).whenBusy)
-    expect(findLighter(loading(EASY, 0.5, 91), loading(HARD, 0.2))).toBe(HARD)
-    expect(findLighter(loading(EASY, 0.5, 90), loading(HARD, 0.2))).toBeNull()
-    expect(findLighter(loading(EASY, 0.5, 91), loading(HARD, 0.48))).toBeNull()
+  it('names nothing out of reach that the platform forbids', () => {
+    const onHcp = withGo(withSituation({ canChange: ['jobs'], platform: 'hcp' }))
+    expect(nameOf(recommend([row(EASY), row(HARD), row(MEDIUM, { failed: 1 })], onHcp).outOfReach)).toBe(HARD)
+  })
+
+  it('names the choice for a busy node only if the active node gets nearly everything', () => {
+    const findWhenBusy = (...rows) => nameOf(recommend(rows, GO).whenBusy)
+    expect(findWhenBusy(loading(EASY, 0.1, 91), loading(HARD, 0.1))).toBe(HARD)
+    expect(findWhenBusy(loading(EASY, 0.1, 90), loading(HARD, 0.1))).toBeNull()
+    expect(findWhenBusy(loading(EASY, 0.05, 91), loading('batch', 0.02))).toBeNull()
+    expect(findWhenBusy(loading(EASY, 0.5, 91), loading(HARD, 0.3))).toBeNull()
+  })
+
+  it.each([
+    [3 * S, EASY],
+    [4 * S, null],
+  ])('to change nothing, with a limit of %i us, names %s as the change with a margin', (limit, name) => {
+    const { best, withMargin } = recommend([row('none', {}, { limit }), row(HARD), row(EASY)], GO)
+    expect([best, withMargin].map(nameOf)).toEqual(['none', name])
   })
 
   it('names a choice that keeps reads on standbys, which replaces the lighter one in brief advice', () => {
@@ -207,10 +220,10 @@ describe('a well-known client', () => {
   it('is listed in its place if both its default and its setting were simulated', () => {
     // GitLab has no setting.
     expect(listSettings(['none'], WORKLOAD)).toEqual([null])
-    expect(listSettings(['hvac-retry-5'], WORKLOAD)).toEqual([])
-    expect(listSettings(['none', 'hvac-retry-5', 'go-retry-5'], WORKLOAD)).toEqual([
+    expect(listSettings(['hvac-read-your-writes'], WORKLOAD)).toEqual([])
+    expect(listSettings(['none', 'hvac-read-your-writes', 'go-retry-5'], WORKLOAD)).toEqual([
       'VAULT_MAX_RETRIES=5',
-      '5 retries on 412',
+      'X-Vault-Index, retries',
       null,
     ])
   })
@@ -226,12 +239,11 @@ describe('a well-known client', () => {
   })
 
   it.each([
-    [{ failed: 4, oldValue: 9 }, true],
-    [{ failed: 5, oldValue: 4 }, true],
-    [{ failed: 5, oldValue: 5 }, false],
-    [{ failed: 6, oldValue: 0 }, false],
-  ])('with 5 failed and 5 stale jobs is helped by a setting with %j: %s', (counts, expected) => {
-    expect(isHelped({ asItComes: totals({ failed: 5, oldValue: 5 }), withSetting: totals(counts) })).toBe(expected)
+    ['defaults', row('go', {}, { limit: 3 * S }), row('go-retry-5')],
+    ['setting', row('go', {}, { limit: 600 * MS }), row('go-retry-5')],
+    [null, row('go', { failed: 5 }), row('go-retry-5', { oldValue: 1 })],
+  ])('is safe with its %s, according to the verdicts', (safeWith, ...rows) => {
+    expect(clientResults(rows, WORKLOAD)).toMatchObject([{ program: 'operator', safeWith }])
   })
 })
 

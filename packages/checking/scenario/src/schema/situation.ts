@@ -112,6 +112,10 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
 
 const RUN_BY_HCP: readonly Part[] = ['servers', 'balancer']
 
+/** Returns those of the parts that a platform lets its users change. */
+export const keepOpenParts = (parts: readonly Part[], platform: Situation['platform']): readonly Part[] =>
+  parts.filter((part) => platform !== 'hcp' || !RUN_BY_HCP.includes(part))
+
 export function refusePlatform(zod: z.RefinementCtx, { platform }: WrittenSituation, dialect?: DialectName): void {
   if (platform !== 'hcp' || dialect !== 'openbao') return
   const message = 'HCP runs Vault, not OpenBao: choose another platform, or the dialect vault'
@@ -136,9 +140,7 @@ export function readSituation(
   return {
     situation: {
       programs: client ?? USUAL_SITUATION.programs,
-      canChange: (can_change ?? USUAL_SITUATION.canChange).filter(
-        (part) => platform !== 'hcp' || !RUN_BY_HCP.includes(part),
-      ),
+      canChange: keepOpenParts(can_change ?? USUAL_SITUATION.canChange, platform),
       balancing: balancing ?? USUAL_SITUATION.balancing,
       activeBusy: active_busy ?? USUAL_SITUATION.activeBusy,
       ...(platform === undefined ? {} : { platform }),

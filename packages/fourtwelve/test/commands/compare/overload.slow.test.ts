@@ -13,7 +13,7 @@ const print = async (words: string, ...more: string[]): Promise<string> =>
 it('compare gives an overloaded row no tick, until the servers have enough cores', async () => {
   const text = await print('compare --rate 400/s')
   expect(text).toMatch(/^\? active-only/m)
-  expect(text).toContain('Overloaded with 2 cores (--cores): active-only (full at 143 jobs/s).')
+  expect(text).toContain('Overloaded with 2 cores (--cores) and AppRole: active-only (full at 143 jobs/s).')
   expect(text).not.toContain('would be safe')
   expect(JSON.parse(await print('compare --rate 400/s --cores 8 --json'))).toMatchObject({
     rows: [{ verdict: 'safe', active_busy: expect.closeTo(0.7), max_jobs_per_second: 572 }],

@@ -94,26 +94,30 @@ function describeOutage(outage: ReadOutage): string {
 
 /**
  * Returns one line that says how long a crash of the active node stops reads under the recommended mitigation. Returns
- * an empty string if the mitigation does not change that, or if the report has no failover results.
+ * an empty string if the mitigation does not change that, or if the report has no failover results. `subject` stands
+ * for the active node.
  */
-export function summarizeFailover({ failover }: ComparisonReport): string {
-  if (failover === null) return ''
-  const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
-  const before =
-    failover.today === 'lasting' || failover.today === 0
-      ? `today they ${today}`
-      : `today: ${formatOutage(failover.today)}`
-  return today === then ? '' : `If the active node crashes, reads ${then} (${before}).`
+export function summarizeFailover({ failover }: ComparisonReport, subject: string): string {
+  if (failover === null || describeOutage(failover.today) === describeOutage(failover.recommended)) return ''
+  const describe = (outage: ReadOutage): string =>
+    outage === 0
+      ? 'can still read'
+      : `cannot read ${outage === 'lasting' ? 'until it is back' : `for ${formatOutage(outage)}`}`
+  const { today, recommended } = failover
+  const before = today === 'lasting' || today === 0 ? `today they ${describe(today)}` : `today: ${formatOutage(today)}`
+  return `If ${subject} crashes, clients with a token ${describe(recommended)} (${before}).`
 }
 
 /**
  * Returns sentences that compare how long a crash of the active node stops reads with and without the recommended
  * mitigation. Returns an empty string for a cluster without standbys.
  */
-export function describeFailover(
-  { failover, scenario }: ComparisonReport,
-  { best, keepsReads }: Recommendation,
-): string {
+export function describeFailover(report: ComparisonReport, recommendation: Recommendation): string {
+  const outages = compareOutages(report, recommendation)
+  return outages === '' ? '' : `The cost of a crash is measured for clients that already have a token. ${outages}`
+}
+
+function compareOutages({ failover, scenario }: ComparisonReport, { best, keepsReads }: Recommendation): string {
   if (failover === null) return ''
   const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
   const crash = `If the active node crashes, reads ${then}`

@@ -6,6 +6,7 @@ import {
   countMisses,
   estimateBusy,
   failedShare,
+  findNeededLimit,
   findObstacle,
   isBaseline,
   isOverloaded,
@@ -23,7 +24,7 @@ import {
 import { formatDuration } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
 import { describeCure, describeLoggedHarm, listHarmlessRisks } from './advice-gaps.ts'
-import type { ComparisonReport } from './comparison-report.ts'
+import { describeClientDelay, type ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
 
@@ -98,15 +99,38 @@ export function explainChoice(report: ComparisonReport, { best, verdict }: Recom
   return `${excuse}The jobs are safe ${describeReach(best)}.`
 }
 
-export function listAlternatives({ readOnlyFix }: ComparisonReport, recommendation: Recommendation): readonly string[] {
-  const { best, whenBusy, keepsReads } = recommendation
-  const name = (result: ComparedMitigation): string =>
-    `${result.mitigation.name}${missesThreshold(result) ? ', which misses a threshold' : ''}`
-  const lines: string[] = []
+/** Says so if a limit that the advice quotes for the built-in jobs is no more than their assumed round trips. */
+export function describeRoundTrips({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
+  const { isBuiltIn, clients, network } = scenario
+  if (isBuiltIn !== true || network.client.dist !== 'constant') return ''
+  const roundTrips = 2 * network.client.value * Math.max(...clients.map(({ flow }) => flow.length))
+  const [limit] = [best, ...results.filter(({ mitigation }) => isBaseline(mitigation))].flatMap((row) =>
+    typeof row.limit === 'number' && row.limit > 0 && row.limit <= roundTrips && judge(row, scenario) !== 'not-enough'
+      ? row.limit
+      : [],
+  )
+  return limit === undefined
+    ? ''
+    : `The limit of ${formatDuration(limit)} is no more than a job's round trips, which assume ${describeClientDelay(scenario)}.`
+}
+
+/** Names the change that has the margin which today's setup lacks. The text is empty if there is none. */
+export const describeMargin = ({ scenario }: ComparisonReport, { withMargin }: Recommendation): string =>
+  withMargin === null
+    ? ''
+    : `To be safe in a stall of ${formatDuration(findNeededLimit(withMargin.mitigation, scenario))}: ${nameAlternative(withMargin)}`
+
+const nameAlternative = (result: ComparedMitigation): string =>
+  `${result.mitigation.name}${missesThreshold(result) ? ', which misses a threshold' : ''}`
+
+export function listAlternatives(report: ComparisonReport, recommendation: Recommendation): readonly string[] {
+  const { readOnlyFix } = report
+  const { best, withMargin, whenBusy, keepsReads } = recommendation
+  const lines = withMargin === null ? [] : [describeMargin(report, recommendation)]
   if (readOnlyFix && readOnlyFix.name !== best.mitigation.name)
     lines.push(`If your jobs only log in and read: ${isBaseline(readOnlyFix) ? 'no change' : readOnlyFix.name}`)
-  if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${name(keepsReads)}`)
+  if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${nameAlternative(keepsReads)}`)
   if (whenBusy !== null && keepsReads === null)
-    lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${name(whenBusy)}`)
+    lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${nameAlternative(whenBusy)}`)
   return lines
 }

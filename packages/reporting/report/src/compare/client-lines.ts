@@ -3,11 +3,9 @@
 import {
   clientResults,
   failedShare,
-  isHelped,
   oldValueShare,
   type ClientResult,
   type JobTotals,
-  countOutdated,
   outdatedShare,
 } from '@fourtwelve/comparison'
 import type { TextStyle } from '@fourtwelve/text'
@@ -45,13 +43,9 @@ export function clientCells({ results, scenario }: ComparisonReport): readonly (
 const shares = (totals: JobTotals): readonly string[] =>
   [failedShare(totals), outdatedShare(totals)].map((share) => (share === 0 ? `0/${totals.jobs}` : percent(share)))
 
-function helpCells(result: ClientResult): readonly string[] {
-  const { asItComes, setting, withSetting } = result
-  if (asItComes.failed + countOutdated(asItComes) === 0) return ['not needed in this sample', '', '']
-  if (setting !== null && withSetting !== null && isHelped(result)) return [setting, ...shares(withSetting)]
-  // Only a job that writes can miss its own write.
-  if (asItComes.failed + asItComes.missedHandOver === 0) return ['not needed if it only reads', '', '']
-  return ['a change outside the jobs', '', '']
+function helpCells({ program, setting, withSetting, safeWith }: ClientResult): readonly string[] {
+  if (safeWith === 'setting' && setting !== null && withSetting !== null) return [setting, ...shares(withSetting)]
+  return [safeWith === 'defaults' ? 'not needed' : `see --client ${program}`, '', '']
 }
 
 export function clientLines(report: ComparisonReport, style: TextStyle): readonly string[] {

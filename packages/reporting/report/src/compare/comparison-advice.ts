@@ -31,11 +31,11 @@ import { count, joinWords } from '@fourtwelve/text'
 import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
-import { explainChoice, listAlternatives } from './advice-reasons.ts'
+import { describeMargin, describeRoundTrips, explainChoice, listAlternatives } from './advice-reasons.ts'
 import { listWarnings } from './advice-warnings.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
-import { describeCapacity } from './load-text.ts'
+import { ACTIVE_NODE, describeCapacity, findFullNode } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
 import { describeCondition, explainUnknownLimit, suggestFuzzing } from './row-reasons.ts'
 import { needsRepair } from './unhealthy-lag.ts'
@@ -117,6 +117,8 @@ export function writeAdvice(report: ComparisonReport): Advice {
       `${describeOutcome(best, scenario)}.`,
       describeFinding(assessLimit(recommendation, scenario), best, report),
       explainChange(report, recommendation),
+      describeRoundTrips(report, recommendation),
+      recommendation.withMargin === null ? '' : `${describeMargin(report, recommendation)}.`,
       explainTodaysMiss(report, recommendation),
       describeOpenThresholds(report, recommendation),
       checks.length === 0 ? '' : `Check what is unconfirmed. ${checks.join(' ')}`,
@@ -180,16 +182,15 @@ function listReasons(
   const join = (...sentences: readonly string[]): string => sentences.filter((one) => one !== '').join(' ')
   const finding = assessLimit(recommendation, scenario)
   const requirement = findRequirement(mitigation, scenario)
+  const capacity = describeCapacity(best, scenario, true)
   const cost = join(
     requirement === null ? '' : `It needs ${requirement}.`,
     ...listChanges(mitigation, scenario).map((change) => change.cost(scenario)),
-    describeCapacity(best, scenario),
-    summarizeFailover(report),
+    capacity,
+    summarizeFailover(report, capacity !== '' && findFullNode(best, scenario) === ACTIVE_NODE ? 'it' : ACTIVE_NODE),
   )
   const reliance =
     isBaseline(mitigation) && requirement !== null && verdict !== 'not-enough' ? `This relies on ${requirement}.` : ''
-  // Advice to change nothing has no row for the cost, so its reason gives the capacity.
-  const capacity = isBaseline(mitigation) && verdict !== 'not-enough' ? describeCapacity(best, scenario) : ''
   const openThresholds = describeOpenThresholds(report, recommendation)
   const rows: Advice['reasons'] = [
     ['But', verdict === 'safe' ? openThresholds : ''],
@@ -200,8 +201,10 @@ function listReasons(
         explainChoice(report, recommendation),
         reliance,
         finding.isCaveat ? describeFinding(finding, best, report) : '',
-        capacity,
         explainChange(report, recommendation),
+        describeRoundTrips(report, recommendation),
+        // Advice to change nothing has no row for the cost, so its reason gives the capacity.
+        isBaseline(mitigation) && verdict !== 'not-enough' ? capacity : '',
         verdict === 'safe' ? '' : openThresholds,
       ),
     ],

@@ -106,8 +106,12 @@ interface RecommendationJson {
   readonly missed_thresholds: readonly string[]
   readonly unchecked_thresholds: readonly string[]
   readonly equal: readonly string[]
-  /** What to take when the active node gets too busy for the recommendation. */
+  /** The recommendation for an active node that other traffic keeps busy, if it is another one. */
   readonly when_busy: string | null
+  /** The smallest safe change, if the advice is to change nothing, although a stall of 3 s would harm jobs. */
+  readonly with_margin: string | null
+  /** A safe mitigation that needs a wider `--can-change`, if the recommended one is not safe. */
+  readonly out_of_reach: string | null
   /** How long reads stop in a failover, or null for a cluster without standbys. */
   readonly failover: FailoverJson | null
   /** `only`: the one part that has to be changed, or `load` if the active node has to carry everything. */
@@ -185,7 +189,7 @@ const LONG_NAMES: Readonly<Partial<Record<Part, string>>> = { balancer: 'load ba
 
 function formatRecommendation(
   report: ComparisonReport,
-  { best, verdict, equal, whenBusy, keepsReads, alternatives, order }: Recommendation,
+  { best, verdict, equal, whenBusy, withMargin, outOfReach, keepsReads, alternatives, order }: Recommendation,
 ): RecommendationJson {
   const { doubt, text, scope, code, cost, warnings } = writeAdvice(report)
   const loading = order.find((result) => isLoading(result) && result.limit === 'any')
@@ -199,6 +203,8 @@ function formatRecommendation(
     unchecked_thresholds: best.thresholds?.unchecked ?? [],
     equal: equal.map(({ mitigation }) => mitigation.name),
     when_busy: whenBusy?.mitigation.name ?? null,
+    with_margin: withMargin?.mitigation.name ?? null,
+    out_of_reach: outOfReach?.mitigation.name ?? null,
     failover: formatFailover(report, keepsReads),
     alternatives: [
       ...alternatives.map(({ only, result }) => ({

@@ -7,6 +7,7 @@ import {
   findPlatform,
   getSituation,
   getStatedLag,
+  hasStep,
   measuredLag,
   rateOf,
   WORKLOADS,
@@ -26,7 +27,15 @@ import {
   type Dialect,
   type LinkId,
 } from '@fourtwelve/protocol'
-import { findVersion, getCores, hasOwnServiceTimes, nameServers, PARTS, type ClientLoad } from '@fourtwelve/scenario'
+import {
+  findScaledLogin,
+  findVersion,
+  getCores,
+  hasOwnServiceTimes,
+  nameServers,
+  PARTS,
+  type ClientLoad,
+} from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { formatJobTime, percent } from './comparison-rows.ts'
 
@@ -148,13 +157,23 @@ function describeServers(scenario: Workload, dialect: Dialect): readonly string[
   return dialect.name === 'vault' ? [] : [`${dialect.product} (--dialect)`]
 }
 
+const LOGIN_NAMES = { approle: 'AppRole', jwt: 'JWT' } as const
+
+/** Names the auth method whose CPU time each login is charged, if the service times decide that instead of the path. */
+export function nameChargedLogin(workload: Workload): string | null {
+  const method = findScaledLogin(workload.serviceTime, getCores(workload))
+  return method === undefined || !hasStep(workload, 'login') ? null : LOGIN_NAMES[method]
+}
+
+export const describeClientDelay = ({ network: { client } }: Workload): string =>
+  `${client.dist === 'constant' ? formatDuration(client.value) : `a ${client.dist} delay`} from client to node (--set network.client)`
+
 /** Each assumption ends with the flag that changes it. */
 export function listAssumptions(scenario: Workload): readonly string[] {
-  const { clients, network } = scenario
+  const { clients } = scenario
   const { canChange, activeBusy } = getSituation(scenario)
   const join = (texts: readonly string[]): string => [...new Set(texts)].join(' and ')
-  const delay =
-    network.client.dist === 'constant' ? formatDuration(network.client.value) : `a ${network.client.dist} delay`
+  const login = nameChargedLogin(scenario)
   const dialect = dialectOf(scenario.server)
   const cores = `${count(getCores(scenario), 'core')}${dialect.name === 'vault' ? '' : ", as fast as Vault's,"}`
   const platform = findPlatform(scenario)
@@ -166,7 +185,8 @@ export function listAssumptions(scenario: Workload): readonly string[] {
     `${canChange.length === PARTS.length ? 'anything' : canChange.length === 0 ? 'nothing' : `only ${canChange.join(', ')}`} may change (--can-change)`,
     `${join(clients.map(({ routing }) => ROUTING_TEXTS[routing.kind]))} (--balancing)`,
     `an active node with ${speed} and ${activeBusy === 0 ? 'no' : percent(activeBusy)} other load (--active-busy)`,
-    `${delay} from client to node (--set network.client)`,
+    describeClientDelay(scenario),
+    ...(login === null ? [] : [`logins with ${login} (--set server.service_time)`]),
   ]
 }
 

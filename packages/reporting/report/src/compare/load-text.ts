@@ -10,23 +10,41 @@ import {
   type MitigationResult,
   type Workload,
 } from '@fourtwelve/comparison'
-import { count } from '@fourtwelve/text'
+import { count, joinWords } from '@fourtwelve/text'
 import { getCores, hasOwnServiceTimes } from '@fourtwelve/scenario'
-import type { ComparisonReport } from './comparison-report.ts'
+import { nameChargedLogin, type ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 
-const NODE_NAMES = { active: 'the active node', standby: 'a standby' } as const
+export const ACTIVE_NODE = 'the active node'
 
-function describeSize(workload: Workload): string {
-  const { activeBusy } = getSituation(workload)
-  const size = hasOwnServiceTimes(workload) ? 'your service times' : `${count(getCores(workload), 'core')} (--cores)`
-  return activeBusy === 0 ? size : `${size} and ${percent(activeBusy)} other load`
+/** In a sample of 100 jobs, the luck of the load balancer can make one node this many times as busy as another. */
+const CHANCE_FACTOR = 1.5
+
+/** Names the node that is full first, unless another sample could name the other one. */
+export function nameFullNode(activeLoad: number, standbyLoad: number): string {
+  if (activeLoad > CHANCE_FACTOR * standbyLoad) return ACTIVE_NODE
+  return standbyLoad > CHANCE_FACTOR * activeLoad ? 'a standby' : 'a node'
 }
 
-export function describeCapacity(result: MitigationResult, workload: Workload): string {
+export const findFullNode = ({ totals }: MitigationResult, workload: Workload): string =>
+  nameFullNode(totals.activeLoad, totals.standbyLoad * (1 - getSituation(workload).activeBusy))
+
+function describeSize(workload: Workload, login: string | null = nameChargedLogin(workload)): string {
+  const { activeBusy } = getSituation(workload)
+  return joinWords([
+    hasOwnServiceTimes(workload) ? 'your service times' : `${count(getCores(workload), 'core')} (--cores)`,
+    ...(login === null ? [] : [login]),
+    ...(activeBusy === 0 ? [] : [`${percent(activeBusy)} other load`]),
+  ])
+}
+
+/** The long form names the login in a sentence of its own, because programs may compare the first one. */
+export function describeCapacity(result: MitigationResult, workload: Workload, isBrief: boolean = false): string {
   const capacity = estimateCapacity(result, workload)
   if (capacity === null) return ''
-  return `With ${describeSize(workload)}, ${NODE_NAMES[capacity.fullFirst]} is full at ${capacity.jobsPerSecond} jobs/s.`
+  const login = nameChargedLogin(workload)
+  const rate = `With ${describeSize(workload, isBrief ? login : null)}, ${findFullNode(result, workload)} is full at ${capacity.jobsPerSecond} jobs/s.`
+  return isBrief || login === null ? rate : `${rate} That rate is for logins with ${login}.`
 }
 
 /** On a node that is busier than this, requests wait noticeably for each other. */
