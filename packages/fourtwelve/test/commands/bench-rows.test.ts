@@ -5,7 +5,7 @@ import { parseScenario } from '@fourtwelve/scenario'
 import { PLAIN } from '@fourtwelve/text'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { checkRows, checkRun, warnOfUncheckedJobs } from '../../dist/commands/bench/check-rows.js'
+import { addUnmet, checkRows, checkRun, warnOfUncheckedJobs } from '../../dist/commands/bench/check-rows.js'
 import { countTraffic } from '../../dist/commands/bench/count-traffic.js'
 import { labelLag } from '../../dist/commands/bench/measure-row.js'
 import { planRows } from '../../dist/commands/bench/plan-rows.js'
@@ -104,4 +104,18 @@ test('the longest default name fits into 80 columns beside wide figures', () => 
 
 test.each(['--check', '--standbys=1,2'])('%s without a file is refused', async (flag) => {
   expect(await command(['bench', flag])).toMatchObject({ code: 4, err: expect.stringContaining('a file') })
+})
+
+test.each([
+  ['pass', false, false, 'pass'],
+  ['pass', false, true, 'inconclusive'],
+  ['pass', true, true, 'pass'],
+  ['threshold-missed', false, true, 'threshold-missed'],
+])('%s, with a condition that occurred (%s) and --strict (%s), gives %s', (verdict, occurred, isStrict, result) => {
+  const check = addUnmet(
+    { verdict, reason: 'Done.', problems: [] },
+    [{ kind: 'spike', name: 'its spikes', occurred }],
+    isStrict,
+  )
+  expect(check).toMatchObject({ verdict: result, reason: expect.stringMatching(/^Done\. Not tested: .*its spikes\.$/) })
 })

@@ -1,6 +1,8 @@
 /** A run does not pass for a spike, a fault or a range that its file states, but that it has not met. */
 
+import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
+import { command } from '../../memory-io.ts'
 import { NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
 const GO = 'mitigation: go, arrival: { rate: 2/s }'
@@ -206,4 +208,55 @@ test.each([
 test('JUnit has a skipped case for a fault without effect', async () => {
   const { files } = await runOn(logins(faults('{ at: 1s, do: hold, target: n1->n2 }')), 'run', '--junit', 'a.xml')
   expect(files.get('a.xml')).toMatch(/<skipped [^>]*had no effect/)
+})
+
+test('a step-down that came between two jobs is repeated at a job', async () => {
+  const keys = `duration: 60s\n${faults('{ every: 30s, do: step-down, target: active }')}\n${NO_WRONG_JOBS}`
+  const text = writeLogins(keys, 'arrival: { rate: 3/min }').replace('random', 'n0')
+  const { counters, unchecked, unmet_conditions } = await runJson(text)
+  expect([counters.elections > 0, unchecked]).toEqual([true, true])
+  expect((await repeat(text, unmet_conditions[0].repro)).code).toBe(3)
+})
+
+test.each([
+  ['10 10 10 10 10 900 10', ['--strict'], 3],
+  ['10 10 10 10 10 300 10', ['--strict'], 0],
+  ['10 10 10 10 10 900 10', [], 0],
+])('the late peak of the trace %s is repeated, and with %j gives %d', async (lags, flags, code) => {
+  const text = `${rotation('lag: { dist: trace, file: a.csv, column: lag_ms, changes_every: 1s }')}\n${NO_WRONG_JOBS}`
+  const files = { 'a.yaml': text, [resolve('a.csv')]: `lag_ms ${lags}`.replaceAll(' ', '\n') }
+  const run = async (...words) => {
+    const result = await command(['run', 'a.yaml', '--json', ...words], { files })
+    return { code: result.code, ...JSON.parse(result.out) }
+  }
+  const first = await run(...flags)
+  expect(first).toMatchObject({ code, unchecked: lags.includes('900'), unmet_conditions: [{ kind: 'trace' }] })
+  const { repro } = first.unmet_conditions[0]
+  expect(repro === null ? 3 : (await run(...repro.split(' ').slice(4))).code).toBe(3)
+})
+
+test.each([
+  [
+    'at: 9s, for: 20s',
+    'a.yaml:3:25: warning: the fault hold is cut short after 1s of its 20s: raise `duration` to 29s',
+  ],
+  ['at: 9s, for: 1s', ''],
+  ['at: 9s', ''],
+])('a hold with %s in a run of 10s gets the warning %j', async (times, warning) => {
+  const { err } = await runJson(
+    logins(faults(`{ ${times}, do: hold, target: n0->n1 }`), 'arrival: once'),
+    '--set',
+    'cooldown=1s',
+  )
+  expect(err.split(' or more')[0]).toBe(warning)
+})
+
+test('the verdict counts the faults that repeats have tried', async () => {
+  const rows = [5, 6, 7].map((minutes) => `{ every: ${minutes}m, for: 100ms, do: hold, target: n0->n1 }`)
+  expect(await readText(rotation(faults(rows.join(', '))))).toContain('Repeats of the run tried 3 repeated faults.')
+})
+
+test('a printed repeat replaces a setting instead of naming it twice', async () => {
+  const { unmet_conditions } = await runJson(logins(spikes('20s')), '--set', 'lag.spikes.first=1m')
+  expect(unmet_conditions[0].repro.match(/spikes\.first=\S+/g)).toEqual(['spikes.first=0s'])
 })
