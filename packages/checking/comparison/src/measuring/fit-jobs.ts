@@ -206,8 +206,16 @@ const extendToWholeRounds = (time: number, round: number): number =>
 function fitStalls(model: SampledLag, { every, weight }: StallSchedule): SampledLag {
   if (model.spikes === null) return model
   // The lag starts one interval ahead, because its first stall comes only then, and a run would have one too few.
-  return { ...model, startsAt: every, spikes: weight < 1 ? { ...model.spikes, every, jitter: 0 } : model.spikes }
+  return { ...model, startsAt: every, spikes: weight < 1 ? spaceStalls(model.spikes, every) : model.spikes }
 }
+
+/** Spaces stalls evenly at a new interval. `first` is dropped, because it may exceed that interval. */
+export const spaceStalls = (spikes: Spikes, every: Micros): Spikes => ({
+  ...spikes,
+  every,
+  jitter: 0,
+  first: undefined,
+})
 
 /** Multiplies the time between a client's jobs by `stretch`, and limits the client to its share of all jobs. */
 function fitClient(client: ClientLoad, stretch: number, totalJobs: number, totalRate: number): ClientLoad {

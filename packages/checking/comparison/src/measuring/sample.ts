@@ -1,7 +1,7 @@
 /** Simulates the runs that make up the sample of a workload. */
 
 import { micros } from '@fourtwelve/protocol'
-import { findStalls, measureRound } from './fit-jobs.ts'
+import { findStalls, measureRound, spaceStalls } from './fit-jobs.ts'
 import { weighTotals, type JobTotals } from './results.ts'
 import { changeLags, type Workload } from '../workloads/workload.ts'
 
@@ -45,7 +45,7 @@ function includeStall(workload: Workload): { readonly simulated: Workload; reado
   const round = measureRound(workload.lag) || 1
   const lag = changeLags(workload.lag, (model) => {
     const every = micros(Math.ceil(stalls.every / round) * round + (model.startsAt ?? 0))
-    return model.spikes === null ? model : { ...model, startsAt: every, spikes: { ...model.spikes, every, jitter: 0 } }
+    return model.spikes === null ? model : { ...model, startsAt: every, spikes: spaceStalls(model.spikes, every) }
   })
   const lasts = workload.clients.some(({ arrival }) => arrival.kind !== 'once') ? duration : 0
   return {

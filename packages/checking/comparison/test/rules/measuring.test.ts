@@ -1,6 +1,6 @@
 /** Tests how a sample is sized, and how its figures are computed (docs/reference/verdicts.md). */
 
-import { constantLag } from '@fourtwelve/runtime-contract'
+import { constantLag, validateLag } from '@fourtwelve/runtime-contract'
 import { describe, expect, it } from 'vitest'
 import { planDryRun } from '../../dist/measuring/dry-run.js'
 import { evenOutRouting } from '../../dist/measuring/even-routing.js'
@@ -167,6 +167,12 @@ describe('the runs of a sample', () => {
   it('simulate a rare stall and the calm time separately', async () => {
     const { runs } = await recordRuns(workload(stallEvery(100 * S)))
     expect(runs).toMatchObject([{ startsAt: 100 * S, spikes: { every: 100 * S, jitter: 0 } }, { spikes: null }])
+  })
+
+  it('drop a time of the first stall that exceeds the simulated interval', async () => {
+    const late = withLag(S, { spikes: { ...stallEvery(300 * S).lag.default.spikes, first: 120 * S } })
+    const { runs } = await recordRuns(spreadJobs(workload(late), { jobs: 10, rate: 10, time: S }))
+    expect(runs.map(validateLag)).toEqual([null, null])
   })
 
   it('start a rare stall after whole rounds, in their own part of the next round', async () => {
