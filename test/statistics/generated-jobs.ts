@@ -112,6 +112,9 @@ const STEP_WRITE = inStep({ put: DB, body: { data: { by: 'step' } } })
 /** Returns nothing in two of three draws, so that most files combine only a few unusual keys. */
 const sometimes = (...values) => fc.oneof({ weight: 2, arbitrary: fc.constant(undefined) }, fc.constantFrom(...values))
 
+const upTo = (max) => ({ dist: 'uniform', min: '100us', max })
+const rarelyUpTo = (max) => ({ dist: 'percentiles', min: '100us', median: '1ms', p90: '2ms', p99: '10ms', max })
+
 export const CHOICES = fc
   .record({
     kind: fc.constantFrom(...Object.keys(KINDS)),
@@ -145,6 +148,7 @@ export const CHOICES = fc
       ['pause', 'active', '500ms'],
       ['pause', 'active', '7s'],
       ['kill', 'active', '1s'],
+      ['slow-disk', 'active', '2s', { by: '400ms' }],
     ),
     outageTime: fc.constantFrom(
       { at: '2s' },
@@ -172,6 +176,14 @@ export const CHOICES = fc
     readers: fc.constantFrom(1, 2),
     ahead: fc.constantFrom(undefined, '1s', ['0s', '5s']),
     lag: sometimes('2ms', { default: '1ms', links: { 'n0->n2': '2ms' } }),
+    delays: sometimes(
+      { client: upTo('40ms') },
+      { forwarding: upTo('200ms') },
+      { replication: upTo('30ms') },
+      { flush: upTo('100ms') },
+      { forwarding: rarelyUpTo('1s'), flush: rarelyUpTo('300ms') },
+      { client: upTo('5ms'), replication: upTo('2ms'), forwarding: upTo('2ms'), flush: upTo('5ms') },
+    ),
   })
   .filter(({ kind, arrival }) => !EXCLUSIVE.includes(kind) || arrival.executor === undefined)
   .map((choices) => (choices.arrival.closed === true ? { ...choices, sessions: undefined, ahead: undefined } : choices))
@@ -249,6 +261,7 @@ export function writeFile({
   readers = 1,
   ahead,
   lag = '1ms',
+  delays: { flush, ...network } = {},
 }) {
   const [requests, other, handed] = KINDS[kind]
   const logIn = (flow) => (token === 'root' ? flow : [LOGIN, ...flow.map((request) => ({ token: 'tok', ...request }))])
@@ -257,14 +270,12 @@ export function writeFile({
       at < length - 1 ? { ...request, ...places[0] } : { pause: lastPause, ...request, ...places[1] },
   )
   const reader = { name: 'reader', arrival: { per_hand_over: readers, ahead }, routing, mitigation }
-  const [fault, target, lasts] = outage ?? []
+  const [fault, target, lasts, parameters] = outage ?? []
   // A file is invalid if its outage comes before the first hand-over, which `ahead` delays.
   const begins = handed && ahead ? '7s' : (outageTime.at ?? '2s')
   const time = outageTime.every === undefined ? { at: begins } : outageTime
-  const allSteps = [
-    ...(outage && outageTime.isStep ? [{ wait: begins }, { [fault]: target, for: lasts }] : []),
-    ...steps,
-  ]
+  const faultStep = parameters ? { [fault.replace('-', '_')]: { node: target, ...parameters } } : { [fault]: target }
+  const allSteps = [...(outage && outageTime.isStep ? [{ wait: begins }, { ...faultStep, for: lasts }] : []), ...steps]
   const replication = {
     allow_forwarding_via_header: true,
     ...(forwardsTokens && { allow_forwarding_via_token: 'new_token' }),
@@ -274,7 +285,8 @@ export function writeFile({
     topology: { standbys: 2 },
     lag,
     duration: RARE_DURATIONS[arrival.rate] ?? '10s',
-    network: { client: '5ms' },
+    network: { client: '5ms', ...network },
+    ...(flush && { disk: { flush } }),
     ...(dialect === 'vault' && { server: { replication } }),
     given: {
       policies: { ci: 'path "*" { capabilities = ["create", "read", "update", "patch", "delete"] }' },
@@ -318,7 +330,7 @@ export function writeFile({
         : []),
     ],
     ...(allSteps.length > 0 && { steps: allSteps }),
-    ...(outage && !outageTime.isStep && { faults: [{ ...time, do: fault, target, for: lasts }] }),
+    ...(outage && !outageTime.isStep && { faults: [{ ...time, do: fault, target, for: lasts, ...parameters }] }),
   }
   if (places[1].cluster === undefined) return JSON.parse(JSON.stringify(file))
   return { ...JSON.parse(JSON.stringify(file).replaceAll(/\bn\d\b/g, 'east/$&')), topology: { clusters: CLUSTERS } }

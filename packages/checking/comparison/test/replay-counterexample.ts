@@ -52,9 +52,9 @@ export function replayCounterexample({ limit, weakness, counterexample }, worklo
   if (!isPlain || losesIndex || stopsActiveNode)
     return expect(countHarmed(scenario, counterexample)).toBeGreaterThan(countHarmed(control, counterexample))
   const clients = scenario.clients.map((client) => restoreClient(client, workload))
-  // The search fixes a random delay of the network at one value of its range, and has its own seed.
-  const { faults, duration, network, seed } = scenario
-  const replayed = { ...workload, clients, lag: scenario.lag, faults, duration, network, seed }
+  // The search fixes a random delay of the network or the disks at one value of its range, and has its own seed.
+  const { faults, duration, network, disk, seed } = scenario
+  const replayed = { ...workload, clients, lag: scenario.lag, faults, duration, network, disk, seed }
   const onActive = clients.map((client) => ({ ...client, scheduled: client.scheduled.map(moveToActive) }))
   expect(countHarmed(replayed, counterexample)).toBeGreaterThan(0)
   expect(countHarmed({ ...replayed, clients: onActive }, counterexample)).toBe(0)

@@ -4,8 +4,8 @@
  *
  * To add a fault, add an entry. The compiler then asks for its two implementations:
  * `simulation/src/simulated-faults.ts`, and `live/src/node/node-faults.ts` or
- * `test-cluster/src/cluster/live-control.ts`. For a delay, it also asks for its length in
- * `comparison/src/workloads/worst-lag.ts`.
+ * `test-cluster/src/cluster/live-control.ts`. It also asks what `compare` does with the fault, in
+ * `comparison/src/lag-limits/keys.ts`, and for the length of a delay in `comparison/src/workloads/worst-lag.ts`.
  */
 
 import type { JsonValue, Micros } from '@fourtwelve/protocol'
@@ -219,7 +219,7 @@ type Example = Readonly<Record<string, JsonValue>>
 
 /** What a fault does to jobs. A fault that ends another one has the same `kind`. */
 type FaultEffect =
-  /** A delay changes only the replication lag. `compare` adds it to the worst lag. */
+  /** A delay makes a standby lag. `compare` adds it to the worst lag. */
   | { readonly kind: 'delay' }
   /** An outage can harm a job without any lag. `compare` sends jobs through it to test a limit. */
   | {

@@ -42,6 +42,7 @@ export {
   isTargetOptional,
   positionalKeys,
   targetKey,
+  type DelayName,
   type FaultName,
   type Parameter,
 } from './fault-catalog.ts'
@@ -85,7 +86,7 @@ export {
   type SampledLag,
   type StatedLag,
 } from './lag/lag-model.ts'
-export { findHighLag, RAFT_LAG_MAX } from './lag/high-lag.ts'
+export { findHighLag, hasUpperEnd, RAFT_LAG_MAX } from './lag/high-lag.ts'
 export { lagOfLink, type LagPlan } from './lag/lag-plan.ts'
 export { medianLag, withMedianLag } from './lag/median-lag.ts'
 export { formatSpikes, type Spikes } from './lag/spikes.ts'

@@ -2,20 +2,22 @@
 
 import { CLIENT_PRESETS, listWaits } from '@fourtwelve/client'
 import { micros, sumBy } from '@fourtwelve/protocol'
-import { isDelay, type Distribution } from '@fourtwelve/runtime-contract'
-import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { hasUpperEnd, type Distribution, type FaultName } from '@fourtwelve/runtime-contract'
+import { withRetry, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findJobTime } from './arrivals.ts'
 import { findSharedReads, listFixedPaths } from './dependencies.ts'
 import { keepsLastIndex, loseIndexes } from './learned-index.ts'
-import type { DoubtedKey, LimitSearch } from './limit-test.ts'
-import { listOutages, readTargets } from './outages.ts'
-import { findSlack, measureDelay } from './overlaps.ts'
+import { planControl, SCHEDULES_MAX, type DoubtedKey, type LimitSearch } from './limit-test.ts'
+import { isOutage, listFaults, listOutages, listOutagesAtRequests, readTargets } from './outages.ts'
+import { createPlainTest, findSlack, measureDelay } from './overlaps.ts'
+import { findLagOfDelays, readDelays, type DelayKey } from './random-delays.ts'
 import { followsActiveNode, listNamedStandbys } from './routes.ts'
 import { planSchedule } from './schedule.ts'
 import { chooseLag, type LagLimit } from './search-lags.ts'
 import { mayOutliveTtl } from './short-tokens.ts'
 import { readsOnStandbys } from '../mitigations/standby-reads.ts'
+import { findDiskDelay } from '../workloads/worst-lag.ts'
 
 export interface SearchedRow {
   /** The search has used `scenario`, whose delays are constant. `stated` has the delays of the file. */
@@ -58,7 +60,7 @@ export const RANDOM_TARGET: KeyRule = {
       const faults = row.kind === 'repeated' ? row.faults : 'fault' in row ? [row.fault] : []
       const isAlike = listNamedStandbys(scenario).length === 0
       const covered = isAlike ? ['random-standby', ...(row.kind === 'repeated' ? ['random'] : [])] : []
-      const targets = faults.filter((fault) => !isDelay(fault)).flatMap(readTargets)
+      const targets = faults.filter((fault) => isOutage(scenario, fault)).flatMap(readTargets)
       return targets.some((target) => /(^|\/)random(-standby)?$/.test(target) && !covered.includes(target))
     }),
 }
@@ -69,7 +71,8 @@ export const REPEATS: KeyRule = {
   applies({ scenario }) {
     const exposed = scenario.clients.filter((client) => !followsActiveNode(client))
     return scenario.faults.some((row) => {
-      if (row.kind === 'once' || row.faults.every(isDelay) || exposed.length === 0) return false
+      if (row.kind === 'once' || !row.faults.some((fault) => isOutage(scenario, fault)) || exposed.length === 0)
+        return false
       const others = listOutages({ ...scenario, faults: scenario.faults.filter((other) => other !== row) })
       // The interval between two faults is at least half of `every`.
       const gap = row.every / 2 - (row.for?.max ?? 0)
@@ -93,6 +96,36 @@ export const MOVED_OUTAGE: KeyRule = {
   },
 }
 
+/** The search compares each schedule with the active node, so it overlooks an outage that fails jobs there, too. */
+export const FAILS_ON_ACTIVE: KeyRule = {
+  key: 'do',
+  use: 'injects a fault that can fail a job even on the active node',
+  async applies({ scenario, search: { run } }) {
+    const tests = scenario.clients.flatMap((one) =>
+      listOutagesAtRequests(scenario, one, createPlainTest(scenario, one)),
+    )
+    if (tests.length > SCHEDULES_MAX) return true
+    for (const { schedule } of tests) {
+      const planned = planControl(planSchedule(schedule(micros(0)), micros(0)))
+      const { failed } = await run({ ...planned, faults: planned.faults.map(addWaitForDisk) })
+      if (failed > 0 && failed > (await run({ ...planned, faults: [] })).failed) return true
+    }
+    return false
+  },
+}
+
+/** A schedule has no other job's flush to wait for, so a slow disk gets that time added. */
+const addWaitForDisk = (row: FaultRow): FaultRow =>
+  row.kind === 'once' && row.fault.kind === 'slow-disk'
+    ? { ...row, fault: { ...row.fault, by: micros(findDiskDelay(row.fault)) } }
+    : row
+
+export const doubtFault = (kind: FaultName, use: string): KeyRule => ({
+  key: kind,
+  use,
+  applies: ({ scenario }) => listFaults(scenario).some((fault) => fault.kind === kind),
+})
+
 const sumRetryWaits = ({ mitigation, retry }: ClientLoad): number =>
   sumBy(listWaits(withRetry(CLIENT_PRESETS[mitigation], retry).retry), ({ max }) => max)
 
@@ -106,20 +139,28 @@ const dependsOnTime = (scenario: Scenario, { dist }: Distribution): boolean =>
         (dist !== 'uniform' && listFixedPaths(scenario, client).length > 0)),
   )
 
-/** A delay within the cluster adds to the lag, which does not matter to jobs that work at any lag. */
-export const doubtDelay = (key: string, read: (stated: Scenario) => Distribution): KeyRule => ({
-  key,
-  use: 'is random',
-  applies: ({ scenario, stated, limit }) =>
-    read(stated).dist !== 'constant' && (limit !== 'any' || dependsOnTime(scenario, read(stated))),
-})
-
-export const CLIENT_DELAY: KeyRule = {
-  key: 'network.client',
-  use: 'is random, and jobs share data or have a short TTL',
-  applies: ({ scenario, stated: { network } }) =>
-    network.client.dist !== 'constant' && dependsOnTime(scenario, network.client),
+/** Returns whether the delays alone fail a job on the active node, which hides the failures that lag causes. */
+async function failsFromDelays({ scenario, search: { run } }: SearchedRow): Promise<boolean> {
+  const schedules = scenario.clients.map((client) => createPlainTest(scenario, client).schedule(micros(0)))
+  const totals = await Promise.all(schedules.map((one) => run(planControl(planSchedule(one, micros(0))))))
+  return totals.some(({ failed }) => failed > 0)
 }
+
+/** A delay within the cluster can act as lag, which does not matter to jobs that work at any lag. */
+function mayExceedLimit(key: DelayKey, { stated, limit }: SearchedRow): boolean {
+  if (key === 'network.client' || limit === 'any') return false
+  return !hasUpperEnd(readDelays(stated)[key]) || (key !== 'network.forwarding' && limit <= findLagOfDelays(stated))
+}
+
+export const doubtDelay = (key: DelayKey): KeyRule => ({
+  key,
+  use: 'is random, and jobs may depend on its values',
+  async applies(row) {
+    const delay = readDelays(row.stated)[key]
+    if (delay.dist === 'constant') return false
+    return mayExceedLimit(key, row) || dependsOnTime(row.scenario, delay) || failsFromDelays(row)
+  },
+})
 
 export const SESSIONS: KeyRule = {
   key: 'sessions',

@@ -1,15 +1,18 @@
 /**
- * Says what the search does with each key of a parsed scenario. A new key does not compile until it has an entry.
+ * Says what the search does with each key of a parsed scenario, and with each kind of fault. A new key or fault does
+ * not compile until it has an entry.
  * - A kept key reaches every schedule unchanged, or cannot affect a job.
  * - A searched key is enumerated, or reduced to its worst case. A test requires the generated workloads to vary it.
  * - A doubted key has a rule, which makes the limit unknown for the uses of the key that the search does not cover.
  */
 
+import type { DelayName, FaultName } from '@fourtwelve/runtime-contract'
 import type { ClientLoad, FaultRow, FlowRequest, ReplyExpectation, Scenario, Step } from '@fourtwelve/scenario'
 import {
-  CLIENT_DELAY,
   doubtDelay,
+  doubtFault,
   ELECTION,
+  FAILS_ON_ACTIVE,
   MOVED_OUTAGE,
   RANDOM_TARGET,
   REPEATS,
@@ -19,12 +22,14 @@ import {
 import type { KeyRule, SearchedRow } from './key-doubts.ts'
 import type { DoubtedKey } from './limit-test.ts'
 
-/** A `nested` key has a table of its own. */
-type Treatment = 'kept' | 'searched' | 'nested' | KeyRule
+/** A `nested` key has a table of its own. A fault with `lag` does nothing but raise the worst lag. */
+type Treatment = 'kept' | 'searched' | 'nested' | 'lag' | KeyRule
 type Table<Group> = Readonly<Record<Group extends unknown ? keyof Group : never, Treatment>>
 
-const treat = <Key extends string>(treatment: Treatment, ...keys: readonly Key[]): Record<NoInfer<Key>, Treatment> =>
-  Object.fromEntries(keys.map((key) => [key, treatment])) as Record<Key, Treatment>
+const treat = <Given extends Treatment, Key extends string>(
+  treatment: Given,
+  ...keys: readonly Key[]
+): Record<NoInfer<Key>, NoInfer<Given>> => Object.fromEntries(keys.map((key) => [key, treatment])) as Record<Key, Given>
 
 export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> = {
   scenario: {
@@ -37,11 +42,11 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   } satisfies Table<Scenario>,
   lag: treat('searched', 'default', 'links') satisfies Table<Scenario['lag']>,
   network: {
-    client: CLIENT_DELAY,
-    replication: doubtDelay('network.replication', ({ network }) => network.replication),
-    forwarding: doubtDelay('network.forwarding', ({ network }) => network.forwarding),
+    client: doubtDelay('network.client'),
+    replication: doubtDelay('network.replication'),
+    forwarding: doubtDelay('network.forwarding'),
   } satisfies Table<Scenario['network']>,
-  disk: { flush: doubtDelay('disk.flush', ({ disk }) => disk.flush) } satisfies Table<Scenario['disk']>,
+  disk: { flush: doubtDelay('disk.flush') } satisfies Table<Scenario['disk']>,
   steps: {
     ...treat('kept', 'client', 'request', 'mitigation', 'retry', 'forever', 'note'),
     ...treat('searched', 'kind', 'node', 'for'),
@@ -75,6 +80,13 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
     ...treat('kept', 'status', 'error', 'warning', 'body', 'servedBy', 'forwarded', 'after'),
     within: WITHIN,
   } satisfies Table<ReplyExpectation>,
+  do: {
+    ...treat('lag', 'lag', 'spike', 'hold', 'release', 'slow-apply'),
+    promote: doubtFault('promote', 'can invalidate the tokens and indexes that jobs have'),
+    restore: doubtFault('restore', 'can undo the writes of jobs'),
+    ...treat(FAILS_ON_ACTIVE, 'cut', 'heal', 'pause', 'resume', 'kill', 'restart', 'step-down', 'condition'),
+    ...treat(FAILS_ON_ACTIVE, 'slow-disk', 'forwarding', 'clock-skew', 'shipper-buffer', 'backup'),
+  } satisfies { readonly [Name in FaultName]: Name extends DelayName ? 'lag' | KeyRule : KeyRule },
 }
 
 export const DOUBTED_KEYS: ReadonlySet<KeyRule> = new Set(

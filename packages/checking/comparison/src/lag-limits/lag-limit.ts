@@ -7,7 +7,7 @@ import { listInterruptions } from './interrupted-jobs.ts'
 import { findDoubtedKey } from './keys.ts'
 import { listLagStarts, listLagStartsOfOneJob } from './lag-starts.ts'
 import { listLearnedIndexes, loseIndexes } from './learned-index.ts'
-import { applyTest, refute, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
+import { applyTest, refute, SCHEDULES_MAX, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
 import { listOutagesAtLagStart, listOutagesAtRequests } from './outages.ts'
 import { avoidOverlaps, conflictsWithItself, createPlainTest } from './overlaps.ts'
 import { testWritePeaks } from './own-jobs.ts'
@@ -19,8 +19,8 @@ import {
   replaceClient,
 } from './pauses.ts'
 import { listPlacements } from './placements.ts'
+import { fixDelays } from './random-delays.ts'
 import { followsActiveNode } from './routes.ts'
-import { fixDelays } from './schedule.ts'
 import { chooseLag, splitLimits, type IsEnough, type LagLimit } from './search-lags.ts'
 import { mayOutliveTtl } from './short-tokens.ts'
 import { listSlowJobs } from './slow-jobs.ts'
@@ -28,22 +28,23 @@ import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { getUnchanged, type Workload } from '../workloads/workload.ts'
 
-/** The limit of a workload with more schedules than this is unknown. */
-export const SCHEDULES_MAX = 5_000
 /** An upper bound of a limit comes from at most this many schedules. */
 const SCREENED_MAX = 200
 
 export async function findLagLimit(workload: Workload, search: LimitSearch): Promise<FoundLimit> {
-  const [scenario, ...slower] = prepareSearch(workload)
+  const scenarios = prepareSearch(workload)
   let found: FoundLimit = { limit: 'any' }
-  for (const one of [scenario, ...slower]) found = await applySchedules(one, found, search)
+  for (const one of scenarios) found = await applySchedules(one, found, search)
   // Outages and logins in a secondary would fail the jobs even if no connection stayed on a former active node.
   const needsStandby = ![undefined, 'outage', 'secondary-login'].includes(found.weakness)
   if (needsStandby && strandsClients(workload)) found = { ...found, weakness: 'step-down' }
   const holdsFor = async (changed: Scenario): Promise<boolean> =>
     (await applySchedules(changed, found, search)) === found
-  const row = { scenario, stated: workload, limit: found.limit, search, holdsFor }
-  const doubt = found.doubt ?? (await findDoubt(scenario, found.limit, search)) ?? (await findDoubtedKey(row))
+  let doubt = found.doubt ?? null
+  for (const scenario of scenarios) {
+    const row = { scenario, stated: workload, limit: found.limit, search, holdsFor }
+    doubt ??= (await findDoubt(scenario, found.limit, search)) ?? (await findDoubtedKey(row))
+  }
   return doubt === null ? testWritePeaks(workload, found) : { ...found, isLimitUnknown: true, doubt }
 }
 
@@ -156,6 +157,6 @@ function* listTests(
   yield* learned.flatMap((test) => listPlacements(scenario, test))
   for (const base of [createPlainTest(scenario, client, isConflicting ? 2 : 1), ...learned]) {
     if (isConflicting || mayOutliveTtl(scenario, client)) yield* listSlowJobs(scenario, client, base)
-    yield* listOutagesAtRequests(scenario, client, base)
+    if (!followsActiveNode(client)) yield* listOutagesAtRequests(scenario, client, base)
   }
 }

@@ -24,6 +24,9 @@ export type Weakness =
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'storage' | 'too-many-schedules'
 
+/** The limit of a workload with more schedules than this is unknown. */
+export const SCHEDULES_MAX = 5_000
+
 /** Names a key of a scenario file, and says which use of it the search does not cover. */
 export interface DoubtedKey {
   readonly key: string

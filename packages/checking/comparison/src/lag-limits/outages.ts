@@ -8,14 +8,7 @@ import { isDelay, isOutageThat } from '@fourtwelve/runtime-contract'
 import type { ClientLoad, Scenario, TimedFault } from '@fourtwelve/scenario'
 import { delayJob, findJobTime } from './arrivals.ts'
 import type { ScheduleTest } from './limit-test.ts'
-import {
-  followsActiveNode,
-  listNamedStandbys,
-  listStandbys,
-  moveToStandby,
-  ON_ACTIVE,
-  restrictRoute,
-} from './routes.ts'
+import { listNamedStandbys, listStandbys, moveToStandby, ON_ACTIVE, restrictRoute } from './routes.ts'
 import { findOneWayTime, findTraced, findWriteBefore, routeFirstJob, traceSchedule } from './schedule.ts'
 import type { Job, Outage, Schedule, TracedRequest } from './schedule.ts'
 import { WAIT_MAX } from './short-tokens.ts'
@@ -38,7 +31,6 @@ export function listOutagesAtRequests(
   client: ClientLoad,
   base: ScheduleTest,
 ): readonly ScheduleTest[] {
-  if (followsActiveNode(client)) return []
   return client.flow.flatMap((_, at) => {
     const route = restrictRoute(client, moveToStandby(at))
     const test: ScheduleTest = { ...base, schedule: (lag) => routeFirstJob(base.schedule(lag), client, route) }
@@ -110,17 +102,38 @@ export const mayRetryOnStoppedNode = (scenario: Scenario): boolean =>
     .flatMap(({ faults }) => faults)
     .some(({ fault }) => isOutageThat('refusesClients', fault.kind))
 
-/** Ends the run with the last fault, to save time. The time `end` ends all faults, as a scenario's duration does. */
-function toOutage(rows: readonly TimedFault[], end: number): Outage {
-  const faults = rows.filter(({ fault }) => !isDelay(fault))
-  const ends = faults.map(({ at, for: lasts }) => Math.max(at + 1, Math.min(end, at + (lasts ?? Infinity))))
+/** Lists the faults of a scenario, with those of its steps. */
+export const listFaults = ({ faults, steps }: Scenario): readonly TimedFault['fault'][] =>
+  [...faults, ...steps].flatMap((row) => (row.kind === 'repeated' ? row.faults : 'fault' in row ? [row.fault] : []))
+
+/**
+ * Returns whether a fault can harm a job without any lag. A slow disk can, because it delays commits, unless it is a
+ * standby's and the other nodes are always a majority.
+ */
+export function isOutage(scenario: Scenario, fault: TimedFault['fault']): boolean {
+  if (fault.kind !== 'slow-disk') return !isDelay(fault)
+  const stopsVotes = (other: TimedFault['fault']): boolean =>
+    other.kind === 'slow-disk' ? other.node !== fault.node : !isDelay(other)
+  const isOnStandby = /(standby|(^|\/)n[1-9]\d*)$/.test(fault.node)
+  return !isOnStandby || scenario.topology.some(({ standbys }) => standbys < 2) || listFaults(scenario).some(stopsVotes)
+}
+
+/**
+ * Ends the run with the last fault, to save time. A fault that begins before `end` lasts for its whole `for`, because
+ * a longer run would have all of it. Without `for`, it lasts until `end`, or until the steps have `waited`.
+ */
+function toOutage(scenario: Scenario, rows: readonly TimedFault[], end: number, waited: number = 0): Outage {
+  const faults = rows.filter(({ fault }) => isOutage(scenario, fault))
+  const ends = faults.map(
+    ({ at, for: lasts }) => at + Math.max(1, at > end ? 0 : (lasts ?? Math.max(end, waited) - at)),
+  )
   return { faults, duration: micros(Math.max(0, ...ends)) }
 }
 
 /**
  * Returns the sets of faults to test. The faults with a known time stay together, because one can end or worsen
  * another. Each repeated fault is tested alone, for its longest time, and on both roles if its target is random.
- * Delays are left out, because `findWorstLag` accounts for them.
+ * Faults that only add lag are left out, because `findWorstLag` accounts for them.
  */
 export function listOutages(scenario: Scenario): readonly Outage[] {
   const timed = scenario.faults.filter((row) => row.kind === 'once')
@@ -136,9 +149,9 @@ export function listOutages(scenario: Scenario): readonly Outage[] {
       ? []
       : row.faults
           .flatMap(listTargets)
-          .map((fault) => toOutage([{ kind: 'once', at, fault, for: row.for?.max ?? null }], at + duration)),
+          .map((fault) => toOutage(scenario, [{ kind: 'once', at, fault, for: row.for?.max ?? null }], at + duration)),
   )
-  return [toOutage(timed, duration), ...repeated].filter(({ faults }) => faults.length > 0)
+  return [toOutage(scenario, timed, duration, waited), ...repeated].filter(({ faults }) => faults.length > 0)
 }
 
 function listTargets(fault: TimedFault['fault']): readonly TimedFault['fault'][] {

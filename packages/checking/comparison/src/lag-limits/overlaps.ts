@@ -7,6 +7,7 @@ import { listFixedPaths, listLinkedClients, listNeededClients } from './dependen
 import { planControl, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
 import { removeLag } from '../measuring/dry-run.ts'
 import { listOutagesAtRequests } from './outages.ts'
+import { followsActiveNode } from './routes.ts'
 import { planSchedule, type Job } from './schedule.ts'
 import { chooseLag, searchBelow } from './search-lags.ts'
 import { findWorstLag } from '../workloads/worst-lag.ts'
@@ -44,7 +45,8 @@ export async function measureDelay(
   }
   const delays = listLinkedClients(scenario, [client]).map(async (one) => {
     const plain = createPlainTest(scenario, one)
-    const tests = [...listSlowJobs(scenario, one, plain), ...listOutagesAtRequests(scenario, one, plain)]
+    const outages = followsActiveNode(one) ? [] : listOutagesAtRequests(scenario, one, plain)
+    const tests = [...listSlowJobs(scenario, one, plain), ...outages]
     return Math.max(0, ...(await Promise.all(tests.map(measure))))
   })
   return sum(await Promise.all(delays))

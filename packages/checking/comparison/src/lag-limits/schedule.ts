@@ -1,7 +1,7 @@
 /** A schedule runs a few of the user's jobs with their unchanged requests, at chosen times and on chosen nodes. */
 
 import { clusterOf, micros, nodeId, type Micros } from '@fourtwelve/protocol'
-import { constantLag, quantileOf, type Distribution, type LagPlan } from '@fourtwelve/runtime-contract'
+import { constantLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
 import {
   listWriters,
   type ClientLoad,
@@ -102,27 +102,6 @@ export function staysWith(job: Job, other: Job | undefined): boolean {
   const { routing, sessions } = job.client
   if (job.client !== other?.client) return false
   return job === other || (routing.kind === 'sticky' && (job.nth - other.nth) % (sessions ?? Infinity) === 0)
-}
-
-/** The scenario with a slow network takes this quantile of the delay between a client and a node. */
-const SLOW_NETWORK = 0.99
-
-/**
- * Replaces random delays with constant ones, so that a request takes the same time in every schedule. A client's
- * shortest delay leaves a standby the least time, and a long one makes a job last, so each gets a scenario.
- */
-export function fixDelays(scenario: Scenario): readonly [Scenario, ...Scenario[]] {
-  const fix = (delay: Distribution, quantile: number = 0.5): Distribution => ({
-    dist: 'constant',
-    value: micros(Math.round(quantileOf(delay)(quantile))),
-  })
-  const { client, replication, forwarding } = scenario.network
-  const withClient = (quantile: number): Scenario => ({
-    ...scenario,
-    network: { client: fix(client, quantile), replication: fix(replication), forwarding: fix(forwarding) },
-    disk: { flush: fix(scenario.disk.flush) },
-  })
-  return client.dist === 'constant' ? [withClient(0)] : [withClient(0), withClient(SLOW_NETWORK)]
 }
 
 export const findOneWayTime = ({ network }: Scenario): number => Math.ceil(quantileOf(network.client)(0))

@@ -18,7 +18,7 @@ interface FaultPeriod {
  * Returns the lag that a `slow-disk` fault adds, or 0 for any other fault. The delay counts twice, because a log entry
  * can wait for the flush in progress and then for its own flush.
  */
-const findDiskDelay = (fault: FaultPeriod['fault']): number => (fault.kind === 'slow-disk' ? 2 * fault.by : 0)
+export const findDiskDelay = (fault: FaultPeriod['fault']): number => (fault.kind === 'slow-disk' ? 2 * fault.by : 0)
 
 /** Lists the faults of a scenario. The exact times of steps and repeated faults are unknown, so they span the run. */
 function listFaultPeriods(workload: Workload): readonly FaultPeriod[] {

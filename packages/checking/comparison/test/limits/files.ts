@@ -104,7 +104,7 @@ const SHARED_DATA = [
     'a lock on a random network',
     { ...app([TAKE, RELEASE]), network: { client: { dist: 'uniform', min: '1ms', max: '150ms' } } },
     '2ms timing',
-    '200ms overlap',
+    '150ms overlap',
   ),
   ...listLockRows('a lock beside another lock', lockBeside(OTHER_LOCK), '10ms timing', 'any'),
   ...listLockRows('a lock beside a slow reader', lockBeside([{ get: PUT.put, pause: '70s' }]), '10ms timing', 'any'),
@@ -586,6 +586,20 @@ const startReaders = (count) =>
   )
 const CONDITIONAL = { mitigation: 'conditional-forward' }
 const VARYING = { dist: 'lognormal', median: '1ms', sigma: 1 }
+const BOUNDED = { dist: 'uniform', min: '1ms', max: '2ms' }
+const rarely = (max) => ({ dist: 'percentiles', min: '1ms', median: '1ms', p90: '1ms', p99: '1ms', max })
+/** The token of this job has 3 s to spare. */
+const withBriefToken = (faults, rest) =>
+  withoutLogin({
+    ...app([
+      { post: 'auth/token/create', body: { ttl: '9s', policies: ['default'] }, save: { mine: 'auth.client_token' } },
+      { get: 'auth/token/lookup-self', token: 'mine', pause: '6s' },
+    ]),
+    duration: '20s',
+    faults,
+    ...rest,
+  })
+const slowDisk = (target, by, time = { at: '10s' }) => ({ ...time, do: 'slow-disk', target, by, for: '4s' })
 const ON_ACTIVE = { mitigation: 'active-only' }
 const ON_CONSUL = { server: { switches: { storage: 'consul' } } }
 
@@ -633,7 +647,8 @@ const KEYS = [
   ['a pause of the active node', pauseNode({ pause: 'active' }), 'unknown seed'],
   ['that pause with another seed', pauseNode({ pause: 'active' }, { seed: 2 }), 'unknown seed'],
   ['that pause with a note', pauseNode({ pause: 'active', note: 'n1 takes over' }), 'unknown seed'],
-  ['that pause without jobs on standbys', pauseNode({ pause: 'active' }), 'any', ON_ACTIVE],
+  ['that pause without jobs on standbys', pauseNode({ pause: 'active' }), 'unknown do', ON_ACTIVE],
+  ['a short pause without jobs on standbys', pauseNode({ pause: 'active', for: '500ms' }), 'any', ON_ACTIVE],
   ['a pause that is too short for an election', pauseNode({ pause: 'active', for: '500ms' }), '35s timing'],
   ["a standby's outage", cutInStep(), '0s outage'],
   ["a standby's outage with a note", cutInStep('n1 stays'), '0s outage'],
@@ -651,8 +666,57 @@ const KEYS = [
   ].flatMap(([group, key]) => [
     [`a random ${key}`, retrying({ [group]: { [key]: VARYING } }), `unknown ${group}.${key}`],
     [`a random ${key} on the active node`, retrying({ [group]: { [key]: VARYING } }), 'any', ON_ACTIVE],
+    [`a bounded ${key}`, retrying({ [group]: { [key]: BOUNDED } }), '15s timing'],
+    [
+      `a bounded ${key} and a short token`,
+      retrying({ ...SHORT_LOGIN, [group]: { [key]: BOUNDED } }),
+      `unknown ${group}.${key}`,
+    ],
     [`a constant ${key}`, retrying({ [group]: { [key]: '2ms' } }), '15s timing'],
   ]),
+  ['a flush that can outlast a pause', { ...writeAndRead({}), disk: { flush: rarely('300ms') } }, 'unknown disk.flush'],
+  ['a flush that can outlast a client', retrying({ disk: { flush: rarely('70s') } }), 'unknown disk.flush', ON_ACTIVE],
+  ['forwarding that can outlast a client', retrying({ network: { forwarding: rarely('70s') } }), '0s timing'],
+  ['a slow disk that a token outlasts', withBriefToken([slowDisk('n0', '20ms')]), '5s timing'],
+  ["a slow disk on top of a standby's wait", withBriefToken([slowDisk('n0', '1s')]), '1.5s outage'],
+  ['a slow disk on the active node', withBriefToken([slowDisk('n0', '4s')]), 'unknown do'],
+  ['that disk without jobs on standbys', withBriefToken([slowDisk('active', '4s')]), 'unknown do', ON_ACTIVE],
+  ['a rare slow disk', withBriefToken([slowDisk('n0', '4s', { every: '5m' })]), 'unknown do'],
+  ['two flushes of a slow disk', withBriefToken([slowDisk('n0', '2s')]), 'unknown do'],
+  ['a slow disk on a standby', withBriefToken([slowDisk('n1', '4s')]), '5s timing'],
+  [
+    'slow disks on both standbys',
+    withBriefToken([slowDisk('n1', '4s'), slowDisk('n2', '4s')]),
+    'unknown do',
+    ON_ACTIVE,
+  ],
+  [
+    'a slow disk on the only standby',
+    withBriefToken([slowDisk('n1', '4s')], { topology: { standbys: 1 } }),
+    'unknown do',
+    ON_ACTIVE,
+  ],
+  [
+    'a clock that jumps on the active node',
+    withBriefToken([{ at: '10s', do: 'clock-skew', target: 'n0', by: '5s' }]),
+    'unknown do',
+    ON_ACTIVE,
+  ],
+  ['a promotion', withBriefToken([{ at: '10s', do: 'promote' }]), 'unknown promote', ON_ACTIVE],
+  [
+    'a restored backup',
+    withBriefToken([
+      { at: '0s', do: 'backup' },
+      { at: '10s', do: 'restore' },
+    ]),
+    'unknown restore',
+    ON_ACTIVE,
+  ],
+  [
+    'a cut that outlasts the duration',
+    withBriefToken([{ at: '19s', do: 'cut', target: 'n0->n1', for: '10s' }]),
+    '0s outage',
+  ],
   ['independent jobs on a random network', retrying({ network: { client: VARYING } }), '15s timing'],
   [
     'a short token on a random network',

@@ -65,10 +65,10 @@ test('--verbose names the outage that fails a job', async () => {
 
 test('an unknown limit names its key, and the command to run instead', async () => {
   const file = addKeys(writeFile('100ms', WRITE, READ), {
-    disk: { flush: { dist: 'uniform', min: '1ms', max: '2ms' } },
+    disk: { flush: { dist: 'exponential', mean: '1ms' } },
   })
   expect(await compareInOneLine(file, 'go', '--standbys', '3')).toMatch(
-    /go: `disk.flush` is random, which .* `npx fourtwelve fuzz \S+ --set standbys=3 --mitigation go --lag 0s..100ms`/,
+    /go: `disk.flush` is random, .*, which .* `npx fourtwelve fuzz \S+ --set standbys=3 --mitigation go --lag 0s..100ms`/,
   )
 })
 

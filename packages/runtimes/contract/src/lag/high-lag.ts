@@ -1,6 +1,7 @@
 /** Finds the upper end of a lag. */
 
 import { micros, milliseconds, type Micros } from '@fourtwelve/protocol'
+import type { Distribution } from './distributions.ts'
 import { statedLag, type LagModel } from './lag-model.ts'
 
 /**
@@ -15,6 +16,10 @@ export const RAFT_LAG_MAX: Micros = milliseconds(100)
  */
 export function findHighLag(model: LagModel, share: number): Micros {
   if (model.kind === 'raft') return RAFT_LAG_MAX
-  const isBounded = 'max' in model.distribution || model.distribution.dist === 'trace'
-  return micros((statedLag(model)?.quantile(isBounded ? 1 : share) ?? 0) + (model.spikes?.add ?? 0))
+  return micros(
+    (statedLag(model)?.quantile(hasUpperEnd(model.distribution) ? 1 : share) ?? 0) + (model.spikes?.add ?? 0),
+  )
 }
+
+export const hasUpperEnd = (distribution: Distribution): boolean =>
+  'max' in distribution || distribution.dist === 'trace' || distribution.dist === 'constant'
