@@ -244,8 +244,7 @@ function countRun(subject: Subject, trial: SimulatedTrial): FileTotals {
     forwarded_reads: trial.forwardedReads,
     unsupported: measurements?.unsupported() ?? [],
     gaps: listGoals(subject).flatMap(([gap, isMet]) => (isMet(trial) ? [] : gap)),
-    // A range under steps is the fuzzer's own, and not one of the file.
-    unmet_conditions: unmet && [...(subject.dropped ?? []), ...unmet.filter(({ kind }) => kind !== 'step-range')],
+    unmet_conditions: unmet && [...(subject.dropped ?? []), ...unmet],
   }
 }
 
