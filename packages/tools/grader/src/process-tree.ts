@@ -1,6 +1,7 @@
 /**
- * Finds and ends the processes that a command has started. These are its descendants and, on Linux, every process that
- * inherited the command's marker, a unique environment variable. A daemon keeps the marker after its parent has exited.
+ * Finds and ends the processes that a command has started. These are its descendants. On Linux, they also include its
+ * process group, every process that inherited its marker (a unique environment variable), and their descendants. A
+ * daemon keeps the marker after its parent has exited, and a command under `env -i` keeps its parent and its group.
  */
 
 import { tryOr } from '@fourtwelve/text'
@@ -36,28 +37,34 @@ export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup
   const { pid } = child
   // Descendants are remembered, because they cannot be found again after their parent has ended.
   const descendants = new Set<number>()
+  const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
+  function listPids(): readonly number[] {
+    if (process.platform !== 'linux') return []
+    const marked = new Set(listMarked(marker))
+    const isRoot = (each: Relatives): boolean =>
+      marked.has(each.pid) || (leadsGroup ? each.group === pid : each.pid === pid && isRunning())
+    return listFamilies(isRoot)
+  }
   function signalCommand(name: NodeJS.Signals): void {
     if (pid === undefined) return
-    const isRunning = child.exitCode === null && child.signalCode === null
     if (process.platform === 'win32') {
       // Use `taskkill`, because `child.kill` would end only the cmd.exe that runs a script such as `npm.cmd`.
-      if (isRunning) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
+      if (isRunning()) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
       return
     }
-    if (isRunning) for (const each of listDescendants(pid)) descendants.add(each)
-    if (leadsGroup || isRunning) sendSignal(leadsGroup ? -pid : pid, name)
+    if (isRunning())
+      for (const each of listFamilies((root) => root.pid === pid)) if (each !== pid) descendants.add(each)
+    if (leadsGroup || isRunning()) sendSignal(leadsGroup ? -pid : pid, name)
   }
   return {
     signalCommand,
     signal(name) {
       signalCommand(name)
-      for (const each of new Set([...descendants, ...listMarked(marker)])) sendSignal(each, name)
+      for (const each of new Set([...descendants, ...listPids()])) sendSignal(each, name)
     },
     hasSurvivors: () =>
-      process.platform === 'linux'
-        ? listMarked(marker).length > 0
-        : [...descendants].some((each) => sendSignal(each, 0)),
-    listPids: () => listMarked(marker),
+      process.platform === 'linux' ? listPids().length > 0 : [...descendants].some((each) => sendSignal(each, 0)),
+    listPids,
   }
 }
 
@@ -66,14 +73,14 @@ export const sendSignal = (pid: number, signal: NodeJS.Signals | 0): boolean =>
   tryOr(false, () => process.kill(pid, signal))
 
 /**
- * Lists all descendants of the process `root`. This also finds those that have left its process group, as the children
- * of `timeout` and `setsid` do.
+ * Lists the processes that `isRoot` accepts, and all their descendants. This also finds those that have left their
+ * process group, as the children of `timeout` and `setsid` do.
  */
-function listDescendants(root: number): readonly number[] {
-  const parents = listParents()
-  const found = [root]
-  for (const parent of found) for (const [pid, of] of parents) if (of === parent && pid !== root) found.push(pid)
-  return found.slice(1)
+function listFamilies(isRoot: (each: Relatives) => boolean): readonly number[] {
+  const all = listRelatives()
+  const found = new Set(all.filter(isRoot).map(({ pid }) => pid))
+  for (const each of found) for (const { pid, parent } of all) if (parent === each) found.add(pid)
+  return [...found].toSorted((a, b) => a - b)
 }
 
 /**
@@ -81,21 +88,32 @@ function listDescendants(root: number): readonly number[] {
  * in the command's process group nor among its descendants.
  */
 function listMarked(marker: string): readonly number[] {
-  if (process.platform !== 'linux') return []
   return readProcesses('environ').flatMap(([pid, text]) => (`\0${text}`.includes(`\0${marker}=`) ? [pid] : []))
 }
 
+interface Relatives {
+  readonly pid: number
+  readonly parent: number
+  /** The process group is known only on Linux. */
+  readonly group?: number
+}
+
 /**
- * Lists every process with its parent. It reads `/proc` on Linux, because small containers have no `ps`, and runs `ps`
+ * Lists every running process. It reads `/proc` on Linux, because small containers have no `ps`, and runs `ps`
  * elsewhere, because macOS has no `/proc`.
  */
-function listParents(): readonly (readonly [pid: number, parent: number])[] {
+function listRelatives(): readonly Relatives[] {
   if (process.platform !== 'linux') {
     const { stdout, status } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' })
-    return status === 0 ? Array.from(stdout.matchAll(/(\d+) +(\d+)/g), ([, pid, of]) => [Number(pid), Number(of)]) : []
+    return status === 0
+      ? Array.from(stdout.matchAll(/(\d+) +(\d+)/g), ([, pid, of]) => ({ pid: Number(pid), parent: Number(of) }))
+      : []
   }
-  // `stat` reads `pid (name) state parent ...`. The name may contain any character, so parse from the last `)`.
-  return readProcesses('stat').map(([pid, stat]) => [pid, Number(stat.slice(stat.lastIndexOf(')')).split(' ')[2])])
+  // `stat` reads `pid (name) state parent group ...`. The name may contain any character, so parse from the last `)`.
+  return readProcesses('stat').flatMap(([pid, stat]) => {
+    const [, state, parent, group] = stat.slice(stat.lastIndexOf(')')).split(' ', 4)
+    return state === 'Z' ? [] : [{ pid, parent: Number(parent), group: Number(group) }]
+  })
 }
 
 /**

@@ -80,6 +80,19 @@ describe.skipIf(lacksOnWindows('POSIX shell'))('with a shell', () => {
       expect([isRunning(pid), shell.isAlive()]).toEqual([false, false])
     })
 
+    test.each([
+      ['the command itself', `exec env -i sh -c 'echo $$; exec sleep 600'`],
+      ['a descendant in another group', `setsid env -i sh -c 'echo $$; exec sleep 600' & wait`],
+      ['an orphan', `env -i sh -c 'echo $$; exec sleep 600' &`],
+      ['the child of a daemon', `setsid sh -c "env -i sh -c 'echo \\$\\$; exec sleep 600' & wait" &`],
+    ])('watches and ends %s that has cleared its environment', async (_, script) => {
+      const { shell, pid } = await start(script)
+      await until(() => shell.listProcesses().some(([name, time]) => name === 'sleep' && time === '600'))
+      expect(shell.isAlive()).toBe(true)
+      await shell.stop()
+      await until(() => !isRunning(pid))
+    })
+
     test('ends a descendant that has left its group and its environment', async () => {
       const { shell, pid } = await start(`(setsid env -i sh -c 'echo $$; exec sleep 600' & wait) & wait`)
       await shell.stop()
