@@ -2,7 +2,7 @@
 
 import type { Distribution, LagPlan, Topology } from '@fourtwelve/runtime-contract'
 import type { CryptoPort, HistoryRecord, Micros, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
-import type { Effect } from '@fourtwelve/vault-node'
+import type { Effect, NodeOptions } from '@fourtwelve/vault-node'
 import type { RandomStream } from './random-streams.ts'
 
 export interface SimulationOptions {
@@ -11,6 +11,8 @@ export interface SimulationOptions {
   readonly topology: Topology
   readonly config: ServerConfig
   readonly lag: LagPlan
+  /** The addresses that the nodes hand out, for a caller whose clients can follow them. */
+  readonly addresses?: NodeOptions['addresses']
   readonly network: {
     readonly client: Distribution
     /** The delay of Raft's messages, and of the log that a primary cluster sends to a secondary. */

@@ -43,6 +43,11 @@ test.each([
   })
 })
 
+test('a program may go on without a response to sys/leader', () =>
+  simulate({ route: [], faults: [{ fault: 'redirect', request: 1 }] }, async ({ url }) => {
+    expect((await fetch(`${url}/v1/sys/leader`, { redirect: 'manual' })).status).toBe(307)
+  }))
+
 test('the error of a run lists an election', async () => {
   const run = simulate({ route: [], faults: [{ fault: 'step-down', request: 1 }] }, async ({ url }) => {
     await fetch(`${url}/v1/sys/health`)

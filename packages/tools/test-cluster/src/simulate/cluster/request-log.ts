@@ -47,6 +47,9 @@ export interface LoggedRequest {
  */
 export const HEALTH_PATH = 'sys/health'
 
+/** A program asks these paths where to send its requests, and can do its work without a response. */
+const OPTIONAL_PATHS: ReadonlySet<string> = new Set([HEALTH_PATH, 'sys/leader'])
+
 const SCOPE_HEADERS: ReadonlySet<string | undefined> = new Set(['x-vault-namespace', 'x-vault-token', 'authorization'])
 
 export const readScope = ({ target, headers }: HttpRequest): readonly string[] => [
@@ -132,13 +135,13 @@ function makesUpFor(failed: LoggedRequest, other: LoggedRequest, log: readonly L
 
 /**
  * Returns the last failed request that the program gave up on, or undefined if another request made up for every
- * failure. Failed health checks are ignored.
+ * failure.
  */
 export const findAbandoned = (log: readonly LoggedRequest[]): LoggedRequest | undefined =>
   log.findLast((request) => {
     if (!request.hasFailed) return false
     const failed = { ...request, path: request.normalizedPath ?? request.path }
-    return failed.path !== HEALTH_PATH && !log.some((other) => makesUpFor(failed, other, log))
+    return !OPTIONAL_PATHS.has(failed.path) && !log.some((other) => makesUpFor(failed, other, log))
   })
 
 /** A 404 for a read and any status of a health check count as successes, because a client does not retry them. */

@@ -8,6 +8,7 @@ import { clusterOf, dialectOf, hex, micros, type HistoryRecord, type Micros, typ
 import {
   explainMissingFault,
   lagOfLink,
+  nodesOfTopology,
   type ClusterState,
   type Distribution,
   type ReplicatedClusterState,
@@ -43,6 +44,7 @@ export interface ClusterOfRun {
 const KEY_BYTES = 16
 const constant = (value: number): Distribution => ({ dist: 'constant', value: micros(value) })
 const NO_TIME: Micros = micros(0)
+const hostOf = (name: string): string => `${name.split('/').toReversed().join('.')}.${DOMAIN}`
 
 /**
  * Caches the initialized state of clusters between runs. Runs share a state if they have the same seed and differ only
@@ -69,12 +71,19 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
   const records: HistoryRecord[] = []
   const given = givenRequests(settings.given)
   const key = hex(createRandomStreams(seed).stream('keys').bytes(KEY_BYTES))
+  const addressOf = (name: string): string => `${scheme}://${hostOf(name)}:8200`
   const options: SimulationOptions = {
     scenario: 'simulate',
     seed,
     topology,
     config,
     lag,
+    addresses: Object.fromEntries(
+      nodesOfTopology(topology).map((node) => [
+        node,
+        { api: addressOf(node), cluster: `https://${hostOf(node)}:8201` },
+      ]),
+    ),
     // Replication has no network delay beyond the configured lag. A client whose waits add up to 1750 ms then first
     // fails at a lag of exactly 1751 ms.
     network: { client: constant(settings.latency), replication: constant(0), forwarding: constant(500) },
@@ -98,7 +107,6 @@ export function createCluster(settings: Settings, onRecord: (record: HistoryReco
   warned = settings.given
 
   const { nodes, faults } = simulation
-  const addressOf = (name: string): string => `${scheme}://${name.split('/').toReversed().join('.')}.${DOMAIN}:8200`
   const dialect = dialectOf(config)
   let hasBackup = false
 

@@ -3,7 +3,7 @@
 import type { Micros } from '@fourtwelve/protocol'
 import { publicKeyOf, type PublicKey } from '@fourtwelve/vault-sdk/formats'
 import { mountAt } from '../../mounts/mount.ts'
-import { addressOf, type NodeState } from '../../state/node-state.ts'
+import { addressOf, defaultAddressOf, type NodeState } from '../../state/node-state.ts'
 import { issuerOf } from './issuer.ts'
 import { publishedKeys } from './token-role.ts'
 
@@ -17,6 +17,8 @@ export function keysPublishedAt(node: NodeState, url: string, now: Micros): read
   const { issuer = '', address = '', path = '' } = PUBLISHED.exec(url)?.groups ?? {}
   const mount = mountAt(node, path)
   if (mount === undefined) return null
-  const isOwn = issuer === issuerOf(node, mount) || node.raft.voters.some((id) => addressOf(node, id).api === address)
+  // The default addresses count too, so that the same `given` data works in every runtime.
+  const addresses = node.raft.voters.flatMap((id) => [addressOf(node, id).api, defaultAddressOf(id).api])
+  const isOwn = issuer === issuerOf(node, mount) || addresses.includes(address)
   return isOwn ? publishedKeys(node, mount, now).map(publicKeyOf) : null
 }
