@@ -8,6 +8,7 @@ import {
   Daemon,
   ForwardingClient,
   ImpatientClient,
+  LeaderClient,
   LockingClient,
   RenamingClient,
   RestartingClient,
@@ -29,6 +30,16 @@ export const CORRECT = [
     Client: class extends Client {
       headers() {
         return { ...super.headers(), 'X-Vault-Inconsistent': 'forward-active-node' }
+      }
+    },
+  },
+  {
+    name: 'follows-the-leader',
+    description: 'Asks for `leader_address` before each retry, and goes on there.',
+    Client: class extends LeaderClient {
+      async prepareRetry(call) {
+        await this.goToLeader()
+        return call
       }
     },
   },

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Client } from './client.js'
-import { RestartingClient } from './styles.js'
+import { LeaderClient, RestartingClient } from './styles.js'
 
 const EXTRA_READS = 33
 const { now: clockAtImport } = Date
@@ -24,6 +24,21 @@ export const RETRY_BUGS = [
     Client: class extends Client {
       isRetryable() {
         return false
+      }
+    },
+  },
+  {
+    name: 'trusts-the-leader',
+    description: 'Sends every request to `leader_address`, and retries nothing.',
+    changes: 'exit code',
+    Client: class extends LeaderClient {
+      isRetryable() {
+        return false
+      }
+
+      async run() {
+        await this.goToLeader()
+        await super.run()
       }
     },
   },

@@ -36,6 +36,16 @@ export class ForwardingClient extends Client {
   rememberIndex() {}
 }
 
+/** Can send its requests to the `leader_address` that its first address names. */
+export class LeaderClient extends Client {
+  firstUrl = this.url
+
+  async goToLeader() {
+    const { body } = await this.send(`${this.firstUrl}/v1/sys/leader`, { method: 'GET' })
+    this.url = body?.leader_address || this.firstUrl
+  }
+}
+
 /** Raises the counter with check-and-set. After a conflict, it looks whether the other write was its own. */
 export class CheckAndSetClient extends Client {
   isCounted(counter) {

@@ -24,6 +24,7 @@ export interface ClusterUse<Result> {
   readonly watchRecords?: (records: readonly HistoryRecord[]) => void
   readonly onLagNote?: (note: LagNote) => void
   readonly tokenLog?: string
+  readonly advertised?: RunningCluster['addresses']
   /**
    * The cluster runs until this function's promise settles. `caFile` has the CA certificate, or is null without TLS.
    */
@@ -33,7 +34,7 @@ export interface ClusterUse<Result> {
 export async function withCluster<Result>(
   { flags, served, listening, ownTls, defaultRootToken }: ServePlan,
   io: Io,
-  { onReset, watchRecords, onLagNote, tokenLog, use }: ClusterUse<Result>,
+  { onReset, watchRecords, onLagNote, tokenLog, advertised, use }: ClusterUse<Result>,
 ): Promise<Result> {
   const { host, dataDir } = flags
   const undo: (() => void | Promise<void>)[] = []
@@ -62,6 +63,7 @@ export async function withCluster<Result>(
       watchRecords,
       onLagNote,
       tokenLog,
+      advertised,
       onNodeExit: (node, why) =>
         io.stderr.write(
           `fourtwelve: ${node} stopped unexpectedly: ${why}. To restart it: fourtwelve ctl restart ${node}\n`,

@@ -34,26 +34,35 @@ export function withNodePaths(balance: Handle, backends: readonly Backend[]): Ha
     const prefix = named === undefined ? '' : `/${named.node}`
     const target = request.target.slice(prefix.length)
     const addresses = pairAddresses(backends, request.headers)
-    const hasAddresses = WITH_ADDRESSES.test(target)
     const inward = addresses.map(([inner, outer]): Change => [outer, inner])
-    const body = hasAddresses ? replaceStrings(request.body, inward) : request.body
+    const body = WITH_ADDRESSES.test(target) ? replaceStrings(request.body, inward) : request.body
     // Look up the node's direct address, because a load balancer that gets its nodes from the control API knows only
     // their addresses through this port.
     const send = (chosen: Backend): Promise<HttpResponse | null> =>
       forward(backends.find(({ node }) => node === chosen.node) ?? chosen, body, target)
     const response = await (named === undefined ? balance(request, send, peer) : send(named))
-    if (response === null) return null
-    return {
-      ...response,
-      headers: response.headers.map((value, at, all) =>
-        at % 2 === 1 && all[at - 1] === 'Location' ? relocate(value, prefix, addresses) : value,
-      ),
-      body: hasAddresses && response.body !== null ? replaceStrings(response.body, addresses) : response.body,
-    }
+    return response && replaceAddresses(response, target, addresses, prefix)
   }
 }
 
 type Change = readonly [from: string, to: string]
+
+/** Replaces the node addresses in the response to a request for `target`. */
+export function replaceAddresses(
+  response: HttpResponse,
+  target: string,
+  changes: readonly Change[],
+  prefix = '',
+): HttpResponse {
+  const { headers, body } = response
+  return {
+    ...response,
+    headers: headers.map((value, at) =>
+      at % 2 === 1 && headers[at - 1] === 'Location' ? relocate(value, prefix, changes) : value,
+    ),
+    body: WITH_ADDRESSES.test(target) && body !== null ? replaceStrings(body, changes) : body,
+  }
+}
 
 /**
  * Returns a pair for each node: its direct address, and its address through the load balancer. Returns an empty list if

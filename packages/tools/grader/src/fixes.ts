@@ -6,7 +6,6 @@ import type { FailureCause, GradedClient, GradeFix, TrialName } from '@fourtwelv
 import { findProgram } from './recognize-client.ts'
 import { CERTIFICATE_PROXY, CLI_PROXY, GO_REDIRECTS, PROXY, RETRY_SNIPPETS } from './snippets.ts'
 import type { Verdict } from './trials/trial.ts'
-import { isHammering } from './trials/verdicts.ts'
 
 type Headings = Readonly<Record<FailureCause, Pick<GradeFix, 'title' | 'note'>>>
 
@@ -67,8 +66,7 @@ const OPENBAO_HEADINGS: Headings = {
 
 export function findCause(trial: TrialName, { cause, met }: Verdict, dialect: DialectName): FailureCause {
   if (trial === 'bad-login') return 'repeated-login'
-  if (cause === 'harmful-fallback') return cause
-  if (met.some(isHammering)) return 'no-wait'
+  if (cause === 'harmful-fallback' || cause === 'no-wait') return cause
   if (trial === 'redirect') return 'redirect-not-followed'
   const lacksToken = dialect === 'openbao' && trial === 'new-token' && met.some(({ isWrong }) => isWrong)
   return cause ?? (lacksToken ? 'no-index' : 'no-retry')

@@ -4,13 +4,15 @@
  * request.
  */
 
-import type { ProxyOptions } from '@fourtwelve/http'
+import { replaceAddresses, type ProxyOptions } from '@fourtwelve/http'
+import type { NodeId } from '@fourtwelve/protocol'
 import { TRIAL_NAMES, type TrialName } from '@fourtwelve/report'
 import { count, systemError, UserError } from '@fourtwelve/text'
 import type { Words } from './client-process.ts'
 import { Baselines } from './effects/baselines.ts'
 import { showName } from './effects/difference.ts'
 import type { Recording } from './effects/recording.ts'
+import { formatAddress, HOST, type NodePorts } from './gateway/node-ports.ts'
 import { findUnrepeated, listPositions } from './gateway/positions.ts'
 import { readChanges, type Change } from './harm/changes.ts'
 import { withTokenLog } from './gateway/log-tokens.ts'
@@ -19,7 +21,7 @@ import { findPrintedSubstitutes } from './harm/printed-substitutes.ts'
 import { VaultValues } from './harm/vault-values.ts'
 import { REAL_MACHINE, type Machine } from './machine.ts'
 import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
-import { runTrial, type Run, type RunSetup } from './run-trial.ts'
+import { runTrial, type Handle, type Run, type RunSetup } from './run-trial.ts'
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from './setup-command.ts'
 import { summarize, type Grades, type SummaryOptions } from './summarize.ts'
 import { ALL_TRIALS } from './trials/all-trials.ts'
@@ -32,6 +34,8 @@ export interface GradeOptions extends SummaryOptions {
   readonly tls: ProxyOptions['tls']
   /** The port that the gateway listens on, or 0 for any free port. */
   readonly port: number
+  /** The ports whose addresses the nodes hand out. A real server has none, and hands out its own address. */
+  readonly nodePorts?: NodePorts | undefined
   /**
    * Returns the environment variables that point a command at `address`, including the root token. It is called before
    * the setup and before each run. `variables`, such as those of the setup, override the defaults.
@@ -67,7 +71,6 @@ export interface GradeOptions extends SummaryOptions {
   readonly interrupted: Promise<unknown>
 }
 
-const HOST = '127.0.0.1'
 /**
  * With `--strict`, the maximum number of a daemon's requests with the same method and path that are tested. `--strict`
  * watches a daemon for seconds and has no other limit, so it would otherwise test every poll.
@@ -93,33 +96,44 @@ type RunOnce = (
  */
 export async function gradeClient(options: GradeOptions, machine: Machine = REAL_MACHINE): Promise<Grades | null> {
   const { stage, tls, words, isStrict, timeoutMs, interrupted } = options
-  const passOn: ProxyOptions['handle'] = async (_, forward) =>
-    forward(stage.backendOf((await stage.findActive()) ?? stage.first))
+  const passOn: Handle = async (_, forward, __, addressee) =>
+    forward(stage.backendOf(addressee ?? (await stage.findActive()) ?? stage.first))
   let setupRequests = 0
-  let handle: ProxyOptions['handle'] = (request, forward, peer) => {
+  let handle: Handle = (request, ...rest) => {
     // Health checks do not count as setup requests: a script may wait for our cluster, and then configure another by
     // mistake.
     if (!request.target.startsWith('/v1/sys/health')) setupRequests += 1
-    return passOn(request, forward, peer)
+    return passOn(request, ...rest)
   }
   const values = new VaultValues()
-  const logged = withTokenLog(options.tokenLog, (request, forward, peer) => handle(request, forward, peer))
-  const gateway = machine.createProxy({
-    tls,
-    handle: options.only.includes('long-outage') ? values.watch(logged) : logged,
-  })
+  const createHandler = (addressee: NodeId | null): ProxyOptions['handle'] => {
+    const logged = withTokenLog(options.tokenLog, (request, forward, peer) => handle(request, forward, peer, addressee))
+    return options.only.includes('long-outage') ? values.watch(logged) : logged
+  }
+  const gateway = machine.createProxy({ tls, handle: createHandler(null) })
+  options.nodePorts?.receive(createHandler)
+  const nodeAddresses = options.nodePorts?.addresses ?? {}
   // The commands of `--until` and `--always` use a second proxy, so that their requests get no faults and are not
-  // graded.
-  const bypass = machine.createProxy({ tls, handle: withTokenLog(options.tokenLog, passOn) })
+  // graded. For the same reason, that proxy hands out its own address in place of each node's.
+  let bypassAddress = ''
+  const bypass = machine.createProxy({
+    tls,
+    handle: withTokenLog(options.tokenLog, async (request, forward, peer) => {
+      const response = await passOn(request, forward, peer, null)
+      const changes = Object.values(nodeAddresses).map((address) => [address, bypassAddress] as const)
+      return response && replaceAddresses(response, request.target, changes)
+    }),
+  })
   const listen = async (server: typeof gateway, port: number): Promise<string> => {
     const found = await server.listen(port, HOST).catch((error: unknown) => {
       throw new UserError(`port ${port} cannot be used: ${systemError(error)}. Choose another --port.`)
     })
-    return `${tls === undefined ? 'http' : 'https'}://${HOST}:${found}`
+    return formatAddress(tls, found)
   }
   let setup: Setup | null = null
   try {
-    const [address, bypassAddress] = [await listen(gateway, options.port), await listen(bypass, 0)]
+    const address = await listen(gateway, options.port)
+    bypassAddress = await listen(bypass, 0)
     if (options.setup !== null) {
       setup = await runSetup(options.setup, options.prepareEnvironment(address), interrupted)
       if (setup === null) return null
@@ -140,10 +154,11 @@ export async function gradeClient(options: GradeOptions, machine: Machine = REAL
     return await runAllTrials(options, findChanges, values, (start, aim) => {
       restoreLocalState()
       const env = options.prepareEnvironment(address, { ...(options.hasToken ? {} : NO_TOKEN), ...variables })
-      const receive = (next: ProxyOptions['handle']): void => void (handle = next)
+      const receive = (next: Handle): void => void (handle = next)
       return runTrial(start, {
         stage,
         address,
+        nodeAddresses,
         startClient: () => machine.startClient(words, env),
         until,
         always,

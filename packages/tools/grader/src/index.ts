@@ -1,5 +1,6 @@
 /** Runs a client of Vault through trials, and judges it by its exit code, its requests and their effects. */
 
+export { withNodePorts } from './gateway/node-ports.ts'
 export { createSimulatedStage } from './gateway/simulated-stage.ts'
 export type { Stage } from './gateway/stage.ts'
 export { gradeClient, type GradeOptions } from './grade-client.ts'

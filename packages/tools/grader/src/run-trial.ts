@@ -12,18 +12,26 @@ import { AlwaysWatch, hasPolled } from './always-command.ts'
 import type { ClientProcess } from './client-process.ts'
 import type { Difference } from './effects/difference.ts'
 import { Recorder, type Recording } from './effects/recording.ts'
+import { chooseNode } from './gateway/choose-node.ts'
 import { ExchangeLog, isFailure, isRenewal, type Position } from './gateway/exchanges.ts'
 import { PathRedirects } from './gateway/path-redirects.ts'
 import { createLocator } from './gateway/positions.ts'
 import type { Stage } from './gateway/stage.ts'
 import { removeWaitWarning } from './gateway/write-wait.ts'
+import { isHammering, judgeHammering } from './trials/hammering.ts'
 import type { Ending, RequestVerdict, Send, TrialPlan } from './trials/trial.ts'
 import { UntilWatch, type StartCheck, type UntilCompanion } from './until-command.ts'
+
+/** Handles a request to the gateway. `addressee` is the node whose address the client used, or null for VAULT_ADDR. */
+export type Handle = (
+  ...request: [...Parameters<ProxyOptions['handle']>, addressee: NodeId | null]
+) => Promise<HttpResponse | null>
 
 export interface RunSetup {
   readonly stage: Stage
   /** The URL of the gateway, which the client gets as VAULT_ADDR. */
   readonly address: string
+  readonly nodeAddresses: Readonly<Record<NodeId, string>>
   readonly startClient: () => ClientProcess
   readonly until: StartCheck | null
   readonly always: StartCheck | null
@@ -36,7 +44,7 @@ export interface RunSetup {
   readonly positions: readonly Position[]
   readonly targets: readonly Position[]
   /** Installs the handler for the requests that arrive at the gateway. */
-  readonly receive: (handle: ProxyOptions['handle']) => void
+  readonly receive: (handle: Handle) => void
   /** Resolves when the user interrupts grading. The client is then stopped at once. */
   readonly interrupted: Promise<unknown>
 }
@@ -96,7 +104,8 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   let end: (overrun: string | null) => void = () => undefined
   const ended = new Promise<string | null>((resolve) => (end = resolve)).finally(() => (isOver = true))
   void setup.interrupted.then(() => end(null))
-  const run = await start({ targets, endAfter: (ms) => void timers.push(setTimeout(end, ms, null)) })
+  const endAfter = (ms: number): void => void timers.push(setTimeout(end, ms, null))
+  const run = await start({ targets, endAfter })
   const always = setup.always === null ? null : new AlwaysWatch(setup.always, ended)
   const awaited = new Set(targets)
   const companion: UntilCompanion = {
@@ -130,7 +139,8 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const findActive = async (): Promise<NodeId> => (active = (await stage.findActive()) ?? active)
   let client: ClientProcess | undefined
   const readQueuedMs = (): number => client?.readQueuedMs() ?? 0
-  setup.receive((received, forward, peer) => {
+  setup.receive((received, forward, peer, addressee) => {
+    const address = (addressee && setup.nodeAddresses[addressee]) ?? setup.address
     const request = removeRedirectMark(received)
     const [at, totalQueuedMs] = [now(), readQueuedMs()]
     return new Promise<HttpResponse | null>((respond) => {
@@ -142,7 +152,10 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         if (relayed !== undefined) return respond(relayed)
         await until?.checkBeforeAnswer()
         if (until?.state === 'stale') return end(null)
-        const described = { ...log.describe(request, at, totalQueuedMs), hasCertificate: Boolean(peer.certificate) }
+        const described = {
+          ...log.describe(request, at, totalQueuedMs, { address, addressee }),
+          hasCertificate: Boolean(peer.certificate),
+        }
         const isTarget = described.attempt === 1 && described.position !== null && targets.has(described.position)
         // Check `--always` before responding: if the client blanked its secret after an error, the secret is still
         // blank now.
@@ -162,23 +175,25 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         const isWithdrawn = peer.closedAt !== null && listed.previous === null
         const arrival = isWithdrawn ? log.withdraw(listed) : listed
         if (arrival.position !== null) awaited.delete(arrival.position)
-        const send: Send = async ({ node, fault, rewrite, isWrong } = {}) => {
-          if (node === undefined) await findActive()
-          const response =
+        const send: Send = async ({ node: chosen, fault, rewrite, isWrong } = {}) => {
+          const node = await chooseNode(stage, arrival, chosen, findActive)
+          const answered =
             fault === 'redirect'
               ? writeRedirect(setup.address, request, arrival.attempt)
               : fault === 'bad-gateway' || fault === 'unavailable'
                 ? ERROR_PAGES[fault]
-                : removeWaitWarning(
-                    await forward(stage.backendOf(node ?? active), rewrite?.(request.body), request.target),
-                  )
+                : removeWaitWarning(await forward(stage.backendOf(node), rewrite?.(request.body), request.target))
+          // Only a load balancer returns a 502. At a node's own address, the connection breaks instead.
+          const response = addressee !== null && answered?.status === 502 ? null : answered
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
-          const answer = { node: node ?? active, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
+          const answer = { node, at: abandonedAt ?? now(), isAbandoned: abandonedAt !== null, isWrong }
           const exchange = log.add(arrival, response, {
             ...answer,
             totalQueuedMs: readQueuedMs(),
             isLost: fault === 'lose',
+            hasAvoidedStandby: chosen !== undefined && chosen !== node && response !== null,
           })
+          if (targets.size > 0 && isHammering(exchange)) endAfter(0)
           recorder.add(exchange, request, response)
           respond(fault === 'lose' ? null : response)
           client?.followSender(exchange.sender, isFailure(exchange))
@@ -246,5 +261,6 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const kept = setup.baseline === null ? recording : { ...recording, transfers: [], printed: [] }
   const errorLine = client?.readErrorLine() ?? null
   const unfollowed = code === null ? null : redirects.findUnfollowed()
-  return { outcomes: run.judge(ending), breakdown, unfollowed, ending, recording: kept, output, errorLine, durationMs }
+  const outcomes = judgeHammering(run.judge(ending), log.all)
+  return { outcomes, breakdown, unfollowed, ending, recording: kept, output, errorLine, durationMs }
 }

@@ -1,6 +1,7 @@
 import { dialectOf } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { ExchangeLog } from '../dist/gateway/exchanges.js'
+import { judgeHammering } from '../dist/trials/hammering.js'
 import { createSurvivalRun } from '../dist/trials/survival.js'
 
 const BY_WAITS = { isLasting: ({ waitedMs }) => waitedMs < 950 }
@@ -33,5 +34,6 @@ test.each([
       return Promise.resolve(log.add(arrival, response, { node: 'n0', at, totalQueuedMs, isAbandoned: false }))
     })
   }
-  expect(run.judge({ code: 0, until: null, exchanges: log.all, differences: [] })).toMatchObject([{ result }])
+  const outcomes = run.judge({ code: 0, until: null, exchanges: log.all, differences: [] })
+  expect(judgeHammering(outcomes, log.all)).toMatchObject([{ result }])
 })

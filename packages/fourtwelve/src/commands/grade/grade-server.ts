@@ -3,7 +3,14 @@
  * reaches it through a gateway, a proxy that injects the faults.
  */
 
-import { createSimulatedStage, disableWriteWait, type GradeOptions, type Stage } from '@fourtwelve/grader'
+import {
+  createSimulatedStage,
+  disableWriteWait,
+  withNodePorts,
+  type GradeOptions,
+  type Stage,
+} from '@fourtwelve/grader'
+import { nodesOfCluster } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { chooseTls } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
@@ -17,6 +24,7 @@ interface GradeServer {
   readonly stage: Stage
   /** The TLS certificate and key that the gateway presents to the client, or undefined for plain HTTP. */
   readonly tls: GradeOptions['tls']
+  readonly nodePorts?: GradeOptions['nodePorts']
   /**
    * Returns the environment variables that point the user's command at `address`. It is called before the setup command
    * and before each run of the client.
@@ -35,21 +43,24 @@ export const simulateServer =
     // as the nodes.
     const tls = await chooseTls(plan.flags, host, io.readText)
     const served = { ...plan.served, config: disableWriteWait(plan.served.config) }
-    return withCluster({ ...plan, served, ownTls: tls }, io, {
-      onReset: () => undefined,
-      use(running, caFile) {
-        const stage = createSimulatedStage(running, plan.served.config.switches.failover === 'real')
-        const listVariables: GradeServer['listVariables'] = (address) => {
-          // Give the client the gateway's address for every node, because a request sent directly to a node would
-          // bypass the injected faults.
-          const addresses = Object.fromEntries(running.control.nodes.map((node) => [node, address]))
-          const seen = { ...running, vaultAddress: address, addresses }
-          if (readyFile !== undefined) writeReadyFile(readyFile, toReady(seen, caFile))
-          return listClientVariables(seen, caFile, readyFile)
-        }
-        return use({ stage, tls: tls ?? undefined, listVariables }).finally(() => stage.close())
-      },
-    }).catch((error: unknown) => {
+    return withNodePorts(nodesOfCluster(served.topology[0]), tls ?? undefined, (nodePorts) =>
+      withCluster({ ...plan, served, ownTls: tls }, io, {
+        advertised: nodePorts.addresses,
+        onReset: () => undefined,
+        use(running, caFile) {
+          const stage = createSimulatedStage(running, plan.served.config.switches.failover === 'real')
+          const listVariables: GradeServer['listVariables'] = (address) => {
+            // Give the client the gateway's address for every node, because a request sent directly to a node would
+            // bypass the injected faults.
+            const addresses = Object.fromEntries(running.control.nodes.map((node) => [node, address]))
+            const seen = { ...running, vaultAddress: address, addresses }
+            if (readyFile !== undefined) writeReadyFile(readyFile, toReady(seen, caFile))
+            return listClientVariables(seen, caFile, readyFile)
+          }
+          return use({ stage, tls: tls ?? undefined, nodePorts, listVariables }).finally(() => stage.close())
+        },
+      }),
+    ).catch((error: unknown) => {
       // If the `given` data needs a feature that is not simulated, suggest `--real-server` in the error. The nodes
       // normally log that hint, but this error occurs before they can.
       if (!(error instanceof UserError && error.cause instanceof GivenError && error.cause.needsRealServer)) throw error

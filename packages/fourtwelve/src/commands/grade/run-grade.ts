@@ -81,6 +81,7 @@ async function gradeOnCluster(
     gradeClient({
       stage: server.stage,
       tls: server.tls,
+      nodePorts: server.nodePorts,
       port: flags.port ?? 0,
       words,
       hasToken: flags.token !== false,

@@ -40,6 +40,8 @@ export interface Arrival {
   readonly key: string
   /** `status` asks a node about itself, such as `sys/health`. No fault is aimed at it. */
   readonly kind: 'login' | 'read' | 'write' | 'status'
+  /** The node to whose own address the client sent the request, or null for VAULT_ADDR. */
+  readonly addressee: NodeId | null
   readonly token: string | null
   /** Whether the request has a service token that was created in this run. On Vault, only one with an index counts. */
   readonly hasNewToken: boolean
@@ -73,6 +75,8 @@ export interface Arrival {
   readonly waitedMs: number
   /** This is how long the client and the gateway queued for a CPU since `previous`. It is at most `waitMs`. */
   readonly queuedMs: number
+  /** Whether the request went to the address to which `previous` was redirected. Such a request is no retry. */
+  readonly followsRedirect: boolean
   /** The number of retries so far that waited less than WAIT_MS_MIN. */
   readonly hastyRetries: number
 }
@@ -92,6 +96,10 @@ export interface Exchange extends Arrival {
   readonly isBehind: boolean
   /** Whether a lagging standby returned a stale value, or a misleading error such as a 403 for a new token. */
   readonly isWrong: boolean
+  /** Whether the trial chose a lagging standby, but the client had sent the request to the active node's address. */
+  readonly hasAvoidedStandby: boolean
+  /** The header Location, or an empty string. */
+  readonly location: string
   readonly served: ServeInfo
   readonly createsToken: boolean
   /** The new token or lease in the response, if there is one. */
@@ -122,6 +130,12 @@ export interface Position {
   readonly usual: Exchange
 }
 
+/** The address of the gateway at which a request arrived, and the node whose address that is. */
+interface Entrance {
+  readonly address: string
+  readonly addressee: NodeId | null
+}
+
 interface Answer {
   readonly node: NodeId
   readonly at: number
@@ -129,6 +143,7 @@ interface Answer {
   readonly isAbandoned: boolean
   /** The node has answered, but the client does not get the response. */
   readonly isLost?: boolean
+  readonly hasAvoidedStandby?: boolean
   readonly isWrong: ((exchange: Exchange) => boolean) | undefined
 }
 
@@ -155,6 +170,19 @@ export const isFailure = (exchange: Exchange): boolean =>
 
 /** Whether the client has received a response that does not call for a retry. */
 export const isAnswered = (exchange: Exchange): boolean => !isFailure(exchange) && !exchange.isAbandoned
+
+/** A node reports its state with statuses such as 429 and 503, so a status request fails only if no node responds. */
+const needsRetry = (exchange: Exchange): boolean =>
+  exchange.kind === 'status' ? [0, 502].includes(exchange.status) : isFailure(exchange)
+
+/**
+ * Whether the next request with this method and path is probably another one, so that it need not wait. That is so
+ * after a refused login, which may be followed by one for another role, and after an error that the baseline has too.
+ */
+function isFinalFailure(exchange: Exchange): boolean {
+  const usual = exchange.position?.usual
+  return isRefusedLogin(exchange) || (usual?.status === exchange.status && isFailure(usual))
+}
 
 /** Matches renewals. A client sends them in the background, and may exit before it would retry one. */
 const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
@@ -215,10 +243,10 @@ export class ExchangeLog {
 
   /** Whether a failed request was not repeated yet, or one that may fail has no response yet. */
   isUnsettled(): boolean {
-    return this.#isAtRisk || [...this.#unrepeated.values()].some(({ length }) => length > 0)
+    return this.#isAtRisk || [...this.#unrepeated.values()].some(([first]) => (first?.kind ?? 'status') !== 'status')
   }
 
-  describe({ method, target, headers }: HttpRequest, at: number, totalQueuedMs = 0): Arrival {
+  describe({ method, target, headers }: HttpRequest, at: number, totalQueuedMs = 0, entrance?: Entrance): Arrival {
     const [url = '', query = ''] = target.split('?')
     // The head of a request has a character for each byte, and some clients send UTF-8 without escapes.
     const path = Buffer.from(url.replace(/^\/v1\//, ''), 'latin1').toString('utf8')
@@ -232,6 +260,8 @@ export class ExchangeLog {
     const waitMs = previous === null ? 0 : Math.max(0, at - previous.answeredAt)
     const queuedMs = Math.min(waitMs, Math.max(0, totalQueuedMs - (previous?.totalQueuedMs ?? 0)))
     const position = previous !== null ? previous.position : STATUS_PATH.test(path) ? null : this.#locator.take(key)
+    const followsRedirect = entrance !== undefined && previous?.location.startsWith(`${entrance.address}/`) === true
+    const isHasty = previous !== null && waitMs < WAIT_MS_MIN && !followsRedirect && !isFinalFailure(previous)
     this.#isAtRisk = previous !== null || position !== null
     return {
       at,
@@ -245,6 +275,7 @@ export class ExchangeLog {
           : LOGIN_PATH.test(path)
             ? 'login'
             : 'write',
+      addressee: entrance?.addressee ?? null,
       token,
       hasNewToken: token !== null && this.#newTokens.has(token),
       hasIndex: index.length > 0,
@@ -258,7 +289,8 @@ export class ExchangeLog {
       waitMs,
       waitedMs: (previous?.waitedMs ?? 0) + waitMs,
       queuedMs,
-      hastyRetries: previous === null ? 0 : previous.hastyRetries + Number(waitMs < WAIT_MS_MIN),
+      followsRedirect,
+      hastyRetries: (previous?.hastyRetries ?? 0) + Number(isHasty),
     }
   }
 
@@ -272,7 +304,7 @@ export class ExchangeLog {
   }
 
   add(arrival: Arrival, response: HttpResponse | null, answer: Answer): Exchange {
-    const { node, at, totalQueuedMs = 0, isAbandoned, isLost, isWrong } = answer
+    const { node, at, totalQueuedMs = 0, isAbandoned, isLost, hasAvoidedStandby = false, isWrong } = answer
     const body = parseBody(response?.body ?? null)
     const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
     const errors = fieldOf(body, 'errors')
@@ -290,6 +322,8 @@ export class ExchangeLog {
       status: isLost === true ? 0 : (response?.status ?? 0),
       error: typeof error === 'string' ? error : '',
       isBehind: response !== null && isBehind({ status: response.status, body: isJsonObject(body) ? body : null }),
+      hasAvoidedStandby,
+      location: findHeader(response?.headers ?? [], 'location') ?? '',
       served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),
       createsToken: isCreated,
       grant: isRenewal(arrival) ? null : readGrant(body, isCreated ? token : null),
@@ -300,7 +334,7 @@ export class ExchangeLog {
     this.all.push(exchange)
     this.#isAtRisk = false
     if (isStored(exchange)) this.#forgetRefusedLogins()
-    if (isFailure(exchange) && exchange.kind !== 'status' && exchange.isWithdrawn !== true) {
+    if (needsRetry(exchange) && exchange.isWithdrawn !== true) {
       const failed = this.#unrepeated.get(exchange.key) ?? []
       failed.push(exchange)
       this.#unrepeated.set(exchange.key, failed)

@@ -30,6 +30,7 @@ export function createSimulatedStage(
   // Certificates are not verified, because the nodes run on this machine with a self-signed one.
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false } })
   const urlOf = (path: string): string => `${backendOf(first).address}/v1/${path}`
+  const readState = (): Promise<ClusterState> => new Promise((done) => running.control.state(done))
   let sent = 0
 
   const administer = async (method: 'GET' | 'PUT' | 'DELETE', path: string, body?: JsonObject): Promise<JsonValue> => {
@@ -58,10 +59,8 @@ export function createSimulatedStage(
     first,
     standbys: running.control.nodes.filter((node) => node !== first && clusterOf(node) === cluster),
     backendOf,
-    async findActive() {
-      const state = await new Promise<ClusterState>((done) => running.control.state(done))
-      return activeNode(partOfCluster(state, cluster).nodes)
-    },
+    findActive: async () => activeNode(partOfCluster(await readState(), cluster).nodes),
+    isRunning: async (node) => (await readState()).nodes.some((each) => each.node === node && each.running),
     save: () => control.backup(),
     reset: () => control.restore(),
     async hold(standby) {

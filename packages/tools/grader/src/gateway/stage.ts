@@ -23,6 +23,7 @@ export interface Stage {
   backendOf(node: NodeId): Backend
   /** Returns the active node, or null during an election. */
   findActive(): Promise<NodeId | null>
+  isRunning(node: NodeId): Promise<boolean>
   /** Saves the server's current state, including its keys and tokens, as the state that `reset` returns to. */
   save(): Promise<void>
   /** Ends all faults, and returns to the saved state. */

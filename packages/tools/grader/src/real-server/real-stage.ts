@@ -102,6 +102,7 @@ export async function withRealStage<Result>(
       standbys,
       backendOf: (node) => ({ node, address: addresses.get(node) ?? '' }),
       findActive: () => Promise.resolve(nodes.active),
+      isRunning: (node) => Promise.resolve(nodes.conditions.get(node) !== 'killed'),
       save: () => servers.keep().then(startAgain),
       async reset() {
         check()

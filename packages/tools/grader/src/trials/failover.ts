@@ -33,8 +33,9 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
  * Adds a note to a passed request that the client retried once without waiting. A single error cannot show whether the
  * client would wait before further retries, so the note points to `--strict`.
  */
-function noteMissingWait(outcome: RequestVerdict, { met, attempts: [, retry] }: Hit): RequestVerdict {
-  if (outcome.result !== 'pass' || met.length > 1 || retry === undefined || retry.waitMs >= WAIT_MS_MIN) return outcome
+function noteMissingWait(outcome: RequestVerdict, { attempts: [, retry, further] }: Hit): RequestVerdict {
+  if (outcome.result !== 'pass' || further !== undefined || retry === undefined || retry.waitMs >= WAIT_MS_MIN)
+    return outcome
   return { ...outcome, reason: 'One retry was enough. --strict tests more.' }
 }
 

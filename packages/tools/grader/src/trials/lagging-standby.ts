@@ -5,19 +5,13 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
-import { findLongestRetries, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { findLongestRetries, isAnswered, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
 import { doubtBackoff } from './delays.ts'
+import { HASTY_RETRIES_MAX, isHammering } from './hammering.ts'
 import { createStormDetector, HASTY_REQUESTS_MAX } from './request-storm.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
 import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
-import {
-  countNewTokens,
-  describeHammering,
-  describeRetries,
-  HASTY_RETRIES_MAX,
-  isHammering,
-  NO_STANDBY,
-} from './verdicts.ts'
+import { AVOIDED_STANDBY, countNewTokens, describeRetries, NO_STANDBY } from './verdicts.ts'
 
 /**
  * How long `stuck-standby` watches a client after the standby first rejects a request. The duration of the run without
@@ -179,7 +173,9 @@ function requireOneToken(outcome: RequestVerdict, { attempts, met }: Hit): Reque
   const tokens = countNewTokens(attempts)
   const firstRejections = new Map(met.toReversed().map(({ token, answeredAt }) => [token, answeredAt]))
   const hasOutlastedLag = attempts.some(
-    (each) => !isFailure(each) && each.at - (firstRejections.get(each.token) ?? Infinity) >= LONG_LAG_MS,
+    (each) =>
+      !isFailure(each) &&
+      (each.hasAvoidedStandby || each.at - (firstRejections.get(each.token) ?? Infinity) >= LONG_LAG_MS),
   )
   if (outcome.result !== 'pass' || tokens < 2 || hasOutlastedLag) return outcome
   const [{ key }] = attempts
@@ -208,19 +204,21 @@ export const stuckStandby: Trial = (context) => {
         if (!exchange.isBehind) return
         met.push(exchange)
         isStorm ||= detectStorm(exchange)
-        endAfter(isStorm || isHammering(exchange) ? 0 : STUCK_MS + context.baselineMs)
+        endAfter(isStorm ? 0 : STUCK_MS + context.baselineMs)
       },
       judge(ending) {
         const [target] = targets
         const position = (met.find(isHammering) ?? met[0])?.position ?? target
         if (position === undefined) return []
         if (met.length === 0) {
-          const reason = hasForwarded ? describeForwarding(context) : ''
+          const hasAvoided = ending.exchanges.some(({ hasAvoidedStandby }) => hasAvoidedStandby)
+          const reason = hasForwarded ? describeForwarding(context) : hasAvoided ? AVOIDED_STANDBY : ''
           return [{ position, result: 'not-exercised', reason, met, isUnaffected: true }]
         }
-        const hammering =
-          describeHammering(met) ?? (isStorm ? `It hammered the standby: ${describeRefusals(met)}.` : null)
-        if (hammering !== null) return [{ position, result: 'fail', reason: hammering, met, cause: 'no-wait' }]
+        if (isStorm) {
+          const reason = `It hammered the standby: ${describeRefusals(met)}.`
+          return [{ position, result: 'fail', reason, met, cause: 'no-wait' }]
+        }
         const attempts = findLongestRetries(ending.exchanges, met)
         const extra = met.filter((each) => each.position === null)
         const doubt =
@@ -240,6 +238,7 @@ const describeRefusals = (refused: readonly Exchange[]): string =>
   `${refused.length} refused requests in ${formatWait((refused.at(-1)?.at ?? 0) - (refused[0]?.at ?? 0))}`
 
 function describeBackoff(attempts: readonly Exchange[], refused: readonly Exchange[], hasExited: boolean): string {
+  if (attempts.some(isAnswered)) return `It got through after ${describeRetries(attempts)}.`
   const end = `and ${hasExited ? 'gave' : 'had not given'} up`
   if (attempts.length > 1) return `It sent ${describeRetries(attempts)}, ${end}.`
   if (refused.some(({ position }) => position === null) && refused.length > 1)

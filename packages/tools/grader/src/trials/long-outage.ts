@@ -8,8 +8,9 @@
 import { formatWait, nameRequest } from '@fourtwelve/report'
 import type { Exchange, Position } from '../gateway/exchanges.ts'
 import { doubtBackoff } from './delays.ts'
+import { HASTY_RETRIES_MAX } from './hammering.ts'
 import type { Ending, RequestVerdict, RunContext, Trial, TrialRun } from './trial.ts'
-import { describeHammering, describeRetries, HASTY_RETRIES_MAX, isHammering, ONLY_STATUS } from './verdicts.ts'
+import { describeRetries, ONLY_STATUS } from './verdicts.ts'
 
 /** Matches the request with which `vault kv` asks for the version of the engine, before both reads and writes. */
 const PREFLIGHT = /(?:^|\/)sys\/internal\/ui\//
@@ -26,14 +27,12 @@ export const longOutage: Trial = ({ positions }) => ({
   start: (run) => Promise.resolve(startRun(run)),
 })
 
-function startRun({ targets, endAfter }: RunContext): TrialRun {
+function startRun({ targets }: RunContext): TrialRun {
   const met: Exchange[] = []
   return {
     async handle({ position }, send) {
       if (position === null || !targets.has(position)) return void (await send())
-      const exchange = await send({ fault: 'unavailable' })
-      met.push(exchange)
-      if (isHammering(exchange)) endAfter(0)
+      met.push(await send({ fault: 'unavailable' }))
     },
     judge: (ending) => (met.length === 0 ? [] : [...targets].map((position) => judgeOutage(position, met, ending))),
   }
@@ -47,8 +46,6 @@ function judgeOutage(position: Position, met: readonly Exchange[], ending: Endin
     const what = harm.kind === 'output' ? 'printed a wrong secret' : 'damaged data'
     return { ...base, result: 'fail', reason: `It gave up on ${request}, and ${what}.`, cause: 'harmful-fallback' }
   }
-  const hammering = describeHammering(met)
-  if (hammering !== null) return { ...base, result: 'fail', reason: hammering }
   const open = describeDoubt(request, met, ending)
   if (open !== undefined) return { ...base, result: 'not-exercised', reason: open, isUndecided: true }
   const retries = met.length === 1 ? 'a 503' : describeRetries(met)

@@ -17,7 +17,7 @@ import {
 } from '../gateway/exchanges.ts'
 import { measureDelay, type Delay } from './delays.ts'
 import type { Ending, RequestVerdict, RunContext, Send, TrialContext, TrialRun } from './trial.ts'
-import { describeBadEnd, describeHammering, describeRetries, isHammering, noteLogins } from './verdicts.ts'
+import { AVOIDED_STANDBY, describeBadEnd, describeRetries, noteLogins } from './verdicts.ts'
 
 /** A request that was targeted with a fault, and all of the client's attempts to send it. */
 export interface Hit {
@@ -47,11 +47,7 @@ export interface Fault {
   amend?(outcome: RequestVerdict, hit: Hit): RequestVerdict
 }
 
-export function createSurvivalRun(
-  { positions }: TrialContext,
-  { targets, endAfter }: RunContext,
-  fault: Fault,
-): TrialRun {
+export function createSurvivalRun({ positions }: TrialContext, { targets }: RunContext, fault: Fault): TrialRun {
   const hits = new Map<Position, Hit>()
   return {
     async handle(arrival, send) {
@@ -69,12 +65,17 @@ export function createSurvivalRun(
         const hit: Hit = earlier ?? { position, isFirst, attempts: [exchange], met: [] }
         hits.set(position, hit)
         if (isDue && (fault.isMet?.(exchange) ?? isFailure(exchange))) hit.met.push(exchange)
-        if (isDue && isHammering(exchange)) endAfter(0)
       }
       await fault.observe?.(exchange)
     },
     judge: (ending) =>
-      Array.from(hits.values(), (hit) => {
+      [...hits.values()].flatMap((hit, at, all): RequestVerdict | readonly RequestVerdict[] => {
+        const { position, met, attempts } = hit
+        if (attempts[0].hasAvoidedStandby) {
+          // If the client has moved to the active node after an earlier fault, another run tests this request.
+          const hasMoved = position.usual.addressee === null && all.slice(0, at).some((each) => each.met.length > 0)
+          return hasMoved ? [] : { position, met, result: 'not-exercised', reason: AVOIDED_STANDBY, isUnaffected: true }
+        }
         const outcome = judgeHit(hit, ending, positions)
         const amended = fault.amend?.(outcome, hit) ?? outcome
         return amended.result === 'pass' ? { ...amended, ...doubtWaits(hit, fault, ending) } : amended
@@ -141,8 +142,6 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
     met,
   })
   if (met.length === 0) return { ...conclude('not-exercised', ''), isUnaffected: true }
-  const hammering = describeHammering(met)
-  if (hammering !== null) return conclude('fail', hammering)
   const badEnd = describeBadEnd(ending)
   const hasSucceeded = badEnd === null
   const ignored = `${ending.until === null ? 'It exited with 0' : '--until succeeded'} anyway.`
@@ -171,10 +170,13 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
       ? conclude('pass', `It logged in again after the ${status === 0 ? 'broken connection' : status}.`)
       : conclude(...judgeOpenRenewal(request, last, ending, positions))
   if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
+  const isAtCrashedNode = !met.includes(last) && last.status === 0 && last.addressee !== null
   const tried =
     attempts.length === 1
       ? `It did not retry the ${status === 0 ? 'broken connection' : status} of ${request}.`
-      : `It gave up after ${describeRetries(attempts)}, at ${request}.`
+      : isAtCrashedNode
+        ? `It retried ${request} at the crashed node.`
+        : `It gave up after ${describeRetries(attempts)}, at ${request}.`
   if (hasSucceeded) return conclude('fail', `${tried} ${ignored}`)
   const ended =
     ending.hasDied || ending.always === 'broken' || ending.always === 'missed' ? `${tried} ${badEnd}` : tried

@@ -11,15 +11,8 @@ export const BEYOND_LIMIT: Omit<Verdict, 'met'> = {
   reason: 'This request was not tested, because a trial tests only a limited number of requests.',
 }
 export const NO_STANDBY = 'The cluster has no standby: leave out --standbys 0.'
+export const AVOIDED_STANDBY = "It used the active node's address, so it reached no standby."
 export const ONLY_STATUS = 'It only asked for the status of a node.'
-
-/**
- * The number of hasty retries of one request (retries after less than 90 ms) at which a client counts as hammering the
- * server. A client that starts with a wait of 1 ms and doubles it stays below this number.
- */
-export const HASTY_RETRIES_MAX = 8
-
-export const isHammering = ({ hastyRetries }: Exchange): boolean => hastyRetries >= HASTY_RETRIES_MAX
 
 /**
  * Returns a sentence that says how the client's run failed, such as `It exited with 1.`, or null if the run succeeded.
@@ -30,16 +23,6 @@ export function describeBadEnd({ code, hasDied, overrun, until, always }: Ending
   if (until === null ? code === 0 : until === 'met') return always === 'missed' ? '--always never succeeded.' : null
   if (code === null) return overrun ?? 'It was ended.'
   return `It exited with ${code}${until === null ? '' : ' before --until succeeded'}.`
-}
-
-/**
- * Returns a sentence that describes how the client hammered the server (retried many times without waiting), or null if
- * it did not.
- */
-export function describeHammering(met: readonly Exchange[]): string | null {
-  const hasty = met.find(isHammering)
-  if (hasty === undefined) return null
-  return `It hammered ${hasty.key}: ${countRetries(hasty.attempt - 1)} in ${formatWait(hasty.waitedMs)}.`
 }
 
 const countRetries = (retries: number): string => (retries === 1 ? '1 retry' : `${retries} retries`)
@@ -58,6 +41,6 @@ export const countNewTokens = (attempts: readonly Exchange[]): number =>
  */
 export function noteLogins(attempts: readonly Exchange[]): string {
   const tokens = countNewTokens(attempts)
-  if (tokens < 2 || attempts[0]?.isBehind !== true) return ''
+  if (tokens < 2 || attempts[0]?.isBehind !== true || attempts.some((each) => each.hasAvoidedStandby)) return ''
   return ` But it used ${count(tokens, 'new token')}.`
 }

@@ -45,6 +45,8 @@ export interface ServeOptions extends Listening {
   readonly seed?: number
   readonly forwardingDelay?: Parameters<typeof startLiveCluster>[0]['forwardingDelay']
   readonly tls: TlsFiles | null
+  /** The addresses that nodes hand out in place of their own, because their clients must go through a proxy. */
+  readonly advertised?: Readonly<Record<NodeId, string>> | undefined
   /** The root token that the cluster must have, even if it comes from a data directory. Null allows any token. */
   readonly rootToken: string | null
   /** The root token of a new cluster if `rootToken` is null. Default: a random token. */
@@ -289,7 +291,8 @@ const CLUSTER_PORT_OFFSET = 1_000
 async function startNodes(options: ServeOptions, settings: NodeSettings): Promise<LiveCluster> {
   const { served, tls, hasDebugHeaders, storage } = options
   const host = hostOfNodes(options)
-  const { nodes, ports, addresses, history, folder, sharedStates } = settings
+  const { nodes, ports, history, folder, sharedStates } = settings
+  const addresses = { ...settings.addresses, ...options.advertised }
   const starts = new Map<NodeId, number>()
   const extra = (node: NodeId): WorkerExtra => {
     const before = starts.get(node) ?? 0

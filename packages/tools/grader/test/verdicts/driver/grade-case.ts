@@ -62,6 +62,7 @@ export async function gradeCase(
       },
       JSON.parse(flags.requests),
     )
+    const handlers = new Map<string, ProxyOptions['handle']>()
     const options: GradeOptions = {
       stage,
       words: command,
@@ -70,6 +71,12 @@ export async function gradeCase(
       repeat: (trial) => `grade --only ${trial}`,
       tls: undefined,
       port: 0,
+      nodePorts: {
+        addresses: stage.addresses,
+        receive(createHandler) {
+          for (const [node, address] of Object.entries(stage.addresses)) handlers.set(address, createHandler(node))
+        },
+      },
       prepareEnvironment: (address, variables) => ({ VAULT_ADDR: address, VAULT_TOKEN: 'root', ...variables }),
       hasToken: !flags['no-token'],
       setup: null,
@@ -86,7 +93,7 @@ export async function gradeCase(
       interrupted: new Promise(() => undefined),
       ...more,
     }
-    return gradeClient(options, createMachine(stage, code, runs))
+    return gradeClient(options, createMachine(stage, code, runs, handlers))
   })
   return grades === null
     ? null
@@ -94,23 +101,30 @@ export async function gradeCase(
 }
 
 /** Connects the program, the grader's proxies and the stage with function calls in place of sockets. */
-function createMachine(stage: SimulatedStage, code: string, runs: RecordedRun[]): Machine {
-  const handlers: ProxyOptions['handle'][] = []
+function createMachine(
+  stage: SimulatedStage,
+  code: string,
+  runs: RecordedRun[],
+  handlers: Map<string, ProxyOptions['handle']>,
+): Machine {
   const disk = {}
   const send = (address: string, request: Request, peer: Peer) =>
-    handlers[Number(new URL(address).port) - 1](
+    handlers.get(address)(
       request,
       ({ node }, body = request.body, target = request.target) => stage.send(node, { ...request, body, target }),
       peer,
     )
   return {
-    createProxy: ({ handle }) => ({ listen: async () => handlers.push(handle), close: async () => undefined }),
+    createProxy: ({ handle }) => ({
+      listen: async () => handlers.set(`http://127.0.0.1:${handlers.size + 1}`, handle).size,
+      close: async () => undefined,
+    }),
     startClient(_, env) {
       const [client, run] = startProgram(code, {
         token: env['VAULT_TOKEN'],
         disk,
         run: runs.length + 1,
-        send: (request, peer) => send(env['VAULT_ADDR'], request, peer),
+        send: (request, peer, address = env['VAULT_ADDR']) => send(address, request, peer),
       })
       runs.push(run)
       return client

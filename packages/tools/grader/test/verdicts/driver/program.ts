@@ -24,6 +24,8 @@ const DEFAULTS = {
   timeoutMs: Infinity,
   /** Whether the program exits with 1 at its end if a request has got a 503. */
   exitsWith1AfterError: false,
+  /** The address of a node, which the program uses in place of VAULT_ADDR. */
+  address: undefined,
   certificate: null,
   processes: [],
 }
@@ -39,7 +41,7 @@ export interface Surroundings {
   readonly disk: Record<string, unknown>
   /** The number of this run, from 1. */
   readonly run: number
-  readonly send: (request: Request, peer: Peer) => Promise<HttpResponse | null>
+  readonly send: (request: Request, peer: Peer, address?: string) => Promise<HttpResponse | null>
 }
 
 export interface RecordedRun {
@@ -94,7 +96,7 @@ export function startProgram(code: string, surroundings: Surroundings): [ClientP
       ? body
       : Buffer.from(typeof body === 'string' ? body : (JSON.stringify(body) ?? ''))
     const peer: Peer = { closedAt: null, certificate: client.certificate }
-    const answer = surroundings.send({ method, target: `/v1/${path}`, headers, body: bytes }, peer)
+    const answer = surroundings.send({ method, target: `/v1/${path}`, headers, body: bytes }, peer, client.address)
     const giveUp = () => sleep(client.timeoutMs).then(() => ((peer.closedAt = performance.now()), null))
     const response = await (client.timeoutMs === Infinity ? answer : Promise.race([answer, giveUp()]))
     if (!isRunning) await NEVER
@@ -134,6 +136,11 @@ export function startProgram(code: string, surroundings: Surroundings): [ClientP
     },
     async logIn(user = 'ci') {
       client.token = (await request('POST', `auth/userpass/login/${user}`, { password: 'pw' })).auth.client_token
+    },
+    /** Asks VAULT_ADDR for the active node, and sends the later requests there. */
+    async goToLeader() {
+      client.address = undefined
+      client.address = (await send('GET', 'sys/leader')).body?.leader_address || undefined
     },
     print: (line: string) => void (printed[0] += `${line}\n`),
     sleep: wait,

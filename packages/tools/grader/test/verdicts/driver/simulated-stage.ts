@@ -19,6 +19,8 @@ export interface Request {
 }
 
 export interface SimulatedStage extends Stage {
+  /** The addresses that the nodes hand out, which are their default ones. */
+  readonly addresses: Readonly<Record<NodeId, string>>
   send(node: NodeId, request: Request): Promise<HttpResponse>
 }
 
@@ -72,17 +74,19 @@ export function createSimulatedStage(options: object, requests: readonly object[
     return simulation
   }
 
-  async function send(node: NodeId, request: Request, address = CLIENT_ADDRESS): Promise<HttpResponse> {
-    const isRunning = advance()
+  const isRunning = (node: NodeId): boolean =>
+    advance()
       .state()
       .some((each) => each.node === node && each.running)
-    if (!isRunning) return jsonResponse(502, { errors: [`${node} is down`] })
+
+  async function send(node: NodeId, request: Request, address = CLIENT_ADDRESS): Promise<HttpResponse> {
+    if (!isRunning(node)) return jsonResponse(502, { errors: [`${node} is down`] })
     const { handle } = configureVaultServer({
       node,
       dialect: settings.config.dialect,
       serve: (vaultRequest, done) => simulation.send(node, ++sent, vaultRequest, done),
       isPermitted: () => true,
-      addressOf: (id) => `http://${id}`,
+      addressOf: (id) => addresses[id],
       hasDebugHeaders: true,
     })
     let response: HttpResponse | undefined
@@ -94,6 +98,7 @@ export function createSimulatedStage(options: object, requests: readonly object[
   }
 
   const [first, ...standbys] = simulation.nodes
+  const addresses = Object.fromEntries(simulation.nodes.map((node) => [node, `http://${node}:8200`]))
   const call = (method: string, path: string, headers: string[], body: object | undefined, address: string) =>
     send(first, { method, target: `/v1/${path}`, headers, body: Buffer.from(JSON.stringify(body) ?? '') }, address)
   return {
@@ -104,6 +109,8 @@ export function createSimulatedStage(options: object, requests: readonly object[
     first,
     standbys,
     send,
+    addresses,
+    isRunning: async (node) => isRunning(node),
     backendOf: (node) => ({ node, address: `http://${node}` }),
     findActive: async () => activeNode(advance().state()),
     save: async () => undefined,
