@@ -56,6 +56,7 @@ export function parseTrace(saved: string, column: string, mayQuote: boolean = tr
   try {
     const header = findHeader(text, column, mayQuote)
     checkLength(text, header)
+    refuseSummary(text, header, mayQuote)
     const readTimes = (fields: readonly Located[]): Trace => {
       if (fields.length === 0) throw new LineError(header.line, 'no values below the header')
       const mark = findDecimalMark(fields) ?? (header.delimiter === ';' ? 'unknown' : 'probably-point')
@@ -92,6 +93,33 @@ function checkLength(text: string, header: Header): void {
   for (const { line } of readFilledLines(text))
     if (line > header.line && ++count > MAX_TRACE_VALUES)
       throw new LineError(line, `more than ${MAX_TRACE_VALUES} values: shorten the trace`)
+}
+
+const SUMMARY_LABEL =
+  /^(?:.+ )?(?:(?:sub)?totals?|sum|count|average|avg|mean|median|min(?:imum)?|max(?:imum)?|st\w*dev|p\d\d)\W*$/i
+const TIME_LABEL = /^\d[\d\s.,:/+TZ-]*(?:[AP]M|UTC)?$/
+const WORD_LABEL = /^\p{L}[\p{L}\s.:]*$/u
+
+/**
+ * Refuses a spreadsheet's summary row, whose value is no lag. The first other field of such a row is a word like
+ * `Total`, or any word in a column of times. If all rows have such a label, they are measurements.
+ */
+function refuseSummary(whole: string, { line: headerLine, delimiter, columns, at }: Header, mayQuote: boolean): void {
+  if (columns === 1) return
+  let summary: Located | undefined
+  let firstLabel: string | undefined
+  for (const { line, text } of readFilledLines(whole)) {
+    const fields = text.replaceAll('"', '').split(delimiter)
+    if (line <= headerLine || fields.length < columns || fields[at]?.trim() === '') continue
+    const label = fields.find((field, column) => column !== at && field.trim() !== '')?.trim() ?? ''
+    const isSummary =
+      label.length <= SHOWN_CHARACTERS &&
+      (SUMMARY_LABEL.test(label) || (WORD_LABEL.test(label) && TIME_LABEL.test(firstLabel ?? '')))
+    if (isSummary) summary ??= { line, text: mayQuote ? `the row ${JSON.stringify(label)}` : 'this row' }
+    else firstLabel ??= label
+    if (summary !== undefined && firstLabel !== undefined)
+      throw new LineError(summary.line, `${summary.text} looks like a summary, not a measurement: remove it`)
+  }
 }
 
 function findHeader(whole: string, column: string, mayQuote: boolean): Header {

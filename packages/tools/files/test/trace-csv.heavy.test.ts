@@ -38,6 +38,13 @@ describe('parseTrace', () => {
   })
 })
 
+test.each(['stat,w_us\nmax,1\nmax,2', 'node,w_us\nn1,1\neast,2', 't,stat,w_us\n1,last,1\n2,max,2'])(
+  '%j has no summary row',
+  (text) => {
+    expect(parseTrace(text, 'w_us')).toEqual({ values: [1, 2] })
+  },
+)
+
 describe('an invalid trace', () => {
   test('is rejected with the line and what to do', () => {
     const refused: readonly (readonly [text: string, column: string, error: RegExp])[] = [
@@ -54,6 +61,10 @@ describe('an invalid trace', () => {
       ['a;w_ms\n1;1.500', 'w_ms', /thousands or decimals/],
       ['w_ms\nsoon', 'w_ms', /^line 2: invalid time "soon"/],
       ['w_ms,x\n,1', 'w_ms', /^line 2: invalid time ""/],
+      ['t,w_ms\n10:00,1\n10:01,2\nTotal,3', 'w_ms', /^line 4: the row "Total" looks like a summary.*remove it$/],
+      ['t,node,w_ms\n,"Average:",1\n,n1,1', 'w_ms', /^line 2: the row "Average:"/],
+      ['w_ms,node\n1,n1\n1,n1 Total\n2,n2', 'w_ms', /^line 3: the row "n1 Total"/],
+      ['Zeit;w_ms\n04.01.2027 10:00;1\nSumme;1', 'w_ms', /^line 3: the row "Summe"/],
       ['w_ms\n0x10', 'w_ms', /^line 2: invalid time "0x10"/],
       ['w_ms\nInfinity', 'w_ms', /^line 2: invalid time "Infinity"/],
       ['w_ms\n1e999', 'w_ms', /^line 2: "1e999" is longer than 365 days$/],
