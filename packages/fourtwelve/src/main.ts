@@ -110,7 +110,10 @@ function createProgram(context: CommandContext): Command {
 /** Errors of commander end with a hint to the help of the command. */
 function pointToHelp(command: Command, name: string): void {
   command.showHelpAfterError(`see \`${name} --help\``)
-  if (command.options.some(({ long }) => long === '--standbys')) replaceSuggestion(command, MEANT_STANDBYS)
+  const has = (flag: string): boolean => command.options.some(({ long }) => long === flag)
+  if (has('--standbys')) replaceSuggestion(command, MEANT_STANDBYS)
+  if (has('--json') && !has('--out')) replaceSuggestion(command, MEANT_JSON)
+  if (['run', 'bench'].includes(command.name())) replaceSuggestion(command, MEANT_DURATION)
   if (command.name() === 'ctl') replaceSuggestion(command, MEANT_HISTORY)
   for (const sub of command.commands) pointToHelp(sub, `${name} ${sub.name()}`)
 }
@@ -123,6 +126,16 @@ interface Suggestion {
 const MEANT_STANDBYS: Suggestion = {
   error: /^error: unknown option '--(?:nodes?|replicas|servers)(?:=.*)?'/,
   advice: '(Did you mean --standbys? A cluster of 5 nodes has --standbys 4.)',
+}
+
+const MEANT_JSON: Suggestion = {
+  error: /^error: unknown option '(?:-o|--output|--format)(?:=.*)?'/,
+  advice: '(Did you mean --json?)',
+}
+
+const MEANT_DURATION: Suggestion = {
+  error: /^error: unknown option '--duration(?:=.*)?'/,
+  advice: '(Did you mean --set duration=TIME?)',
 }
 
 const MEANT_HISTORY: Suggestion = {

@@ -54,6 +54,8 @@ describe('the command line', () => {
     [['run', 'a.yaml', '--jsn'], 'Did you mean --json?'],
     [['compare', '--nodes', '5'], "'--nodes'\n(Did you mean --standbys?"],
     [['serve', '--nodes=5'], 'Did you mean --standbys?'],
+    [['run', 'a.yaml', '--output', 'json'], "'--output'\n(Did you mean --json?)"],
+    [['run', 'a.yaml', '--duration=5s'], 'Did you mean --set duration=TIME?'],
     [['compare', '--core', '5'], 'Did you mean --cores?'],
     [['sweep', '--only', 'VAULT_MAX_RETRIES'], 'choose one of go, go-retry-5'],
     [['run', 'a.yaml', '--mitigation', 'when_inconsistent'], 'choose one of agent-fail'],

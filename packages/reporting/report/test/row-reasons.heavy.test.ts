@@ -37,7 +37,9 @@ test('an unknown limit is not called safe, and is not blamed on a log', async ()
     { put: 'secret/data/db', body: { options: { cas: '${v}' }, data: {} } },
   ]
   const [text] = await print(jobs([], { client: { flow, arrival: { rate: '1/s' } } }), { only: 'go' })
-  expect(text).toMatch(/unknown.*Not confirmed: go.*another job's write may still fail a job/)
+  expect(text).toMatch(
+    /unknown.*Not confirmed: go.*another job's write may still fail a job.*fuzz .*--mitigation go --lag/,
+  )
 })
 
 const CHECK_AND_SET = [

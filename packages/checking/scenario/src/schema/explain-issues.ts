@@ -60,11 +60,14 @@ function invalidKey(path: Path, { issues: [issue] }: z.core.$ZodIssueInvalidKey)
   }
 }
 
+const NETWORK_EXAMPLE = '{ client: 1ms } or { client: { dist: uniform, min: 1ms, max: 3ms } }'
+
 function describeIssue(issue: z.core.$ZodIssue): string {
   switch (issue.code) {
     case 'invalid_type':
       if (issue.expected === 'never') return issue.message
       if (issue.input === undefined) return 'missing'
+      if (issue.path.join() === 'network') return `must be a mapping such as ${NETWORK_EXAMPLE}`
       return `must be ${NOUNS[issue.expected] ?? issue.expected}, not ${describeValue(issue.input)}${quotes(issue)}`
     case 'invalid_value':
       if (issue.input === undefined) return 'missing'

@@ -99,7 +99,12 @@ export function lagModel(context: SchemaContext): z.ZodType<LagModel> {
 /** A delay of the network or a disk: a duration or a distribution. */
 export function delay(context: SchemaContext): z.ZodType<Distribution> {
   const sampled = distribution(context, () => ONLY_FOR_LAG).transform((raw) => raw.distribution)
-  return union([constantDelay, sampled], (value) => (isMapping(value) ? sampled : constantDelay))
+  return union([constantDelay, sampled], (value) => {
+    if (isMapping(value)) return sampled
+    if (typeof value !== 'string' || !value.includes(RANGE)) return constantDelay
+    const [min, max] = explainRange(value) === null ? value.split(RANGE) : ['1ms', '3ms']
+    return { error: `only \`lag\` takes a range: write { dist: uniform, min: ${min}, max: ${max} }` }
+  })
 }
 
 const constantDelay: z.ZodType<Distribution> = duration.transform((value, zod): Distribution => {

@@ -117,7 +117,8 @@ export function comparisonMarkdown(report: ComparisonReport): string {
     ...[writeLegend(allFigures), ...listExclusions(report, report.results), acrossClustersText(report)].map(
       escapeMarkdown,
     ),
-    formatMarkdownTable(CLIENT_COLUMNS, clientCells(report)),
+    // As on the screen, a single well-known client is left out, because its row would repeat a row above.
+    formatMarkdownTable(CLIENT_COLUMNS, clientCells(report).length > 1 ? clientCells(report) : []),
     `Repeat it: ${formatCodeSpan(report.command)}`,
     '</details>',
   ]

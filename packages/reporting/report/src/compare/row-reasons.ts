@@ -60,9 +60,12 @@ const DOUBTS = {
 export const explainUnknownLimit = ({ doubt = 'shared-data' }: ComparedMitigation): string =>
   typeof doubt === 'string' ? DOUBTS[doubt] : `\`${doubt.key}\` ${doubt.use}, which the search does not cover`
 
-/** Returns a sentence with the command that tests a row whose limit a key leaves unknown, or an empty text. */
-export function suggestFuzzing({ doubt, mitigation }: ComparedMitigation, report: ComparisonReport): string {
-  if (typeof doubt !== 'object') return ''
+/** Returns a sentence with the command that tests a row whose limit is unknown, or an empty text if `fuzz` cannot. */
+export function suggestFuzzing(
+  { doubt = 'shared-data', mitigation }: ComparedMitigation,
+  report: ComparisonReport,
+): string {
+  if (typeof doubt !== 'object' && doubt !== 'shared-data') return ''
   const { scenario, workload: file, settings: set = [] } = report
   if (scenario.isBuiltIn === true) return ' To test it with `fuzz`, write your jobs into a scenario file.'
   const command = fuzzCommand({ file, set, mitigation: isBaseline(mitigation) ? undefined : mitigation.name })
