@@ -25,6 +25,7 @@ export { breakPointTexts, listSweepGaps, nameCurves, sweepText } from './sweep/s
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createConditionCase, createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
 export { compareCommand, fuzzCommand, needsLagFlag, reproCommand } from './repro-command.ts'
+export { formatLatency } from './run/clients-table.ts'
 export { runJson, runJsonLine, paceJson, type PaceJson, type RunJson } from './run/run-json.ts'
 export type { LiveReport, RunReport } from './run/run-report.ts'
 export { runLine, runText } from './run/run-text.ts'

@@ -36,6 +36,7 @@ import type { Connection } from '../remote/connect.ts'
 import type { RemoteRun } from '../remote/run-remotely.ts'
 import type { Remains } from '../remote/inventory.ts'
 import { findCaveat } from './caveat.ts'
+import { describeRealTimes } from './real-times.ts'
 import { findShortfall } from './shortfall.ts'
 
 /** A passing run is inconclusive if the rate limit delayed more than this share of its requests, as delays hide lag. */
@@ -306,6 +307,7 @@ function listNotes(outcome: Outcome, remoteRun: RemoteRun, real: RealRun): reado
       `${count(remoteRun.behind, 'response')} said that the real node was behind (status ${DIALECTS[connection.server.product].behind.status}).`,
     ],
     [jobs > 0, `The real run ${describePace(remoteRun.run)}.`],
+    [real.counters.requests !== 0, describeRealTimes(remoteRun.run)],
     [remoteRun.delayed > 0, `--rate delayed ${count(remoteRun.delayed, 'request')}.`],
     [
       remoteRun.foreignRedirects > 0,
