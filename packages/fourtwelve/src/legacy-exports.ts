@@ -182,7 +182,7 @@ export const expectedFile: (file: string) => string = findExpectedFile
 /** @deprecated Use the option `given` of `startCluster`. */
 export const givenRequests = (given: LegacyScenario['given']): readonly (VaultRequest & { readonly place: string })[] =>
   listGivenRequests(given).map((listed) => {
-    const { key: _, ...request } = listed
+    const { key: _, save: __, ...request } = listed
     return { ...request, method: 'POST' }
   })
 

@@ -84,7 +84,7 @@ export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts
 export { rejectionReason, joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'
 export type { Rejection } from './evaluate/measurements.ts'
-export { initialValues, requestOf, valueAt } from './requests/request.ts'
+export { collectSharedValues, initialValues, requestOf, valueAt } from './requests/request.ts'
 export { evaluateRun, type ConditionResult, type RunEvaluation, type Verdict } from './run/verdict.ts'
 export { sumPlannedTime } from './parse/check-references.ts'
 export {

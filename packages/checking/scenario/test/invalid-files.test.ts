@@ -97,7 +97,25 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'server: { replication: { logshipper_buffer_length: 0 } }',
     'f.yaml:6:52: server.replication.logshipper_buffer_length: must be at least 1, not 0',
   ],
+  [
+    'network: 1ms..3ms',
+    'f.yaml:6:10: network: must be a mapping such as { client: 1ms } or { client: { dist: uniform, min: 1ms, max: 3ms } }',
+  ],
+  [
+    'disk: { flush: 2ms..5ms }',
+    'f.yaml:6:16: disk.flush: only `lag` takes a range: write { dist: uniform, min: 2ms, max: 5ms }',
+  ],
   // Given
+  ['given: { requests: [{ get: a }] }', 'f.yaml:6:21: given.requests.0: must have one of put, post'],
+  [
+    'given: { requests: [{ post: a, token: none }] }',
+    'f.yaml:6:21: given.requests.0: the root token sends all of `given`, even a login: remove `token`',
+  ],
+  [
+    "given: { requests: [{ post: a, save: { root: index, t: index } }, { put: 'b/${t}/${other}' }] }",
+    'f.yaml:6:40: given.requests.0.save: "root" is reserved: choose another name',
+    'f.yaml:6:67: given.requests.1: only steps and clients can use "t": move this request to `steps`, or write a fixed value',
+  ],
   ['given: { users: { alice: { policies: [a] } } }', 'f.yaml:6:26: given.users.alice.password: missing'],
   ['given: { policies: { a: { path: x } } }', 'f.yaml:6:25: given.policies.a: must be text, not a mapping'],
   [
@@ -299,7 +317,7 @@ clients:
 `
     expect(problemLines(text)).toEqual([
       'f.yaml:4:12: steps.0.get: no earlier request saves "session"',
-      'f.yaml:6:81: clients.0.flow.0.index: no earlier request saves "i"',
+      'f.yaml:6:81: clients.0.flow.0.index: a step saves "i", but clients start before it: save it in `given.requests`',
     ])
   })
 

@@ -28,6 +28,8 @@ export interface Cluster {
   readonly nodes: readonly NodeId[]
   /** With several clusters, this root token is valid in each of them. */
   readonly rootToken: string
+  /** The replies to the requests that have written the initial data, in order. */
+  readonly given?: readonly Pick<ServedReply, 'reply'>[]
   now(): Micros
   /** A named stream of random numbers: the same in every run with this seed. */
   random(stream: string): Random

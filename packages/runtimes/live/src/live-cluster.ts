@@ -277,6 +277,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     get unsealKey() {
       return primary().created?.unsealKey ?? null
     },
+    given: created?.given ?? [],
     get bootstrapRecords() {
       return groups.flatMap((group) => group.created?.records ?? [])
     },

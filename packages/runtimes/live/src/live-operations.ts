@@ -1,6 +1,6 @@
 /** Defines the operations of a running live cluster. */
 
-import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster } from '@fourtwelve/protocol'
+import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster, ServedReply } from '@fourtwelve/protocol'
 import type { Adoption } from './node/adoptions.ts'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
 import type { Replacement } from './replacement-errors.ts'
@@ -27,6 +27,8 @@ export interface LiveCluster {
    * The history records of the entries that the logs start with. A log that was loaded from a data directory has none.
    */
   readonly bootstrapRecords: readonly HistoryRecord[]
+  /** The replies to the option `given`. A cluster that was loaded from a data directory has none. */
+  readonly given: readonly ServedReply[]
   readonly clock: Clock
   /** Returns the value that the node's thread passed to `NodeHost.ready`. */
   detailsOf(node: NodeId): unknown

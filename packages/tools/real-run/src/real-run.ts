@@ -75,11 +75,11 @@ export async function prepareRealRun(
         connection.useFullRate()
         // The token is checked again, because the confirmation prompt or earlier files may have used up its TTL.
         await checkToken(operator, plan, signal)
-        const senders = await setUp(context, signal)
+        const setup = await setUp(context, signal)
         // The requests of the setup count for the rate during one second, and must not delay those of the scenario.
         if (connection.nodes.some(({ endpoint }) => endpoint.countRequests() + requests > connection.rate))
           await sleep(1000, null, { signal })
-        remoteRun = await runRemotely(context, observable, senders, { signal, onProgress })
+        remoteRun = await runRemotely(context, observable, setup, { signal, onProgress })
         wrongJobs = remoteRun.wrongJobs
       } catch (error) {
         if (signal.aborted) return null

@@ -174,6 +174,21 @@ test('every request stays in the run, no credential of the file is sent, and non
   expect(files.get('j.xml')).toContain('name="all that it created is removed"')
 })
 
+test('steps and jobs use a token that `given` saves, and the real times are printed without a threshold on them', async () => {
+  const file = `
+duration: 200ms
+given:
+  policies: { app: 'path "secret/data/app" { capabilities = ["read"] }' }
+  secrets: { secret/data/app: { color: blue } }
+  requests: [{ post: auth/token/create, body: { policies: [app] }, save: { old: auth.client_token } }]
+steps: [{ node: n0, get: secret/data/other, token: old, expect: 403 }]
+clients: [{ name: web, arrival: once, sessions: 1, flow: [{ get: secret/data/app, token: old }] }]
+expect: { thresholds: { failed_jobs: [count==0] } }`
+  const { code, text } = await against(file, [cluster.url, ...FAST], env)
+  expect(text).toMatch(/Real times: jobs p50 \S+s, p95 \S+s; requests p50 \S+s, p95 \S+s\./)
+  expect([code, await stock()]).toEqual([0, before])
+})
+
 test('a saved value that leaves the prefix stops the run', async (context) => {
   const { address, requests } = await watchNode(context, cluster.url)
   const file = `

@@ -119,12 +119,18 @@ function changeRoles(scenario: Scenario, change: (fields: JsonObject) => JsonObj
     (role) => `${formatMountPath(role)}${role.type === 'userpass' ? 'users' : 'role'}/`,
   )
   const isRole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
-  const hasUsers = isRole(`${formatMountPath(USERS_MOUNT)}users/`)
-  return {
-    ...given,
-    users: given.users.map((user) => (hasUsers ? { ...user, fields: change(user.fields) } : user)),
-    requests: given.requests.map((row) => (isRole(row.path) ? { ...row, body: change(row.body) } : row)),
-  }
+  const usersFolder = `${formatMountPath(USERS_MOUNT)}users/`
+  const hasUsers = isRole(usersFolder)
+  const users = given.users.map((user) => (hasUsers ? { ...user, fields: change(user.fields) } : user))
+  const requests = given.requests.map((row) => (isRole(row.path) ? { ...row, body: change(row.body) } : row))
+  const savesLogin = given.requests.some(({ path, save }) => save !== undefined && /\/login(?:\/|$)/.test(path))
+  if (!savesLogin) return { ...given, users, requests }
+  // A token that `given` saves is older than the mitigation, so the roles change only after all of `given`.
+  const ofUsers = users.map(({ place, name, fields }) => ({ place, path: usersFolder + name, body: fields }))
+  const changes = [...ofUsers, ...requests].flatMap(({ place, path, body }) =>
+    isRole(path) ? { place, path, body } : [],
+  )
+  return { ...given, requests: [...given.requests, ...changes] }
 }
 
 function withChildToken(request: FlowRequest, ttl: string): readonly FlowRequest[] {

@@ -7,7 +7,7 @@ import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import type { Distribution, Fault, LagPlan, Topology } from '@fourtwelve/runtime-contract'
 import type { ClusterName, JsonObject, LinkId, Micros, NodeId, ServerConfig } from '@fourtwelve/protocol'
 import type { Threshold, CountCondition } from './metric-expression.ts'
-import type { FlowRequest, RequestTemplate } from './request-template.ts'
+import type { FlowRequest, RequestTemplate, Save } from './request-template.ts'
 import type { ScheduledJob } from './scheduled-job.ts'
 
 export interface Scenario {
@@ -162,7 +162,16 @@ export interface Given {
   readonly users: readonly (GivenRow & { readonly name: string; readonly fields: JsonObject })[]
   readonly secrets: readonly (GivenRow & { readonly path: string; readonly fields: JsonObject })[]
   /** Further write requests, which are sent in order after the policies, users and secrets. */
-  readonly requests: readonly (GivenRow & { readonly path: string; readonly body: JsonObject })[]
+  readonly requests: readonly GivenWrite[]
+}
+
+interface GivenWrite extends GivenRow {
+  /** The default is PUT. */
+  readonly method?: 'POST'
+  readonly path: string
+  readonly body: JsonObject
+  /** The steps and every flow can use these values of the response. */
+  readonly save?: readonly Save[]
 }
 
 /**

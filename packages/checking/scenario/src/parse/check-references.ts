@@ -1,6 +1,7 @@
 /**
  * Checks between the parts of a scenario: saved names, names of clients, and faults.
- * Steps and clients run at the same time, so each flow has its own saved names. The `values` of the file belong to all.
+ * Steps and clients run at the same time, so each flow has its own saved names. The `values` of the file, and
+ * those that `given` saves, belong to all.
  */
 
 import { explainMissingFault } from '@fourtwelve/runtime-contract'
@@ -9,7 +10,7 @@ import type { MetricReference } from '../model/metric-expression.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
-import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
+import { namesUsedBy, placeholdersIn, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
 import type { PlannedFault, Scenario } from '../model/scenario.ts'
 import { TOKEN_WORDS, VERBS } from '../schema/request.ts'
 import { findJobRate, listHandedValues } from '../model/hand-overs.ts'
@@ -21,6 +22,7 @@ export function checkReferences(scenario: Scenario): Finding[] {
   if (ofHandOvers.length > 0) return ofHandOvers
   return [
     ...Object.keys(scenario.values).flatMap((name) => reservedName(name, ['values', name])),
+    ...checkGivenNames(scenario),
     ...savedBeforeUsed(scenario),
     ...clientNames(scenario),
     ...metricClients(scenario),
@@ -31,9 +33,28 @@ export function checkReferences(scenario: Scenario): Finding[] {
   ]
 }
 
+const listGivenNames = ({ given }: Scenario): readonly string[] =>
+  given.requests.flatMap(({ save = [] }) => save.map(({ name }) => name))
+
+/** The requests of `given` are sent as written, so a saved name in one of them would stay a literal text. */
+function checkGivenNames(scenario: Scenario): Finding[] {
+  const saved = listGivenNames(scenario)
+  return scenario.given.requests.flatMap(({ path, body, save = [] }, at) => [
+    ...save.flatMap(({ name }) => reservedName(name, ['given', 'requests', at, 'save', name])),
+    ...placeholdersIn([path, body])
+      .filter((name) => saved.includes(name))
+      .map((name) =>
+        problem(
+          ['given', 'requests', at],
+          `only steps and clients can use "${name}": move this request to \`steps\`, or write a fixed value`,
+        ),
+      ),
+  ])
+}
+
 function savedBeforeUsed(scenario: Scenario): Finding[] {
   const findings: Finding[] = []
-  const values = Object.keys(scenario.values)
+  const values = [...Object.keys(scenario.values), ...listGivenNames(scenario)]
   const saved = new Set(values)
   for (const [at, step] of scenario.steps.entries()) {
     if (step.kind === 'request') findings.push(...useAndSave(step.request, ['steps', at], saved))
@@ -42,17 +63,25 @@ function savedBeforeUsed(scenario: Scenario): Finding[] {
     const ofFlow = new Set([...values, SESSION_NAME])
     for (const [row, request] of client.flow.entries()) {
       for (const { name } of listHandedValues(request, scenario.clients)) ofFlow.add(name)
-      findings.push(...useAndSave(request, ['clients', at, 'flow', row], ofFlow))
+      findings.push(...useAndSave(request, ['clients', at, 'flow', row], ofFlow, saved))
     }
   }
   return findings
 }
 
-/** Checks the names that a request uses, then adds those that it saves. */
-function useAndSave(request: RequestTemplate, path: Path, saved: Set<string>): Finding[] {
+/** Checks the names that a request uses, then adds those that it saves. A flow cannot use the names `ofSteps`. */
+function useAndSave(
+  request: RequestTemplate,
+  path: Path,
+  saved: Set<string>,
+  ofSteps?: ReadonlySet<string>,
+): Finding[] {
   const unknown = namesUsedBy(request).flatMap(({ name, where }): Finding[] => {
     if (saved.has(name)) return []
-    return [unknownName([...path, ...placeOf(where, request)], `no earlier request saves "${name}"`, name, [...saved])]
+    const place = [...path, ...placeOf(where, request)]
+    if (ofSteps?.has(name) === true)
+      return [problem(place, `a step saves "${name}", but clients start before it: save it in \`given.requests\``)]
+    return [unknownName(place, `no earlier request saves "${name}"`, name, [...saved])]
   })
   const reserved = request.save.flatMap(({ name }) => reservedName(name, [...path, 'save', name]))
   for (const { name } of request.save) saved.add(name)

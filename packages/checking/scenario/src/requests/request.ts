@@ -10,15 +10,26 @@ import {
   type VaultReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
+import type { Cluster } from '@fourtwelve/runtime-contract'
 import type { BodyPath, ReplyExpectation, RequestTemplate } from '../model/request-template.ts'
 import { fillObject, fillPlaceholders, fillValue, SESSION_NAME } from '../schema/placeholders.ts'
 import type { Scenario } from '../model/scenario.ts'
 
 export type SavedValues = Map<string, JsonValue>
 
-/** Returns the saved values that exist from the start: the file's `values` and, in a flow, the session's name. */
-export const initialValues = ({ values }: Pick<Scenario, 'values'>, session: string | null): SavedValues =>
-  new Map([...Object.entries(values), ...(session === null ? [] : [[SESSION_NAME, session] as const])])
+/** Returns the file's `values`, and those that `given.requests` has saved. `replies` ends with the replies to them. */
+export function collectSharedValues({ values, given }: Scenario, replies: Cluster['given'] = []): SavedValues {
+  const saved: SavedValues = new Map(Object.entries(values))
+  for (const [at, { save = [] }] of given.requests.entries()) {
+    const served = replies.at(at - given.requests.length)
+    if (served !== undefined) saveFrom({ save }, served.reply, saved)
+  }
+  return saved
+}
+
+/** Returns the saved values that a job starts with. */
+export const initialValues = (shared: SavedValues, session: string): SavedValues =>
+  new Map(shared).set(SESSION_NAME, session)
 
 export function requestOf(template: RequestTemplate, saved: SavedValues, rootToken: string): VaultRequest {
   const { token, remoteAddress, inconsistent, wrapTtl } = template
@@ -58,7 +69,11 @@ function savedText(saved: SavedValues, name: string): string {
 }
 
 /** Saves the values that the template's `save` names. Returns the fields that the reply lacks. */
-export function saveFrom(template: RequestTemplate, reply: VaultReply, saved: SavedValues): readonly string[] {
+export function saveFrom(
+  template: Pick<RequestTemplate, 'save'>,
+  reply: VaultReply,
+  saved: SavedValues,
+): readonly string[] {
   const missing: string[] = []
   for (const save of template.save) {
     const value = save.from === 'index' ? (reply.index ?? undefined) : valueAt(reply.body, save.path)

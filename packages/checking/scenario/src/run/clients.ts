@@ -13,7 +13,7 @@ import type { ClientLoad, Scenario, Share } from '../model/scenario.ts'
 import type { ScheduledJob } from '../model/scheduled-job.ts'
 import { getWrittenName } from '../model/situation.ts'
 import { createMemory, type RunCounters } from '../requests/operation.ts'
-import { initialValues } from '../requests/request.ts'
+import { initialValues, type SavedValues } from '../requests/request.ts'
 import { HandOver, type Reader } from './hand-overs.ts'
 import { pickTime, runJob, type JobDeps } from './job.ts'
 import { createSessions, usesProxy, type Sessions } from './sessions.ts'
@@ -33,12 +33,13 @@ const WHOLE: Share = { at: 0, of: 1 }
 const COUNT_DIGITS = 12
 
 interface ClientDeps {
+  readonly shared: SavedValues
   readonly counters: RunCounters
   readonly measurements: Measurements
   readonly onJob: (job: FinishedJob, waited: number) => void
 }
 
-type ClientScenario = Pick<Scenario, 'duration' | 'values' | 'server' | 'clients'>
+type ClientScenario = Pick<Scenario, 'duration' | 'server' | 'clients'>
 
 /** Starts all clients of a scenario. `done` is called once for each client, after its last job has ended. */
 export function runClients(cluster: Cluster, scenario: ClientScenario, deps: ClientDeps, done: () => void): void {
@@ -132,7 +133,7 @@ function createRunner(
       draw,
       gives,
       takes: paired?.takes ?? null,
-      saved: initialValues(scenario, name),
+      saved: initialValues(deps.shared, name),
     }
     started += 1
     running += 1

@@ -20,6 +20,7 @@ import { Measurements } from '../evaluate/measurements.ts'
 import { runClients } from './clients.ts'
 import { createFaultRunner, type FaultRunner } from './faults.ts'
 import type { RunCounters } from '../requests/operation.ts'
+import { collectSharedValues } from '../requests/request.ts'
 import { runSteps, type StepResult } from './steps.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { pollUntil, waitUntil, whenSettled } from './wait-until.ts'
@@ -126,9 +127,10 @@ function start(
     ended()
   }
 
+  const shared = collectSharedValues(scenario, cluster.given)
   faults.start(scenario.faults)
-  runClients(cluster, scenario, { counters, measurements, onJob }, ended)
-  runSteps(cluster, scenario, { counters, measurements, faults }, (results) => {
+  runClients(cluster, scenario, { shared, counters, measurements, onJob }, ended)
+  runSteps(cluster, scenario, { shared, counters, measurements, faults }, (results) => {
     steps = results
     stepsEnded()
   })

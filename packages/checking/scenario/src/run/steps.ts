@@ -30,7 +30,7 @@ import {
   type RunCounters,
   type Session,
 } from '../requests/operation.ts'
-import { expectationOf, initialValues, requestOf, saveFrom } from '../requests/request.ts'
+import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
 import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
@@ -93,6 +93,7 @@ const ACTIVE_TIMEOUT: Micros = seconds(300)
 const RECOVERY_TIMEOUT: Micros = seconds(5)
 
 export interface StepDeps {
+  readonly shared: SavedValues
   readonly counters: RunCounters
   readonly measurements: Measurements
   readonly faults: FaultRunner
@@ -100,13 +101,13 @@ export interface StepDeps {
 
 export function runSteps(
   cluster: Cluster,
-  scenario: Pick<Scenario, 'steps' | 'values'>,
-  { counters, measurements, faults }: StepDeps,
+  scenario: Pick<Scenario, 'steps'>,
+  { shared, counters, measurements, faults }: StepDeps,
   done: (results: readonly StepResult[]) => void,
 ): void {
   const { steps } = scenario
   const results: StepResult[] = []
-  const saved = initialValues(scenario, null)
+  const saved = new Map(shared)
   const sessions = new Map<string, Session>()
   const writes: Exchange[] = []
 

@@ -4,8 +4,9 @@ import { z } from 'zod'
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { SchemaContext } from './context.ts'
 import type { Given } from '../model/scenario.ts'
-import { requestPath } from './request.ts'
+import { requestPath, saveKey } from './request.ts'
 import { jsonObject, jsonValue, strictObject } from './strict-object.ts'
+import { unionByKey } from './union.ts'
 
 export const NOTHING_GIVEN: Given = { policies: [], users: [], secrets: [], requests: [] }
 
@@ -28,7 +29,31 @@ const user: z.ZodType<JsonObject> = strictObject({
   ...Object.fromEntries(TOKEN_FIELDS.map((field) => [field, jsonValue.optional()])),
 }).transform((raw): JsonObject => withoutUndefined(raw))
 
-export function given({ placeOf }: SchemaContext): z.ZodType<Given> {
+type Write = Omit<Given['requests'][number], 'place'>
+
+/** Only a scenario has requests that could use a saved value. */
+const NO_SAVE = z
+  .never({
+    error: 'only a scenario can use a saved value: remove `save`',
+  })
+  .optional()
+
+function write(maySave: boolean): z.ZodType<Write> {
+  const shape = { body: jsonObject.optional(), save: maySave ? saveKey : NO_SAVE }
+  const toWrite = (path: string, { body = {}, save = [] }: z.output<z.ZodObject<typeof shape>>): Write => ({
+    path,
+    body,
+    ...(save.length === 0 ? {} : { save }),
+  })
+  const put = strictObject({ put: requestPath, ...shape }).transform((raw) => toWrite(raw.put, raw))
+  const post = strictObject({ post: requestPath, ...shape }).transform((raw): Write => ({
+    method: 'POST',
+    ...toWrite(raw.post, raw),
+  }))
+  return unionByKey({ put, post }, { token: 'the root token sends all of `given`, even a login: remove `token`' })
+}
+
+export function given({ placeOf }: SchemaContext, { maySave }: { readonly maySave: boolean }): z.ZodType<Given> {
   return strictObject({
     policies: z
       .record(z.string().min(1), z.string())
@@ -45,10 +70,10 @@ export function given({ placeOf }: SchemaContext): z.ZodType<Given> {
       .optional()
       .describe('KV secrets. Maps the API path of each secret, such as secret/data/app, to its fields.'),
     requests: z
-      .array(strictObject({ put: requestPath, body: jsonObject.optional() }))
+      .array(write(maySave))
       .optional()
       .describe(
-        'A list of other writes, which are sent in order with the root token. Each has the form {put: path, body: {field: value}}.',
+        'A list of other writes, which are sent in order with the root token. Each has `put` or `post`, and `body`. In a scenario, `save` keeps values for the steps and all clients.',
       ),
   }).transform(({ policies = {}, users = {}, secrets = {}, requests = [] }): Given => {
     const place = (list: keyof Given, row: string | number): string => placeOf(['given', list, row])
@@ -56,7 +81,7 @@ export function given({ placeOf }: SchemaContext): z.ZodType<Given> {
       policies: Object.entries(policies).map(([name, hcl]) => ({ place: place('policies', name), name, hcl })),
       users: Object.entries(users).map(([name, fields]) => ({ place: place('users', name), name, fields })),
       secrets: Object.entries(secrets).map(([path, fields]) => ({ place: place('secrets', path), path, fields })),
-      requests: requests.map(({ put, body }, at) => ({ place: place('requests', at), path: put, body: body ?? {} })),
+      requests: requests.map((row, at) => ({ place: place('requests', at), ...row })),
     }
   })
 }

@@ -78,12 +78,7 @@ export function requestShape(context: SchemaContext): RequestShape {
       })
       .optional()
       .describe('The IP address of the client, which Vault checks against bound CIDR blocks. Default: 127.0.0.1.'),
-    save: z
-      .record(identifier, saveFrom)
-      .optional()
-      .describe(
-        'Values to save from the response. Maps each name to a field of the body, such as auth.client_token, or to `index` for the X-Vault-Index header.',
-      ),
+    save: saveKey,
     expect: replyExpectation(context)
       .optional()
       .describe('The expected response: a status code, or a mapping with keys such as `status` and `body`.'),
@@ -105,7 +100,7 @@ export type RequestShape = {
   readonly inconsistent: z.ZodOptional<z.ZodType<string | string[]>>
   readonly wrap_ttl: z.ZodOptional<z.ZodType<Micros>>
   readonly remote_address: z.ZodOptional<z.ZodType<string>>
-  readonly save: z.ZodOptional<z.ZodType<Record<string, SaveFrom>>>
+  readonly save: z.ZodOptional<z.ZodType<readonly Save[]>>
   readonly expect: z.ZodOptional<z.ZodType<ReplyExpectation>>
 }
 type OptionalPath = z.ZodOptional<z.ZodType<string>>
@@ -131,7 +126,7 @@ export function requestTemplate(raw: RawRequest): RequestTemplate {
     inconsistent: raw.inconsistent ?? '',
     ...(raw.wrap_ttl === undefined ? {} : { wrapTtl: raw.wrap_ttl }),
     remoteAddress: raw.remote_address ?? null,
-    save: Object.entries(raw.save ?? {}).map(([name, from]): Save => ({ name, ...from })),
+    save: raw.save ?? [],
     expect: raw.expect ?? null,
   }
 }
@@ -162,3 +157,11 @@ const saveFrom: z.ZodType<SaveFrom> = z
   .string()
   .min(1)
   .transform((text): SaveFrom => (text === 'index' ? { from: 'index' } : { from: 'body', path: text.split('.') }))
+
+export const saveKey: RequestShape['save'] = z
+  .record(identifier, saveFrom)
+  .transform((fields) => Object.entries(fields).map(([name, from]): Save => ({ name, ...from })))
+  .optional()
+  .describe(
+    'Values to save from the response. Maps each name to a field of the body, such as auth.client_token, or to `index` for the X-Vault-Index header.',
+  )

@@ -11,13 +11,16 @@ import {
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { joinErrors } from '../evaluate/check-reply.ts'
+import type { Save } from '../model/request-template.ts'
 import type { Given } from '../model/scenario.ts'
+import { saveFrom } from '../requests/request.ts'
 
 export interface GivenRequest extends VaultRequest {
   /** `place` is `file:line:column`, `--set a.b=c`, or the name of the function that got the data as an option. */
   readonly place: string
   /** `key` is the path of the data in the user's configuration, such as `given.users.ci`. */
   readonly key: string
+  readonly save?: readonly Save[]
 }
 
 export function givenRequests({ policies, users, secrets, requests }: Given): readonly GivenRequest[] {
@@ -42,7 +45,10 @@ export function givenRequests({ policies, users, secrets, requests }: Given): re
     ...secrets.map(({ place, path, fields }) =>
       write(place, `secrets.${path}`, path, isVersionTwo(path) ? { data: fields } : fields),
     ),
-    ...requests.map(({ place, path, body }, at) => write(place, `requests.${at}`, path, body, 'PUT')),
+    ...requests.map(({ place, method, path, body, save }, at) => ({
+      ...write(place, `requests.${at}`, path, body, method ?? 'PUT'),
+      ...(save && { save }),
+    })),
   ]
 }
 
@@ -58,19 +64,25 @@ export class GivenError extends Error {
 }
 
 /**
- * Returns Vault's warnings, such as one about an unknown field. Throws GivenError for the first reply with an error.
- * `replies` are in the order of `requests`. `explain` returns further sentences about an error.
+ * Returns Vault's warnings, such as one about an unknown field. Throws GivenError for the first reply with an error,
+ * or without a value to save. `replies` are in the order of `requests`. `explain` returns further sentences about an
+ * error.
  */
 export function checkGivenReplies(
   requests: readonly GivenRequest[],
   replies: readonly Pick<ServedReply, 'reply'>[],
   explain: (errors: readonly string[]) => readonly string[] = () => [],
 ): readonly string[] {
-  return requests.flatMap(({ place, key, method, path }, at) => {
+  return requests.flatMap(({ place, key, method, path, save = [] }, at) => {
     const reply = replies[at]?.reply
     if (reply === undefined) return []
     const warnings =
       reply.body === null ? [reply.headers?.[WARNING_HEADER] ?? []].flat() : textsOf(reply.body['warnings'])
+    const [missing] = reply.status < 300 ? saveFrom({ save }, reply, new Map()) : []
+    if (missing !== undefined)
+      throw new GivenError(`${place}: ${key}: the response to ${method} ${path} has no ${missing}: correct \`save\``, {
+        cause: `the response has no ${missing}`,
+      })
     if (reply.status < 300) return warnings.map((text) => `${place}: ${key}: warning for ${method} ${path}: ${text}`)
     const errors = textsOf(reply.body?.['errors'])
     const reason = joinErrors([...errors, ...warnings])

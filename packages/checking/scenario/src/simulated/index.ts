@@ -1,6 +1,6 @@
 /** Runs scenarios in simulated time. Pure: the same code runs in Node.js and in a browser. */
 
-export { checkGivenReplies, GivenError, givenRequests } from './given-requests.ts'
+export { checkGivenReplies, GivenError, givenRequests, type GivenRequest } from './given-requests.ts'
 export { explainJwtDate } from './jwt-date.ts'
 export { runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
 export { checkRange } from './check-range.ts'

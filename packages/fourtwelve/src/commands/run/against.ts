@@ -212,7 +212,7 @@ async function performAll(
       line.end()
       endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, file, at, (io.now() - began) / 1000))
     } catch (error) {
-      if (!(error instanceof UserError)) throw error
+      if (!(error instanceof UserError || error instanceof GivenError)) throw error
       line.end()
       const removed = run.describeRemains() === null ? '\nAll that the run created is removed.' : ''
       io.stderr.write(`${wrapLines(`fourtwelve: ${error.message}${removed}`, textWidth(io.stderr))}\n`)

@@ -11,6 +11,7 @@ import {
 } from '@fourtwelve/protocol'
 import { givenRequests } from '@fourtwelve/scenario/simulated'
 import {
+  collectSharedValues,
   describeFault,
   describeFaultRow,
   findJobRate,
@@ -88,9 +89,12 @@ export function checkScenario(scenario: Scenario): Plan {
     return moved
   }
 
-  for (const request of givenRequests(scenario.given))
-    check(request.place, request.path, { ...request, token: ROOT }, true)
-  const saved = initialValues(scenario, null)
+  const shared = collectSharedValues(scenario)
+  for (const request of givenRequests(scenario.given)) {
+    const moved = check(request.place, request.path, { ...request, token: ROOT }, true)
+    savePlaceholders(request, moved, shared, state)
+  }
+  const saved = new Map(shared)
   for (const [at, step] of scenario.steps.entries()) {
     if (step.kind === 'request') checkTemplate(`step ${at + 1}`, step.request, saved)
     if (step.kind === 'fault' && step.fault.kind !== 'lag')
@@ -101,7 +105,7 @@ export function checkScenario(scenario: Scenario): Plan {
   const checkFlow = (client: ClientLoad): void => {
     if (flows.has(client)) return
     listWriters(client, scenario.clients).forEach(checkFlow)
-    const ofFlow = initialValues(scenario, ANY_SESSION)
+    const ofFlow = initialValues(shared, ANY_SESSION)
     const checked = client.flow.flatMap((template, at) => {
       for (const [name, value] of handed.get(template.after ?? '') ?? []) ofFlow.set(name, value)
       const moved = checkTemplate(`client ${client.name}, request ${at + 1}`, template, ofFlow)
@@ -172,7 +176,7 @@ function* checkWhole(scenario: Scenario, time: Micros): Iterable<string> {
  * token, so that later requests do not report the same mistake again.
  */
 function savePlaceholders(
-  { save }: RequestTemplate,
+  { save = [] }: Partial<Pick<RequestTemplate, 'save'>>,
   moved: SandboxedRequest | null,
   saved: Map<string, JsonValue>,
   { credentials }: SandboxState,

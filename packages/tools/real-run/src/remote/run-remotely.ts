@@ -18,7 +18,7 @@ import { Refusal } from '../sandbox/refusal.ts'
 import { ROOT } from '../sandbox/state.ts'
 import type { Connection, RemoteNode } from './connect.ts'
 import { exchange, type ExchangeContext } from './exchange.ts'
-import { awaitNodes, type Senders, type RunContext } from './set-up.ts'
+import { awaitNodes, type RunContext, type Setup } from './set-up.ts'
 import { WriteOrder } from './write-order.ts'
 
 const LOOK_MS = 1_000
@@ -48,7 +48,7 @@ export interface RemoteRun {
 export async function runRemotely(
   context: RunContext,
   scenario: Scenario,
-  senders: Senders,
+  { senders, given }: Setup,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (time: Micros) => void },
 ): Promise<RemoteRun> {
   const { nodes, look } = context.connection
@@ -106,6 +106,7 @@ export async function runRemotely(
     runtime: 'live',
     nodes: nodes.map(({ node }) => node),
     rootToken: ROOT,
+    given,
     now,
     random: (stream) => streams.stream(`scenario ${stream}`),
     after(delay, then) {

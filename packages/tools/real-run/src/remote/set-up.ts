@@ -1,8 +1,8 @@
 /** Creates the run's own tokens and the `given` data, and waits until every node has them. */
 
-import type { JsonObject } from '@fourtwelve/protocol'
-import { describeReply, encodePath, isQuotaRefusal, LOOKS, mayApplyLater } from '@fourtwelve/real-cluster'
-import { givenRequests } from '@fourtwelve/scenario/simulated'
+import type { JsonObject, VaultReply } from '@fourtwelve/protocol'
+import { describeReply, encodePath, isQuotaRefusal, LOOKS, mayApplyLater, type Reply } from '@fourtwelve/real-cluster'
+import { checkGivenReplies, givenRequests, type GivenRequest } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Plan } from '../plan/check-scenario.ts'
@@ -12,7 +12,7 @@ import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
 import { ROOT, type SandboxedRequest, type SandboxState } from '../sandbox/state.ts'
 import { enable } from '../sandbox/system-requests.ts'
 import type { Connection, RemoteNode } from './connect.ts'
-import { allowMs, bodyOf, isSuccess, readField, type Answer, type Operator, type Order } from './operator.ts'
+import { allowMs, isSuccess, readField, type Answer, type Operator, type Order } from './operator.ts'
 import type { Inventory } from './inventory.ts'
 import { writeRunRecord } from './run-record.ts'
 
@@ -33,15 +33,21 @@ export interface RunContext {
 /** The real tokens that stand for the scenario's root token. */
 export type Senders = Readonly<Record<'root' | NonNullable<SandboxedRequest['sender']>, string>>
 
+export interface Setup {
+  readonly senders: Senders
+  /** The replies to the requests of `given`, with aliases in place of credentials. */
+  readonly given: readonly { readonly reply: VaultReply }[]
+}
+
 /** Throws UserError if the setup fails, or the signal's reason if it is aborted. No request is in flight afterward. */
-export async function setUp(context: RunContext, signal: AbortSignal): Promise<Senders> {
+export async function setUp(context: RunContext, signal: AbortSignal): Promise<Setup> {
   const { plan, operator, inventory, state, connection } = context
   const { layout, scenario } = plan
   const write = async (
     what: string,
     order: Omit<Order, 'method'>,
     note: () => (answer: Answer) => void,
-  ): Promise<Answer> => {
+  ): Promise<Reply> => {
     signal.throwIfAborted()
     const settle = note()
     const attempts: Answer[] = []
@@ -56,7 +62,7 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
       `${what}: ${'error' in answer ? 'the request failed:' : 'the cluster answered'} ${state.credentials.hide(describeReply(answer))}`,
     )
   }
-  const writeMoved = (what: string, moved: SandboxedRequest, token: string = operator.user.token): Promise<Answer> =>
+  const writeMoved = (what: string, moved: SandboxedRequest, token: string = operator.user.token): Promise<Reply> =>
     write(what, { path: encodePath(moved.path), body: moved.body, token }, () => inventory.note(moved))
   const writePolicy = (policy: string, text: string): Promise<Answer> =>
     writeMoved(`cannot write the policy ${policy}`, {
@@ -96,22 +102,24 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
     state.credentials.conceal(token, sender === 'root' ? ROOT : '(token)')
   if (layout.mounts.includes(layout.secret))
     await writeMoved(`cannot mount ${layout.secret.path}`, enable(layout.secret, {}, layout))
-  for (const request of givenRequests(scenario.given)) {
+  const writeGiven = async (request: GivenRequest): Promise<VaultReply> => {
     const moved = moveRequest({ ...request, token: ROOT }, state, true)
-    if (moved === null) continue
-    const answer = await writeMoved(
-      `${request.place}: ${request.key}: ${request.path}`,
-      moved,
-      senders[moved.sender ?? 'root'],
-    )
-    restoreBody(moved, bodyOf(answer), state)
+    if (moved === null) return { status: 204, index: null, body: null }
+    const what = `${request.place}: ${request.key}: ${request.path}`
+    const answer = await writeMoved(what, moved, senders[moved.sender ?? 'root'])
+    return { status: answer.status, index: answer.index, body: restoreBody(moved, answer.body, state) }
+  }
+  const given: Setup['given'][number][] = []
+  for (const request of givenRequests(scenario.given)) {
+    given.push({ reply: await writeGiven(request) })
+    checkGivenReplies([request], given.slice(-1))
   }
   // A new mount of KV version 2 refuses requests for a moment, on each node.
   const configs = inventory.listMounts().flatMap(({ path, type }) => (type === 'kv2' ? `${path}/config` : []))
   const problem = await awaitNodes(context, connection.nodes, root, signal, configs)
   signal.throwIfAborted()
   if (problem !== null) throw new UserError(problem)
-  return senders
+  return { senders, given }
 }
 
 /**

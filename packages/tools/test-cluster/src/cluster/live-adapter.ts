@@ -112,6 +112,7 @@ export function adaptLiveCluster(
     runtime: 'live',
     nodes: cluster.nodes,
     rootToken: rootToken() ?? '',
+    given: cluster.given,
     now,
     state: () =>
       Array.from(statuses.values(), (status) =>
