@@ -61,6 +61,9 @@ const MOUNTS = [
 ]
 
 const TOKENS = [
+  ['POST auth/token/create', { id: 'reused' }],
+  ['POST auth/token/revoke', { token: 'reused' }],
+  ['POST auth/token/create', { id: 'reused' }],
   ...change('sys/policies/acl/p', allow('update')),
   ['POST auth/token/create', { policies: ['p'], ttl: '60s' }, SAVE_TOKEN],
   ['GET sys/policies/acl/p'],

@@ -40,8 +40,9 @@ const OPERATIONS = PATHS.flatMap(({ path, spec }) =>
   Object.entries(METHODS).flatMap(([name, method]) => {
     const operation = spec.operations[name]
     if (operation === undefined) return []
-    const alwaysForward = spec.alwaysForward ?? operation.alwaysForward
-    return [{ path: dropLastParameters(path), method, on: operation.on, alwaysForward }]
+    const marks = [spec.forwardsUnchecked, operation.forwardsUntried].filter((mark) => mark !== undefined)
+    const servers = marks.includes('vault') && marks.includes('openbao') ? [true] : marks
+    return [{ path: dropLastParameters(path), method, on: operation.on, servers, redirects: spec.redirects }]
   }),
 )
 
@@ -50,19 +51,20 @@ const mergeInOrder = (rows: readonly string[][]): string[][] =>
 
 /** Lists the exceptions to the rule that a standby handles GET and LIST itself, and tries the other methods first. */
 export const FORWARDING_EXCEPTION_ROWS = mergeInOrder(
-  OPERATIONS.flatMap(({ path, method, on, alwaysForward }) => {
+  OPERATIONS.flatMap(({ path, method, on, servers }) => {
     const usual = method === 'GET' || method === 'LIST' ? 'any' : 'active'
-    return on === usual || alwaysForward === true ? [] : [[HANDLING[on], method, path]]
+    return on === usual || servers.includes(true) ? [] : [[HANDLING[on], method, path]]
   }),
 )
 
-function nameServers(alwaysForward: true | DialectName | readonly number[]): string {
-  if (alwaysForward === true) return 'Vault and OpenBao'
-  return typeof alwaysForward === 'string' ? DIALECTS[alwaysForward].product : `Vault since ${alwaysForward.join('.')}`
+function nameServers(servers: true | DialectName | readonly number[] | { before: readonly number[] }): string {
+  if (servers === true) return 'Vault and OpenBao'
+  if (typeof servers === 'string') return DIALECTS[servers].product
+  return 'before' in servers ? `Vault before ${servers.before.join('.')}` : `Vault since ${servers.join('.')}`
 }
 
 export const ALWAYS_FORWARDED_ROWS = mergeInOrder(
-  OPERATIONS.flatMap(({ path, method, alwaysForward }) =>
-    alwaysForward === undefined ? [] : [[nameServers(alwaysForward), method, path]],
+  OPERATIONS.flatMap(({ path, method, servers, redirects }) =>
+    redirects === true ? [] : servers.map((some) => [nameServers(some), method, path]),
   ),
 )

@@ -1,5 +1,6 @@
 /** OpenBao's rules for standbys, as 2.7 follows them. Each is run on the real server, and on both runtimes. */
 
+import { expect } from 'vitest'
 import { APP_POLICY, type Reply, type Request, type Rule, type Stage, type Variant } from './twin.ts'
 
 type More = Omit<Request, 'method' | 'path'>
@@ -319,6 +320,20 @@ const SECRETS: readonly Rule[] = [
     await stage.arrange(`POST sys/mounts/${stage.name}`, { type: 'kv' })
     return stage.standby(`DELETE sys/mounts/${stage.name}`)
   }),
+  rule('a tune back to the previous TTL', { status: 204, by: 'active' }, async (stage) => {
+    await stage.arrange(`POST sys/mounts/${stage.name}`, { type: 'kv', config: { default_lease_ttl: '1h' } })
+    await stage.twin.hold()
+    await stage.arrange(`POST sys/mounts/${stage.name}/tune`, { default_lease_ttl: '2h' })
+    return stage.standby(`POST sys/mounts/${stage.name}/tune`, { body: { default_lease_ttl: '1h' } })
+  }),
+  rule('a tune with a valid and an invalid setting', { status: 400, by: 'active' }, async (stage) => {
+    const path = 'sys/mounts/transit/tune'
+    const reply = await stage.active(`POST ${path}`, { body: { description: 'new', listing_visibility: 'bad' } })
+    expect((await stage.active(`GET ${path}`)).body.data.description).toBe('')
+    return reply
+  }),
+  rule('a snapshot', { ...BY_STANDBY, hasIndex: false }, caughtUp('GET sys/storage/raft/snapshot')),
+  rule('the count of entities', BY_STANDBY, caughtUp('GET sys/internal/counters/entities')),
   rule('a removal of a new policy', { status: 204, by: 'active' }, async (stage) => {
     await stage.twin.hold()
     await stage.arrange(`PUT sys/policies/acl/${stage.name}`, { policy: APP_POLICY })
@@ -391,6 +406,13 @@ const SECRETS: readonly Rule[] = [
 ]
 
 const TOKENS: readonly Rule[] = [
+  rule('the ID of a revoked token', refused(400, 'cannot create a token with a duplicate ID'), async (stage) => {
+    const body = { id: stage.name, policies: ['app'] }
+    await stage.createToken(body)
+    await stage.twin.hold()
+    await stage.arrange('POST auth/token/revoke', { token: body.id })
+    return stage.standby('POST auth/token/create', { body })
+  }),
   rule(
     'a creation of a service token',
     { ...BY_ACTIVE, prefix: 's' },

@@ -49,12 +49,6 @@ describe('a standby tries a write first', () => {
     ['the renewal of a token', NEW_TOKEN, { post: 'auth/token/renew-accessor', body: ACCESSOR }, 400],
     ['the renewal of a lease', NEW_LEASE, { put: 'sys/leases/renew', body: LEASE }, 400],
     ['a secret ID', { put: 'auth/approle/role/new' }, { post: 'auth/approle/role/new/secret-id' }, 404],
-    [
-      'a remount',
-      { put: 'sys/mounts/new', body: { type: 'kv' } },
-      { post: 'sys/remount', body: { from: 'new', to: 'moved' } },
-      400,
-    ],
   ] as const
 
   test.each(REFUSED)('and refuses %s for what it lacks', (_, create, write, status) => {
@@ -156,6 +150,7 @@ describe('a standby tries a write first', () => {
 describe('a standby forwards an operation that the server marks, although its handler would store nothing', () => {
   const SERVERS = { 'Vault 1.18': {}, 'Vault 1.19.1': { version: '1.19.1+ent' }, OpenBao: { dialect: 'openbao' } }
   const ALL = Object.keys(SERVERS)
+  const VAULT = ['Vault 1.18', 'Vault 1.19.1']
   const MISSING = { member_entity_ids: ['missing'] }
 
   test.each([
@@ -176,7 +171,10 @@ describe('a standby forwards an operation that the server marks, although its ha
     [{ put: 'sys/leases/renew', body: { lease_id: 'missing' } }, ['OpenBao']],
     [{ put: 'sys/leases/revoke', body: { lease_id: 'missing' } }, ['OpenBao']],
     [{ put: 'sys/leases/revoke-prefix/missing' }, ['OpenBao']],
-    [{ put: 'sys/leases/tidy' }, ['OpenBao']],
+    [{ put: 'sys/leases/tidy' }, ALL],
+    [{ put: 'auth/token/tidy' }, VAULT],
+    [{ post: 'sys/remount', body: { from: 'missing', to: 'moved' } }, VAULT],
+    [{ get: 'sys/internal/counters/tokens' }, VAULT],
     [{ get: 'sys/storage/raft/autopilot/configuration' }, ['OpenBao']],
     [{ post: 'identity/entity/id/missing' }, []],
   ])('%j in %j', (request, forwarding) => {

@@ -54,6 +54,7 @@ export {
 } from './records/whole-token.ts'
 export { recoverNode } from './recover.ts'
 export { checkConsistencyHeaders } from './request/consistency-headers.ts'
+export { isAmong } from './state/version.ts'
 export { workKind } from './request/resolve.ts'
 export { findKeySource } from './key-source.ts'
 export { findNewRsaBits } from './router/new-rsa-bits.ts'

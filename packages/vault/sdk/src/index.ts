@@ -47,6 +47,7 @@ export {
   type OperationSpec,
   type PathOperation,
   type PathSpec,
+  type Servers,
   type RequestPreview,
 } from './path-spec.ts'
 export type {

@@ -43,7 +43,7 @@ export interface EntryPaths<T, Context, Result> {
   readonly show: (entry: T, context: Context, name: string) => JsonObject
   readonly write: NamedHandler<Context, Result | Content>
   /** Says which standbys forward a write of an entry without trying it. */
-  readonly writeTraits?: Pick<OperationSpec<Context, Result>, 'alwaysForward'>
+  readonly writeTraits?: Pick<OperationSpec<Context, Result>, 'forwardsUntried'>
   /** By default, deletes the entry and nothing else. */
   readonly remove?: NamedHandler<Context, Result | Content>
 }

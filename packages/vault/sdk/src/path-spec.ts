@@ -5,6 +5,10 @@ import type { PluginContext, StorageReader } from './context.ts'
 import type { FieldTable } from './fields.ts'
 import type { Outcome } from './outcome.ts'
 
+type Version = readonly [major: number, minor: number, patch?: number]
+/** The servers that follow a rule: all, those of one dialect, Vault from a version on, or Vault before a version. */
+export type Servers = true | DialectName | Version | { readonly before: Version }
+
 export interface OperationSpec<Context, Result> {
   /**
    * `any`: every node handles it, on its own state. `active`: it may write, so a standby runs it until it does, and
@@ -13,11 +17,10 @@ export interface OperationSpec<Context, Result> {
    */
   readonly on: 'any' | 'active' | 'shared'
   /**
-   * A standby checks the token and its policies, and then forwards the request without running the handler: in every
-   * dialect, only in the named one, or only in Vault from this version on. The servers' sources mark such an operation
-   * with `ForwardPerformanceStandby`.
+   * A standby of these servers checks the token and its policies, and then forwards the request without running the
+   * handler. The servers' sources mark such an operation with `ForwardPerformanceStandby`.
    */
-  readonly alwaysForward?: true | DialectName | readonly [major: number, minor: number, patch?: number]
+  readonly forwardsUntried?: Servers
   /** Makes an operation `active` for a request that has to write, such as the one that creates a missing key. */
   readonly writesIf?: (context: Context) => boolean
   readonly handle: (context: Context) => Result

@@ -113,7 +113,7 @@ export const CLUSTER_ERRORS: readonly KnownError[] = [
       'If it works on the active node, the request had reached a standby.',
       "Otherwise the seal could not encrypt the checksums, or a timeout cut the stream. Look in the server's log.",
     ],
-    lag: ['no', 'Only the active node takes snapshots.'],
+    lag: ['no', 'Lag can make the snapshot of an OpenBao standby stale, but not incomplete.'],
     retry: ['safe', 'Send it to the active node.'],
   }),
   describe({

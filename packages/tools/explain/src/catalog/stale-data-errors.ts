@@ -37,6 +37,7 @@ const OBJECT_IN_USE: KnownError = {
     /(?:[Aa]lias(?: with combination of mount accessor and name)?|key "[^"]{1,200}") already exists/,
     /Alias cannot be updated as the given entity already has|failed to store secret_id: SecretID is already registered/,
     /Role and Static Role names must be unique|quota rule with similar properties exists/,
+    /cannot create a token with a duplicate ID/,
     /unable to (?:delete|update) key \S{1,200} because it is currently referenced|cyclic relationship detected/,
     /cannot delete namespace \S{1,200} it contains child namespaces|new namespace conflicts with existing mount/,
   ),

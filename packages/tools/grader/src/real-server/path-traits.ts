@@ -6,7 +6,14 @@
 import { listApiPaths } from '@fourtwelve/vault-node'
 import { CATALOG } from '@fourtwelve/vault-plugins'
 
-const TRAITS = ['nodeLocal', 'neverForward', 'alwaysForward', 'unauthenticated', 'kvPreflight', 'bodyToken'] as const
+const TRAITS = [
+  'nodeLocal',
+  'neverForward',
+  'forwardsUnchecked',
+  'unauthenticated',
+  'kvPreflight',
+  'bodyToken',
+] as const
 
 export type PathTraits = Pick<ReturnType<typeof listApiPaths>[number]['spec'], (typeof TRAITS)[number]>
 

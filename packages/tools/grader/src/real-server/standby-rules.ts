@@ -20,7 +20,7 @@ import {
   type VaultReply,
   type WalIndex,
 } from '@fourtwelve/protocol'
-import { checkConsistencyHeaders } from '@fourtwelve/vault-node'
+import { checkConsistencyHeaders, isAmong } from '@fourtwelve/vault-node'
 import { fieldOf, parseBody } from '../gateway/exchanges.ts'
 import { findPathTraits, type PathTraits } from './path-traits.ts'
 
@@ -74,7 +74,7 @@ function decideAsVault(node: EmulatedNode, { headers, body }: ReceivedRequest, p
     if (isStandby && forward === 'active-node') return 'header'
     if (isStandby && forward === '' && lacksIndex) return 'inconsistent-header'
   }
-  if (isStandby && path.alwaysForward === true) return 'always'
+  if (isStandby && isAmong(node.config, path.forwardsUnchecked)) return 'always'
   if (lacksIndex) return behind
   if (!lacksToken(node, headers.token) && !lacksBodyToken(node, body, path)) return null
   if (replication.allow_forwarding_via_token === 'new_token') return 'new-token'
@@ -90,7 +90,7 @@ function decideAsOpenBao(node: EmulatedNode, { headers }: ReceivedRequest, path:
   // request.
   if (byHeaders !== null) return byHeaders.fallback === FORWARD ? 'inconsistent-header' : dialectOf(node.config).behind
   if (node.role === 'active' || path.nodeLocal === true) return null
-  if (path.alwaysForward === true) return 'always'
+  if (isAmong(node.config, path.forwardsUnchecked)) return 'always'
   if (path.unauthenticated === true || !lacksToken(node, headers.token)) return null
   return path.kvPreflight === true ? reject(403, 'permission denied') : 'unknown-token'
 }

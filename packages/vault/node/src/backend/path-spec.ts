@@ -18,4 +18,6 @@ export type PathSpec = Path<RequestContext, Outcome> &
      * supported.
      */
     readonly findUnsupported?: (node: NodeState, http: VaultRequest, params: RequestContext['params']) => string | null
+    /** Returns whether a request is an exception to `forwardsUnchecked`, so that a standby handles it as usual. */
+    readonly staysOnStandby?: (node: NodeState, namespace: string, params: RequestContext['params']) => boolean
   }

@@ -69,7 +69,7 @@ export const ENTITIES_PATHS: readonly PathSpec[] = [
   {
     path: 'entity/merge',
     fields: MERGE_FIELDS,
-    operations: { write: { on: 'active', alwaysForward: true, handle: merge } },
+    operations: { write: { on: 'active', forwardsUntried: true, handle: merge } },
   },
   {
     path: 'entity/batch-delete',

@@ -19,7 +19,7 @@ export const GROUP_ALIASES_PATHS: readonly PathSpec[] = [
   {
     path: 'group-alias',
     fields: FIELDS,
-    operations: { write: { on: 'active', alwaysForward: [1, 19], handle: write } },
+    operations: { write: { on: 'active', forwardsUntried: [1, 19], handle: write } },
   },
   { path: 'group-alias/id', operations: { list: { on: 'any', handle: list } } },
   {
@@ -27,8 +27,8 @@ export const GROUP_ALIASES_PATHS: readonly PathSpec[] = [
     fields: FIELDS,
     operations: {
       read: { on: 'any', handle: read },
-      write: { on: 'active', alwaysForward: [1, 19], handle: write },
-      delete: { on: 'active', alwaysForward: [1, 19], handle: remove },
+      write: { on: 'active', forwardsUntried: [1, 19], handle: write },
+      delete: { on: 'active', forwardsUntried: [1, 19], handle: remove },
     },
   },
 ]

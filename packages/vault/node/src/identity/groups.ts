@@ -37,13 +37,13 @@ const groupPath = (path: string, find: Find): PathSpec => ({
   fields: FIELDS,
   operations: {
     read: { on: 'any', handle: (context) => readGroup(context, find(context)) },
-    write: { on: 'active', alwaysForward: [1, 19], handle: write },
-    delete: { on: 'active', alwaysForward: [1, 19], handle: (context) => remove(context, find(context)) },
+    write: { on: 'active', forwardsUntried: [1, 19], handle: write },
+    delete: { on: 'active', forwardsUntried: [1, 19], handle: (context) => remove(context, find(context)) },
   },
 })
 
 export const GROUPS_PATHS: readonly PathSpec[] = [
-  { path: 'group', fields: FIELDS, operations: { write: { on: 'active', alwaysForward: true, handle: write } } },
+  { path: 'group', fields: FIELDS, operations: { write: { on: 'active', forwardsUntried: true, handle: write } } },
   { path: 'group/id', operations: { list: { on: 'any', handle: listIds } } },
   { path: 'group/name', operations: { list: { on: 'any', handle: listNames } } },
   groupPath('group/id/:id', byId),

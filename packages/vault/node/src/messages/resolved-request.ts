@@ -1,7 +1,7 @@
 /** What a request asks for, and what its path declares. Plain data, because a node keeps it while a response waits. */
 
 import type { JsonObject, NodeId, ServeInfo, UnauthenticatedAccess, VaultRequest, WalIndex } from '@fourtwelve/protocol'
-import type { InputTraits, PathOperation } from '@fourtwelve/vault-sdk'
+import type { InputTraits, PathOperation, Servers } from '@fourtwelve/vault-sdk'
 import type { Mount, MountTable } from '../mounts/mount.ts'
 import type { PresentedToken } from '../records/token-entry.ts'
 
@@ -136,10 +136,8 @@ export interface PathTraits extends InputTraits {
   readonly revokes?: true
   /** The response contains no stored data, so it does not wait for a commit. */
   readonly skipsCommitWait?: true
-  /** A standby forwards every request for this path without checking the token. */
-  readonly alwaysForward?: true
-  /** Servers older than this version treat the path as `alwaysForward`. */
-  readonly onStandbysSince?: readonly [major: number, minor: number]
+  /** A standby of these servers forwards every request for this path without checking the token. */
+  readonly forwardsUnchecked?: Servers
   /** A standby redirects the client to the active node instead of forwarding the request. */
   readonly redirects?: true
   /**

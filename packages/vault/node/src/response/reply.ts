@@ -15,6 +15,7 @@ import {
   sortKeys,
   walIndex,
   WARNING_HEADER,
+  SNAPSHOT_TYPE,
   type CryptoPort,
   type JsonObject,
   type VaultReply,
@@ -31,6 +32,8 @@ import { listFieldWarnings, NO_EFFECT_HEADER } from './field-warnings.ts'
 /** Builds the reply for a handler's content. `wrote` is the last index that was written for the request, or 0. */
 export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, wrote: WalIndex): VaultReply {
   const reply = withOwnWarnings(turn, request, content, injectData(request, plainReplyOf(turn, request, content)))
+  // A server streams a snapshot, so the headers are sent before an index could be added.
+  if (content.kind === 'text' && content.type === SNAPSHOT_TYPE) return reply
   if (dialectOf(turn.node.config).indexOn === 'successes') return withLatestIndex(turn, request, reply)
   // Vault writes plain and text responses before it adds the index (docs/vault/replication.md#index-on-responses).
   const isIndexed = content.kind !== 'plain' && content.kind !== 'text' && showsIndex(turn, request)

@@ -1,6 +1,7 @@
 /** The version that a server reports, in its forms. */
 
 import { dialectOf, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
+import type { Servers } from '@fourtwelve/vault-sdk'
 
 /** The build date of the Vault version that is simulated by default. */
 export const BUILD_DATE = '2025-02-24T09:40:28Z'
@@ -16,6 +17,14 @@ export function isVersionAtLeast({ version }: ServerConfig, major: number, minor
   const [ownMajor = 0, ownMinor = 0, ownPatch = 0] = version.split('.').map((number) => Number.parseInt(number, 10))
   if (ownMajor !== major) return ownMajor > major
   return ownMinor === minor ? ownPatch >= patch : ownMinor > minor
+}
+
+export function isAmong(config: ServerConfig, servers: Servers | undefined): boolean {
+  if (servers === undefined || servers === true) return servers === true
+  const { name } = dialectOf(config)
+  if (typeof servers === 'string') return servers === name
+  if (name !== 'vault') return false
+  return 'before' in servers ? !isVersionAtLeast(config, ...servers.before) : isVersionAtLeast(config, ...servers)
 }
 
 /** Returns the version that a built-in plugin reports. */

@@ -23,17 +23,22 @@ import { addressOf, type NodeState } from '../state/node-state.ts'
 import { bareVersion, isEnterprise } from '../state/version.ts'
 
 export const CLUSTER_STATUS_PATHS: readonly PathSpec[] = [
-  { path: 'ha-status', alwaysForward: true, inject: true, operations: { read: { on: 'any', handle: readHaStatus } } },
+  {
+    path: 'ha-status',
+    forwardsUnchecked: true,
+    inject: true,
+    operations: { read: { on: 'any', handle: readHaStatus } },
+  },
   { path: 'storage/raft/configuration', operations: { read: { on: 'any', handle: onRaft(readConfiguration) } } },
   {
     path: 'storage/raft/autopilot/state',
-    alwaysForward: true,
+    forwardsUnchecked: true,
     operations: { read: { on: 'any', handle: onRaft(readAutopilot) } },
   },
   {
     path: 'step-down',
     sudo: true,
-    alwaysForward: true,
+    forwardsUnchecked: true,
     skipsCommitWait: true,
     operations: { write: { on: 'any', handle: stepDown } },
   },

@@ -31,7 +31,7 @@ export const EVENTS_SUBSCRIBE: PathSpec = {
   enterpriseOnly: true,
   // A standby that cannot serve this path redirects to the active node, because a WebSocket cannot be forwarded.
   redirects: true,
-  onStandbysSince: [1, 18],
+  forwardsUnchecked: { before: [1, 18] },
   findUnsupported,
   operations: { read: { on: 'any', handle: beginSubscription } },
 }

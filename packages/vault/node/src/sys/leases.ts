@@ -58,14 +58,14 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
     path: 'renew',
     subject: 'lease',
     fields: RENEW_FIELDS,
-    operations: { write: { on: 'active', alwaysForward: 'openbao', handle: renew } },
+    operations: { write: { on: 'active', forwardsUntried: 'openbao', handle: renew } },
   }),
   ...withId({
     path: 'revoke',
     subject: 'lease',
     fields: REVOKE_FIELDS,
     revokes: true,
-    operations: { write: { on: 'active', alwaysForward: 'openbao', handle: revoke } },
+    operations: { write: { on: 'active', forwardsUntried: 'openbao', handle: revoke } },
   }),
   ...['revoke-prefix', 'revoke-force'].map((name): PathSpec => ({
     path: `${name}/:prefix*`,
@@ -76,7 +76,7 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
     operations: {
       write: {
         on: 'active',
-        alwaysForward: 'openbao',
+        forwardsUntried: 'openbao',
         handle: (context) => revokePrefix(context, name === 'revoke-force'),
       },
     },
@@ -100,7 +100,8 @@ export const LEASES_PATHS: readonly PathSpec[] = [
   { path: 'leases/lookup/:prefix*', operations: { list: { on: 'any', handle: list } } },
   {
     path: 'leases/tidy',
-    operations: { write: { on: 'active', alwaysForward: 'openbao', handle: () => TIDY_STARTED } },
+    forwardsUnchecked: 'vault',
+    operations: { write: { on: 'active', forwardsUntried: 'openbao', handle: () => TIDY_STARTED } },
   },
   {
     path: 'leases/count',

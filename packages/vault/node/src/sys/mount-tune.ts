@@ -2,7 +2,7 @@
  * Reads and changes the settings of a mount: `tune` below `sys/mounts` and `sys/auth` (docs/vault/system.md#mounts).
  */
 
-import type { JsonObject } from '@fourtwelve/protocol'
+import { dialectOf, type JsonObject } from '@fourtwelve/protocol'
 import { parseInt64, validateVersion, type Result } from '@fourtwelve/vault-sdk/formats'
 import {
   errorOutcome,
@@ -68,16 +68,18 @@ export function writeTune(context: RequestContext, path: string): Outcome {
   if (UNTUNABLE_PATHS.some((untunable) => path.startsWith(untunable))) return errorOutcome(400, `cannot tune "${path}"`)
   const mount = mountOver(context.turn.node, context.mount.namespace + path)
   if (mount === undefined) return errorOutcome(400, `tune of path "${path}" failed: no mount entry found`)
+  // OpenBao stores a mount once, at the end of a valid request, and also if nothing has changed.
+  const storesOnce = dialectOf(context.turn.node.config).name === 'openbao'
   let tuned = mount
   for (const tune of STEPS) {
     const next = tune(context.data, tuned)
     if ('error' in next) {
-      if (tuned !== mount) store(context, tuned)
+      if (tuned !== mount && !storesOnce) store(context, tuned)
       return 'status' in next ? next : errorOutcome(400, next.error)
     }
     if (Object.keys(next.value).length > 0) tuned = { ...tuned, ...next.value }
   }
-  if (tuned === mount) return { kind: 'done' }
+  if (tuned === mount && !storesOnce) return { kind: 'done' }
   return versionOf(tuned) > versionOf(mount) ? upgrade(context, mount, tuned) : store(context, tuned)
 }
 

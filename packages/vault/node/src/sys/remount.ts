@@ -23,10 +23,15 @@ export const REMOUNT_PATHS: readonly PathSpec[] = [
     path: 'remount',
     inject: true,
     sudo: true,
+    forwardsUnchecked: 'vault',
     fields: FIELDS,
     operations: { write: { on: 'active', handle: remount } },
   },
-  { path: 'remount/status/:migration_id', operations: { read: { on: 'any', handle: readMigration } } },
+  {
+    path: 'remount/status/:migration_id',
+    forwardsUnchecked: 'vault',
+    operations: { read: { on: 'any', handle: readMigration } },
+  },
 ]
 
 /** Stored at `migrationKey(id)`, with the names of the API. */

@@ -49,7 +49,7 @@ export const REPLICATION_PATHS: readonly PathSpec[] = [
     operations: {
       write: {
         on: 'active',
-        alwaysForward: true,
+        forwardsUntried: true,
         handle: (context) => changeRole(context, 'secondary', { mode: 'primary' }),
       },
     },
@@ -59,7 +59,7 @@ export const REPLICATION_PATHS: readonly PathSpec[] = [
     operations: {
       write: {
         on: 'active',
-        alwaysForward: true,
+        forwardsUntried: true,
         handle: (context) => changeRole(context, 'primary', { mode: 'secondary', primary: null }),
       },
     },
@@ -67,7 +67,7 @@ export const REPLICATION_PATHS: readonly PathSpec[] = [
   {
     path: 'replication/performance/secondary/update-primary',
     fields: PRIMARY_FIELDS,
-    operations: { write: { on: 'active', alwaysForward: true, handle: updatePrimary } },
+    operations: { write: { on: 'active', forwardsUntried: true, handle: updatePrimary } },
   },
   {
     path: FILTER_PATH,

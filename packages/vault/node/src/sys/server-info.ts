@@ -17,6 +17,11 @@ const readPath = (path: string, handle: (context: RequestContext) => Outcome): P
   operations: { read: { on: 'any', handle } },
 })
 
+const counterPath = (name: string, handle: (context: RequestContext) => Outcome): PathSpec => ({
+  ...readPath(`internal/counters/${name}`, handle),
+  forwardsUnchecked: [1, 7, 6],
+})
+
 const EXPERIMENTS = ['events.alpha1', 'core.audit.events.alpha1', 'secrets.import.alpha1']
 
 export const SERVER_INFO_PATHS: readonly PathSpec[] = [
@@ -29,9 +34,9 @@ export const SERVER_INFO_PATHS: readonly PathSpec[] = [
     sudo: true,
     operations: { list: { on: 'any', handle: listPluginsOfType } },
   },
-  readPath('internal/counters/tokens', (context) => count(context, 'service_tokens', TOKEN_PREFIX)),
-  readPath('internal/counters/entities', (context) => count(context, 'entities', ENTITY_PREFIX)),
-  readPath('internal/counters/requests', () => errorOutcome(404, 'The functionality has been removed on this path')),
+  counterPath('tokens', (context) => count(context, 'service_tokens', TOKEN_PREFIX)),
+  counterPath('entities', (context) => count(context, 'entities', ENTITY_PREFIX)),
+  counterPath('requests', () => errorOutcome(404, 'The functionality has been removed on this path')),
 ]
 
 /** The version history always has one entry, which is the configured version. */

@@ -34,15 +34,20 @@ import { hasUnstoredToken } from './lookup.ts'
 import { DUPLICATE_ID, planToken } from './plan-token.ts'
 import { findTokenRole } from './token-roles.ts'
 
+/** The standbys of these servers forward the creation of a token (docs/reference/compatibility.md#always-forwarded). */
+const OLD_SERVERS = { before: [1, 13] } as const
+
 /** `create-orphan` needs no sudo, because a policy must grant that path separately. */
 export const CREATE_PATHS: readonly PathSpec[] = [
   {
     path: 'create',
+    forwardsUnchecked: OLD_SERVERS,
     fields: CREATE_FIELDS,
     operations: { write: { on: 'shared', handle: (context) => create(context, {}) } },
   },
   {
     path: 'create-orphan',
+    forwardsUnchecked: OLD_SERVERS,
     fields: {
       ...CREATE_FIELDS,
       no_parent: withoutEffect(readBool, quietly('the token is an orphan anyway, as in Vault')),
@@ -51,6 +56,9 @@ export const CREATE_PATHS: readonly PathSpec[] = [
   },
   {
     path: 'create/:role_name',
+    forwardsUnchecked: OLD_SERVERS,
+    staysOnStandby: (node, namespace, { role_name = '' }) =>
+      findTokenRole(node, namespace, role_name)?.type === 'batch',
     fields: {
       ...CREATE_FIELDS,
       role_name: readString,

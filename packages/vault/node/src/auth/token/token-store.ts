@@ -10,7 +10,11 @@ import { REVOKE_PATHS } from './revoke.ts'
 import { TOKEN_ROLE_PATHS } from './token-roles.ts'
 
 /** `tidy` has nothing to remove, because the revocation of a token also deletes its accessor. */
-const TIDY: PathSpec = { path: 'tidy', operations: { write: { on: 'active', handle: () => TIDY_STARTED } } }
+const TIDY: PathSpec = {
+  path: 'tidy',
+  forwardsUnchecked: 'vault',
+  operations: { write: { on: 'active', handle: () => TIDY_STARTED } },
+}
 
 const PATHS = compilePaths([
   ...CREATE_PATHS,

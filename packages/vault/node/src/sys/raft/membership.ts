@@ -13,7 +13,7 @@ export const MEMBERSHIP_PATHS: readonly PathSpec[] = [
   {
     path: 'storage/raft/autopilot/configuration',
     operations: {
-      read: { on: 'any', alwaysForward: 'openbao', handle: onRaft(() => ({ kind: 'data', data: AUTOPILOT })) },
+      read: { on: 'any', forwardsUntried: 'openbao', handle: onRaft(() => ({ kind: 'data', data: AUTOPILOT })) },
     },
   },
 ]

@@ -21,16 +21,16 @@ import { decodeSnapshot, encodeSnapshot, SAVED_MIB_MAX, sealIdOf } from './snaps
 export const SNAPSHOT_PATHS: readonly PathSpec[] = [
   {
     path: 'storage/raft/snapshot',
-    alwaysForward: true,
+    forwardsUnchecked: 'vault',
     redirects: true,
     operations: {
-      read: { on: 'active', handle: onRaft(save) },
-      write: { on: 'active', handle: onRaft((context) => restore(context, false)) },
+      read: { on: 'any', handle: onRaft(save) },
+      write: { on: 'active', forwardsUntried: 'openbao', handle: onRaft((context) => restore(context, false)) },
     },
   },
   {
     path: 'storage/raft/snapshot-force',
-    alwaysForward: true,
+    forwardsUnchecked: true,
     redirects: true,
     operations: { write: { on: 'active', handle: onRaft((context) => restore(context, true)) } },
   },

@@ -27,7 +27,7 @@ export const GENERATE_ROOT_PATHS: readonly PathSpec[] = [
     fields: START_FIELDS,
     struct: 'GenerateRootInitRequest',
     openBefore2: 'generate-root',
-    alwaysForward: true,
+    forwardsUnchecked: true,
     operations: {
       read: { on: 'any', handle: ({ turn }) => generationStatus(turn.node) },
       write: { on: 'active', handle: startGeneration },
@@ -39,7 +39,7 @@ export const GENERATE_ROOT_PATHS: readonly PathSpec[] = [
     fields: SHARE_FIELDS,
     struct: 'GenerateRootUpdateRequest',
     openBefore2: 'generate-root',
-    alwaysForward: true,
+    forwardsUnchecked: true,
     operations: {
       write: {
         on: 'active',

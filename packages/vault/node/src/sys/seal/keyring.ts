@@ -25,14 +25,14 @@ export const KEYRING_PATHS: readonly PathSpec[] = [
     path: 'rotate',
     inject: true,
     sudo: true,
-    operations: { write: { on: 'active', alwaysForward: 'vault', handle: rotate } },
+    operations: { write: { on: 'active', forwardsUntried: 'vault', handle: rotate } },
   },
   {
     path: 'rotate/config',
     fields: CONFIG_FIELDS,
     operations: {
       read: { on: 'any', handle: readConfig },
-      write: { on: 'active', alwaysForward: true, handle: writeConfig },
+      write: { on: 'active', forwardsUntried: true, handle: writeConfig },
     },
   },
 ]

@@ -34,7 +34,7 @@ const rekeyPath = (path: string, struct: string, fields: FieldTable, operations:
   struct,
   fields,
   openBefore2: 'rekey',
-  alwaysForward: true,
+  forwardsUnchecked: true,
   operations,
 })
 

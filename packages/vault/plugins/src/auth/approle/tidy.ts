@@ -9,7 +9,7 @@ import type { SecretId, SecretIdAccessor } from './secret-ids.ts'
 export const TIDY_PATH: PathSpec = {
   path: 'tidy/secret-id',
   fields: {},
-  operations: { write: { on: 'active', alwaysForward: true, handle: tidy } },
+  operations: { write: { on: 'active', forwardsUntried: true, handle: tidy } },
 }
 
 /** One request deletes at most this many keys, and leaves the rest to the next request. */

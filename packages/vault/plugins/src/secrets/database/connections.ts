@@ -81,7 +81,7 @@ export const CONNECTION_PATHS: readonly PathSpec[] = [
     fields: { ...FIELDS, ...DETAIL_FIELDS },
     show,
     write,
-    writeTraits: { alwaysForward: [1, 19, 1] },
+    writeTraits: { forwardsUntried: [1, 19, 1] },
   }),
   {
     path: 'reset/:name',
@@ -91,7 +91,7 @@ export const CONNECTION_PATHS: readonly PathSpec[] = [
   {
     path: 'rotate-root/:name',
     fields: { name: readString },
-    operations: { write: { on: 'active', alwaysForward: true, handle: forName('name', rotate, 'any') } },
+    operations: { write: { on: 'active', forwardsUntried: true, handle: forName('name', rotate, 'any') } },
   },
 ]
 

@@ -65,7 +65,7 @@ export const STATIC_ROLE_PATHS: readonly PathSpec[] = [
   {
     path: 'rotate-role/:name',
     fields: { name: readString },
-    operations: { write: { on: 'active', alwaysForward: true, handle: forName('name', rotate, 'any') } },
+    operations: { write: { on: 'active', forwardsUntried: true, handle: forName('name', rotate, 'any') } },
   },
 ]
 
