@@ -1,5 +1,5 @@
 /**
- * A list of steps means the same in a simulation and on a live cluster, although it has no `wait`.
+ * Steps and clients mean the same in a simulation and on a live cluster, and both runtimes count them alike.
  *
  * The comparison leaves out what depends on timing or on the winner of an election. After an election, no node's name
  * is compared. A standby's response is compared only if the standby is held, or has just caught up.
@@ -18,6 +18,23 @@ const read = (node, more = {}) => ({ get: 'secret/data/a', node, ...more })
 const ELECTED = { wait_until: 'active' }
 const CAUGHT_UP = { wait_until: 'applied', node: 'standby' }
 const ODD_PATHS = ['secret/data//a', 'secret/./data/a', 'secret/data/b/..', 'sys', 'secret/data/.a', 'secret/data/a\tb']
+
+/** The counters that are left out depend on how long a run takes, because an active node also writes by itself. */
+const countEvents = ({ measurements }) => ({ ...measurements.counts(), wal_entries: null, storage_writes: null })
+
+/** A fault keeps a standby behind, although a new log begins. */
+const keepBehind = (fault, replacing, ending) => (n) => [
+  ...replacing.slice(0, -1),
+  fault,
+  replacing.at(-1),
+  { ...write(n), save: { written: 'index' } },
+  { wait: '50ms' },
+  read('n1', { index: 'written' }),
+  ending,
+]
+const RESTORE = [{ backup: true }, { restore: true }]
+const PROMOTE = [{ promote: true }]
+const lagBy = (lag) => ({ link: 'n0->n1', lag })
 
 /** Each move gets a number, and returns its steps. `kills` counts toward the minority that may be down. */
 const MOVES = {
@@ -48,6 +65,8 @@ const MOVES = {
   killActive: { kills: true, elects: true, steps: (n) => [{ kill: 'active' }, ELECTED, write(n)] },
   restartActive: { elects: true, steps: (n) => [{ restart: 'active' }, ELECTED, write(n)] },
   stepDown: { elects: true, steps: (n) => [{ step_down: 'active' }, ELECTED, write(n)] },
+  restoreHeld: { steps: keepBehind({ hold: 'n0->n1' }, RESTORE, { release: 'n0->n1' }) },
+  promoteLagging: { steps: keepBehind(lagBy('1h'), PROMOTE, lagBy('0s')) },
   askToStepDown: { elects: true, steps: (n) => [{ put: 'sys/step-down', node: 'active' }, ELECTED, write(n)] },
 }
 
@@ -89,8 +108,59 @@ test('generated steps get the same results in both runtimes', async () => {
     const named = election < 0 ? Infinity : parts.slice(0, election).flat().length + 1
     const [simulated, live] = await runBoth({ topology: { standbys }, steps: parts.flat() })
     expect(summarize(live, named)).toEqual(summarize(simulated, named))
+    expect(countEvents(live)).toEqual(countEvents(simulated))
   })
-  await fc.assert(property, { numRuns: runs(6, 200), endOnFailure: true })
+  const moves = ['stepDown', 'write', 'restoreHeld', 'promoteLagging'].map((name, n) => [name, n])
+  await fc.assert(property, { numRuns: runs(6, 200), examples: [[{ standbys: 2, moves }]], endOnFailure: true })
+})
+
+const put = (name, node, more) => ({ ...write('new', node), put: `secret/data/${name}`, ...more })
+const get = (name, node, more) => read(node, { get: `secret/data/${name}`, ...more })
+const CREATE = { post: 'auth/token/create', body: { policies: ['default'] }, save: { mine: 'auth.client_token' } }
+const LOOK_UP = { get: 'auth/token/lookup-self', token: 'mine', node: 'n1' }
+/** Each client has its own secret, and n1 stays behind, so no response depends on the order of the jobs. */
+const FLOWS = {
+  stale: [put('stale', 'n0'), get('stale', 'n1')],
+  missing: [put('missing', 'n0'), get('missing', 'n1')],
+  index: [put('index', 'n0', { save: { written: 'index' } }), get('index', 'n1', { index: 'written' })],
+  forwarded: [put('forwarded', 'n1'), get('forwarded', 'n0')],
+  denied: [get('denied', 'n0', { token: 'none' })],
+  token: [{ ...CREATE, node: 'n0' }, LOOK_UP],
+  batch: [{ ...CREATE, body: { ...CREATE.body, type: 'batch' }, node: 'n0' }, LOOK_UP],
+}
+
+const anyClients = fc.record({
+  flows: fc.subarray(Object.keys(FLOWS), { minLength: 1 }),
+  mitigation: fc.constantFrom('fast-retry', 'conditional-forward'),
+  retries: fc.nat(2),
+  forwards: fc.boolean(),
+})
+
+test('generated clients are counted alike in both runtimes', async () => {
+  const property = fc.asyncProperty(anyClients, async ({ flows, mitigation, retries, forwards }) => {
+    const forwarding = forwards ? { allow_forwarding_via_token: 'new_token', allow_forwarding_via_header: true } : {}
+    const retry = { max: retries, min: '1ms' }
+    const [simulated, live] = await runBoth({
+      topology: { standbys: 2 },
+      lag: { links: { 'n0->n1': '1h' } },
+      duration: '1ms',
+      server: { replication: { ...forwarding, best_effort_wal_wait_duration: '20ms' } },
+      given: { secrets: { 'secret/data/stale': { value: 'old' } } },
+      clients: flows.map((name) => ({ name, arrival: 'once', mitigation, retry, flow: FLOWS[name] })),
+    })
+    expect(countEvents(simulated).jobs).toBe(flows.length)
+    expect(countEvents(live)).toEqual(countEvents(simulated))
+  })
+  const all = { flows: Object.keys(FLOWS), mitigation: 'fast-retry', retries: 1, forwards: false }
+  await fc.assert(property, { numRuns: runs(2, 100), examples: [[all]], endOnFailure: true })
+})
+
+test('a restore heals a cut, and no read in the new log is stale for a write to the old one', async () => {
+  const server = { switches: { epoch_on_restore: 'unchanged' } }
+  const lost = [1, 2, 3, 4, 5, 6, 7, 8].map((n) => write(n))
+  const steps = [RESTORE[0], ...lost, { cut: 'n0->n1' }, RESTORE[1], put('b', 'n0'), CAUGHT_UP, read('n1')]
+  const both = await runBoth({ topology: { standbys: 2 }, server, steps })
+  for (const run of both) expect(countEvents(run)).toMatchObject({ http_404: 1, stale_reads: 0 })
 })
 
 test.each([

@@ -59,7 +59,7 @@ export {
 } from './model/metric-expression.ts'
 export { scenarioJsonSchema } from './schema/json-schema.ts'
 export { STARTER_SCENARIO } from './parse/starter.ts'
-export { convertFlag, describeOverride } from './parse/flag-settings.ts'
+export { convertFlag } from './parse/flag-settings.ts'
 export { type Setting } from './parse/set-value.ts'
 export { type ReadText, type Trace, type TraceSource } from './schema/context.ts'
 export { closestMatch } from './problems/closest-match.ts'

@@ -5,7 +5,7 @@ import { checkReply, findMissedLimit, rejectionReason } from '../dist/evaluate/c
 import { adviseOnLostMajority, explainNewToken } from '../dist/evaluate/explain-failure.js'
 import { FlowSteps } from '../dist/evaluate/flow-steps.js'
 import { JobRecord } from '../dist/evaluate/jobs.js'
-import { judgeRead } from '../dist/evaluate/judge-read.js'
+import { judgeRead, judgeResponse } from '../dist/evaluate/judge-read.js'
 import { Latencies } from '../dist/evaluate/latencies.js'
 import { Measurements } from '../dist/evaluate/measurements.js'
 
@@ -25,7 +25,7 @@ const exchange = ({ status = 200, body = null, request = {}, ...served } = {}) =
   },
 })
 const PUT = { method: 'PUT', body: { kind: 'json', value: { color: 'red' } } }
-const ON_ACTIVE = { node: 'n0', servedBy: 'n0' }
+const ON_ACTIVE = { node: 'n0', servedBy: 'n0', isActive: true }
 /** Returns a write with its response. By default, the write has index 5, which the standby n1 has not applied. */
 const write = (rest) => exchange({ request: PUT, ...ON_ACTIVE, lastWritten: 5, ...rest })
 const endWith = (value, rest) => ({ operation: 1, last: { kind: 'reply', value }, began: 1000, ended: 3000, ...rest })
@@ -164,6 +164,27 @@ describe('a read', () => {
   })
 })
 
+describe.each([
+  ['service', 6],
+  ['batch', 0],
+])('a %s token from a standby that lacks writes to its role', (token_type, lastWritten) => {
+  const auth = { token_policies: ['app', 'default'], lease_duration: 60, token_type }
+  const login = exchange({ request: { method: 'PUT', path: 'login' }, body: { auth }, builtFrom: [1], lastWritten })
+
+  it.each([
+    ['same-value', [{ token_policies: ['app'] }]],
+    ['same-value', [{ policies: ['app', 'default'], token_ttl: 60 }, { token_type }]],
+    ['old', [{ token_policies: ['app', 'more'] }]],
+    ['old', [{ token_policies: [] }]],
+    ['old', [{ token_policies: ['app'], token_max_ttl: 90 }]],
+    ['old', [{ token_ttl: 30 }, { token_policies: ['app'] }]],
+    ['old', [{}]],
+  ])('is %s after %j', (result, values) => {
+    const writes = values.map((value) => write({ request: { ...PUT, body: { kind: 'json', value } } }))
+    expect(judgeResponse(login, writes)).toBe(result)
+  })
+})
+
 describe('a job', () => {
   function runJob({ handed = [], own = [], read, submitsHanded }) {
     const job = new JobRecord('app', 0, 0)
@@ -206,7 +227,7 @@ const omitZeros = (counts = {}) => Object.fromEntries(Object.entries(counts).fil
 describe('a request of a flow', () => {
   function record(...exchanges) {
     const steps = new FlowSteps()
-    for (const one of exchanges) steps.record('app', 0, one, (node) => node === 'n0')
+    for (const one of exchanges) steps.record('app', 0, one)
     return steps.find('app', 0)
   }
 
@@ -236,7 +257,7 @@ describe('a request of a flow', () => {
   it('prefers a success that wrote to one that a lagging standby has lost', () => {
     const steps = new FlowSteps()
     for (const lastWritten of [0, 7, 9, 0]) {
-      steps.record('app', 0, exchange({ lastWritten }), () => false)
+      steps.record('app', 0, exchange({ lastWritten }))
       if (lastWritten === 0) steps.recordStale('app', 0, 204, true)
     }
     expect(steps.find('app', 0)).toMatchObject({ example: { served: { lastWritten: 7 } }, missedStatus: 204 })
@@ -328,10 +349,10 @@ describe('the metrics', () => {
     expect(count((metrics) => metrics.observe({ node: 'n0', ...record }))).toEqual(counts)
   })
 
-  it('follow the active node through an election', () => {
+  it('take the active node from the response, whichever node was active at the start', () => {
     const metrics = new Measurements(['n0'])
-    metrics.observe({ kind: 'lead', node: 'n1', t: 1 })
-    metrics.operation('app', endWith(exchange()), false)
+    metrics.operation('app', endWith(exchange({ isActive: true })), false)
+    metrics.operation('app', endWith(write({ isActive: undefined })), true)
     expect(metrics.counts()).toMatchObject({ on_active_node: 1, unexpected: 1 })
   })
 

@@ -23,8 +23,8 @@ import { validateChoices, PORT_MAX, type BalancerMode, type TlsChoice } from '@f
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError } from 'commander'
 import { dirname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { withDialect, type DialectFlag } from '../inputs/dialect-option.ts'
-import { warnOfOverride } from '../inputs/overridden-settings.ts'
 import { refuseVaultFile } from '../inputs/mistaken-file.ts'
 import type { Io } from '../terminal/io.ts'
 import { readInteger } from '../terminal/read-integer.ts'
@@ -68,11 +68,15 @@ export function readServeConfig(
   if ('error' in text) throw new UserError(`--config ${path}: cannot be read: ${text.error}`)
   const file = path ?? 'the configuration'
   const typed = set.map(([, value]) => value)
+  const lagTraces = createTraceSource('.', readText, lag === undefined ? [] : [lag])
+  const changes = (served: ServeConfig): boolean =>
+    lag !== undefined && !isDeepStrictEqual(parseLagText(lag, served.topology, lagTraces), { plan: served.lag })
   const parse = (yaml: string): ReturnType<typeof parseServeConfig> =>
     parseServeConfig(yaml, {
       file,
       traces: createTraceSource(dirname(path ?? '.'), readText, typed),
       set: withDialect(dialect, set),
+      laterFlags: [{ flag: `--lag ${lag}`, path: ['lag'], changes }],
       isForTests,
       warn,
       standbys: standbys ?? null,
@@ -92,11 +96,8 @@ export function readServeConfig(
   const served = { ...read.cluster, config }
   if (lag === undefined) return served
   refuseVaultFile(lag, readText)
-  const plan = parseLagText(lag, read.cluster.topology, createTraceSource('.', readText, [lag]), (warning) =>
-    warn?.(`--lag: warning: ${warning}`),
-  )
+  const plan = parseLagText(lag, read.cluster.topology, lagTraces, (warning) => warn?.(`--lag: warning: ${warning}`))
   if ('error' in plan) throw new UserError(`--lag ${lag}: ${plan.error}`)
-  warnOfOverride({ flag: `--lag ${lag}`, key: 'lag', before: served.lag, after: plan.plan }, set, warn)
   return { ...served, lag: plan.plan }
 }
 

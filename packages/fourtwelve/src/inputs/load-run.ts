@@ -9,7 +9,7 @@ import {
   interpretScenario,
   type ReadText,
 } from '@fourtwelve/scenario'
-import { loadScenario } from './load-scenario.ts'
+import { loadScenario, type LoadOptions } from './load-scenario.ts'
 import type { RunOptions } from './run-options.ts'
 
 export function loadRun(
@@ -17,6 +17,7 @@ export function loadRun(
   { set, seed, lag, against }: Pick<RunOptions, 'set' | 'seed' | 'lag' | 'against'>,
   readText: ReadText,
   warn?: (warning: string) => void,
+  laterFlags?: LoadOptions['laterFlags'],
 ): ReturnType<typeof loadScenario> {
   // A real cluster has its own version, cores and claims, so the file decides only what the clients send to it.
   const isReal = against !== undefined
@@ -26,6 +27,7 @@ export function loadRun(
     seed: seed ?? null,
     readText,
     warn,
+    laterFlags,
     hasLagFlag: lag !== undefined,
     findWarnings: [
       findProgramWarnings,

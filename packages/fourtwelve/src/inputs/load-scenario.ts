@@ -12,10 +12,9 @@ import { explainMistake } from '@fourtwelve/files'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { dirname } from 'node:path'
 import { limitPatterns } from '../runners/limit-patterns.ts'
-import { warnOfOverride } from './overridden-settings.ts'
 import { readScenario } from './shipped-scenarios.ts'
 
-export interface LoadOptions extends Pick<ParseOptions, 'hasLagFlag' | 'findWarnings'> {
+export interface LoadOptions extends Pick<ParseOptions, 'hasLagFlag' | 'findWarnings' | 'laterFlags'> {
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
   /** With null, the seed in the file is used. */
@@ -27,7 +26,7 @@ export interface LoadOptions extends Pick<ParseOptions, 'hasLagFlag' | 'findWarn
 
 export function loadScenario(
   file: string,
-  { set, seed, readText, warn, hasLagFlag, findWarnings }: LoadOptions,
+  { set, seed, readText, warn, hasLagFlag, findWarnings, laterFlags = [] }: LoadOptions,
 ): { readonly scenario: Scenario } | { readonly problems: readonly string[] } {
   limitPatterns()
   const read = readScenario(file, readText)
@@ -37,6 +36,7 @@ export function loadScenario(
     file,
     traces: createTraceSource(dirname(file), readText, typed),
     set,
+    laterFlags: [...laterFlags, ...listSeedFlag(seed)],
     warn,
     hasLagFlag,
     findWarnings,
@@ -46,14 +46,8 @@ export function loadScenario(
     return { problems: mistake === null ? parsed.problems.map(formatProblem) : [mistake] }
   }
   const { scenario } = parsed
-  return { scenario: replaceSeed(scenario, { set, seed, warn }) }
+  return { scenario: { ...scenario, seed: seed ?? scenario.seed } }
 }
 
-export function replaceSeed<Seeded extends Scenario>(
-  scenario: Seeded,
-  { set, seed, warn }: Pick<LoadOptions, 'set' | 'seed' | 'warn'>,
-): Seeded {
-  if (seed === null) return scenario
-  warnOfOverride({ flag: `--seed ${seed}`, key: 'seed', before: scenario.seed, after: seed }, set, warn)
-  return { ...scenario, seed }
-}
+export const listSeedFlag = (seed: number | null): NonNullable<ParseOptions['laterFlags']> =>
+  seed === null ? [] : [{ flag: `--seed ${seed}`, path: ['seed'], changes: (scenario) => scenario.seed !== seed }]

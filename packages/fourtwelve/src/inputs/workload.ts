@@ -22,10 +22,10 @@ import {
   type Setting,
 } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
+import { isDeepStrictEqual } from 'node:util'
 import type { DialectFlag } from './dialect-option.ts'
-import { loadScenario, replaceSeed } from './load-scenario.ts'
+import { listSeedFlag, loadScenario } from './load-scenario.ts'
 import { refuseVaultFile } from './mistaken-file.ts'
-import { warnOfOverride } from './overridden-settings.ts'
 import type { Io } from '../terminal/io.ts'
 
 export interface WorkloadOptions extends DialectFlag {
@@ -105,7 +105,11 @@ export function loadWorkload(
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
   const hasLagFlag = options.lag !== undefined
   const findWarnings = [findProgramWarnings, findLinksWithoutLag, findIgnoredFeatures]
-  const reading = { set: settings, seed: seed ?? null, readText, warn, hasLagFlag, findWarnings }
+  const changes = ({ lag: { default: lag } }: Scenario): boolean =>
+    lag.kind === 'sampled' && !isDeepStrictEqual(lag.spikes, stalls)
+  const laterFlags =
+    stalls === undefined ? [] : [{ flag: `--stalls ${options.stalls}`, path: ['lag', 'spikes'], changes }]
+  const reading = { set: settings, seed: seed ?? null, readText, warn, hasLagFlag, findWarnings, laterFlags }
   const written = file === undefined ? null : unwrap(loadScenario(file, reading))
   if (written?.clients.length === 0)
     throw new UserError(
@@ -113,14 +117,14 @@ export function loadWorkload(
     )
   const scenario = unwrap(
     written === null
-      ? builtInWorkload(flow, settings, stalls, hasLagFlag, warn)
+      ? builtInWorkload(flow, settings, stalls, {
+          hasLagFlag,
+          warn,
+          laterFlags: [...laterFlags, ...listSeedFlag(reading.seed)],
+        })
       : prepareWorkload(written, settings, stalls, 'live' in options),
   )
-  if (stalls !== undefined && written?.lag.default.kind === 'sampled') {
-    const flag = `--stalls ${options.stalls}`
-    warnOfOverride({ flag, key: 'lag.spikes', before: written.lag.default.spikes, after: stalls }, set, warn)
-  }
-  return { name: file ?? flow, scenario: replaceSeed(scenario, reading), written }
+  return { name: file ?? flow, scenario: { ...scenario, seed: seed ?? scenario.seed }, written }
 }
 
 function unwrap(read: { readonly scenario: Workload } | { readonly problems: readonly string[] }): Workload {

@@ -64,10 +64,24 @@ export async function runLive(
     )
   const records: HistoryRecord[] = []
   const ending = new AbortController()
-  const addRecords = (added: readonly HistoryRecord[]): void => {
-    for (const record of added) records.push(record)
-  }
   const { topology, server: config, lag, given, network, clients } = scenario
+  const names = new Map(clients.map((client) => [client.name, getWrittenName(client)]))
+  const jobs: TimedJob[] = []
+  const prepared = prepareRun(
+    scenario,
+    (job, waited) => {
+      jobs.push(timeJob(job, waited, names.get(job.client)))
+      onJob?.(job)
+    },
+    onExchange,
+  )
+  const addRecords = (added: readonly HistoryRecord[]): void => {
+    for (const record of added) {
+      records.push(record)
+      // Stale reads are counted during the run, so the writes of a replaced log must be forgotten at once.
+      if (record.kind === 'renumber') prepared.observe(record)
+    }
+  }
   // Every request of the backlog can have its own connection, so that none waits behind a held response.
   const affordable = countAffordableConnections(nodesOfTopology(topology).length)
   const connectionsMax = Math.min(BACKLOG_MAX, affordable)
@@ -88,16 +102,6 @@ export async function runLive(
     signal?.throwIfAborted()
     // The bootstrap records are read before the run, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
-    const names = new Map(clients.map((client) => [client.name, getWrittenName(client)]))
-    const jobs: TimedJob[] = []
-    const prepared = prepareRun(
-      scenario,
-      (job, waited) => {
-        jobs.push(timeJob(job, waited, names.get(job.client)))
-        onJob?.(job)
-      },
-      onExchange,
-    )
     const stalls = watchStalls(cluster, (node) => serving.cluster.status(node))
     const judgeQueues = watchQueues(cluster, clients.length === 0 ? [] : Object.values(serving.addresses))
     const run = await new Promise<ScenarioRun>((resolve, reject) => {

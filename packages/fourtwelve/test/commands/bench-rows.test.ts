@@ -68,7 +68,7 @@ test.each([
   [`${READ}, node: n1, pause: 8s`, 'steps: [{ step_down: active }]', 1, 0],
 ])('{ %s } with "%s" counts %i times on the active node', (request, keys, active, forwarded) => {
   const [traffic, records] = [countTraffic(), []]
-  simulate(writeJob(keys, request), { onJob: traffic.onJob, observe: (record) => records.push(record) })
+  simulate(writeJob(keys, request), { ...traffic, observe: (record) => records.push(record) })
   for (const record of records) traffic.observe(record)
   expect([traffic.activeRequests, traffic.forwardedJobs].map((counts) => counts.get('app') ?? 0)).toEqual([
     active,

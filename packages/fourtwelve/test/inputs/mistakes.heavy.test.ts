@@ -11,6 +11,8 @@ const type = (words: string, text = writeJobs()) => runOn(text, ...words.split('
 const listOverrides = (err: string) =>
   Array.from(err.matchAll(/warning: (.*) overrides the value from --set (.*)/g), ([, flag, key]) => `${flag} > ${key}`)
 
+const SPIKES = '{"add":2s,"every":9s,"for":1s}'
+
 describe('a flag beside --set', () => {
   test.each([
     ['run --standbys 3 --set standbys=1', ['--standbys 3 > standbys']],
@@ -28,10 +30,9 @@ describe('a flag beside --set', () => {
     ['compare --only none --rate 2 --set clients.app.arrival.rate=3/s', ['--rate 2/s > clients.app.arrival.rate']],
     ['compare --only none --rate 2 --set rate=120/min --active-busy 50% --set active_busy=0.5', []],
     ['compare --only none --active-busy 50% --set active_busy=0.1', ['--active-busy 50% > active_busy']],
-    [
-      'compare --only none --stalls 1s/1m --set lag.spikes={"add":2s,"every":9s,"for":1s}',
-      ['--stalls 1s/1m > lag.spikes'],
-    ],
+    [`compare --only none --stalls 1s/1m --set lag.spikes=${SPIKES}`, ['--stalls 1s/1m > lag.spikes']],
+    [`compare --only none --stalls 1s/1m --set lag={"default":1ms,"spikes":${SPIKES}}`, ['--stalls 1s/1m > lag']],
+    ['compare --only none --stalls 1s/1m --set lag=1ms', []],
     ['sweep --only none --over standbys=2,1 --set topology.standbys=2', ['--over standbys > topology.standbys']],
   ])('%s', async (words, overrides) => {
     const { code, err } = await type(words)
@@ -39,8 +40,9 @@ describe('a flag beside --set', () => {
   })
 
   test('gets the warning with a built-in workload', async () => {
-    const { err } = await command('compare --only none --standbys 3 --set topology.standbys=1'.split(' '))
-    expect(listOverrides(err)).toEqual(['--standbys 3 > topology.standbys'])
+    const lag = `--stalls 1s/1m --set lag={"default":1ms,"spikes":${SPIKES}}`
+    const { err } = await command(`compare --only none --standbys 3 --set topology.standbys=1 ${lag}`.split(' '))
+    expect(listOverrides(err)).toEqual(['--standbys 3 > topology.standbys', '--stalls 1s/1m > lag'])
   })
 
   test.each([

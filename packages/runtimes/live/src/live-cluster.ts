@@ -22,7 +22,7 @@ import {
   writeClusterDir,
 } from './setup/cluster-dir.ts'
 import { checkDiskForRestart } from './setup/disk-check.ts'
-import type { LiveCluster } from './live-operations.ts'
+import type { FaultsOf, LiveCluster } from './live-operations.ts'
 import type { LiveOptions } from './live-options.ts'
 import type { Adoption } from './node/adoptions.ts'
 import type { NodeCommand } from './node/node-commands.ts'
@@ -45,7 +45,7 @@ import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
 import { writeDisks } from './threads/write-disks.ts'
 import { createRunningTime, readRunningTime } from './machine/running-time.ts'
-import { clockFrom, createSharedClock } from './machine/wall-clock.ts'
+import { clockFrom, createSharedClock, startLag } from './machine/wall-clock.ts'
 
 export async function startLiveCluster(options: LiveOptions): Promise<LiveCluster> {
   const { folder } = options
@@ -55,7 +55,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   const clock = clockFrom(sharedClock)
   const runningTime = createRunningTime(nodes.length)
   const pauseTimes = new Map(nodes.map((node) => [clusterOf(node), createPauseTimes()]))
-  const startedAt = clock()
+  const startedAt = startLag(sharedClock)
   const lagNotes = options.onLagNote && { channel: `fourtwelve-${crypto.randomUUID()}`, rootToken: options.rootToken }
   const threads = createNodeThreads(nodes, options.onNodeExit)
   const stored =
@@ -85,7 +85,6 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     if (group === undefined) throw new Error(`unknown node ${id}: the nodes are ${nodes.join(', ')}`)
     return {
       ...groupSetup(id, group, options),
-      startedAt,
       awaitsStart: isCreating,
       isClusterStart: !isLinked,
       sharedClock,
@@ -159,7 +158,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
    * Replaces these clusters on all their nodes, and starts those that do not run. The directory must be marked as
    * unfinished. The nodes must be paused, or a standby could append entries of the old active node to the new log.
    */
-  const replaceGroups = async (fresh: readonly RaftGroup[]): Promise<void> => {
+  const replaceGroups = async (fresh: readonly RaftGroup[], faultsOf: FaultsOf = () => []): Promise<void> => {
     const own = fresh.flatMap((group) => group.nodes)
     const notRunning = (): readonly NodeId[] => own.filter((id) => !threads.isRunning(id))
     groups = groups.map((group) => fresh.find(({ name }) => name === group.name) ?? group)
@@ -185,6 +184,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     } finally {
       isCreating = false
     }
+    for (const id of own) for (const fault of faultsOf(id)) await threads.broadcast([id], fault)
     await threads.join(own)
     await threads.broadcast(own, { kind: 'start', at: readRunningTime(runningTime) })
   }
@@ -211,7 +211,11 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
    * Replaces the Raft log of the first cluster for a restore or promotion. If this fails before `stageGroup` has
    * finished, the cluster keeps its old data.
    */
-  const replaceLog = async (reason: Replacement, createLog: () => Promise<NewLog>): Promise<void> => {
+  const replaceLog = async (
+    reason: Replacement,
+    createLog: () => Promise<NewLog>,
+    faultsOf?: FaultsOf,
+  ): Promise<void> => {
     const { group, records } = await pauseFor(primary().nodes, async () => {
       const log = await createLog()
       await stageGroup(log.group)
@@ -221,7 +225,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       // The observers of the records must forget the indexes of the old log.
       options.observe(records, false)
       if (folder !== null) markUnfinished(folder)
-      await replaceGroups([group])
+      await replaceGroups([group], faultsOf)
     } catch (cause) {
       const error = new UnfinishedError(reason, cause, stagesDisks)
       // Another operation could discard the staged disks, and the next start would discard any new write.
@@ -249,6 +253,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     // If the process crashes before `cluster.json` is written, the next start creates the cluster again.
     if (isCreating) saveClusters()
     await threads.join(nodes)
+    if (isCreating) startLag(sharedClock)
     if (isCreating) await threads.broadcast(nodes, { kind: 'start', at: readRunningTime(runningTime) })
     isCreating = false
     isLinked = true
@@ -282,6 +287,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       return groups.flatMap((group) => group.created?.records ?? [])
     },
     clock,
+    startLag: () => startLag(sharedClock),
     detailsOf: (id) => threads.of(id).details,
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),
@@ -313,13 +319,14 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       const missing = describeMissingRestoreRoom(folder, copies, (pairs ?? (await snapshot())).length)
       if (missing !== null) throw new NotReplacedError(reason, missing)
     },
-    renumber: (backup, reason) =>
+    renumber: (backup, reason, faultsOf) =>
       operations.run(async () => {
         if (backup === null) await threads.untilCommitted(primary().nodes)
-        await replaceLog(reason, async () => {
+        const createLog = async (): Promise<NewLog> => {
           const last = await threads.mostCommitted(primary().nodes)
           return renumberGroup(primary(), { ...last, reason, pairs: backup ?? (await snapshot()) }, options, clock)
-        })
+        }
+        await replaceLog(reason, createLog, faultsOf)
       }),
     adopt: (adoption) =>
       operations.run(() => replaceLog('restore', async () => adoptGroup(primary(), adoption, options, clock))),

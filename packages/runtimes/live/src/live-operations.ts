@@ -1,10 +1,20 @@
 /** Defines the operations of a running live cluster. */
 
-import type { ClusterId, HistoryRecord, LinkId, NodeId, ReplicatedCluster, ServedReply } from '@fourtwelve/protocol'
+import type {
+  ClusterId,
+  HistoryRecord,
+  LinkId,
+  Micros,
+  NodeId,
+  ReplicatedCluster,
+  ServedReply,
+} from '@fourtwelve/protocol'
 import type { Adoption } from './node/adoptions.ts'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
 import type { Replacement } from './replacement-errors.ts'
 import type { Clock } from './machine/wall-clock.ts'
+
+export type FaultsOf = (node: NodeId) => readonly NodeCommand[]
 
 export interface LiveCluster {
   /** The id of the first cluster. */
@@ -30,6 +40,8 @@ export interface LiveCluster {
   /** The replies to the option `given`. A cluster that was loaded from a data directory has none. */
   readonly given: readonly ServedReply[]
   readonly clock: Clock
+  /** Makes spikes, traces and random lags count their time from now, and returns that time. */
+  startLag(): Micros
   /** Returns the value that the node's thread passed to `NodeHost.ready`. */
   detailsOf(node: NodeId): unknown
   /** Returns null if the node is not running, or exits before it replies. */
@@ -67,9 +79,10 @@ export interface LiveCluster {
   requireRoomFor(pairs: Uint8Array | null, reason: Replacement): Promise<void>
   /**
    * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys stay,
-   * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`.
+   * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`. Each node executes its faults before
+   * it is linked to the others.
    */
-  renumber(backup: Uint8Array | null, reason: Replacement): Promise<void>
+  renumber(backup: Uint8Array | null, reason: Replacement, faultsOf?: FaultsOf): Promise<void>
   /**
    * Gives all nodes and `cluster.json` the id, keys and data of a foreign snapshot. A crash leaves either the old
    * cluster or the new one. All nodes start sealed, including those that were stopped.

@@ -112,7 +112,7 @@ export function groupSetup(
   id: NodeId,
   { nodes, others, identity, created, firstTerm, startsSealed }: RaftGroup,
   options: LiveOptions,
-): Omit<NodeSetup, 'startedAt' | 'awaitsStart' | 'isClusterStart' | 'sharedClock' | 'runningTime' | 'pauseTimes'> {
+): Omit<NodeSetup, 'awaitsStart' | 'isClusterStart' | 'sharedClock' | 'runningTime' | 'pauseTimes'> {
   const [first = id] = nodes
   return {
     id,

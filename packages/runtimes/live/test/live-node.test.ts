@@ -82,7 +82,7 @@ async function twoNodes(
       storage: 'memory',
       lag: { default: { kind: 'raft' }, links: [] },
       seed: 1,
-      startedAt: clock(),
+      sharedClock: createSharedClock(),
       checkpointEvery: null,
       bootstrapRow: founded.row,
       awaitsStart,

@@ -119,7 +119,7 @@ export interface CallRecord {
  * The result of an attempt. A lost attempt has the status 0, and lacks the fields of ServeInfo, as do all replies in
  * histories of other servers.
  */
-export interface ReplyRecord extends Partial<Omit<ServeInfo, 'builtFrom'>> {
+export interface ReplyRecord extends Partial<Omit<ServeInfo, 'builtFrom' | 'isActive'>> {
   readonly kind: 'reply'
   readonly t: Micros
   readonly id: number

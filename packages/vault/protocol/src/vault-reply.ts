@@ -53,6 +53,8 @@ export const WARNING_HEADER = 'X-Fourtwelve-Warning'
 export interface ServeInfo {
   /** The node that received the request. */
   readonly node: NodeId
+  /** Whether `node` was the active node of its cluster when it responded. A history does not keep this. */
+  readonly isActive?: true | undefined
   /** The node that handled the request. For an RPC, or if forwarding failed, this is still the standby. */
   readonly servedBy: NodeId
   /**

@@ -7,6 +7,7 @@ import {
   hasOwnServiceTimes,
   interpretScenario,
   parseScenario,
+  type ParseOptions,
   scaleServiceTimes,
   statesSwitch,
   type Setting,
@@ -193,10 +194,9 @@ export function builtInWorkload(
   name: WorkloadName,
   settings: readonly Setting[],
   stalls?: Spikes,
-  hasLagFlag?: boolean,
-  warn?: (warning: string) => void,
+  reading?: Pick<ParseOptions, 'hasLagFlag' | 'warn' | 'laterFlags'>,
 ): Prepared {
-  const parsed = parseScenario(writeWorkload(name, settings), { file: name, set: settings, hasLagFlag, warn })
+  const parsed = parseScenario(writeWorkload(name, settings), { ...reading, file: name, set: settings })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }
   return prepareWorkload({ ...parsed.scenario, isBuiltIn: true }, settings, stalls)
 }

@@ -53,10 +53,11 @@ function findWork<Key>(works: Map<Key, NodeWork>, key: Key): NodeWork {
   return getOrCreate(works, key, () => ({ ...NO_WORK }))
 }
 
-function recordWork(step: FlowStep, { reply, served }: Exchange, isActive: (node: NodeId) => boolean): void {
-  const { node, servedBy, forwarded, lastWritten } = served
+function recordWork(step: FlowStep, { reply, served }: Exchange): void {
+  const { node, isActive = false, servedBy, forwarded, lastWritten } = served
+  // A node forwards requests only to an active node.
   const workOf = (one: NodeId): NodeWork =>
-    isActive(one) ? findWork(step.onActive, clusterOf(one)) : findWork(step.onStandby, one)
+    isActive || one !== node ? findWork(step.onActive, clusterOf(one)) : findWork(step.onStandby, one)
   const active = findWork(step.onActive, clusterOf(servedBy))
   if (lastWritten > 0) active.committed += 1
   if (forwarded !== null) workOf(node).forwarded += 1
@@ -70,14 +71,14 @@ function recordWork(step: FlowStep, { reply, served }: Exchange, isActive: (node
 export class FlowSteps {
   readonly #steps = new Map<string, FlowStep[]>()
 
-  record(client: string, position: number, exchange: Exchange, isActive: (node: NodeId) => boolean): void {
+  record(client: string, position: number, exchange: Exchange): void {
     const step = this.find(client, position)
     const { status } = exchange.reply
     const isFirstWrite = step.missed > 0 && exchange.served.lastWritten > 0 && step.example?.served.lastWritten === 0
     if (status >= 300) step.rejection ??= exchange
     else if (step.example === null || isFirstWrite) step.example = exchange
     if (!isBehind(exchange.reply)) step.statuses.set(status, (step.statuses.get(status) ?? 0) + 1)
-    recordWork(step, exchange, isActive)
+    recordWork(step, exchange)
   }
 
   recordStale(client: string, position: number, status: number, isMissed: boolean): void {

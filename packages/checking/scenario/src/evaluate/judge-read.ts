@@ -6,6 +6,7 @@ import {
   missesWrite,
   NO_INDEX,
   sharesKey,
+  textsOf,
   type JsonValue,
   type ServedReply,
   type VaultRequest,
@@ -40,8 +41,7 @@ export function judgeRead(read: Exchange, writes: readonly Exchange[]): ReadResu
     (write) => !(hasVersions && write.request.path === path) && missesWrite(read.served, write.served),
   )
   if (missed.length === 0) return 'fresh'
-  const isSame =
-    last !== undefined && missed.every(({ request }) => request.path === path) && showsWrite(read, last.request)
+  const isSame = last !== undefined && missed.every(({ request }) => request.path === path) && showsWrite(read, last)
   return isSame ? 'same-value' : 'old'
 }
 
@@ -63,21 +63,39 @@ export const isBuiltFrom = ({ served }: Exchange, write: Exchange): boolean =>
 
 /** Decides whether the standby had applied those of `writes` from which it has built its response. */
 export function judgeBuilt(built: Exchange, writes: readonly Exchange[]): ReadResult {
-  const isMissed = (write: Exchange): boolean =>
-    isBuiltFrom(built, write) &&
-    missesWrite({ ...built.served, lastWritten: NO_INDEX, keys: built.served.builtFrom }, write.served)
-  return writes.some(isMissed) ? 'old' : 'fresh'
+  const missed = writes.filter(
+    (write) =>
+      isBuiltFrom(built, write) &&
+      missesWrite({ ...built.served, lastWritten: NO_INDEX, keys: built.served.builtFrom }, write.served),
+  )
+  if (missed.length === 0) return 'fresh'
+  return missed.every((write) => showsWrite(built, write)) ? 'same-value' : 'old'
 }
 
 /** Judges any response. The response to a write is stale only if a standby has built it from outdated data. */
 export function judgeResponse(exchange: Exchange, writes: readonly Exchange[]): ReadResult {
   const built = judgeBuilt(exchange, writes)
-  return built === 'fresh' && exchange.served.lastWritten === NO_INDEX ? judgeRead(exchange, writes) : built
+  if (built === 'old' || exchange.served.lastWritten !== NO_INDEX) return built
+  const read = judgeRead(exchange, built === 'fresh' ? writes : writes.filter((one) => !isBuiltFrom(exchange, one)))
+  return read === 'fresh' ? built : read
 }
 
-function showsWrite({ reply }: Exchange, { method, body }: VaultRequest): boolean {
+/** Returns whether a response shows every value that a write has sent, in its data or in the token that it grants. */
+function showsWrite({ reply, request }: Exchange, { request: { method, path, body } }: Exchange): boolean {
   if (method === 'DELETE') return reply.status === 404
-  return body.kind === 'json' && contains(reply.body?.['data'], body.value)
+  if (body.kind !== 'json') return false
+  if (request.path === path) return contains(reply.body?.['data'], body.value)
+  // A write without values, such as a rotation, has an effect that no token shows.
+  return !isEqualJson(body.value, {}) && listSettings(reply.body?.['auth']).some((one) => contains(one, body.value))
+}
+
+/** Lists the settings of a role or user that explain a token. Vault adds the policy `default` if they lack it. */
+function listSettings(auth: JsonValue | undefined): readonly JsonValue[] {
+  if (!isJsonObject(auth)) return []
+  const { lease_duration: token_ttl = null, token_type = null } = auth
+  const all = textsOf(auth['token_policies'])
+  const lists = [all, all.filter((name) => name !== 'default')]
+  return lists.map((policies) => ({ policies, token_policies: policies, token_ttl, token_type }))
 }
 
 const contains = (whole: JsonValue | undefined, part: JsonValue): boolean =>

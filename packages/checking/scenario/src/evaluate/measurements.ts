@@ -105,17 +105,13 @@ export class Measurements {
   #missedWrites = 0
   #lastJobEnd = micros(0)
   readonly #unsupported = new Set<string>()
-  /** The active node of each cluster. */
-  readonly #active = new Map<ClusterName, NodeId>()
   /** Write outages are measured only in the primary, because it writes the data that all clusters share. */
   readonly #primary: ClusterName
 
-  /** `active` lists each cluster's active node at the start, beginning with the primary's. */
-  constructor(active: readonly NodeId[], clients: readonly ClientLoad[] = []) {
-    const [first = null] = active
-    this.#outages = new WriteOutages(first)
-    this.#primary = first === null ? ONLY_CLUSTER : clusterOf(first)
-    for (const node of active) this.#active.set(clusterOf(node), node)
+  /** The list has each cluster's active node at the start, beginning with the primary's. */
+  constructor([first]: readonly NodeId[], clients: readonly ClientLoad[] = []) {
+    this.#outages = new WriteOutages(first ?? null)
+    this.#primary = first === undefined ? ONLY_CLUSTER : clusterOf(first)
     for (const client of clients)
       if (client.arrival.share !== undefined)
         this.#wholes.set(client.name, this.#wholes.get(getWrittenName(client)) ?? newTally())
@@ -130,7 +126,7 @@ export class Measurements {
       this.#explain(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
-        this.flowSteps.record(client, position, { request, reply, served }, (node) => this.#isActive(node))
+        this.flowSteps.record(client, position, { request, reply, served })
         if (isStale)
           this.flowSteps.recordStale(
             client,
@@ -166,7 +162,7 @@ export class Measurements {
   operation(client: string, end: OperationEnd, isExpected: boolean): void {
     const served = end.last?.kind === 'reply' ? end.last.value : null
     const status = served?.reply.status ?? 0
-    const isOnActive = served !== null && (served.served.forwarded !== null || this.#isActive(served.served.servedBy))
+    const isOnActive = served !== null && (served.served.forwarded !== null || served.served.isActive === true)
     for (const { counts, latencies } of this.#tallies(client)) {
       counts.operations += 1
       if (isOnActive) counts.on_active_node += 1
@@ -218,7 +214,6 @@ export class Measurements {
     if (!isOfNode(record) || clusterOf(record.node) === this.#primary) this.#outages.observe(record)
     this.replicationLag.observe(record)
     const { counts } = this.#all
-    if (record.kind === 'lead') this.#active.set(clusterOf(record.node), record.node)
     if (record.kind === 'lead' && record.t > 0) counts.elections += 1
     if (record.kind === 'renumber') this.#staleReads.clear()
     if (record.kind !== 'entry') return
@@ -287,10 +282,6 @@ export class Measurements {
     const base = METRICS[name].shareOf
     if (aggregate.kind !== 'rate' || base === null) return count
     return counts[base] === 0 ? 0 : count / counts[base]
-  }
-
-  #isActive(node: NodeId): boolean {
-    return this.#active.get(clusterOf(node)) === node
   }
 
   #explain(client: string, { reply, served }: ServedReply): void {

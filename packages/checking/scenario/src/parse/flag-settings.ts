@@ -2,6 +2,7 @@
 
 import type { JsonValue } from '@fourtwelve/protocol'
 import { findValue, startsWith } from '../problems/paths.ts'
+import type { Path } from '../problems/problem.ts'
 import { isMapping } from '../schema/strict-object.ts'
 import { applySettings, type Setting, type SettingsApplied } from './set-value.ts'
 
@@ -14,9 +15,13 @@ export const convertFlag = (
 
 export const findFlag = (setting: Setting): string | null => ('flag' in setting ? String(setting.flag) : null)
 
-/** The warning does not quote the value of `--set`, because a mapping may hold a password. */
-export const describeOverride = (flag: string, [path]: Setting): string =>
-  `warning: ${flag} overrides the value from --set ${path}`
+/** A flag that replaces the value at `path`, with all keys below it. */
+export interface ReplacingFlag<Parsed> {
+  readonly flag: string
+  readonly path: Path
+  /** Returns whether the flag's value differs from the one that it replaces. */
+  readonly changes: (parsed: Parsed) => boolean
+}
 
 /** A parsed rate keeps its unit, so `2/s` and `120/min` are equal only as quotients. */
 const normalizeRate = (_: string, value: unknown): unknown =>
@@ -27,25 +32,33 @@ const normalizeRate = (_: string, value: unknown): unknown =>
 /**
  * Returns a warning for each `--set` whose value a flag has changed. `applyOnly` returns the file with only some of
  * the settings. `parse` gives two spellings of a value, such as `1s` and `1000ms`, the same result.
+ * `laterFlags` are those that the caller applies to the parsed file.
  */
-export function listOverrides(
+export function listOverrides<Parsed>(
   { value, applied }: SettingsApplied,
   applyOnly: (isApplied: (setting: Setting) => boolean) => JsonValue,
-  parse: (file: JsonValue) => unknown,
+  parse: (file: JsonValue) => Parsed | undefined,
+  laterFlags: readonly ReplacingFlag<Parsed>[],
 ): readonly string[] {
   const isFromSet = (setting: Setting): boolean => findFlag(setting) === null
-  const warnings = applied.flatMap(({ setting, path }, at) => {
+  const findDropped = (path: Path): JsonValue | undefined => findValue(applyOnly(isFromSet), path)
+  const flags = applied.flatMap(({ setting, path }): readonly ReplacingFlag<Parsed>[] => {
     const flag = findFlag(setting)
-    if (flag === null) return []
-    const earlier = applied
-      .slice(0, at)
-      .findLast((one) => isFromSet(one.setting) && (startsWith(one.path, path) || startsWith(path, one.path)))
-    if (earlier === undefined) return []
-    const dropped = findValue(applyOnly(isFromSet), path)
-    if (dropped === undefined) return []
-    const restored = applySettings(value, [[path.join('.'), JSON.stringify(dropped)]], {}, {}).value
-    const isSame = JSON.stringify(parse(restored), normalizeRate) === JSON.stringify(parse(value), normalizeRate)
-    return isSame ? [] : [describeOverride(flag, earlier.setting)]
+    const changes = (parsed: Parsed): boolean => {
+      const restored = applySettings(value, [[path.join('.'), JSON.stringify(findDropped(path))]], {}, {}).value
+      return JSON.stringify(parse(restored), normalizeRate) !== JSON.stringify(parsed, normalizeRate)
+    }
+    return flag === null ? [] : [{ flag, path, changes }]
+  })
+  const warnings = [...flags, ...laterFlags].flatMap(({ flag, path, changes }) => {
+    const overridden = applied.findLast(
+      (one) => isFromSet(one.setting) && (startsWith(one.path, path) || startsWith(path, one.path)),
+    )
+    if (overridden === undefined || findDropped(path) === undefined) return []
+    const parsed = parse(value)
+    // The warning does not quote the value of `--set`, because a mapping may hold a password.
+    const warning = `warning: ${flag} overrides the value from --set ${overridden.setting[0]}`
+    return parsed !== undefined && changes(parsed) ? [warning] : []
   })
   return [...new Set(warnings)]
 }

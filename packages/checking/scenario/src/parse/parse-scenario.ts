@@ -3,6 +3,7 @@
 import { isJsonObject, upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { checkReferences } from './check-references.ts'
 import { extendDefaultLag } from './cluster-links.ts'
+import type { ReplacingFlag } from './flag-settings.ts'
 import { findUnusedTokens } from './unused-tokens.ts'
 import { validateText } from './validate-text.ts'
 import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
@@ -27,6 +28,8 @@ export interface ParseOptions {
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
+  /** The caller applies these flags to the result. `warn` gets a line if one of them overrides a value of `set`. */
+  readonly laterFlags?: readonly ReplacingFlag<Scenario>[] | undefined
   /** Gets a line for each deprecated key that does not work as it did, and for each likely mistake. */
   readonly warn?: ((warning: string) => void) | undefined
   /**
@@ -48,6 +51,7 @@ export function parseScenario(
   const read = validateText(text, {
     file: options.file,
     set: options.set ?? [],
+    laterFlags: options.laterFlags,
     shortNames: SCENARIO_SHORT_NAMES,
     legacy: LEGACY_SCENARIO,
     warn: options.warn,

@@ -11,7 +11,7 @@ import {
 import { upgradeValue, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from '../schema/explain-issues.ts'
-import { convertFlag } from './flag-settings.ts'
+import { convertFlag, type ReplacingFlag } from './flag-settings.ts'
 import { validateText } from './validate-text.ts'
 import { nodesIn, refuseTraces, type SchemaContext, type TraceSource } from '../schema/context.ts'
 import type { Problem } from '../problems/problem.ts'
@@ -39,6 +39,8 @@ export interface ServeConfigOptions {
   readonly traces?: TraceSource
   /** Values of `--set`, in order. */
   readonly set?: readonly Setting[]
+  /** The caller applies these flags to the result. `warn` gets a line if one of them overrides a value of `set`. */
+  readonly laterFlags?: readonly ReplacingFlag<ServeConfig>[]
   /** Receives a warning for each deprecated key whose behavior has changed, and for a misleading `version`. */
   readonly warn?: ((warning: string) => void) | undefined
   /** `isGenerated` is true if the text was made from a function's options, so that errors give no line and column. */
@@ -58,6 +60,7 @@ export function parseServeConfig(
     traces,
     warn,
     set = [],
+    laterFlags,
     isGenerated = false,
     isForTests = false,
     standbys = null,
@@ -67,6 +70,7 @@ export function parseServeConfig(
   const read = validateText(text, {
     file,
     set: [...set, ...convertFlag('standbys', standbys ?? undefined), ...convertFlag('clusters', clusters ?? undefined)],
+    laterFlags,
     shortNames: SERVER_SHORT_NAMES,
     legacy: LEGACY_SERVE_CONFIG,
     warn,

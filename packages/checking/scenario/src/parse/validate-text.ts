@@ -3,7 +3,7 @@
 import { upgradeValue, type JsonValue, type Renames } from '@fourtwelve/protocol'
 import type { z } from 'zod'
 import { explainIssues } from '../schema/explain-issues.ts'
-import { findFlag, listOverrides } from './flag-settings.ts'
+import { findFlag, listOverrides, type ReplacingFlag } from './flag-settings.ts'
 import { startsWith } from '../problems/paths.ts'
 import { explainMisplacedKey } from './misplaced-keys.ts'
 import { formatPlace, type Finding, type Path, type PlaceOf, type Problem } from '../problems/problem.ts'
@@ -17,6 +17,7 @@ export interface ValidateOptions<T> {
   readonly file: string
   /** Values of `--set`, in order. */
   readonly set: readonly Setting[]
+  readonly laterFlags: readonly ReplacingFlag<T>[] | undefined
   readonly shortNames: ShortNames
   readonly legacy: Renames
   readonly warn: ((warning: string) => void) | undefined
@@ -37,7 +38,7 @@ const PROBLEMS_MAX = 50
 
 export function validateText<T>(
   text: string,
-  { file, set, shortNames, legacy, warn, schema, check, adjust, findWarnings }: ValidateOptions<T>,
+  { file, set, laterFlags = [], shortNames, legacy, warn, schema, check, adjust, findWarnings }: ValidateOptions<T>,
 ): { readonly value: T } | { readonly problems: readonly Problem[] } {
   const source = readYaml(text)
   if ('problems' in source) return { problems: source.problems.map((problem) => ({ file, path: '', ...problem })) }
@@ -70,6 +71,7 @@ export function validateText<T>(
             settings,
             (isApplied) => applySettings(source.value, set.filter(isApplied), shortNames, legacy).value,
             (other) => fileSchema.safeParse(upgradeValue(other, legacy), PARSE_OPTIONS).data,
+            laterFlags,
           )
     for (const warning of overrides) warn?.(warning)
     const valid = adjust?.(parsed.data, value) ?? parsed.data

@@ -1,13 +1,11 @@
-/**
- * Counts what the jobs of each client have sent to the active node. The counts come from the history, because only the
- * history of a live run says which node was active at each moment.
- */
+/** Counts what the jobs of each client have sent to the active node. */
 
-import { clusterOf, type ClusterName, type HistoryRecord, type NodeId } from '@fourtwelve/protocol'
-import type { FinishedJob } from '@fourtwelve/scenario'
+import type { HistoryRecord } from '@fourtwelve/protocol'
+import type { FinishedJob, OnExchange } from '@fourtwelve/scenario'
 
 export interface Traffic {
   readonly onJob: (job: FinishedJob) => void
+  readonly onExchange: OnExchange
   /** Takes the records in the order of their time, after all jobs have ended. */
   readonly observe: (record: HistoryRecord) => void
   readonly activeRequests: ReadonlyMap<string, number>
@@ -25,8 +23,7 @@ const increment = (counts: Map<string, number>, { client }: Job): void =>
 export function countTraffic(): Traffic {
   const [activeRequests, forwardedJobs] = [new Map<string, number>(), new Map<string, number>()]
   const [byOperation, byRequest] = [new Map<number, Job>(), new Map<number, Job | undefined>()]
-  const active = new Map<ClusterName, NodeId>()
-  const isActive = (node: NodeId): boolean => active.get(clusterOf(node)) === node
+  const sentToActive = new Set<number>()
   return {
     activeRequests,
     forwardedJobs,
@@ -34,11 +31,10 @@ export function countTraffic(): Traffic {
       const job = { client, isForwarded: false }
       for (const operation of operations) byOperation.set(operation, job)
     },
+    onExchange(id, _, result) {
+      if (result.kind === 'reply' && result.value.served.isActive === true) sentToActive.add(id)
+    },
     observe(record) {
-      // Each cluster starts with its first node as the active one.
-      if (record.kind === 'run') for (const node of record.nodes.toReversed()) active.set(clusterOf(node), node)
-      if (record.kind === 'lead') active.set(clusterOf(record.node), record.node)
-      if (record.kind === 'resign' && isActive(record.node)) active.delete(clusterOf(record.node))
       if (record.kind === 'call') byRequest.set(record.id, byOperation.get(record.op))
       if (record.kind !== 'reply') return
       const { id, node, servedBy, forwarded, status } = record
@@ -46,7 +42,7 @@ export function countTraffic(): Traffic {
       byRequest.delete(id)
       if (job === undefined || servedBy === undefined) return
       // A standby returns a server error if its RPC does not reach the active node.
-      if (isActive(servedBy) || servedBy !== node || (forwarded === 'rpc' && status < 500))
+      if (sentToActive.has(id) || servedBy !== node || (forwarded === 'rpc' && status < 500))
         increment(activeRequests, job)
       if (forwarded !== null && !job.isForwarded) increment(forwardedJobs, job)
       job.isForwarded ||= forwarded !== null

@@ -19,7 +19,7 @@ export async function measureRow(
   signal?: AbortSignal,
 ): Promise<{ readonly report: LiveReport; readonly rows: readonly FileRow[] }> {
   const traffic = countTraffic()
-  const report = await runLive(scenario, { warn, onJob: traffic.onJob, observe: traffic.observe }, signal)
+  const report = await runLive(scenario, { ...traffic, warn }, signal)
   const whyInvalid = explainInvalidRun(report)
   const check = flags.check && checkRun(report, whyInvalid)
   const clients = flags.byClient === true ? [...new Set(scenario.clients.map(getWrittenName))] : [null]

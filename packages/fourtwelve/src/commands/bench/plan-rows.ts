@@ -5,9 +5,9 @@ import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import { convertFlag, type Scenario, type Setting, type Threshold } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
+import { isDeepStrictEqual } from 'node:util'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
-import { warnOfOverride } from '../../inputs/overridden-settings.ts'
 import { checkGiven } from '../../inputs/workload.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { BenchFlags } from './outcome.ts'
@@ -53,7 +53,8 @@ function loadJobs(
   warn: (warning: string) => void,
 ): Scenario {
   const set = listSettings(flags, standbys)
-  const loaded = loadRun(file, { ...flags, set }, io.readText, warn)
+  const changes = ({ lag }: Scenario): boolean => !isDeepStrictEqual(flags.lags?.map(lagAllLinks) ?? [lag], [lag])
+  const loaded = loadRun(file, { ...flags, set }, io.readText, warn, [{ flag: '--lags', path: ['lag'], changes }])
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   if (scenario.clients.length === 0)
@@ -67,8 +68,6 @@ function loadJobs(
       `${file} has no thresholds for --check: add some, as in\n  expect: { thresholds: { wrong_jobs: [count==0] } }`,
     )
   checkGiven(scenario)
-  const after = flags.lags?.map(lagAllLinks)
-  if (after !== undefined) warnOfOverride({ flag: '--lags', key: 'lag', before: [scenario.lag], after }, set, warn)
   return scenario
 }
 

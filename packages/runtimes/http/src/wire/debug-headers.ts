@@ -36,6 +36,7 @@ export function debugHeaders(served: ServeInfo): readonly string[] {
     'X-Fourtwelve-Wrote',
     String(served.lastWritten),
   ]
+  if (served.isActive === true) headers.push('X-Fourtwelve-Active', 'true')
   if (served.required > 0) headers.push('X-Fourtwelve-Required', String(served.required))
   if (served.forwarded !== null) headers.push('X-Fourtwelve-Forwarded', served.forwarded)
   if (served.unsupported !== undefined) headers.push('X-Fourtwelve-Unsupported', served.unsupported)
@@ -65,6 +66,7 @@ export function parseDebugHeaders(node: NodeId, header: (name: string) => string
     forwarded: forwarded !== undefined && isForwardCause(forwarded) ? forwarded : null,
     lastWritten: walIndex(number('wrote')),
     waitTimedOut: header('x-fourtwelve-wait-timed-out') === 'true',
+    ...(header('x-fourtwelve-active') === 'true' ? { isActive: true } : {}),
     ...(keys === undefined ? {} : { keys: keys.split(',').map(Number) }),
     ...(builtFrom === undefined ? {} : { builtFrom: builtFrom.split(',').map(Number) }),
     ...(isInSecondary ? { primaryApplied: walIndex(number('primary-applied')) } : {}),

@@ -14,6 +14,7 @@ const readMonotonic = (): number => Math.floor(realTime.now() * MICROS_PER_MS)
 const START_OFFSET = 0
 const REAL_OFFSET = 1
 const JUMPED = 2
+const LAG_START = 3
 const UNKNOWN = Number.MAX_SAFE_INTEGER
 
 /** Jumps of the time of day count once they add up to this, because two clocks cannot be read at the same instant. */
@@ -23,7 +24,17 @@ const JUMP_MIN = 100 * MICROS_PER_MS
 const readEpochOffset = (): number => Date.now() * MICROS_PER_MS - readMonotonic()
 
 /** Creates the shared memory of a clock that starts at `Date.now()` of this thread, even if a test has faked that. */
-export const createSharedClock = (): BigInt64Array => createSharedNumbers([Math.round(readEpochOffset()), UNKNOWN, 0])
+export const createSharedClock = (): BigInt64Array =>
+  createSharedNumbers([Math.round(readEpochOffset()), UNKNOWN, 0, 0])
+
+/** Spikes, traces and random lags count their time from this moment, which can only move forward. */
+export const readLagStart = (shared: BigInt64Array): Micros => micros(readShared(shared, LAG_START))
+
+/** Makes the lags of all threads count their time from now, and returns that time. */
+export function startLag(shared: BigInt64Array): Micros {
+  raiseShared(shared, LAG_START, clockFrom(shared)())
+  return readLagStart(shared)
+}
 
 export function clockFrom(shared: BigInt64Array): Clock {
   const offset = readShared(shared, START_OFFSET)

@@ -5,7 +5,7 @@
 import { createLinkGate, type ActiveFaults, type ApplyGate, type LinkGate } from '@fourtwelve/runtime-contract'
 import { micros, type ClusterName, type LinkId, type Micros, type NodeId, type WalIndex } from '@fourtwelve/protocol'
 import type { NodeSetup } from '../setup/node-setup.ts'
-import { timerMs, type Clock } from '../machine/wall-clock.ts'
+import { readLagStart, timerMs, type Clock } from '../machine/wall-clock.ts'
 
 export interface LinkLag {
   /** Starts to follow the log of a new active node or of the primary cluster, after the index `applied`. */
@@ -27,7 +27,7 @@ export interface LinkLag {
   stop(): void
 }
 
-export interface LinkLagOptions extends Pick<NodeSetup, 'lag' | 'seed' | 'startedAt'> {
+export interface LinkLagOptions extends Pick<NodeSetup, 'lag' | 'seed' | 'sharedClock'> {
   /** The end of the link: this node, or its cluster. */
   readonly to: NodeId | ClusterName
   readonly faults: ActiveFaults
@@ -36,11 +36,22 @@ export interface LinkLagOptions extends Pick<NodeSetup, 'lag' | 'seed' | 'starte
   readonly due: (through: WalIndex) => void
 }
 
-export function createLinkLag({ to, lag, faults, seed, startedAt, due, ...options }: LinkLagOptions): LinkLag {
-  // The lag of a link depends on the time since the start.
-  const clock = (): Micros => micros(options.clock() - startedAt)
+export function createLinkLag({ to, lag, faults, seed, sharedClock, due, ...options }: LinkLagOptions): LinkLag {
+  let startedAt = readLagStart(sharedClock)
   let gate: LinkGate | null = null
+  let link: LinkId | null = null
   let timer: NodeJS.Timeout | null = null
+
+  /** Returns the time since the lag started. When it starts again, the node catches up, as in a new simulation. */
+  function clock(): Micros {
+    const start = readLagStart(sharedClock)
+    if (start !== startedAt && link !== null) {
+      gate?.catchUp()
+      gate?.follow(link, gate.due(micros(0)), micros(0))
+    }
+    startedAt = start
+    return micros(options.clock() - start)
+  }
 
   function poll(): void {
     if (gate === null) return
@@ -55,23 +66,25 @@ export function createLinkLag({ to, lag, faults, seed, startedAt, due, ...option
   return {
     follow(from, applied) {
       gate ??= createLinkGate(lag, seed, faults)
-      gate.follow(`${from}->${to}`, applied, clock())
+      link = `${from}->${to}`
+      gate.follow(link, applied, clock())
       poll()
     },
     learn(through, commitTime) {
-      gate?.learn(through, micros(commitTime - startedAt), clock())
+      const now = clock()
+      gate?.learn(through, micros(commitTime - startedAt), now)
       poll()
     },
     appended() {
       gate?.appended(clock())
       poll()
     },
-    changeGate(link, change) {
-      if (gate?.follows(link) !== true) return
+    changeGate(changed, change) {
+      if (gate?.follows(changed) !== true) return
       change(gate, clock())
       poll()
     },
-    follows: (link) => gate?.follows(link) === true,
+    follows: (other) => gate?.follows(other) === true,
     findLag: () => gate?.findLag(micros(Math.max(0, clock()))) ?? micros(0),
     slow(by) {
       gate?.slow(by)

@@ -15,7 +15,7 @@ export interface LiveNodeDeps extends Pick<
   NodeSetup,
   | 'lag'
   | 'seed'
-  | 'startedAt'
+  | 'sharedClock'
   | 'firstRequest'
   | 'checkpointEvery'
   | 'awaitsStart'

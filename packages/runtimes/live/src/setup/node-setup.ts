@@ -1,7 +1,7 @@
 /** What the thread of a node starts with. */
 
 import type { Distribution, LagPlan } from '@fourtwelve/runtime-contract'
-import type { ClusterId, DialectName, Micros, NodeId, ServerConfig, Term } from '@fourtwelve/protocol'
+import type { ClusterId, DialectName, NodeId, ServerConfig, Term } from '@fourtwelve/protocol'
 import type { NodeOptions, OtherCluster } from '@fourtwelve/vault-node'
 import type { StorageMode } from '../storage/node-storage.ts'
 import type { ClusterKeys } from '../machine/real-crypto.ts'
@@ -33,7 +33,6 @@ export interface NodeSetup {
   readonly forwardingDelay?: Distribution | undefined
   /** The seed of the random replication lags. */
   readonly seed: number
-  readonly startedAt: Micros
   /** If this directory is set, audit logs are written only below it. */
   readonly auditDirectory?: string | undefined
   /** Whether a jwt mount may fetch keys from other addresses than loopback. */

@@ -153,7 +153,7 @@ export function adaptLiveCluster(
     async connect() {
       const request = vaultRequest('GET', 'sys/seal-status')
       await Promise.all(cluster.nodes.map((node) => new Promise((resolve) => transport.send(node, request, resolve))))
-      began = cluster.clock()
+      began = cluster.startLag()
       return began
     },
     async close() {

@@ -3,6 +3,7 @@
  * Invariants:
  * - It runs one command at a time.
  * - Faults on links and on forwarding survive a restart of their node. Those of its process do not.
+ * - A restore or promotion restarts the nodes of the primary, and heals the cuts between them.
  */
 
 import {
@@ -37,7 +38,7 @@ import {
   type NodeFault,
   type Replacement,
 } from '@fourtwelve/live'
-import { linkEnds, type Dialect, type LinkId, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, linkEnds, type Dialect, type LinkId, type NodeId } from '@fourtwelve/protocol'
 import { describeNode, listLinks } from './control-state.ts'
 import type { LiveHistory } from './live-history.ts'
 
@@ -93,30 +94,34 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
           return node === from ? [{ kind: 'cut', to }] : node === to ? [{ kind: 'cut', to: from }] : []
         })
       if (isClusterFault(fault) || faultSpec(fault.kind).target === 'process') return []
-      return nodesOf(fault).includes(node) ? [{ kind: 'fault', fault }] : []
+      // As in a simulation, a hold lets `after` entries pass only once.
+      const kept = fault.kind === 'hold' ? { ...fault, after: null } : fault
+      return nodesOf(fault).includes(node) ? [{ kind: 'fault', fault: kept }] : []
     })
 
   /** Tries again to start the nodes that could not start with the new log. Returns whether there were any. */
-  const startStoppedNodes = async (): Promise<boolean> => {
+  const startStoppedNodes = async (nodes: readonly NodeId[]): Promise<boolean> => {
     const failed: string[] = []
     let isAnyStopped = false
-    for (const node of cluster.nodes) {
+    for (const node of nodes) {
       if (await isRunning(node)) continue
       isAnyStopped = true
-      await cluster.restart(node).catch((error: unknown) => failed.push(`${node} (${messageOf(error)})`))
+      await cluster
+        .restart(node, afterRestart(node))
+        .catch((error: unknown) => failed.push(`${node} (${messageOf(error)})`))
     }
     if (failed.length > 0) throw new StartError(`done, but these nodes did not start: ${failed.join(', ')}`)
     return isAnyStopped
   }
 
-  /** Ends the faults that would outlast a restart of all nodes. */
-  const endFaults = async (): Promise<void> => {
-    for (const fault of active.all()) {
+  /** Ends those of the faults that would outlast a restart of all nodes. */
+  const endFaults = async (faults: readonly Fault[]): Promise<void> => {
+    for (const fault of faults) {
       const end = endOfFault(fault, options.lagOf)
-      const { target } = faultSpec(fault.kind)
-      if (end !== null && target !== 'process' && end.kind !== 'restart') await inject(end)
+      if (end === null || faultSpec(fault.kind).target === 'process' || end.kind === 'restart') continue
+      await inject(end)
+      active.remove(fault)
     }
-    active = new ActiveFaults(cluster.nodes)
   }
 
   const replaceCluster = async (): Promise<void> => {
@@ -126,40 +131,43 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   }
 
   const reset = async (): Promise<void> => {
-    await endFaults()
+    await endFaults(active.all())
+    active = new ActiveFaults(cluster.nodes)
     backup = null
     await replaceCluster()
     // The cluster is replaced again, because n0 becomes active only if it starts together with the other nodes.
-    if (await startStoppedNodes()) await replaceCluster()
+    if (await startStoppedNodes(cluster.nodes)) await replaceCluster()
   }
 
-  /** Ends all faults, and runs a restore or promotion. The faults return if that fails without changing the data. */
+  /** Ends some faults, and runs a restore or promotion. The faults return if that fails without changing the data. */
   const replaceData = async (
     pairs: Uint8Array | null,
     why: Replacement,
+    ending: readonly Fault[],
     replace: () => Promise<void>,
   ): Promise<void> => {
     await cluster.requireRoomFor(pairs, why)
     const faults = active.all()
-    await endFaults()
+    await endFaults(ending)
     try {
       await replace()
     } catch (error) {
-      if (error instanceof NotReplacedError) for (const fault of faults) await reinstate(fault)
+      // The failed operation has resumed the nodes, so the pauses are injected again, too.
+      const ended = faults.filter((fault) => fault.kind === 'pause' || !active.has(fault))
+      if (error instanceof NotReplacedError) for (const fault of ended) await inject(fault)
       throw error
     }
   }
 
-  /**
-   * Injects a fault again after a failed restore. A fault of a process is still in effect unless it is a pause, so it
-   * is only recorded again.
-   */
-  const reinstate = async (fault: Fault): Promise<void> =>
-    faultSpec(fault.kind).target === 'process' && fault.kind !== 'pause' ? active.add(fault) : inject(fault)
-
   const renumber = async (copy: Uint8Array | null, why: Replacement): Promise<void> => {
-    await replaceData(copy, why, () => cluster.renumber(copy, why))
-    await startStoppedNodes()
+    const primary = cluster.nodes.filter((node) => clusterOf(node) === cluster.clusters[0]?.name)
+    const isInPrimary = (link: LinkId): boolean =>
+      connectedNodes(link, cluster.nodes).every((pair) => pair.every((node) => primary.includes(node)))
+    const cuts = active.all().filter((fault) => fault.kind === 'cut' && isInPrimary(fault.link))
+    await replaceData(copy, why, cuts, () => cluster.renumber(copy, why, afterRestart))
+    // The faults of the old processes have ended, even if a node does not start.
+    active.add({ kind: why })
+    await startStoppedNodes(primary)
   }
 
   const handlers: FaultHandlers<Promise<void>, ClusterFaultName> = {
@@ -245,7 +253,8 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
   cluster.watchAdoptions(async (adoption) => {
     await options.started
     const adopted = queue.then(async () => {
-      await replaceData(adoption.pairs, 'restore', () => cluster.adopt(adoption))
+      await replaceData(adoption.pairs, 'restore', active.all(), () => cluster.adopt(adoption))
+      active = new ActiveFaults(cluster.nodes)
       // The new keys cannot open the tokens and logins of the backup.
       backup = null
       history.begin(cluster)

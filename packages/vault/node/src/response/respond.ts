@@ -93,6 +93,7 @@ export function respond(
     lastWritten: work.lastWritten,
     waitTimedOut: isLate,
   }
+  if (turn.node.role === 'active') served.isActive = true
   if (keys !== undefined) served.keys = keys
   if (request.builtFrom !== undefined) served.builtFrom = request.builtFrom
   if (primaryApplied !== undefined) served.primaryApplied = primaryApplied
