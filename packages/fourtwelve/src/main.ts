@@ -114,6 +114,7 @@ function pointToHelp(command: Command, name: string): void {
   if (has('--standbys')) replaceSuggestion(command, MEANT_STANDBYS)
   if (has('--json') && !has('--out')) replaceSuggestion(command, MEANT_JSON)
   if (['run', 'bench'].includes(command.name())) replaceSuggestion(command, MEANT_DURATION)
+  if (command.name() === 'bench') replaceSuggestion(command, MEANT_RUN)
   if (command.name() === 'ctl') replaceSuggestion(command, MEANT_HISTORY)
   for (const sub of command.commands) pointToHelp(sub, `${name} ${sub.name()}`)
 }
@@ -136,6 +137,11 @@ const MEANT_JSON: Suggestion = {
 const MEANT_DURATION: Suggestion = {
   error: /^error: unknown option '--duration(?:=.*)?'/,
   advice: '(Did you mean --set duration=TIME?)',
+}
+
+const MEANT_RUN: Suggestion = {
+  error: /^error: unknown option '--against(?:=.*)?'/,
+  advice: '(bench starts its own clusters. For a real cluster, use `run FILE --against`.)',
 }
 
 const MEANT_HISTORY: Suggestion = {

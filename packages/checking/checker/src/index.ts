@@ -2,6 +2,7 @@
 
 export type { OutcomeCounts } from './facts/outcome.ts'
 export { createHistoryChecker, INVARIANTS, type HistoryChecker } from './check.ts'
+export { isOfRequest } from './calls/request-writes.ts'
 export { RegisterHistory, type RegisterEnd, type RegisterOperation, type RegisterSummary } from './register-history.ts'
 export type { InvariantResult } from './checking/tally.ts'
 export { SKIP_REASONS, type SkippedCases, type SkipReason } from './skips/reasons.ts'

@@ -51,6 +51,11 @@ export interface LiveRun extends LiveReport {
   readonly isDisturbed: (figure: Pick<Threshold, 'metric' | 'aggregate'>) => boolean
 }
 
+export function checkLiveTime(scenario: Scenario, advice: string = 'shorten it, or remove --live'): void {
+  if (sumPlannedTime(scenario) > LIVE_DAYS_MAX * 86_400e6)
+    throw new UserError(`a live run takes real time, and the limit is ${LIVE_DAYS_MAX} days: ${advice}`)
+}
+
 /** If `signal` aborts, this stops the cluster and rejects with the signal's reason. */
 export async function runLive(
   scenario: Scenario,
@@ -58,10 +63,7 @@ export async function runLive(
   signal?: AbortSignal,
 ): Promise<LiveRun> {
   signal?.throwIfAborted()
-  if (sumPlannedTime(scenario) > LIVE_DAYS_MAX * 86_400e6)
-    throw new UserError(
-      `a live run takes real time, and the limit is ${LIVE_DAYS_MAX} days: shorten it, or remove --live`,
-    )
+  checkLiveTime(scenario)
   const records: HistoryRecord[] = []
   const ending = new AbortController()
   const { topology, server: config, lag, given, network, clients } = scenario

@@ -6,7 +6,7 @@
 import { micros, MICROS_PER_SECOND, milliseconds, seconds, sumBy } from '@fourtwelve/protocol'
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { DEFAULT_DELAYS, findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
-import { runLive } from './live-run.ts'
+import { checkLiveTime, runLive } from './live-run.ts'
 
 /** The warm-up has a lag, so that it also runs the code for 412s and for forwarding. */
 const LAG = milliseconds(10)
@@ -52,5 +52,6 @@ export function hasHighRate({ clients }: Scenario): boolean {
 }
 
 export async function warmUpForHighRate(scenario: Scenario, signal?: AbortSignal): Promise<void> {
+  checkLiveTime(scenario)
   if (hasHighRate(scenario)) await warmUp(scenario, HIGH_RATE_TIME, signal)
 }

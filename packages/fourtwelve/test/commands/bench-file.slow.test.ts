@@ -56,6 +56,8 @@ test('the flags replace the values of the file, also those of its links, and eac
     { ...common, mitigation: 'batch', failed_share: 0, forwarded_share: 0, job_time_ms: { p50: expect.any(Number) } },
   ])
   expect(JSON.parse(out).rows.map(countActivePerJob)).toEqual([1, 3, 1])
+  const [service, forwarded, batch] = JSON.parse(out).rows.map((row) => row.wal_entries_per_job)
+  expect([service >= 3, forwarded, batch]).toEqual([true, service, 0])
   expect(err).toMatch(/^Measuring 3 rows takes about \d+s/)
 })
 
@@ -114,7 +116,7 @@ test('the rows and the hint on --check are printed although --out is full', asyn
     throw new UserError('the disk is full')
   }
   expect(await main('bench a.yaml --mitigation none --csv'.split(' '), { ...io, createFile })).toBe(4)
-  expect(io.out()).toMatch(/,duration_ms,active_requests_per_second\r\njobs,none,/)
+  expect(io.out()).toMatch(/,duration_ms,active_requests_per_second,wal_entries_per_job\r\njobs,none,/)
   expect(io.err()).toMatch(/add --check\n.*the disk is full/)
 })
 

@@ -10,9 +10,12 @@ import { countTraffic } from '../../dist/commands/bench/count-traffic.js'
 import { labelLag } from '../../dist/commands/bench/measure-row.js'
 import { planRows } from '../../dist/commands/bench/plan-rows.js'
 import { simulateScenario } from '../../dist/runners/simulate-scenario.js'
+import { printOutcome } from '../../dist/commands/bench/print-outcome.js'
+import { runOn } from './run/files.ts'
 import { command, memoryIo } from '../memory-io.ts'
 
 const READ = 'get: auth/token/lookup-self'
+const TWO_CLUSTERS = 'topology: { clusters: { east: { standbys: 1 }, west: { standbys: 1 } } }'
 const writeJob = (keys, request = READ) =>
   `duration: 1s\n${keys}\nclients: [{ name: app, arrival: once, flow: [{ ${request} }] }]`
 const simulate = (text, listeners = {}) =>
@@ -74,6 +77,96 @@ test.each([
     active,
     forwarded,
   ])
+})
+
+test.each([
+  [READ, '', 0],
+  ['post: auth/token/create, node: n1, body: { policies: [default] }', '', 4],
+  ['post: auth/token/create, node: n1, body: { policies: [default], type: batch }', '', 0],
+  ['put: sys/policy/a, body: { policy: "#" }', 'steps: [{ post: auth/token/create, node: n0 }]\ncooldown: 9s', 1],
+  ['put: sys/policy/a, body: { policy: "#" }, node: west/n1', TWO_CLUSTERS, 1],
+])('{ %s } with "%s" writes %i log entries', (request, keys, entries) => {
+  const [traffic, records] = [countTraffic(), []]
+  simulate(writeJob(keys, request), { ...traffic, observe: (record) => records.push(record) })
+  for (const record of records) traffic.observe(record)
+  expect(traffic.countEntries('app')).toBe(entries)
+})
+
+const FIGURES = { p50Ms: 2, p99Ms: 9, failed: 0, stale: 0, rejections: 0, forwarded: 0, activeRate: null, rate: null }
+const ROW = { ...FIGURES, name: 'none', client: null, lagLabel: '1s', standbys: 1, jobs: 1, walEntries: 4 }
+
+test.each([
+  [9, ['A p99 is invalid, and counts may be off: the machine delayed some jobs.'], 'The medians are valid.'],
+  [null, [], 'This machine kept up'],
+])('a disturbed p99 of %s gets the warnings %j', (p99Ms, warnings, verdict) => {
+  const screen = summarizeFileJobs({ name: 'a', rows: [{ ...ROW, p99Ms, isP99Disturbed: true }] }, PLAIN)
+  expect(screen).toMatchObject({ warnings, verdict: [expect.stringContaining(verdict)] })
+})
+
+test("Markdown has the verdict, the marks and the warnings, and shows users' text as it is", () => {
+  const own = { ...ROW, client: '<a>|*' }
+  const rows = [
+    { ...own, check: { verdict: 'threshold-missed', reason: 'job_time p(99)<5ms' } },
+    {
+      ...own,
+      name: 'go',
+      isP99Disturbed: true,
+      whyInvalid: 'Slow.',
+      check: { verdict: 'inconclusive', reason: 'Slow.' },
+    },
+  ]
+  const screen = summarizeFileJobs({ name: '# [a](b)', behindStatus: 412, rows }, PLAIN, {
+    isVerbose: true,
+    isMarkdown: true,
+  })
+  const outcome = { screen, rows, check: checkRows(rows, []), notApplicable: {}, command: 'fourtwelve bench `a`.yaml' }
+  const print = (isComplete) => {
+    let out = ''
+    const io = { ...memoryIo(), stdout: { write: (text) => (out += text) } }
+    printOutcome(outcome, { file: 'a', flags: { markdown: true }, unused: [] }, io, { isComplete })
+    return out
+  }
+  expect(print(true)).toMatchInlineSnapshot(`
+    "**FAIL 1 of 2 runs missed a threshold.**
+
+    ✗ none at 1s: job_time p(99)\\<5ms
+
+    ? go at 1s: Slow.
+
+    NOT VALID: Client \\<a\\>\\|\\* at a lag of 1s: 1 standby, 1 job a row
+
+    | mitigation | p50 | p99 | fail | stale | 412s | fwd | WAL |
+    | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
+    | ✗ none | 2.0 ms | 9.0 ms | 0% | 0% | 0.00 | 0% | 4.00 |
+    | ? go | 2.0 ms | invalid | 0% | 0% | 0.00 | 0% | 4.00 |
+
+    Not valid: go
+
+    \\# \\[a\\](b), on live clusters of fourtwelve; these are not Vault's figures. The row none is the file as it is, with any retries that its clients have. 412s: per job. fwd: forwarded jobs. active/s: requests on the active node. WAL: log entries per job. A mark is the result of the whole run, with all its clients.
+
+    Warning: A p99 is invalid, and counts may be off: the machine delayed some jobs.
+
+    Repeat it: \`\`fourtwelve bench \`a\`.yaml\`\`
+    "
+  `)
+  expect(print(false)).toMatch(/^\*\*UNKNOWN The table is incomplete.*\n\nNOT VALID/)
+})
+
+test('CSV has a header without rows, and the newest column is the last', async () => {
+  const text = writeJob('expect: { thresholds: { failed_jobs: [count==0] } }')
+  const { out } = await runOn(text, ...'bench --mitigation batch --by-client --check --csv'.split(' '))
+  expect(out).toMatch(/^table,mitigation,.*_per_second,client,passed,verdict,verdict_reason,wal_entries_per_job\r\n$/)
+})
+
+test.each([
+  ['--set duration=600h', /^fourtwelve: .*24 days: shorten it, as with --set duration=1m\n$/],
+  ['--against https://vault.example', /`run FILE --against`/],
+  ['--markdown --csv', /cannot be used with/],
+])('bench %s is refused before the warm-up', async (flags, err) => {
+  expect(await runOn(writeJob(''), 'bench', ...flags.split(' '))).toMatchObject({
+    code: 4,
+    err: expect.stringMatching(err),
+  })
 })
 
 test('every row has the given seed, and the label of a trace gives its times', () => {

@@ -28,6 +28,17 @@ export function formatCodeSpan(text: string): string {
   return `${delimiter}${padding}${line}${padding}${delimiter}`
 }
 
+export function formatMarkdownTable(
+  columns: readonly { readonly title: string; readonly align?: 'left' | 'right' }[],
+  rows: readonly (readonly string[])[],
+): string {
+  if (rows.length === 0) return ''
+  const head = [columns.map(({ title }) => title), columns.map(({ align }) => (align === 'right' ? '---:' : '---'))]
+  return [...head, ...rows.map((cells) => cells.map(escapeMarkdown))]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n')
+}
+
 type CsvValue = string | number | boolean | null
 
 /** Writes RFC 4180. Text that a spreadsheet would run gets an apostrophe in front, and null is an empty field. */

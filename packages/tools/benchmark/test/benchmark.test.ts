@@ -297,3 +297,15 @@ test('the CSV has a row for each of the four tables, with the names that --mitig
   for (const { mitigation } of rows.filter((row) => row.mitigation !== ''))
     expect(parseMitigation(mitigation).name).toBe(mitigation)
 })
+
+test('in Markdown, each table has a line for each of its rows, and keeps its marks', () => {
+  const result = changeStored(/^hasStalled$/, true)
+  const { firstRead, oneRequest, tokenTypes } = result
+  const [[text]] = summarizeForwarding(result, { lagMs: 100, isVerbose: false, isMarkdown: true }, PLAIN).results
+  const tables = text.match(/^(\|.*\n)+/gm).map((table) => table.trim().split('\n'))
+  expect(tables.map(({ length }) => length - 2)).toEqual(
+    [firstRead.rows, oneRequest, tokenTypes, CAPACITY_MITIGATIONS].map(({ length }) => length),
+  )
+  for (const lines of tables) expect(new Set(lines.map((line) => line.split('|').length)).size).toBe(1)
+  expect(text.match(/^NOT VALID: \w+/gm)).toEqual(['NOT VALID: One', 'NOT VALID: Service'])
+})

@@ -36,7 +36,6 @@ const FILE = 'a file'
 /** Lists the tables that use each flag. The flags that are missing here apply to all. */
 const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | typeof FILE)[]>> = {
   only: TABLE_NAMES,
-  verbose: TABLE_NAMES,
   mitigation: [FILE],
   set: [FILE],
   seed: [FILE],
@@ -67,14 +66,20 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
     .option('--check', "apply the file's thresholds to every row")
-    .option('--only <list>', `without a file: only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`, '')
+    .addOption(
+      new Option(
+        '--only <list>',
+        `without a file: only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`,
+      ).default('', 'all'),
+    )
   addForwardingOptions(command, { takesFile: true })
     .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
     .option('--out <dir>', 'directory for the chart and the tables; earlier ones are replaced', 'fourtwelve-bench')
-    .addOption(new Option('--json', 'print JSON').conflicts('csv'))
-    .option('--csv', 'print CSV')
+    .addOption(new Option('--json', 'print JSON').conflicts(['csv', 'markdown']))
+    .addOption(new Option('--csv', 'print CSV').conflicts('markdown'))
+    .option('--markdown', 'print Markdown, for a pull request or a CI summary')
     .option('--strict', 'exit with 2 if the figures are not valid, or if --check has missed a condition or setting')
-    .option('-v, --verbose', 'print all tables in full')
+    .option('-v, --verbose', 'print all tables in full; with a file, add the log entries of a job')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: BenchFlags) => {
       const unused = listUnusedFlags(command, file === undefined ? chooseTables(flags.only) : new Set([FILE]))

@@ -15,7 +15,7 @@ import {
 } from '@fourtwelve/benchmark'
 import { formatResult } from '@fourtwelve/benchmark/measuring/result'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
-import { UserError } from '@fourtwelve/text'
+import { PLAIN, UserError } from '@fourtwelve/text'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { limitInlining } from '../../runners/v8-settings.ts'
@@ -27,7 +27,7 @@ import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
 const EXAMPLE_LAG_MS = 1000
 
-type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose'>
+type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'markdown'>
 
 export async function benchFixedJob(
   { standbys: sizes = [], ...others }: BenchFlags,
@@ -51,7 +51,9 @@ export async function benchFixedJob(
 function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
   // If the benchmark ended before the lag that the summary usually shows, the summary shows the last measured lag.
   const lagMs = Math.min(chooseMainLag(flags.lags), result.firstRead?.rows.at(-1)?.lagMs ?? Infinity)
-  const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true }, textStyle(io.stdout, io.env))
+  const isMarkdown = flags.markdown === true
+  const style = isMarkdown ? PLAIN : textStyle(io.stdout, io.env)
+  const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true, isMarkdown }, style)
   const command = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`
   const [tables, chart] = [join(flags.out, 'forwarding.txt'), join(flags.out, 'forwarding.svg')]
   const svg = drawChart(result)

@@ -80,6 +80,7 @@ function summarizeRun(
     stale: divideByJobs(count('old_value_jobs') + count('missed_hand_over_jobs')),
     rejections: divideByJobs(count('http_412')),
     forwarded: divideByJobs(sumBy(names, (name) => traffic.forwardedJobs.get(name) ?? 0)),
+    walEntries: divideByJobs(sumBy(names, traffic.countEntries)),
     activeCpuMicros: null,
     isOverloaded: live.overload !== null,
     isP99Disturbed: report.isDisturbed({ metric, aggregate: P99 }),

@@ -17,6 +17,7 @@ export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
   readonly verbose?: true
   readonly json?: true
   readonly csv?: true
+  readonly markdown?: true
 }
 
 export interface BenchDeps {
@@ -31,6 +32,7 @@ export interface TableCheck extends Check {
 }
 
 export interface Outcome {
+  /** With `--markdown`, the screen has no colors, and its results are in Markdown. */
   readonly screen: Screen
   readonly rows: readonly JsonRow[]
   readonly whyInvalid: string | undefined

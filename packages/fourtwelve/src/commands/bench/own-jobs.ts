@@ -14,6 +14,7 @@ import {
 import { assessRange, findUnmetByAny, listUnmet, sumPlannedTime, type Unmet } from '@fourtwelve/scenario'
 import { count, formatScreen, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
+import { checkLiveTime } from '../../runners/live-run.ts'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
@@ -35,6 +36,7 @@ export async function benchOwnJobs(
 ): Promise<Outcome> {
   const plan = planRows(file, flags, io)
   const { scenario } = plan
+  checkLiveTime(scenario, 'shorten it, as with --set duration=1m')
   const rows: FileRow[] = []
   const warnings = [...plan.warnings]
   let staleReads = 0
@@ -107,8 +109,8 @@ function summarizeRows(
   const check = flags.check && addUnmet(checkRows(rows, missing), unmet, flags.strict === true)
   // A setting and a range have their own warnings, which say what to do.
   const others = unmet.filter(({ kind }) => kind !== 'setting' && kind !== 'lag')
-  const show = (style: TextStyle): Screen => {
-    const screen = summarizeFileJobs(result, style)
+  const show = (style: TextStyle, isMarkdown = false): Screen => {
+    const screen = summarizeFileJobs(result, style, { isVerbose: flags.verbose === true, isMarkdown })
     const warnings = [...new Set([...plan.warnings, ...warnOfUnmet('These runs', others), ...(screen.warnings ?? [])])]
     return { ...screen, warnings, ...(check && { verdict: formatCheck(check, style) }) }
   }
@@ -126,6 +128,7 @@ function summarizeRows(
       ? ["to apply the file's thresholds to every row, add --check"]
       : []),
   ]
+  const shown = flags.markdown === true ? show(PLAIN, true) : show(textStyle(io.stdout, io.env))
   const hints = [
     ...mainHints,
     `open the chart ${chart}`,
@@ -134,7 +137,7 @@ function summarizeRows(
       : `to choose a mitigation: npx fourtwelve compare ${input}`,
   ]
   return {
-    screen: { ...show(textStyle(io.stdout, io.env)), ...(rows.length === 0 ? { subject: [] } : { hints }) },
+    screen: { ...shown, ...(rows.length === 0 ? { subject: [] } : { hints }) },
     rows: listFileRows(result),
     whyInvalid: explainInvalidFile(result),
     notApplicable,

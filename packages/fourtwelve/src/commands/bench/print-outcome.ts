@@ -1,7 +1,16 @@
-/** Prints the rows of `bench` as text, JSON or CSV. */
+/** Prints the rows of `bench` as text, Markdown, JSON or CSV. */
 
-import { formatRowsAsCsv } from '@fourtwelve/benchmark'
-import { formatHint, formatScreen, formatVerdict, joinSections } from '@fourtwelve/text'
+import { CHECK_STATUSES, formatRowsAsCsv, outlineFileRow } from '@fourtwelve/benchmark'
+import { escapeMarkdown, formatCodeSpan } from '@fourtwelve/report'
+import {
+  formatHint,
+  formatMark,
+  formatScreen,
+  formatVerdict,
+  joinSections,
+  PLAIN,
+  type Section,
+} from '@fourtwelve/text'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { formatCheck } from './check-rows.ts'
@@ -24,7 +33,7 @@ export function printOutcome(
 ): void {
   const { screen, rows, whyInvalid, notApplicable, command, mainHints = [] } = outcome
   const doubts = [whyInvalid ?? [], isComplete ? [] : INCOMPLETE].flat()
-  if ((flags.json ?? flags.csv) !== true) {
+  if ((flags.json ?? flags.csv ?? flags.markdown) !== true) {
     const style = textStyle(io.stdout, io.env)
     const shown = isComplete
       ? screen
@@ -45,11 +54,29 @@ export function printOutcome(
     complete: isComplete,
     ...(flags.check && { verdict: check?.verdict ?? 'inconclusive' }),
   }
-  io.stdout.write(flags.json === true ? `${JSON.stringify(json)}\n` : formatRowsAsCsv(rows))
+  if (flags.json === true) io.stdout.write(`${JSON.stringify(json)}\n`)
+  else if (flags.csv === true) io.stdout.write(formatRowsAsCsv(rows, file === undefined ? {} : outlineFileRow(flags)))
+  else io.stdout.write(formatMarkdown({ ...outcome, check }, isComplete ? null : doubts))
   const style = textStyle(io.stderr, io.env)
   const notes = [
     ...warnings.map((warning) => `warning: ${warning}`),
     ...mainHints.map((hint) => formatHint(hint, style)),
   ]
   io.stderr.write(joinSections([notes, check === undefined ? [] : formatCheck(check, style)]))
+}
+
+const joinLines = (lines: Section): string => escapeMarkdown(lines.join(' ').replaceAll(/ +/g, ' '))
+
+/** The verdict comes first, as in `compare`. If bench has ended early, `doubts` replace it. */
+function formatMarkdown({ screen, check, command }: Outcome, doubts: Section | null): string {
+  const verdict = check === undefined ? screen.verdict : formatCheck({ ...check, problems: [] }, PLAIN)
+  const blocks = [
+    `**${joinLines(doubts === null ? verdict : ['UNKNOWN', ...doubts])}**`,
+    ...(check?.problems ?? []).map((one) => joinLines([formatMark(CHECK_STATUSES[one.verdict], PLAIN), one.reason])),
+    ...screen.results.flat().map((table) => table.trimEnd()),
+    joinLines(screen.subject),
+    ...(screen.warnings ?? []).map((warning) => escapeMarkdown(`Warning: ${warning}`)),
+    `Repeat it: ${formatCodeSpan(command)}`,
+  ]
+  return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
 }

@@ -15,7 +15,7 @@ import {
   type ComparisonReport,
 } from './comparison-report.ts'
 import { comparisonRow } from './comparison-rows.ts'
-import { escapeMarkdown, formatCodeSpan } from '../escape.ts'
+import { escapeMarkdown, formatCodeSpan, formatMarkdownTable } from '../escape.ts'
 import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
 import { listRowReasons } from './row-reasons.ts'
@@ -132,12 +132,4 @@ export function comparisonMarkdown(report: ComparisonReport): string {
 function formatCodeBlock(text: string): string {
   const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length)) + 1)
   return `${fence}\n${text}\n${fence}`
-}
-
-function formatMarkdownTable(columns: typeof CLIENT_COLUMNS, rows: readonly (readonly string[])[]): string {
-  if (rows.length === 0) return ''
-  const head = [columns.map(({ title }) => title), columns.map(({ align }) => (align === 'right' ? '---:' : '---'))]
-  return [...head, ...rows.map((cells) => cells.map(escapeMarkdown))]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n')
 }

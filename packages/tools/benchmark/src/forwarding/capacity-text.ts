@@ -4,6 +4,7 @@ import { count, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@f
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded, WIDTH } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
+import { tabulateInMarkdown, type Layout } from './markdown.ts'
 import { CAPACITY_MITIGATIONS, listCaptions } from './mitigations.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
@@ -54,22 +55,27 @@ function describeFullNodes(table: CapacityTable): string {
   return `The limit is ${['the active node', ...exceptions].join(', or ')}.`
 }
 
+/** Returns the titles, followed by a row for each mitigation. */
+const listCells = (table: CapacityTable): readonly (readonly [string, ...string[]])[] => [
+  ['mitigation', 'p95', ...listStandbys(table).map((standbys) => count(standbys, 'standby'))],
+  ...groupRows(table).map(({ name, rows, largest }) => [name, formatTime(largest), ...rows.map(formatRate)] as const),
+]
+
 export function tabulateCapacity(table: CapacityTable, style: TextStyle): readonly string[] {
-  const columns: readonly Column[] = [
-    { title: 'mitigation', align: 'left' },
-    { title: 'p95', align: 'right', importance: 1 },
-    ...listStandbys(table).map((standbys): Column => ({ title: count(standbys, 'standby'), align: 'right' })),
-  ]
-  const lines = groupRows(table).map(({ name, rows, largest }) => ({
-    cells: [name, formatTime(largest), ...rows.map(formatRate)].map((text) => ({ text })),
-    below: listCaptions(name),
+  const [titles = [], ...rows] = listCells(table)
+  const columns = titles.map((title, at): Column => ({
+    title,
+    align: at === 0 ? 'left' : 'right',
+    ...(title === 'p95' && { importance: 1 }),
   }))
+  const lines = rows.map((cells) => ({ cells: cells.map((text) => ({ text })), below: listCaptions(cells[0]) }))
   return [...textTable(columns, lines, { style }), ...wrapText(describeFullNodes(table), textWidth(style))]
 }
 
-export function formatCapacity(table: CapacityTable, width: number = WIDTH): string {
+export function formatCapacity(table: CapacityTable, width: Layout = WIDTH): string {
   const intro =
     `Capacity: the most jobs a second. ${describeJob(table)} ` +
     `p95 is the time of a job with ${count(Math.max(...listStandbys(table)), 'standby')}, at a low rate. ${MODEL_NOTE}`
+  if (width === 'markdown') return tabulateInMarkdown(intro, listCells(table), [describeFullNodes(table)])
   return [...wrapText(intro, width), '', ...tabulateCapacity(table, { ...PLAIN, columns: width }), ''].join('\n')
 }

@@ -16,6 +16,7 @@ import {
 import { joinParts } from './chart.ts'
 import { formatShare } from './figures.ts'
 import { drawJobs, FILE_PANELS } from './jobs-chart.ts'
+import { tabulateInMarkdown } from './markdown.ts'
 import type { JobsRow } from './result.ts'
 import { MEASURED_COLUMNS, tabulateJobs, type Columns } from './retry-or-forward.ts'
 import type { ChartPart } from './svg.ts'
@@ -44,6 +45,8 @@ export interface FileRow extends JobsRow {
   readonly rate: number | null
   /** The active node has handled this many requests a second, over the same time as in `rate`. */
   readonly activeRate: number | null
+  /** The requests of a job have written this many log entries on average. */
+  readonly walEntries: number
   readonly check: Check | undefined
   readonly durationMs: number
   readonly whyInvalid: string | undefined
@@ -54,6 +57,12 @@ export interface FileJobs {
   /** A node that is behind returns this status, which depends on the dialect. */
   readonly behindStatus: number
   readonly rows: readonly FileRow[]
+}
+
+interface FileLayout {
+  readonly isVerbose?: boolean
+  /** With `isMarkdown`, each result is a table in Markdown. */
+  readonly isMarkdown?: boolean
 }
 
 const NAME_LENGTH_MAX = 60
@@ -87,7 +96,11 @@ function describeSetup(rows: Group): string {
   return `${count(standbys, 'standby')}, ${jobs} a row${rates.length === 0 ? '' : `, at ${formatSpan(rates, formatJobRate)}`}`
 }
 
-export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
+export function summarizeFileJobs(
+  result: FileJobs,
+  style: TextStyle,
+  { isVerbose = false, isMarkdown = false }: FileLayout = {},
+): Screen {
   const { name, behindStatus, rows } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   // The titles are short, so that the name of every default row fits into 80 columns.
@@ -99,17 +112,19 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
     [`${behindStatus}s`]: MEASURED_COLUMNS['412s/job'],
     fwd: MEASURED_COLUMNS.forwarded,
     'active/s': ({ activeRate }) => (activeRate === null ? '' : formatJobRate(activeRate).replace('/s', '')),
+    ...(isVerbose && { WAL: ({ walEntries }) => walEntries.toFixed(2) }),
   }
   const tabulate = (own: Group): Section => {
     const [{ client, lagLabel }] = own
     const subject = client === null ? 'Measured' : `Client ${client}`
     const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
-    return [
-      ...wrap(markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid)),
-      ...tabulateJobs(own, columns, style, markName),
-      ...(invalid.length > 0 && invalid.length < own.length ? wrap(`Not valid: ${invalid.join(', ')}`) : []),
-    ]
+    const heading = markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid)
+    const notes = invalid.length > 0 && invalid.length < own.length ? [`Not valid: ${invalid.join(', ')}`] : []
+    if (!isMarkdown) return [...wrap(heading), ...tabulateJobs(own, columns, style, markName), ...notes.flatMap(wrap)]
+    const cells = own.map((row) => [markName(row), ...Object.values(columns).map((format) => format(row))])
+    return [tabulateInMarkdown(heading, [['mitigation', ...Object.keys(columns)], ...cells], notes)]
   }
+  const warnings = warnOfTail(rows)
   const whyInvalid = explainInvalidFile(result)
   return {
     subject: [
@@ -118,15 +133,18 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle): Screen {
         ? ['The row none is the file as it is, with any retries that its clients have.']
         : []),
       `${behindStatus}s: per job. fwd: forwarded jobs. active/s: requests on the active node.`,
+      ...(isVerbose ? ['WAL: log entries per job.'] : []),
       ...(rows.some((row) => row.client !== null && row.check !== undefined)
         ? ['A mark is the result of the whole run, with all its clients.']
         : []),
     ].flatMap(wrap),
     results: groupRows(rows, ['standbys', 'lag', 'client']).map(tabulate),
-    warnings: warnOfTail(rows),
+    warnings,
     verdict:
       whyInvalid === undefined
-        ? wrap('This machine kept up with the jobs. No threshold was checked.')
+        ? wrap(
+            `${warnings.length === 0 ? 'This machine kept up with the jobs' : 'The medians are valid'}. No threshold was checked.`,
+          )
         : formatVerdict('unknown', whyInvalid, style),
   }
 }

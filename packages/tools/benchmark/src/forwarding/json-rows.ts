@@ -2,16 +2,16 @@
 
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { formatCsv } from '@fourtwelve/report'
-import type { FileJobs } from './file-jobs.ts'
+import type { FileJobs, FileRow } from './file-jobs.ts'
 import { nameMitigation } from './mitigations.ts'
 import type { Forwarding, LiveFigures } from './result.ts'
 import { warnOfInvalid } from './validity.ts'
 
-type Value = string | number | boolean | null
+type Value = string | number | boolean | null | undefined
 
-export type JsonRow = Readonly<Record<string, Value | Readonly<Record<`p${number}`, number | null>>>>
+export type JsonRow = Readonly<Record<string, Value | Readonly<Record<`p${number}`, number | null | undefined>>>>
 
-const describeJobs = (row: LiveFigures, valid: boolean): JsonRow => ({
+const describeJobs = (row: Partial<LiveFigures>, valid: boolean): JsonRow => ({
   job_time_ms: { p50: row.p50Ms, p99: row.p99Ms },
   failed_share: row.failed,
   http_412_per_job: row.rejections,
@@ -20,26 +20,33 @@ const describeJobs = (row: LiveFigures, valid: boolean): JsonRow => ({
   p99_valid: valid && !row.isP99Disturbed,
 })
 
-export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] =>
-  rows.map((row) => ({
-    table: 'jobs',
-    mitigation: row.name,
-    lag: row.lag,
-    lag_ms: row.lagMs,
-    standbys: row.standbys,
-    jobs: row.jobs,
-    jobs_per_second: row.rate,
-    ...describeJobs(row, row.whyInvalid === undefined),
-    stale_share: row.stale,
-    duration_ms: row.durationMs,
-    active_requests_per_second: row.activeRate,
-    ...(row.client !== null && { client: row.client }),
-    ...(row.check && {
-      passed: row.check.verdict === 'pass',
-      verdict: row.check.verdict,
-      verdict_reason: row.check.reason,
-    }),
-  }))
+/** New fields go to the end, because spreadsheets read the columns of the CSV by their places. */
+const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
+  table: 'jobs',
+  mitigation: row.name,
+  lag: row.lag,
+  lag_ms: row.lagMs,
+  standbys: row.standbys,
+  jobs: row.jobs,
+  jobs_per_second: row.rate,
+  ...describeJobs(row, row.whyInvalid === undefined),
+  stale_share: row.stale,
+  duration_ms: row.durationMs,
+  active_requests_per_second: row.activeRate,
+  ...(row.client !== null && { client: row.client }),
+  ...(row.check && {
+    passed: row.check.verdict === 'pass',
+    verdict: row.check.verdict,
+    verdict_reason: row.check.reason,
+  }),
+  wal_entries_per_job: row.walEntries,
+})
+
+export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] => rows.map(describeFileRow)
+
+/** Returns a row without figures, which has the fields that a file's rows get with these flags. */
+export const outlineFileRow = ({ byClient, check }: { readonly byClient?: true; readonly check?: true }): JsonRow =>
+  describeFileRow({ client: byClient ? '' : null, check: check && { verdict: 'inconclusive', reason: '' } })
 
 const describeLag = (ms: number): JsonRow => ({ lag: formatDuration(milliseconds(ms)), lag_ms: ms })
 
@@ -102,9 +109,9 @@ const flatten = (row: JsonRow): ReadonlyMap<string, Value> =>
     ),
   )
 
-/** The header has the columns of all tables among the rows, and a row leaves those of other tables empty. */
-export function formatRowsAsCsv(rows: readonly JsonRow[]): string {
+/** The header has the columns of `outline` and of all rows, and a row leaves those of other tables empty. */
+export function formatRowsAsCsv(rows: readonly JsonRow[], outline: JsonRow = {}): string {
   const flat = rows.map(flatten)
-  const header = [...new Set(flat.flatMap((row) => [...row.keys()]))]
+  const header = [...new Set([flatten(outline), ...flat].flatMap((row) => [...row.keys()]))]
   return formatCsv([header, ...flat.map((row) => header.map((name) => row.get(name) ?? null))])
 }

@@ -25,6 +25,8 @@ interface SummaryOptions {
   /** `bench` ends its output with the results for this lag, so it must be one of the measured lags. */
   readonly lagMs: number
   readonly isVerbose: boolean
+  /** With `isMarkdown`, the results are all tables in Markdown. */
+  readonly isMarkdown?: boolean
 }
 
 /**
@@ -33,7 +35,7 @@ interface SummaryOptions {
  */
 export function summarizeForwarding(
   result: Forwarding,
-  { lagMs, isVerbose }: SummaryOptions,
+  { lagMs, isVerbose, isMarkdown = false }: SummaryOptions,
   style: TextStyle,
 ): Screen {
   const { firstRead, capacity, oneRequest = [], tokenTypes = [] } = result
@@ -57,10 +59,12 @@ export function summarizeForwarding(
         ? "Live clusters of fourtwelve on this machine; these are not Vault's figures."
         : 'No live cluster was measured.',
     ),
-    results: [...tables, firstRead ? tabulateRetryOrForward(firstRead, lagMs, style) : []],
+    results: isMarkdown
+      ? [[formatTables(result, 'markdown')]]
+      : [...tables, firstRead ? tabulateRetryOrForward(firstRead, lagMs, style) : []],
     warnings: [
       ...(lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : []),
-      ...warnOfTail(firstRead?.rows.filter((row) => row.lagMs === lagMs) ?? []),
+      ...warnOfTail(firstRead?.rows.filter((row) => row.lagMs === lagMs && !isMarkdown) ?? []),
     ],
     verdict: whyInvalid === undefined ? answer : formatVerdict('unknown', whyInvalid, style),
   }

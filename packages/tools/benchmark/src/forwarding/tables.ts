@@ -8,6 +8,7 @@ import { formatCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
 import { DISTANT_CLIENT_MS } from './first-read.ts'
 import { explainGap } from './gaps.ts'
+import { tabulateInMarkdown, type Layout } from './markdown.ts'
 import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
@@ -40,8 +41,13 @@ interface Table<Item> {
   readonly notes?: readonly string[]
 }
 
-function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: number): string {
+function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: Layout): string {
   const { intro, columns, groupOf, below = () => [], whyInvalid, notes = [] } = table
+  const heading = markHeading(intro, whyInvalid)
+  if (width === 'markdown') {
+    const rows = items.map((item) => [groupOf(item), ...Object.values(columns).map((cell) => cell(item))])
+    return tabulateInMarkdown(heading, [['', ...Object.keys(columns)], ...rows], [...whyInvalid, ...notes], 2)
+  }
   const [titles, ...lines] = textTable(
     Object.keys(columns).map((title, at) => ({ title, align: at === 0 ? 'left' : 'right' })),
     items.map((item) => ({
@@ -57,10 +63,10 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: nu
     ),
   ])
   const paragraph = (text: string): string => wrapText(text, width).join('\n')
-  return `${[paragraph(markHeading(intro, whyInvalid)), [titles, ...groups].join('\n'), ...[...whyInvalid, ...notes].map(paragraph)].join('\n\n')}\n`
+  return `${[paragraph(heading), [titles, ...groups].join('\n'), ...[...whyInvalid, ...notes].map(paragraph)].join('\n\n')}\n`
 }
 
-function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: number = WIDTH): string {
+function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: Layout = WIDTH): string {
   const causes = [...new Set(rows.flatMap((row) => explainGap(row)))]
   const markOf = (cause: string): string => 'ab'.charAt(causes.indexOf(cause))
   const listMarks = (row: FirstReadRow): string => explainGap(row).map(markOf).join('')
@@ -93,7 +99,7 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: numbe
   return formatTable(rows, table, width)
 }
 
-export function formatOneRequest(rows: readonly RequestRow[], width: number = WIDTH): string {
+export function formatOneRequest(rows: readonly RequestRow[], width: Layout = WIDTH): string {
   const table: Table<RequestRow> = {
     intro:
       'One request: lookup-self on a cluster of three nodes. The times were measured with one connection. ' +
@@ -111,7 +117,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
   const findForwarded = (name: string): RequestRow | undefined =>
     rows.find(({ server, way }) => server.startsWith(name) && way === 'forwarded')
   const [own, vault] = [findForwarded(OWN_NAME), findForwarded('Vault')]
-  if (own === undefined || vault === undefined) return formatTable(rows, table, width)
+  if (own === undefined || vault === undefined || width === 'markdown') return formatTable(rows, table, width)
   const [value, rival] = [Number(own.p50Ms?.toFixed(2)), Number(vault.p50Ms?.toFixed(2))]
   const ratios: readonly Row[] = [
     { name: 'p50', unit: 'ms', value, rival, target: { ratioAtMost: 0.4 } },
@@ -121,7 +127,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: number = WI
   return `${formatTable(rows, table, width)}\n${tableText([{ title, rows: ratios }], width)}`
 }
 
-export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDTH): string {
+export function formatTokenTypes(rows: readonly TokenRow[], width: Layout = WIDTH): string {
   const footnotes = rows.every(({ busiestCpuMicros }) => busiestCpuMicros === null)
     ? []
     : [
@@ -151,7 +157,7 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: number = WIDT
 
 export const formatTables = (
   { firstRead, oneRequest, tokenTypes, capacity }: Forwarding,
-  width: number = WIDTH,
+  width: Layout = WIDTH,
 ): string =>
   [
     ...(firstRead ? [formatFirstRead(firstRead, width)] : []),

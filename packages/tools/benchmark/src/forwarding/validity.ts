@@ -15,8 +15,11 @@ export function warnOfInvalid(rows: readonly Marked[]): readonly string[] {
   return rows.some((row) => row.hasStalled) ? [STALL_WARNING] : []
 }
 
+/** A p99 that falls on a failed job is `never`, however busy the machine was. */
+const hasInvalidP99 = (row: Marked): boolean => row.isP99Disturbed === true && row.p99Ms !== null
+
 export const warnOfTail = (rows: readonly Marked[]): readonly string[] =>
-  rows.some((row) => row.isP99Disturbed) && warnOfInvalid(rows).length === 0 ? [TAIL_WARNING] : []
+  rows.some(hasInvalidP99) && warnOfInvalid(rows).length === 0 ? [TAIL_WARNING] : []
 
 /** Returns why the measured figures are not valid, or undefined if at least the medians are. */
 export const explainInvalid = ({ firstRead, oneRequest = [], tokenTypes = [] }: Forwarding): string | undefined =>
@@ -26,4 +29,4 @@ export const markHeading = (heading: string, whyInvalid: readonly string[]): str
   whyInvalid.length === 0 ? heading : `NOT VALID: ${heading}`
 
 export const formatP99 = (row: LiveFigures, format: (ms: number | null) => string): string =>
-  row.isP99Disturbed && row.p99Ms !== null ? 'invalid' : format(row.p99Ms)
+  hasInvalidP99(row) ? 'invalid' : format(row.p99Ms)
