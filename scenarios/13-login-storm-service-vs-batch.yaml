@@ -16,6 +16,9 @@ given:
     svc: { password: pw, policies: [app], token_ttl: 20m }
     bat: { password: pw, policies: [app], token_ttl: 20m, token_type: batch }
   secrets: { secret/data/app: { key: value } }
+  requests: # A user's first login stores an entity, and waits for it even with a batch token.
+    - { put: auth/userpass/login/svc, body: { password: pw } }
+    - { put: auth/userpass/login/bat, body: { password: pw } }
 clients:
   - name: service
     sessions: 40

@@ -3,7 +3,7 @@
 # timeout before it starts an election.
 question: A partition isolates the active node with its clients. What happens to their requests?
 answer:
-  Reads work for half an election timeout. Then the isolated node steps down, and fails every request with 500,
+  Reads work for up to half an election timeout. Then the isolated node steps down, and fails every request with 500,
   including the writes that were waiting. The other nodes elect a new active node. When the partition heals, the
   isolated node rejoins as a standby, and discards its uncommitted writes.
 topology: { standbys: 2 }

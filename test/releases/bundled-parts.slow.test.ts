@@ -11,6 +11,8 @@ import { runOnFiles } from './releases.ts'
 
 /** Scenario 14 had a wait up to 1.7.0. */
 const WITH_WAIT = 'fuzz scenarios/14'
+/** The users of scenario 13 had not logged in before its jobs up to 1.10.0. */
+const WITHOUT_LOGINS = ['sweep scenarios/13', 'fuzz scenarios/13']
 
 test.each([
   // Scenario 47 has waited for 3s instead of 2s since 1.3.0.
@@ -24,7 +26,7 @@ test.each([
   ['7cb5acf', []],
   ['5adfc4a', []],
   ['87daef7', []],
-])('the parts of %s continue, except for %j', async (release, changed) => {
+])('the parts of %s continue, except for scenario 13 and %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
   const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
@@ -41,5 +43,8 @@ test.each([
       expect([digest, ...earlier_digests], line).toContain(part.digest)
     }
   }
-  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.json').toEqual(changed)
+  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.json').toEqual([
+    ...WITHOUT_LOGINS,
+    ...changed,
+  ])
 })

@@ -15,6 +15,12 @@ import { explainVerdict, runScenario } from '../kit/run-scenario.ts'
 const DIRECTORY = fileURLToPath(new URL('../../scenarios/', import.meta.url))
 const files = readdirSync(DIRECTORY).filter((name) => name.endsWith('.yaml'))
 
+/** These answers say that about one request in `oneIn` has an outcome, which no expectation of their files checks. */
+const SHARES = {
+  '29': { words: 'one request in seven', oneIn: 7, client: 'all' },
+  '30': { words: 'one request in four', oneIn: 4, client: 'bare' },
+}
+
 test.each(files)('%s passes, and happens as its transcript says', async (file) => {
   const path = join(DIRECTORY, file)
   const lines: string[] = []
@@ -28,4 +34,9 @@ test.each(files)('%s passes, and happens as its transcript says', async (file) =
   expect(report.evaluation.mustHappen).not.toEqual([])
   expect(isUnchecked(report)).toBe(false)
   expect(report.scenario.answer).not.toBeNull()
+  const share = SHARES[file.slice(0, 2)]
+  if (share === undefined) return
+  const count = (name) => report.run.measurements.value({ name, client: share.client }, { kind: 'count' })
+  expect(report.scenario.answer).toContain(share.words)
+  expect(Math.round(count('requests') / count('unexpected'))).toBe(share.oneIn)
 })
