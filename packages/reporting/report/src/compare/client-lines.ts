@@ -62,6 +62,8 @@ export function clientLines(report: ComparisonReport, style: TextStyle): readonl
 export const clientRows = ({ results, scenario }: ComparisonReport): readonly ClientRow[] =>
   clientResults(results, scenario).map((result) => ({
     client: result.client,
+    program: result.program,
+    safe_with: result.safeWith,
     failed_share: failedShare(result.asItComes),
     old_value_share: oldValueShare(result.asItComes),
     setting: result.setting,
@@ -71,6 +73,9 @@ export const clientRows = ({ results, scenario }: ComparisonReport): readonly Cl
 
 export interface ClientRow {
   readonly client: string
+  /** The client's name for `--client`. */
+  readonly program: ClientResult['program']
+  readonly safe_with: ClientResult['safeWith']
   readonly failed_share: number
   readonly old_value_share: number
   /** The setting that could help this client, or null if it has none. */
