@@ -63,6 +63,7 @@ export {
   breakPoints,
   isSampleTooSmall,
   nextValues,
+  type BreakPoint,
   type BreakPointKind,
   type CurvePoint,
   type Range,

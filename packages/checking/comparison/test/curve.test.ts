@@ -49,6 +49,11 @@ describe('nextValues', () => {
     expect(nextValues(range(5000, 6000), [first, { ...first, x: 5100, ...change }])).toEqual(values)
   })
 
+  it('halves a step at which jobs start to read stale values', () => {
+    const clean = { x: 0, failedShare: 0, oldValueShare: 0 }
+    expect(nextValues(range(0, 1000), [clean, { ...clean, x: 100, oldValueShare: 0.01 }])).toEqual([50])
+  })
+
   it('ends, stays in its range, and never repeats a value', () => {
     const bound = fc.integer({ min: 0, max: 100_000 })
     fc.assert(
@@ -79,20 +84,20 @@ describe('breakPoints', () => {
 
   it('finds the last value without a failed job, and where half of them fail', () => {
     expect(breakPoints(points(0, 0, 0, 0.25, 0.75, 1))).toEqual([
-      { kind: 'stops-being-enough', x: 2000 },
-      { kind: 'half-of-jobs-fail', x: 3500 },
+      { kind: 'stops-being-enough', x: 2000, between: [2000, 3000] },
+      { kind: 'half-of-jobs-fail', x: 3500, between: [3000, 4000] },
     ])
   })
 
   it('does not guess where half of them fail between two values that are far apart', () => {
-    expect(breakPoints(points(0, 0.99, 1))).toEqual([{ kind: 'stops-being-enough', x: 0 }])
+    expect(breakPoints(points(0, 0.99, 1))).toEqual([{ kind: 'stops-being-enough', x: 0, between: [0, 1000] }])
     const near = [0, 1000, 1010, 3000].map((x) => ({ x, failedShare: x > 1000 ? 1 : 0, oldValueShare: 0 }))
-    expect(breakPoints(near)).toContainEqual({ kind: 'half-of-jobs-fail', x: 1005 })
+    expect(breakPoints(near)).toContainEqual({ kind: 'half-of-jobs-fail', x: 1005, between: [1000, 1010] })
   })
 
   it('finds the lowest value at which a job reads an old value', () => {
     const old = [0, 0.1, 0].map((oldValueShare, at) => ({ x: at * 1000, failedShare: 0, oldValueShare }))
-    expect(breakPoints(old)).toEqual([{ kind: 'old-values', x: 1000 }])
+    expect(breakPoints(old)).toEqual([{ kind: 'old-values', x: 1000, between: [0, 1000] }])
   })
 
   it('tells a mitigation that never helps from one that always does', () => {

@@ -34,6 +34,7 @@ import {
 import {
   AXIS_KEYS,
   breakPointTexts,
+  describeChargedLogin,
   CLIENT_COLUMNS,
   clientCells,
   listExclusions,
@@ -42,6 +43,7 @@ import {
   comparisonJson,
   curvesOf,
   listFullSpans,
+  listUnknownSpans,
   listSweepGaps,
   nameCurves,
   describeKeptLags,
@@ -222,7 +224,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     advice: null,
     clients: null,
     main: [],
-    exclusions: listSweepGaps(sweep),
+    exclusions: [...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
     hasHandOver:
       scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
       sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),
@@ -248,6 +250,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
         limit: null,
         picture: null,
         fullSpans: listFullSpans({ mitigation, points }, axis),
+        unknownSpans: listUnknownSpans({ mitigation, points }, axis),
         curve: points.map((point) => ({
           at: point[AXIS_KEYS[axis]] ?? 0,
           failed: point.row.failed_share,

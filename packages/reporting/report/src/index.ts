@@ -11,6 +11,7 @@ export {
   AXIS_KEYS,
   curvesOf,
   listFullSpans,
+  listUnknownSpans,
   SWEEP_MODEL,
   sweepJson,
   type Shard,
@@ -21,7 +22,7 @@ export {
 } from './sweep/sweep-json.ts'
 export { sweepCsv } from './sweep/sweep-csv.ts'
 export { describeKeptLags, listKeptLags } from './sweep/kept-lags.ts'
-export { breakPointTexts, listSweepGaps, nameCurves, sweepText } from './sweep/sweep-text.ts'
+export { breakPointTexts, describeChargedLogin, listSweepGaps, nameCurves, sweepText } from './sweep/sweep-text.ts'
 export { figureRow, type FigureRow } from './compare/comparison-rows.ts'
 export { createConditionCase, createUncheckedCase, junitXml, type Case, type JunitSuite } from './run/junit.ts'
 export { compareCommand, fuzzCommand, needsLagFlag, reproCommand } from './repro-command.ts'

@@ -61,8 +61,11 @@ const roundTo = (precision: number, value: number): number => Math.round(value /
 
 function bends(a: CurvePoint, b: CurvePoint): boolean {
   const startsToFail = (a.failedShare === 0) !== (b.failedShare === 0)
+  // The end of stale reads is not refined, because they usually end only where the jobs fail instead.
+  const startsToReadStale = a.oldValueShare === 0 && b.oldValueShare > 0
   return (
     startsToFail ||
+    startsToReadStale ||
     Math.abs(a.failedShare - b.failedShare) > FAILED_STEP ||
     Math.abs(a.oldValueShare - b.oldValueShare) > OLD_VALUE_STEP
   )
@@ -95,6 +98,8 @@ export type BreakPointKind = 'stops-being-enough' | 'never-enough' | 'half-of-jo
 export interface BreakPoint {
   readonly kind: BreakPointKind
   readonly x: number
+  /** The two points between which the curve breaks. They are absent if it has broken at its first point. */
+  readonly between?: readonly [number, number]
 }
 
 /**
@@ -102,11 +107,14 @@ export interface BreakPoint {
  */
 export function breakPoints(points: readonly CurvePoint[]): readonly BreakPoint[] {
   const sorted = points.toSorted((a, b) => a.x - b.x)
-  const old = sorted.find(({ oldValueShare }) => oldValueShare > 0)
+  const oldAt = sorted.findIndex(({ oldValueShare }) => oldValueShare > 0)
+  const [old, fresh] = [sorted[oldAt], sorted[oldAt - 1]]
   const full = sorted.find(({ isFull }) => isFull === true)
   return [
     ...failurePoints(sorted),
-    ...(old === undefined ? [] : [{ kind: 'old-values', x: old.x } as const]),
+    ...(old === undefined
+      ? []
+      : [{ kind: 'old-values', x: old.x, ...(fresh && { between: [fresh.x, old.x] as const }) } as const]),
     ...(full === undefined ? [] : [{ kind: 'node-full', x: full.x } as const]),
   ]
 }
@@ -117,8 +125,10 @@ function failurePoints(sorted: readonly CurvePoint[]): readonly BreakPoint[] {
   if (first === undefined) return []
   const half = crossing(sorted, 0.5)
   return [
-    before === undefined ? { kind: 'never-enough', x: first.x } : { kind: 'stops-being-enough', x: before.x },
-    ...(half === null ? [] : [{ kind: 'half-of-jobs-fail', x: half } as const]),
+    before === undefined
+      ? { kind: 'never-enough', x: first.x }
+      : { kind: 'stops-being-enough', x: before.x, between: [before.x, first.x] },
+    ...(half === null ? [] : [{ kind: 'half-of-jobs-fail', ...half } as const]),
   ]
 }
 
@@ -132,7 +142,7 @@ const FAILED_STEP_MAX = 0.5
  * Returns where the share of failed jobs first rises to `share`. Returns null if it never does, is there from the
  * start, or rises steeply between two points that are far apart.
  */
-function crossing(sorted: readonly CurvePoint[], share: number): number | null {
+function crossing(sorted: readonly CurvePoint[], share: number): Omit<BreakPoint, 'kind'> | null {
   const at = sorted.findIndex(({ failedShare }) => failedShare >= share)
   const above = sorted[at]
   const below = sorted[at - 1]
@@ -141,5 +151,5 @@ function crossing(sorted: readonly CurvePoint[], share: number): number | null {
   const isSteep = above.failedShare - below.failedShare > FAILED_STEP_MAX
   if (isSteep && above.x - below.x > NEAR * range) return null
   const part = (share - below.failedShare) / (above.failedShare - below.failedShare)
-  return below.x + part * (above.x - below.x)
+  return { x: below.x + part * (above.x - below.x), between: [below.x, above.x] }
 }

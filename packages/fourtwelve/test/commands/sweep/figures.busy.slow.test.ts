@@ -69,6 +69,14 @@ it('draws the costs instead of the outcomes if no job fails', async () => {
   expect(await draw('none,batch')).toBe('Failed jobs and stale reads')
 })
 
+it('claims nothing for the lags between a clean point and a harmed one', async () => {
+  const { out, files } = await call('sweep s.yaml --over lag=10ms,1016ms --only none --report r.html')
+  expect(out).toMatch(/^none {2}· +█$/m)
+  expect(out).toContain('An empty part of a curve was not simulated.')
+  expect(out).toContain('jobs begin to fail between 10ms and 1.016s of lag')
+  expect(files.get('r.html')).toContain('>not simulated</text>')
+})
+
 it('keeps the curves of a shard that began before a mitigation applied', async () => {
   const [first, second] = [await call(`${SWEEP} --json --shard 1/2`), await call(`${SWEEP} --json --shard 2/2`)]
   const older = { release: '1.8.0', mitigations: ['none'], not_applicable: ['batch', 'sleep'] }

@@ -97,6 +97,8 @@ export interface ComparedRow extends RowFigures {
   readonly curve: readonly CurvePoint[]
   /** The parts of a sweep's range in which a node is full. */
   readonly fullSpans?: readonly Pick<Range, 'from' | 'to'>[]
+  /** The parts of a sweep's range that lie between two points with different outcomes. */
+  readonly unknownSpans?: readonly Pick<Range, 'from' | 'to'>[]
 }
 
 export interface RowPicture {

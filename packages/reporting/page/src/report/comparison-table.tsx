@@ -154,6 +154,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
               data={state.data}
               points={curve}
               fullSpans={row.fullSpans}
+              unknownSpans={row.unknownSpans}
               range={range}
               name={mitigation}
               width={width}

@@ -31,12 +31,15 @@ const placeOn = ({ from, to }: Range, at: number, width: number): number => ((at
 
 const CURVE_HEIGHT = 44
 const FULL_LABEL_WIDTH = 90
+/** The points at the ends of an unknown span keep this many pixels, so that their outcomes stay visible. */
+const POINT_WIDTH = 3
 const COST_LABEL_WIDTH = 160
 
 interface CurveProps {
   readonly data: ComparisonData
   readonly points: readonly CurvePoint[]
   readonly fullSpans: ComparedRow['fullSpans']
+  readonly unknownSpans: ComparedRow['unknownSpans']
   readonly range: Range
   readonly name: string
   readonly width: number
@@ -44,7 +47,16 @@ interface CurveProps {
   readonly onOpen: ((at: number) => void) | null
 }
 
-export function Curve({ data, points, fullSpans = [], range, name, width, onOpen }: CurveProps): JSX.Element {
+export function Curve({
+  data,
+  points,
+  fullSpans = [],
+  unknownSpans = [],
+  range,
+  name,
+  width,
+  onOpen,
+}: CurveProps): JSX.Element {
   const { hasOutcomes, hasCosts } = chooseCharts(data, points)
   const costsTop = hasOutcomes ? CURVE_HEIGHT : 0
   const height = costsTop + (hasCosts ? COST_LINES_HEIGHT : 0)
@@ -70,6 +82,20 @@ export function Curve({ data, points, fullSpans = [], range, name, width, onOpen
       {hasOutcomes ? (
         <OutcomeAreas id={`curve-${name.replaceAll(/\W+/g, '-')}`} points={placed} top={0} height={CURVE_HEIGHT} />
       ) : null}
+      {(hasOutcomes ? unknownSpans : []).map(({ from, to }) => {
+        const [left, right] = [placeOn(range, from, width) + POINT_WIDTH, placeOn(range, to, width) - POINT_WIDTH]
+        return right <= left ? null : (
+          <g key={from} class="unknown">
+            <title>not simulated</title>
+            <rect x={left} width={right - left} height={CURVE_HEIGHT} fill="var(--soft)" />
+            {right - left < FULL_LABEL_WIDTH ? null : (
+              <text x={(left + right) / 2} y="30" font-size="12" text-anchor="middle" fill="var(--ink)">
+                not simulated
+              </text>
+            )}
+          </g>
+        )
+      })}
       {fullSpans.map(({ from, to }) => {
         const [left, right] = [placeOn(range, from, width), placeOn(range, to, width)]
         return (

@@ -157,6 +157,7 @@ function describeServers(scenario: Workload, dialect: Dialect): readonly string[
   return dialect.name === 'vault' ? [] : [`${dialect.product} (--dialect)`]
 }
 
+export const LOGIN_ASSUMPTION = 'logins with'
 const LOGIN_NAMES = { approle: 'AppRole', jwt: 'JWT' } as const
 
 /** Names the auth method whose CPU time each login is charged, if the service times decide that instead of the path. */
@@ -186,7 +187,7 @@ export function listAssumptions(scenario: Workload): readonly string[] {
     `${join(clients.map(({ routing }) => ROUTING_TEXTS[routing.kind]))} (--balancing)`,
     `an active node with ${speed} and ${activeBusy === 0 ? 'no' : percent(activeBusy)} other load (--active-busy)`,
     describeClientDelay(scenario),
-    ...(login === null ? [] : [`logins with ${login} (--set server.service_time)`]),
+    ...(login === null ? [] : [`${LOGIN_ASSUMPTION} ${login} (--set server.service_time)`]),
   ]
 }
 

@@ -5,10 +5,11 @@
  * joined result of all shards is the result of one machine.
  */
 
-import { breakPoints, type AxisName, type BreakPointKind } from '@fourtwelve/comparison'
+import { AXES, breakPoints, type AxisName, type BreakPoint, type BreakPointKind } from '@fourtwelve/comparison'
 import { findUnmetByAny, type Unmet } from '@fourtwelve/scenario'
 import { count } from '@fourtwelve/text'
-import { addOutdatedShares, formatLagMs, type FigureRow, type SituationFigures } from '../compare/comparison-rows.ts'
+import { addOutdatedShares, type FigureRow, type SituationFigures } from '../compare/comparison-rows.ts'
+import { nameFullNode } from '../compare/load-text.ts'
 
 export interface SweepJson {
   readonly kind: 'sweep'
@@ -94,7 +95,7 @@ export const hasFullNode = (row: SweepRow): boolean =>
 interface SweepBreakPoint extends Omit<SweepPoint, 'rows' | 'kept_lags'> {
   readonly mitigation: string
   readonly kind: BreakPointKind
-  /** A description such as `jobs fail above 3.05s of lag`. */
+  /** A description such as `jobs begin to fail between 3.188s and 3.203s of lag`. */
   readonly text: string
 }
 
@@ -168,7 +169,8 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
       oldValueShare: addOutdatedShares(point.row),
       isFull: hasFullNode(point.row),
     }))
-    return breakPoints(measured).map(({ kind, x }): SweepBreakPoint => {
+    return breakPoints(measured).map((found): SweepBreakPoint => {
+      const { kind, x } = found
       // An interpolated number of standbys is rounded up to an integer.
       const value = head.axis === 'standbys' ? Math.ceil(x) : Math.round(x * 100) / 100
       return {
@@ -181,7 +183,7 @@ function breakPointsOf(head: SweepHead, points: readonly SweepPoint[]): readonly
         text:
           kind === 'node-full'
             ? describeFullNode(curve, head.axis)
-            : describeBreakPoint(kind, value, measured, head.axis, nameOutdated(curve.map(({ row }) => row))),
+            : describeBreakPoint(kind, found, head.axis, nameOutdated(curve.map(({ row }) => row))),
       }
     })
   })
@@ -208,7 +210,7 @@ export function listFullSpans({ points }: SweepCurve, axis: AxisName): readonly 
 function describeFullNode(curve: SweepCurve['points'], axis: AxisName): string {
   const full = curve.filter(({ row }) => hasFullNode(row))
   const { active_busy: active = 0, standby_busy: standby = 0, max_jobs_per_second: rate } = full[0]?.row ?? {}
-  const node = active >= standby ? 'the active node' : 'a standby'
+  const node = nameFullNode(active, standby)
   if (axis === 'rate') return `${node} is full above ${AXIS_TEXTS.rate(rate ?? 0)}`
   const [first, ...later] = full.map((point) => AXIS_TEXTS[axis](point[AXIS_KEYS[axis]] ?? 0))
   return `${node} is full ${later.length === 0 ? `at ${first}` : `from ${first} to ${later.at(-1)}`}`
@@ -224,34 +226,37 @@ export function nameOutdated(rows: readonly FigureRow[]): string {
   return rows.some(({ old_value: old }) => old > 0) ? 'read an old value or miss a hand-over' : 'miss a hand-over'
 }
 
-/** Points that differ by more than this factor do not show where between them a curve breaks. */
-const WIDE_GAP = 1.25
-
-function describeBreakPoint(
-  kind: JobBreakKind,
-  value: number,
-  points: readonly { readonly x: number }[],
-  axis: AxisName,
-  outdated: string,
-): string {
+function describeBreakPoint(kind: JobBreakKind, { x, between }: BreakPoint, axis: AxisName, outdated: string): string {
   const format = AXIS_TEXTS[axis]
-  const below = points.findLast(({ x }) => x <= value)?.x ?? value
-  const above = points.find(({ x }) => x > value)?.x ?? value
-  const text = BREAK_POINT_TEXTS[kind](format(value), outdated)
-  if (axis === 'standbys' || above <= below * WIDE_GAP) return text
-  if (kind === 'stops-being-enough') return `jobs begin to fail between ${format(below)} and ${format(above)}`
-  return kind === 'half-of-jobs-fail' && value > below ? `${text} (interpolated)` : text
+  if (between === undefined)
+    return `${kind === 'old-values' ? `some ${outdated}` : 'jobs fail'} at ${format(x)} already`
+  const [below, above] = between
+  const from = axis === 'lag' ? AXES.lag.format(below) : String(below)
+  const where = areAdjacent(below, above, axis) ? `at ${format(above)}` : `between ${from} and ${format(above)}`
+  if (kind === 'half-of-jobs-fail') return `failures reach 50% ${where}`
+  return `jobs begin to ${kind === 'old-values' ? outdated : 'fail'} ${where}`
 }
 
-const BREAK_POINT_TEXTS: Readonly<Record<JobBreakKind, (value: string, outdated: string) => string>> = {
-  'stops-being-enough': (value) => `jobs fail above ${value}`,
-  'never-enough': (value) => `jobs fail at ${value} already`,
-  'half-of-jobs-fail': (value) => `half of them fail at ${value}`,
-  'old-values': (value, outdated) => `some ${outdated} from ${value}`,
+/** Returns whether the axis has no value between these two. */
+const areAdjacent = (below: number, above: number, axis: AxisName): boolean => axis === 'standbys' && above - below <= 1
+
+/**
+ * Returns the parts of the axis about which a curve says nothing, because the points on their two sides have different
+ * outcomes. Along the rate, the model knows where a node gets full.
+ */
+export function listUnknownSpans({ points }: SweepCurve, axis: AxisName): readonly { from: number; to: number }[] {
+  const judge = (row: SweepRow): string =>
+    row.failed > 0 ? 'failed' : `${addOutdatedShares(row) > 0} ${axis !== 'rate' && hasFullNode(row)}`
+  return points.flatMap((point, at) => {
+    const next = points[at + 1]
+    if (next === undefined || judge(point.row) === judge(next.row)) return []
+    const [from, to] = [point[AXIS_KEYS[axis]] ?? 0, next[AXIS_KEYS[axis]] ?? 0]
+    return areAdjacent(from, to, axis) ? [] : [{ from, to }]
+  })
 }
 
 const AXIS_TEXTS: Readonly<Record<AxisName, (value: number) => string>> = {
-  lag: (ms) => `${formatLagMs(ms)} of lag`,
+  lag: (ms) => `${AXES.lag.format(ms)} of lag`,
   standbys: (standbys) => count(standbys, 'standby'),
   rate: (rate) => `${rate} jobs a second`,
 }

@@ -3,7 +3,7 @@
 import { BUSY_MAX, type AxisName } from '@fourtwelve/comparison'
 import { JOB_TERMS, count, formatLabeled, formatScreen, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column } from '@fourtwelve/text/table'
-import { jobText } from '../compare/comparison-report.ts'
+import { jobText, LOGIN_ASSUMPTION } from '../compare/comparison-report.ts'
 import { groupByReason } from '../compare/comparison-text.ts'
 import { addOutdatedShares, formatJobTime, formatLagMs, percent } from '../compare/comparison-rows.ts'
 import { applyCurrentWording } from '../released-wording.ts'
@@ -15,6 +15,7 @@ import {
   hasFullNode,
   hasOlderModel,
   listFullSpans,
+  listUnknownSpans,
   nameOutdated,
   type SweepCurve,
   type SweepJson,
@@ -31,6 +32,7 @@ const RIGHT = '·'
 const OLD_VALUE = '░'
 const FULL = '!'
 const OLDER_MODEL = '?'
+const UNKNOWN = ' '
 /** The table has columns for at most this many values of the axis. */
 const VALUES_MAX = 9
 
@@ -82,9 +84,22 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
   const assumed = sweep.assumptions === undefined ? '' : ` Assumed: ${sweep.assumptions.join('; ')}.`
   const allRows = points.flatMap(({ rows }) => rows)
   const isAnyFull = allRows.some(hasFullNode)
+  const charts = Array.from(groups, ([place, group]) => ({
+    place,
+    group,
+    lines: chart(curvesOf(sweep, group), axis, range, style),
+  }))
+  // A line has the name of its mitigation, spaces, and then the cells.
+  const hasGap = charts.some(({ lines }) => lines.slice(0, -1).some((line) => / +\S+ /.test(line)))
   const legend = [
     `${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`,
-    ...(isAnyFull ? [`${FULL} no job fails, but a node is full (--cores sets the size of the servers)`] : []),
+    ...(isAnyFull
+      ? [
+          `${FULL} no job fails, but a node is full (--cores sets the size of the servers)`,
+          ...describeChargedLogin(sweep),
+        ]
+      : []),
+    ...(hasGap ? ['An empty part of a curve was not simulated.'] : []),
     ...(allRows.some((row) => cellOf(row) === OLDER_MODEL)
       ? [`${OLDER_MODEL} all jobs worked in an older model, and it is unknown whether a node is full`]
       : []),
@@ -98,8 +113,8 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
     {
       subject: wrap(`${jobText(sweep.workload)} ${describeKeptLags(sweep)}`.trim()),
       results: [
-        ...[...groups].flatMap(([place, group]) => [
-          [place, ...chart(curvesOf(sweep, group), axis, range, style)],
+        ...charts.flatMap(({ place, group, lines }) => [
+          [place, ...lines],
           ...(isVerbose ? FIGURES.map((figure) => table(figure, curvesOf(sweep, group), axis, style)) : []),
         ]),
         legend.map((line) => style.dim(line)),
@@ -117,6 +132,10 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
     style,
   )
 }
+
+/** Returns a sentence that names the auth method behind the load, if the jobs are charged for one. */
+export const describeChargedLogin = ({ assumptions = [] }: SweepJson): readonly string[] =>
+  assumptions.filter((text) => text.startsWith(LOGIN_ASSUMPTION)).map((text) => `The load is that of ${text}.`)
 
 /** Names the smallest sample, because a rarer failure can go unseen. */
 function describeNone({ points }: SweepJson, mitigations: readonly string[]): string {
@@ -158,7 +177,7 @@ export function listSweepGaps(sweep: SweepJson): readonly string[] {
   ]
 }
 
-/** Maps the name of each curve that has break points to a text such as `jobs fail above 3.05s of lag`. */
+/** Maps the name of each curve that has break points to a text such as `jobs fail at 1s of lag already`. */
 export function breakPointTexts(sweep: SweepJson): ReadonlyMap<string, string> {
   const nameOf = nameCurves(sweep)
   const lines = new Map<string, string[]>()
@@ -201,7 +220,10 @@ function rangeOf(points: readonly SweepPoint[], key: AxisKey): AxisRange {
   return { from: Math.min(...values), to: Math.max(...values) }
 }
 
-/** A line for each mitigation. A cell shows the nearest measured point. */
+/**
+ * Draws a line for each mitigation. A cell shows the nearest measured point, but does not hide a harmed point behind a
+ * clean one. It is empty if it has no point, and lies between two with different outcomes.
+ */
 function chart(
   curves: readonly SweepCurve[],
   axis: AxisName,
@@ -211,14 +233,17 @@ function chart(
   const width = Math.max(...curves.map(({ mitigation }) => mitigation.length)) + 2
   const cells = Math.max(CHART_WIDTH_MIN, Math.min(CHART_WIDTH_MAX, style.columns - width))
   const key = AXIS_KEYS[axis]
+  const findCell = (value: number): number => Math.min(cells - 1, Math.floor(((value - from) / (to - from)) * cells))
   const cellAt = (curve: SweepCurve, cell: number): string => {
     const value = from + ((cell + 0.5) / cells) * (to - from)
     const distance = (point: SweepPoint): number => Math.abs((point[key] ?? 0) - value)
-    const nearest = curve.points.reduce((best, point) => (distance(point) < distance(best) ? point : best))
-    return cellOf(
-      nearest.row,
-      listFullSpans(curve, axis).some((span) => span.from <= value && value <= span.to),
-    )
+    const isIn = (span: AxisRange): boolean => span.from <= value && value <= span.to
+    const own = curve.points.filter((point) => findCell(point[key] ?? 0) === cell)
+    if (own.length === 0 && listUnknownSpans(curve, axis).some(isIn)) return UNKNOWN
+    const harmed = own.filter(({ row }) => row.failed + addOutdatedShares(row) > 0)
+    const shown = harmed.length > 0 ? harmed : own.length > 0 ? own : curve.points
+    const nearest = shown.reduce((best, point) => (distance(point) < distance(best) ? point : best))
+    return cellOf(nearest.row, listFullSpans(curve, axis).some(isIn))
   }
   const [first, last] = [AXIS_VALUES[axis](from), AXIS_VALUES[axis](to)]
   return [
