@@ -25,8 +25,8 @@ it('ends a caption at its limit, or starts it at the left edge if it has no room
 it('gives the cost of the recommendation in three sentences without flags', () => {
   const [, cost = ''] = /<b>Cost:<\/b> ([^<]*)/.exec(HTML) ?? []
   expect(cost.split('. ')).toHaveLength(3)
-  expect(cost).toContain('With 2 cores, the active node is full')
-  expect(HTML).toContain('<summary>More caveats</summary><p>If the active node crashes')
+  expect(cost).toContain('With 2 cores and AppRole, the active node is full')
+  expect(HTML).toContain('<summary>More caveats</summary><p>If it crashes')
   expect(cost).not.toContain('--')
 })
 
