@@ -43,6 +43,12 @@ test.each([
   expect(saved.out).toMatch(/Safe for these jobs|No job failed/)
 })
 
+test('compare does not lengthen the run until the token has expired', async () => {
+  const text = SERVICE.replace(/^steps.*/m, '').replace('[app] }', '[app], ttl: 5s }')
+  const { out } = await runOn(text, 'compare', '--only', 'disable_performance_standby')
+  expect(out).toContain('Safe for these jobs')
+})
+
 test('the file that fuzz writes still saves the token, and shows the failure', async () => {
   const { files } = await runOn(SERVICE, 'fuzz', '--seeds', '1..1', '--jobs', '1')
   const [, shrunk = ''] = [...files].find(([path]) => path.startsWith('failures')) ?? []

@@ -100,15 +100,17 @@ const keepSize = ({ clients, duration }: Scenario, time: number): NonNullable<Wo
 
 /**
  * Whether a scenario's duration must change to give a fair sample. A scenario with faults or steps keeps its duration,
- * because they depend on it. So does one with rare jobs, if its data would expire.
+ * because they depend on it. So does one with rare jobs or a saved token, if its data would expire.
  */
 export function needsFitting(scenario: Scenario): boolean {
-  const { clients, faults, steps, lag } = scenario
+  const { clients, faults, steps, lag, given } = scenario
   const isSteady = clients.every(({ arrival, flowsMax }) => 'count' in arrival && flowsMax === null)
   if (!isSteady || faults.length + steps.length > 0) return false
   const jobs = countJobs(scenario)
   const time = measureArrivalTime(JOBS_MIN, rateOf(scenario) ?? Infinity)
   if (jobs < JOBS_MIN && time > SPARSE_RUN_TIME && !worksAfter(scenario, SPARE_TIME * time)) return false
+  const longest = SPARE_TIME * Math.max(time, CHANGING_LAG_TIME, measureRound(lag))
+  if (given.requests.some(({ save }) => save !== undefined) && !worksAfter(scenario, longest)) return false
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
 }
 
