@@ -1,6 +1,7 @@
 /** Checks histories against invariants. Pure. */
 
 export type { OutcomeCounts } from './facts/outcome.ts'
+export { checksOf } from './calls/path-checks.ts'
 export { createHistoryChecker, INVARIANTS, type HistoryChecker } from './check.ts'
 export { isOfRequest } from './calls/request-writes.ts'
 export { RegisterHistory, type RegisterEnd, type RegisterOperation, type RegisterSummary } from './register-history.ts'

@@ -286,7 +286,13 @@ it.each([
 })
 
 describe('the metrics', () => {
-  const attempt = (value, rest) => ({ result: { kind: 'reply', value }, began: 0, ended: 0, ...rest })
+  const attempt = (value, rest) => ({
+    request: value?.request,
+    result: { kind: 'reply', value },
+    began: 0,
+    ended: 0,
+    ...rest,
+  })
   const finish = (metrics, client, outcome) =>
     metrics.job({ client, outcome, began: 10, ended: 50 }, { waited: 15, missedWrites: 2 })
   function count(record) {

@@ -167,7 +167,7 @@ it('gives no all-clear for a history with stale reads', async () => {
   const files = { 'h.ndjson': recorded.files.get('h.ndjson') ?? '' }
   const html = (await command(['check', 'h.ndjson', '--report', 'r.html'], { files })).files.get('r.html')
   expect(html).toContain('10 reads were stale.')
-  expect(html).toContain('reads a secret: stale value')
+  expect(html).toContain('reads a secret: stale read')
 })
 
 it.each([

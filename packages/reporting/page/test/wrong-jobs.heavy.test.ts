@@ -82,10 +82,10 @@ it('draws the write that a job missed', () => {
   const wrote = recording.requests.find(({ method }) => method === 'POST')?.wrote
   const { flags, zones, marks } = draw(state)
   expect(flags).toMatchObject([{ index: wrote, text: 'missed write' }])
-  expect(marks).toMatchObject([{ kind: 'old', words: 'reads a secret: missed hand-over' }])
+  expect(marks).toMatchObject([{ kind: 'old', words: 'reads a secret: stale read' }])
   expect(marks[0]?.x).toBeLessThan(zones.find(({ lane }) => lane.node === 'n2')?.to ?? 0)
   expect(marks.map((mark) => explainStep(mark, recording))).toEqual([
-    expect.stringMatching(new RegExp(`^n2 has #\\d+ and lacks the write of another job, #${wrote}\\.$`)),
+    expect.stringMatching(new RegExp(`^Stale read: n2 has #\\d+ and lacks the write of another job, #${wrote}\\.$`)),
   ])
 })
 

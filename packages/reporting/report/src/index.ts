@@ -30,7 +30,7 @@ export { formatLatency } from './run/clients-table.ts'
 export { runJson, runJsonLine, paceJson, type PaceJson, type RunJson } from './run/run-json.ts'
 export type { LiveReport, RunReport } from './run/run-report.ts'
 export { runLine, runText } from './run/run-text.ts'
-export { cutLines, fitItems, fitScreen } from './run/fit-screen.ts'
+export { cutLines, fitScreen, fitStepRows } from './run/fit-screen.ts'
 export {
   describeUnchecked,
   isUnchecked,

@@ -41,6 +41,10 @@ export function reply(fields: Partial<StepReply> = {}): StepReply {
     attempts: 1,
     took: micros(700),
     body: null,
+    operation: 1,
+    isWrite: false,
+    marks: [],
+    staleReads: 0,
     ...fields,
   }
 }
@@ -99,7 +103,13 @@ export function threeStepMeasurements(): Measurements {
         },
       },
     } as const
-    measurements.attempt('client', { result, cause: 'first', began: micros(0), ended: micros(0) })
+    measurements.attempt('client', {
+      request: { method: 'GET', path: 'a' },
+      result,
+      cause: 'first',
+      began: micros(0),
+      ended: micros(0),
+    })
     const [began, ended] = [micros(0), micros(status === 200 ? 700 : 50)]
     measurements.operation(
       'client',

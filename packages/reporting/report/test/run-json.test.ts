@@ -45,6 +45,8 @@ describe('the JSON of a run', () => {
       unsupported: null,
       forwarded: null,
       attempts: 1,
+      marks: [],
+      stale_reads: 0,
       took_ms: 0.05,
       note: null,
       verdict: 'pass',

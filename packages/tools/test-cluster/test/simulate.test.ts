@@ -70,7 +70,7 @@ describe('the cluster', () => {
         await fetch(`${url}/v1/secret/data/new`, { method: 'DELETE', headers })
         expect(readCommitted('secret/data/new')).toBeNull()
       })
-    await expect(deleteNew({})).rejects.toThrow('n1  DELETE secret/data/new  204 stale read, stored nothing')
+    await expect(deleteNew({})).rejects.toThrow('n1  DELETE secret/data/new  204 stale read, changed nothing')
     await deleteNew({ switches: { standby_writes: 'forwarded' } })
   })
 

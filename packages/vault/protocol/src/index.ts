@@ -197,10 +197,22 @@ export {
 export {
   ACCESSED_KEYS_MAX,
   digestKey,
+  lacksIndex,
   missesWrite,
   readAccess,
   sharesKey,
   StaleReads,
   type StorageAccess,
 } from './stale-reads.ts'
+export {
+  describeResponse,
+  findHarm,
+  HARM_WORDS,
+  markStaleRead,
+  nameMarks,
+  NO_MARKS,
+  type Harm,
+  type ResponseMark,
+} from './response-marks.ts'
+export { formatWithoutTokens, hideTokens } from './hide-tokens.ts'
 export { findStatusOfPath, isUnprintable } from './request-path.ts'

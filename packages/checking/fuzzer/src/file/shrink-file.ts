@@ -105,7 +105,7 @@ function describe({ best: { conditions, file }, broken, subject }: Search): stri
   const lowest = min > 0 && findHighestLag(conditions) === min ? ' (the lowest that was tried)' : ''
   const detail = broken.detail.replace(/\.$/, '')
   // Explain a 412 or a stale read at a lag of 0s: replication still takes a moment, and a request can be quicker.
-  const race = /\b(?:412|old)\b/.test(`${broken.harm} ${detail}`)
+  const race = /\b(?:412|old|lacked the write)\b/.test(`${broken.harm} ${detail}`)
     ? ' Even without lag, a write takes a moment to reach a standby.'
     : ''
   if (first === undefined) return `It takes no lag and no fault to ${broken.harm}: ${detail}.${race}`

@@ -1,12 +1,15 @@
 /** Runs a user's scenario once, and reports which of its expectations broke, and how. */
 
 import {
+  describeResponse,
+  HARM_WORDS,
   isReadMethod,
   type CallRecord,
   type HistoryRecord,
   type JsonObject,
   type Micros,
   type NodeId,
+  type ResponseMark,
 } from '@fourtwelve/protocol'
 import {
   formatMeasuredTime,
@@ -189,26 +192,34 @@ const HARMS: Readonly<Record<JobOutcome, string>> = {
 }
 
 function describeJob(
-  { client, outcome, operations, wrongOperation }: FinishedJob,
+  { client, outcome, operations, wrongOperation = 0, marks, harm: kind = 'stale-read' }: FinishedJob,
   byOperation: ReadonlyMap<number, Attempt>,
   { clients }: Scenario,
 ): JobFailure {
   const [written = client] = clients.filter(({ name }) => name === client).map(getWrittenName)
   const route = operations.flatMap((operation) => byOperation.get(operation)?.node ?? [])
-  const attempt = byOperation.get(wrongOperation ?? 0)
-  const harm = `make a job of ${client} ${HARMS[outcome]}`
+  const attempt = byOperation.get(wrongOperation)
+  const harm = `make a job of ${client} ${kind === 'stale-read' ? HARMS[outcome] : HARM_WORDS[kind].present}`
   return {
     outcome,
     harm,
-    detail: attempt === undefined ? 'it lacks a value to send' : describeAttempt(attempt, outcome),
+    detail:
+      attempt === undefined
+        ? 'it lacks a value to send'
+        : describeAttempt(attempt, outcome, marks?.get(wrongOperation) ?? []),
     // Digits are removed from the path, because it may contain the job's number, which changes during shrinking.
     symptom: `${harm} ${attempt?.method} ${attempt?.path.replaceAll(/\d+/g, '')} ${attempt?.status}`,
     job: { client: written, route },
   }
 }
 
-function describeAttempt({ method, path, node, status, errors, attempt }: Attempt, outcome: JobOutcome): string {
+function describeAttempt(
+  { method, path, node, status, errors, attempt }: Attempt,
+  outcome: JobOutcome,
+  marks: readonly ResponseMark[],
+): string {
   const request = `${method} ${path}`
+  if (marks.some((mark) => mark !== 'stale-read')) return `${request} gets ${status} (${describeResponse(marks, node)})`
   if (outcome !== 'failed') return `${node} answers ${request} with stale data`
   const reason = errors.length === 0 ? '' : ` (${joinErrors(errors)})`
   const response = status === 0 ? 'no response' : `${status}${reason}`

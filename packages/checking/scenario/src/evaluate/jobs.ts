@@ -5,7 +5,16 @@
  * Invariant: a job has exactly one outcome, the worst that applies.
  */
 
-import { micros, type Micros, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  findHarm,
+  markStaleRead,
+  micros,
+  textsOf,
+  type Harm,
+  type Micros,
+  type ResponseMark,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
 import { hasResult, judgeBuilt, judgeResponse, type Exchange } from './judge-read.ts'
 import { explainNewToken } from './explain-failure.ts'
@@ -33,6 +42,12 @@ export interface FinishedJob {
    * its `expect`, lacked a value that the job had to save, or used a new token without an index.
    */
   readonly failure?: string | undefined
+  /** `error` is the response that made the job fail. Its status is 0 if there was no response. */
+  readonly error?: { readonly status: number; readonly errors: readonly string[] } | undefined
+  /** `harm` says what the outcome `old-value` has meant for this job, and is undefined for the other outcomes. */
+  readonly harm?: Harm | undefined
+  /** `marks` has the marks of each operation whose last response has any. */
+  readonly marks?: ReadonlyMap<number, readonly ResponseMark[]> | undefined
 }
 
 /** Records what a running job has done so far, and tracks its outcome. */
@@ -50,6 +65,8 @@ export class JobRecord {
   #outcome: JobOutcome = 'right'
   #wrongOperation: number | undefined
   #failure: string | undefined
+  #error: FinishedJob['error']
+  #marks: Map<number, readonly ResponseMark[]> | undefined
   /**
    * The number of reads whose node lacked a write that the job depends on, including reads that happened to return the
    * right value anyway.
@@ -76,6 +93,10 @@ export class JobRecord {
    */
   operation(request: VaultRequest, end: OperationEnd, isSuccess: boolean, submitsHanded: boolean = false): void {
     this.#operations.push(end.operation)
+    if (!isSuccess && this.#outcome !== 'failed') {
+      const reply = end.last?.kind === 'reply' ? end.last.value.reply : null
+      this.#error = { status: reply?.status ?? 0, errors: textsOf(reply?.body?.['errors']) }
+    }
     if (end.last?.kind !== 'reply') return isSuccess ? undefined : this.failed()
     const exchange = { request, ...end.last.value }
     if (!isSuccess) {
@@ -90,6 +111,16 @@ export class JobRecord {
     if (own !== 'fresh' || handed !== 'fresh') this.missedWrites += 1
     if (own === 'old' || (own === 'same-value' && this.#isStrict)) this.#worsen('old-value')
     if (handed !== 'fresh') this.#worsen('missed-hand-over')
+    // A real server does not report what it has read, so only this job's comparison of versions finds its stale reads.
+    if (this.#wrongOperation !== end.operation || this.#marks?.has(end.operation) === true) return
+    const { reply, served } = exchange
+    const isBuilt = served.builtFrom !== undefined
+    this.mark(end.operation, isBuilt ? ['outdated-role'] : markStaleRead(request.method, request.path, reply.status))
+  }
+
+  /** Records the marks of an operation's last response. Call this before passing the operation to `operation`. */
+  mark(operation: number, marks: readonly ResponseMark[]): void {
+    if (marks.length > 0) (this.#marks ??= new Map()).set(operation, marks)
   }
 
   /**
@@ -131,6 +162,9 @@ export class JobRecord {
       operations: this.#operations,
       wrongOperation: this.#wrongOperation,
       failure: this.#failure,
+      error: this.#error,
+      harm: this.#outcome === 'old-value' ? findHarm(this.#marks?.get(this.#wrongOperation ?? 0)) : undefined,
+      marks: this.#marks,
     }
   }
 

@@ -11,19 +11,22 @@ import {
   micros,
   MICROS_PER_SECOND,
   missesWrite,
+  NO_MARKS,
   ONLY_CLUSTER,
-  StaleReads,
   sumBy,
   textsOf,
   type ClusterName,
+  type Harm,
   type HistoryRecord,
   type Micros,
   type NodeId,
+  type ResponseMark,
   type ServedReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { rejectionReason } from './check-reply.ts'
 import { FlowSteps } from './flow-steps.ts'
+import { ResponseMarker } from './mark-responses.ts'
 import { Latencies } from './latencies.ts'
 import type { FinishedJob, JobRecord } from './jobs.ts'
 import type { Aggregate, MetricReference } from '../model/metric-expression.ts'
@@ -100,7 +103,8 @@ export class Measurements {
   readonly flowSteps: FlowSteps = new FlowSteps()
   /** Maps each client that repeats its flow to the number of jobs that it has started, and the time that this took. */
   readonly arrivals: Map<string, { readonly jobs: number; readonly time: number }> = new Map()
-  readonly #staleReads = new StaleReads()
+  readonly #marker = new ResponseMarker()
+  readonly #harms = new Map<string, Map<Harm, number>>()
   readonly #injections = new Map<PlannedFault, Injection>()
   #missedWrites = 0
   #lastJobEnd = micros(0)
@@ -117,12 +121,17 @@ export class Measurements {
         this.#wholes.set(client.name, this.#wholes.get(getWrittenName(client)) ?? newTally())
   }
 
-  /** Counts a finished attempt of an operation. `inFlow` is omitted if the request belongs to a step. */
-  attempt(client: string, { result, cause, began, ended }: Attempt, inFlow?: FlowPlace): void {
-    let isStale = false
+  /** Counts a finished attempt, and returns its marks. `inFlow` is omitted if the request belongs to a step. */
+  attempt(
+    client: string,
+    { request: sent, result, cause, began, ended }: Attempt,
+    inFlow?: FlowPlace,
+  ): readonly ResponseMark[] {
+    const marks =
+      result.kind === 'reply' ? this.#marker.mark({ request: sent, ...result.value }, began, ended) : NO_MARKS
+    const isStale = marks.includes('stale-read')
     if (result.kind === 'reply') {
       const { reply, served } = result.value
-      isStale = this.#staleReads.add(served, reply.status, began, ended)
       this.#explain(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
@@ -152,6 +161,7 @@ export class Measurements {
       if (served.forwarded !== null) counts.forwarded += 1
       if (textsOf(reply.body?.['warnings']).length > 0) counts.warnings += 1
     }
+    return marks
   }
 
   /** Counts the reads that lacked a write which their job depends on, even where the value happened to be the same. */
@@ -173,9 +183,10 @@ export class Measurements {
     }
   }
 
-  job({ client, outcome, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
+  job({ client, outcome, harm, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
     this.#missedWrites += missedWrites
     this.#lastJobEnd = ended
+    if (harm !== undefined) this.harms(client).set(harm, (this.harms(client).get(harm) ?? 0) + 1)
     for (const { counts, jobTimes } of this.#tallies(client)) {
       counts.jobs += 1
       if (outcome === 'failed') counts.failed_jobs += 1
@@ -184,6 +195,11 @@ export class Measurements {
       if (outcome === 'missed-hand-over') counts.missed_hand_over_jobs += 1
       if (outcome !== 'right') counts.wrong_jobs += 1
     }
+  }
+
+  /** Splits the `old_value_jobs` of a client by what has happened to them. */
+  harms(client: string): Map<Harm, number> {
+    return getOrCreate(this.#harms, client, () => new Map())
   }
 
   /** Counts an injected fault. `isEnding` is true if it only ends an earlier fault. */
@@ -215,7 +231,7 @@ export class Measurements {
     this.replicationLag.observe(record)
     const { counts } = this.#all
     if (record.kind === 'lead' && record.t > 0) counts.elections += 1
-    if (record.kind === 'renumber') this.#staleReads.clear()
+    if (record.kind === 'renumber') this.#marker.clear()
     if (record.kind !== 'entry') return
     counts.wal_entries += 1
     counts.storage_writes += record.keys

@@ -86,6 +86,7 @@ export interface OperationEnd {
 type AttemptCause = 'first' | 'retry' | 'redirect'
 
 export interface Attempt {
+  readonly request: VaultRequest
   readonly result: SendResult
   readonly cause: AttemptCause
   readonly began: Micros
@@ -146,7 +147,7 @@ export function runOperation(
     const finishThis = (result: SendResult): void => {
       finish = null
       if (isRecorded) cluster.record(replyRecord(cluster.now(), { id, request }, result))
-      onAttempt({ result, cause, began: sent, ended: cluster.now() })
+      onAttempt({ request, result, cause, began: sent, ended: cluster.now() })
     }
     finish = finishThis
     cluster.send(node, id, request, (result) => {

@@ -1,7 +1,7 @@
 /** Runs one job by sending the requests of a client's flow one after another. */
 
 import type { Cluster } from '@fourtwelve/runtime-contract'
-import { isSuccessStatus, micros, type Micros } from '@fourtwelve/protocol'
+import { isSuccessStatus, micros, NO_MARKS, type Micros } from '@fourtwelve/protocol'
 import { checkReply, findMissedLimit } from '../evaluate/check-reply.ts'
 import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
@@ -102,13 +102,14 @@ export function runJob(
     const expect = expectationOf(template, saved)
     const name = template.cluster ?? load.cluster
     const node = template.node ?? (load.retriesOnSameNode === true ? route(name) : null)
+    let marks = NO_MARKS
     runOperation(
       cluster,
       counters,
       sender,
       () => node ?? route(name),
       request,
-      (attempt) => measurements.attempt(load.name, attempt, { position: at, request, job }),
+      (attempt) => (marks = measurements.attempt(load.name, attempt, { position: at, request, job })),
       (result) => {
         const missing = result.last?.kind === 'reply' ? saveFrom(template, result.last.value.reply, saved) : []
         const failures = expect === null ? [] : checkReply(expect, result, cluster)
@@ -120,6 +121,7 @@ export function runJob(
         measurements.operation(load.name, result, isSuccess)
         const missed = findMissedLimit(expect, result, cluster)
         if (missed !== null) measurements.flowSteps.recordMissedLimit(load.name, at, missed)
+        if (result.last !== null) job.mark(result.operation, marks)
         job.operation(request, result, isSuccess, submitsHanded(template))
         handOver(template, isSuccess)
         then(at + 1)

@@ -8,14 +8,17 @@ import { activeNode, faultTarget, MAX_LAG, type Cluster } from '@fourtwelve/runt
 import {
   clusterOf,
   formatDuration,
+  isReadMethod,
   isSuccessStatus,
   micros,
+  NO_MARKS,
   seconds,
   textsOf,
   type ForwardCause,
   type JsonObject,
   type Micros,
   type NodeId,
+  type ResponseMark,
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { checkReply, findMissedLimit, rejectionReason, type MissedLimit } from '../evaluate/check-reply.ts'
@@ -83,6 +86,13 @@ export interface StepReply {
   readonly attempts: number
   readonly took: Micros
   readonly body: JsonObject | null
+  /** `operation` is the `op` of the request's records in the history. */
+  readonly operation: number
+  /** `isWrite` is true if the request has stored something, unless it is a read, such as that of a leased secret. */
+  readonly isWrite: boolean
+  readonly marks: readonly ResponseMark[]
+  /** `staleReads` counts the attempts that were stale reads, because some clients retry a 404. */
+  readonly staleReads: number
 }
 
 /** The time limit of `wait_until: applied`, which is twice the longest lag that a scenario can configure. */
@@ -212,13 +222,14 @@ export function runSteps(
     const route = (): NodeId => (node = nodeOfRole(step.node, cluster.state()) ?? node)
     const request = requestOf(template, saved, cluster.rootToken)
     const expect = expectationOf(template, saved)
+    const marks: (readonly ResponseMark[])[] = []
     runOperation(
       cluster,
       counters,
       sessionOf(step),
       route,
       request,
-      (attempt) => measurements.attempt(client, attempt),
+      (attempt) => marks.push(measurements.attempt(client, attempt)),
       (ended) => {
         const missing = ended.last?.kind === 'reply' ? saveFrom(template, ended.last.value.reply, saved) : []
         const failures = [
@@ -226,7 +237,7 @@ export function runSteps(
           ...missing.map((path) => `cannot save ${path}: not in the response`),
         ]
         measurements.operation(client, ended, failures.length === 0)
-        const reply = stepReply(client, first, ended)
+        const reply = stepReply(step, first, ended, marks)
         // A response about a feature that is not simulated says nothing about Vault, so the step neither passes nor
         // fails.
         if (reply.unsupported !== null) return end(action, { reply, verdict: 'inconclusive' })
@@ -245,7 +256,13 @@ export function runSteps(
   whenSettled(cluster, () => next(0))
 }
 
-function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {
+/** `marks` has the marks of each attempt. */
+function stepReply(
+  { client, request }: Extract<Step, { kind: 'request' }>,
+  node: NodeId,
+  end: OperationEnd,
+  marks: readonly (readonly ResponseMark[])[],
+): StepReply {
   const served = end.last?.kind === 'reply' ? end.last.value.served : null
   const reply = end.last?.kind === 'reply' ? end.last.value.reply : null
   return {
@@ -263,6 +280,10 @@ function stepReply(client: string, node: NodeId, end: OperationEnd): StepReply {
     attempts: end.attempts,
     took: micros(end.ended - end.began),
     body: reply?.body ?? null,
+    operation: end.operation,
+    isWrite: (served?.lastWritten ?? 0) > 0 && !isReadMethod(request.method),
+    marks: (reply === null ? undefined : marks.at(-1)) ?? NO_MARKS,
+    staleReads: marks.filter((own) => own.includes('stale-read')).length,
   }
 }
 

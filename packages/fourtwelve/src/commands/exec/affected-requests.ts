@@ -1,7 +1,7 @@
 /** Lists the first requests that lag affected or may have, in the columns that `simulate` uses for a failed run. */
 
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { describeStaleRead, type AffectedRequest } from '@fourtwelve/test-cluster'
+import { markStaleRead, MICROS_PER_SECOND, nameMarks } from '@fourtwelve/protocol'
+import type { AffectedRequest } from '@fourtwelve/test-cluster'
 import { showControlCharacters, wrapText } from '@fourtwelve/text'
 
 const EFFECTS = {
@@ -42,7 +42,7 @@ function formatRows(requests: readonly AffectedRequest[], width: number): readon
   return requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken }) => {
     const time = formatTime(sentAt).padStart(formatTime(last.sentAt).length)
     const before = `  ${String(number).padStart(String(last.number).length)}  ${time}  ${node}  ${method} `
-    const named = effect === 'stale' ? describeStaleRead(method) : EFFECTS[effect]
+    const named = effect === 'stale' ? nameMarks(markStaleRead(method, path, status)) : EFFECTS[effect]
     const remarks = [named, hasRootToken ? 'root token' : null, times > 1 ? `${times} times` : null]
     const after = `  ${status} ${remarks.filter((remark) => remark !== null).join(', ')}`.trimEnd()
     const room = Math.max(PATH_LENGTH_MIN, width - before.length - after.length)

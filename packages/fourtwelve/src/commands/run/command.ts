@@ -74,8 +74,8 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       `with --against: the most requests a second to each address (default: ${DEFAULT_RATE}, or less under a quota)`,
       readRate,
     )
-    .option('--steps', 'print only the steps of each file, with all responses, and what was checked')
-    .option('--verbose', 'print all steps, figures, lags and invariants of each scenario')
+    .option('--steps', 'print only the steps of each file, with the status of each response, and what was checked')
+    .option('--verbose', 'print all steps with the data that they read, and all figures, lags and invariants')
     .option('--json', 'print one line of JSON for each file')
     .option('--report <file>', 'write a page that shows the run, and works offline')
     .option('--junit <file>', 'write JUnit XML')

@@ -195,7 +195,7 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
     report,
     lines: digests.lines,
     transcript: `${expected.join('\n')}\n`,
-    recording: recorder?.recording() ?? null,
+    recording: recorder?.recording(report.run.steps) ?? null,
     wrongJobs: collector.list(),
   }
 }

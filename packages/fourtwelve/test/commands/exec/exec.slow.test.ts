@@ -172,7 +172,7 @@ fourtwelve: 4 requests, 0 got a 412, 1 stale read
 })
 
 test.each([
-  ['tried-first', '400\n', 'n1  POST secret/data/new  400 stale read, stored nothing'],
+  ['tried-first', '400\n', 'n1  POST secret/data/new  400 stale read, root token'],
   ['forwarded', '200\n', '0 stale reads'],
 ])('reports the check-and-set of a new secret on a standby with standby_writes=%s', (value, status, line) => {
   const text = `${SEND}

@@ -10,7 +10,7 @@ const CELL = 13.5
 
 const FATES: Readonly<Record<string, { readonly kind: string; readonly words: string; readonly path: string }>> = {
   x: { kind: 'bad', words: 'failed', path: 'M-3 -3L3 3M3 -3L-3 3' },
-  o: { kind: 'old', words: 'read a stale value', path: 'M0 -4.5L4.5 0L0 4.5L-4.5 0z' },
+  o: { kind: 'old', words: 'missed its own write', path: 'M0 -4.5L4.5 0L0 4.5L-4.5 0z' },
   h: { kind: 'old', words: 'missed a hand-over', path: 'M0 -4.2L4.6 3.8H-4.6z' },
   s: { kind: 'old', words: 'had a stale read', path: 'M0 -4.5L4.5 0L0 4.5L-4.5 0z' },
   '.': { kind: 'dot', words: 'succeeded', path: 'M-2.8 0a2.8 2.8 0 1 0 5.6 0a2.8 2.8 0 1 0 -5.6 0' },

@@ -1,6 +1,6 @@
 /** Summarizes the result of a run in a sentence, for the HTML report. */
 
-import { dialectOf } from '@fourtwelve/protocol'
+import { dialectOf, HARM_WORDS } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
 import { listOutdated } from './wrong-words.ts'
 import { countFates, listFates } from './fates.ts'
@@ -8,7 +8,11 @@ import { isRefused, type RecordedJob, type Recording } from '../recording/record
 
 export function resultText(jobs: readonly RecordedJob[], unit: 'job' | 'request'): string {
   const wrong = countFates(listFates(jobs))
-  const outdated = listOutdated(wrong, 'past')
+  const harms = jobs.flatMap(({ harm }) => harm ?? [])
+  const outdated = [
+    ...[...new Set(harms)].map((harm) => `${harms.filter((one) => one === harm).length} ${HARM_WORDS[harm].past}`),
+    ...listOutdated({ ...wrong, oldValue: wrong.oldValue - harms.length }, 'past'),
+  ]
   const all = `${jobs.length} ${unit}s`
   if (wrong.failed > 0) return `${joinWords([`${wrong.failed} of ${all} failed`, ...outdated])}.`
   return outdated.length > 0 ? `None of ${all} failed, but ${joinWords(outdated)}.` : `All ${all} succeeded.`

@@ -1,7 +1,14 @@
 /** A request and its response as text. Invariant: it has no token, only the beginning of one. */
 
 import type { SendResult } from '@fourtwelve/runtime-contract'
-import { inconsistentValues, type JsonObject, type VaultReply, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  formatWithoutTokens,
+  hideTokens,
+  inconsistentValues,
+  type JsonObject,
+  type VaultReply,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 
 export interface ExchangeText {
   readonly request: string
@@ -9,21 +16,10 @@ export interface ExchangeText {
 }
 
 export function exchangeText(request: VaultRequest, result: SendResult): ExchangeText {
-  const hide = (text: string): string =>
-    (request.token ? text.replaceAll(request.token, shorten(request.token)) : text).replaceAll(TOKEN, shorten)
+  const hide = (text: string): string => hideTokens(text, request.token ? [request.token] : [])
   const response = result.kind === 'reply' ? responseText(result.value.reply) : `no response: ${result.reason}`
   return { request: hide(requestText(request)), response: hide(response) }
 }
-
-/** Matches tokens, including those with legacy prefixes. A token that is already shortened does not match. */
-const TOKEN = /\b(?:hv[sbr]\.[\w.-]{5,}|[sbr]\.\w{20}[\w.-]*)/g
-const TOKEN_FIELDS: ReadonlySet<string> = new Set(['client_token', 'token', 'secret_id'])
-const SHOWN_LENGTH = 8
-
-/**
- * Shortens a token to `hvs.CAES…`. A token without the prefix `hv` is hidden entirely, because it may be very short.
- */
-const shorten = (token: string): string => `${token.startsWith('hv') ? token.slice(0, SHOWN_LENGTH) : ''}…`
 
 function requestText(request: VaultRequest): string {
   const { method, path, query, token, index, forward, wrapTtl, body } = request
@@ -73,12 +69,7 @@ export const statusLine = (status: number): string => `${status} ${REASONS[statu
 
 const BODY_LENGTH_MAX = 2_000
 
-const bodyText = (body: JsonObject): string =>
-  limited(
-    JSON.stringify(body, (name, value: unknown) =>
-      TOKEN_FIELDS.has(name) && typeof value === 'string' && value !== '' ? shorten(value) : value,
-    ),
-  )
+const bodyText = (body: JsonObject): string => limited(formatWithoutTokens(body))
 
 const limited = (text: string): string =>
   text.length <= BODY_LENGTH_MAX

@@ -2,13 +2,15 @@
 
 import {
   clusterOf,
+  isSuccessStatus,
   readAccess,
   type DialectName,
   type HistoryRecord,
   type NodeId,
   type ReplyRecord,
+  type ResponseMark,
 } from '@fourtwelve/protocol'
-import type { FinishedJob, OnExchange } from '@fourtwelve/scenario'
+import type { FinishedJob, OnExchange, StepResult } from '@fourtwelve/scenario'
 import { exchangeText } from './exchange-text.ts'
 import { MissedWrites } from './missed-writes.ts'
 import { PrimaryPositions } from './primary-positions.ts'
@@ -21,7 +23,8 @@ export interface Recorder {
   job(job: FinishedJob): void
   /** Records the headers and bodies of a request and its response. Calling this is optional. */
   exchange: OnExchange
-  recording(): Recording
+  /** The results of the run's steps add the marks that their records do not show. */
+  recording(steps?: readonly StepResult[]): Recording
 }
 
 /** What is known of the time before the first record, for a history that starts in the middle. */
@@ -61,10 +64,29 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
   let jobs: RecordedJob[] = []
   const missedWrites = new MissedWrites()
 
+  /** A history shows stale reads, but neither a revoked token nor an outdated role. Those are kept by operation. */
+  const otherMarks = new Map<number, readonly ResponseMark[]>()
+  const addMarks = (operation: number, marks: readonly ResponseMark[]): void => {
+    if (marks.includes('revoked-token') || marks.includes('outdated-role')) otherMarks.set(operation, marks)
+  }
+  const withMarks = (request: RecordedRequest): RecordedRequest => {
+    const marks = otherMarks.get(request.operation)
+    return marks === undefined || !isSuccessStatus(request.status) ? request : { ...request, marks }
+  }
+
   const addJob = (job: FinishedJob): void => {
-    const { client, nth, outcome, operations } = job
+    const { client, nth, outcome, operations, harm = 'stale-read' } = job
+    for (const [operation, marks] of job.marks ?? []) addMarks(operation, marks)
     missedWrites.judge(job)
-    jobs.push({ client, nth, outcome, began: toMs(job.began), ended: toMs(job.ended), operations })
+    jobs.push({
+      client,
+      nth,
+      outcome,
+      began: toMs(job.began),
+      ended: toMs(job.ended),
+      operations,
+      ...(harm !== 'stale-read' && { harm }),
+    })
   }
   const refreshJobs = (): readonly RecordedJob[] => {
     if (listJobs !== undefined) {
@@ -162,7 +184,8 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     exchange(id, request, result) {
       buffer.addText(id, exchangeText(request, result))
     },
-    recording() {
+    recording(steps = []) {
+      for (const { reply } of steps) if (reply !== null) addMarks(reply.operation, reply.marks)
       const { ended, part } = buffer.choosePart()
       return {
         ...(dialect === undefined ? null : { dialect }),
@@ -171,6 +194,7 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
         active,
         faults,
         ...part,
+        requests: part.requests.map(withMarks),
         jobs: jobs.toSorted((a, b) => a.began - b.began || a.nth - b.nth),
         ...(missedWrites.count === 0 ? null : { staleReads: missedWrites.count }),
       }

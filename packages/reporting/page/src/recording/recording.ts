@@ -5,7 +5,17 @@
  * Times are in milliseconds from the start of the run. They are rounded, because a recording is part of a file.
  */
 
-import { clusterOf, countLeading, isBehind, type DialectName, type NodeId } from '@fourtwelve/protocol'
+import {
+  clusterOf,
+  countLeading,
+  isBehind,
+  markStaleRead,
+  NO_MARKS,
+  type DialectName,
+  type Harm,
+  type NodeId,
+  type ResponseMark,
+} from '@fourtwelve/protocol'
 import type { JobOutcome } from '@fourtwelve/scenario'
 import type { ExchangeText } from './exchange-text.ts'
 
@@ -63,6 +73,8 @@ export interface RecordedRequest {
   readonly waitTimedOut?: true
   /** The write that this request missed, if it was a stale read. */
   readonly missed?: MissedWrite
+  /** `marks` is present if the run has found marks that a history does not show. Call `listMarks` to read them. */
+  readonly marks?: readonly ResponseMark[]
   /** The headers and bodies. A history file has none, and keep-texts.ts drops some in a long run. */
   readonly text?: ExchangeText
 }
@@ -94,6 +106,8 @@ export const isSameJob = (a: JobName, b: JobName | undefined): boolean => a.clie
 
 export interface RecordedJob extends JobName {
   readonly outcome: JobOutcome
+  /** `harm` is present if the job has missed its own write in another way than by reading a stale value. */
+  readonly harm?: Harm
   readonly began: number
   readonly ended: number
   readonly operations: readonly number[]
@@ -167,11 +181,17 @@ export const isRefused = ({ status, behind }: RecordedRequest): boolean =>
 /** Tells whether the read lacked a write that its reader needed, or may have needed. */
 export const isOutdated = ({ missed }: RecordedRequest): boolean => missed !== undefined && missed.kind !== 'harmless'
 
+export const listMarks = ({ marks, missed, method, path, status }: RecordedRequest): readonly ResponseMark[] =>
+  marks ?? (missed === undefined ? NO_MARKS : markStaleRead(method, path, status))
+
+/** Returns whether the page highlights a response for its marks. */
+export const isMarked = (request: RecordedRequest): boolean => isOutdated(request) || request.marks !== undefined
+
 export function firstProblem(recording: Recording, job: RecordedJob): number {
   const requests = requestsOf(recording, job)
   const isError = (request: RecordedRequest): boolean =>
     hasFailed(request) || (job.outcome === 'failed' && request.status === 404)
-  return (requests.find(isRefused) ?? requests.find(isError) ?? requests.find(isOutdated))?.began ?? job.began
+  return (requests.find(isRefused) ?? requests.find(isError) ?? requests.find(isMarked))?.began ?? job.began
 }
 
 /** Returns the request whose write a stale read lacked. */

@@ -4,8 +4,8 @@ import { isSuccessStatus } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { formatRunTime, formatTime } from '../frame/format.ts'
 import { keepUnits } from '../frame/keep-units.tsx'
-import { explainStaleRead } from '../timeline/steps.ts'
-import { isOutdated, isRefused, type RecordedRequest } from '../recording/recording.ts'
+import { explainMarks } from '../timeline/steps.ts'
+import { isMarked, isRefused, type RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
 import type { JobPart } from './job-part.ts'
 import { Jump } from './jump.tsx'
@@ -36,10 +36,10 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
               <td>{formatRunTime(request.began, 3)}</td>
               <td>{`${request.method} ${request.path}`}</td>
               <td>{request.node}</td>
-              <td class={isSuccessStatus(request.status) ? (isOutdated(request) ? 'old' : '') : 'bad'}>
+              <td class={isSuccessStatus(request.status) ? (isMarked(request) ? 'old' : '') : 'bad'}>
                 {request.status === 0 ? 'lost' : request.status}
               </td>
-              <td>{keepUnits(explainStaleRead(request, state.recording.value) || explain(request))}</td>
+              <td>{keepUnits(explainMarks(request, state.recording.value) || explain(request))}</td>
             </tr>
           ))}
         </tbody>

@@ -10,7 +10,7 @@ import { listAnswers, type Answer, type AnswerKey } from '../simulator/answers.t
 import {
   firstProblem,
   hasFailed,
-  isOutdated,
+  isMarked,
   isRefused,
   isSameJob,
   requestsOf,
@@ -258,7 +258,7 @@ function findStart(recording: RecordingWithSteps): Place {
   const job = refused === undefined ? worst[0] : jobs[getOwner(refused)]
   if (job !== undefined) return { job: jobs.indexOf(job), at: firstProblem(recording, job) }
   const owned = requests.filter(({ operation }) => owners.has(operation))
-  const request = owned.find(isOutdated) ?? owned.find(isRefused) ?? owned.find(hasFailed)
+  const request = owned.find(isMarked) ?? owned.find(isRefused) ?? owned.find(hasFailed)
   if (request !== undefined) return { job: getOwner(request), at: request.began }
   const first = Math.max(
     0,

@@ -3,6 +3,7 @@
  * mitigation in the timeline.
  */
 
+import { HARM_WORDS } from '@fourtwelve/protocol'
 import { batch } from '@preact/signals'
 import type { JSX } from 'preact'
 import { formatLag, formatTime } from '../frame/format.ts'
@@ -123,7 +124,7 @@ function Fate({
   const time = formatTime(found.ended - found.began)
   const texts = {
     right: `done in ${time}`,
-    'old-value': 'read a stale value',
+    'old-value': HARM_WORDS[found.harm ?? 'stale-read'].past,
     'missed-hand-over': 'missed a hand-over',
     failed: `failed after ${time}`,
   }

@@ -13,7 +13,7 @@ import {
   type Cause,
 } from '../recording/problems.ts'
 import { createRecorder } from '../recording/recorder.ts'
-import { isOutdated, isRefused, type Recording } from '../recording/recording.ts'
+import { isMarked, isOutdated, isRefused, type Recording } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
 import { refusedText, resultText } from '../frame/result-text.ts'
 import { listInjected, listSuspects, removeFaults, type FaultEntry } from './suspects.ts'
@@ -101,12 +101,12 @@ function record(scenario: Scenario): Recording {
   return recorder.recording()
 }
 
-const showsLag = ({ requests }: Recording): boolean => requests.some((each) => isRefused(each) || isOutdated(each))
+const showsLag = ({ requests }: Recording): boolean => requests.some((each) => isRefused(each) || isMarked(each))
 
 /**
- * Returns the scenario without lag, its recording, and a sentence for each simulation. Even at a lag of 0, a request can
- * overtake a write that is on the network or a disk. Their delays are removed only if that happens, because they can
- * also cause timeouts.
+ * Returns the scenario without lag, its recording, and a sentence for each simulation. Even at a lag of 0, a request
+ * can overtake a write that is on the network or a disk. Their delays are removed only if that happens, because they
+ * can also cause timeouts.
  */
 function recordWithoutLag(scenario: Scenario): readonly [Scenario, Recording, readonly string[]] {
   const { lag, network, disk, clients } = removeLag(scenario)

@@ -68,7 +68,7 @@ export function simulate({
       onExchange: hasTexts ? recorder.exchange : undefined,
     })
     const totals = totalsOf(run, changed)
-    const recording = recorder.recording()
+    const recording = recorder.recording(run.steps)
     return {
       recording,
       cause: needsCause ? findCause(changed, recording) : null,

@@ -1,12 +1,13 @@
 /** What a job does, step by step, in words. */
 
-import { isSuccessStatus } from '@fourtwelve/protocol'
+import { describeResponse, isSuccessStatus, nameMarks } from '@fourtwelve/protocol'
 import { formatLag, formatTime } from '../frame/format.ts'
 import {
   appliedTime,
   findMissedWrite,
-  isOutdated,
+  isMarked,
   isRefused,
+  listMarks,
   requestsOf,
   type MissedWrite,
   type RecordedRequest,
@@ -38,21 +39,14 @@ export const isLogin = ({ path }: RecordedRequest): boolean => /^auth\/.+\/login
 
 function stepKind(request: RecordedRequest): StepKind {
   if (!isSuccessStatus(request.status)) return 'bad'
-  if (isOutdated(request)) return 'old'
+  if (isMarked(request)) return 'old'
   return request.isForwarded && !isLogin(request) && !isWrite(request) ? 'fwd' : 'ok'
 }
 
 function stepWords(request: RecordedRequest, kind: StepKind, written: ReadonlySet<string>): string {
-  const old = kind === 'old' ? `: ${nameHarm(request)}` : ''
+  const old = kind === 'old' ? `: ${nameMarks(listMarks(request))}` : ''
   if (request.attempt > 1) return `tries again${old}`
   return `${actionOf(request, written)}${old}`
-}
-
-/** A lagging standby that accepts a deletion or a revocation returns no stale value, but changes nothing. */
-function nameHarm({ method, path, missed }: RecordedRequest): string {
-  const isRemoval = method === 'DELETE' || (method !== 'GET' && /\/(?:(?:un)?delete\/|destroy|revoke)/.test(path))
-  if (isRemoval) return 'no effect'
-  return missed?.kind === 'hand-over' ? 'missed hand-over' : 'stale value'
 }
 
 function actionOf(request: RecordedRequest, written: ReadonlySet<string>): string {
@@ -72,8 +66,8 @@ export function explainStep({ kind, request }: Step, recording: Recording): stri
     const later = arrival === null ? '' : `: it arrives ${formatLag(arrival - began)} later`
     return `Needs #${required}, ${node} has #${had}${later}.`
   }
-  if (request.missed !== undefined)
-    return `${kind === 'bad' ? `${status}: ` : ''}${explainStaleRead(request, recording)}`
+  const marked = explainMarks(request, recording)
+  if (marked !== '') return `${kind === 'bad' ? `${status}: ` : ''}${marked}`
   switch (kind) {
     case 'bad':
       if (status === 404 && error === '') return `404: ${node} has #${had}, and no such secret.`
@@ -93,13 +87,19 @@ const MISSED_WORDS: Readonly<Record<MissedWrite['kind'], string>> = {
   unknown: 'a newer write',
 }
 
-export function explainStaleRead(read: RecordedRequest, recording: Recording): string {
+/** Returns a sentence about what lag has done to a response, which is empty if the response has no mark. */
+export function explainMarks(request: RecordedRequest, recording: Recording): string {
+  const text = describeResponse(listMarks(request), request.servedBy, describeMissedWrite(request, recording))
+  return text === '' ? '' : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
+}
+
+function describeMissedWrite(read: RecordedRequest, recording: Recording): string | undefined {
   const { servedBy, node, had, missed } = read
-  if (missed === undefined) return ''
+  if (missed === undefined) return undefined
   const index = findMissedWrite(recording, read)?.wrote ?? 0
   const has = servedBy === node ? ` has #${had} and` : ''
   const lacks = `${servedBy}${has} lacks ${MISSED_WORDS[missed.kind]}${index === 0 ? '' : `, #${index}`}`
-  return missed.kind === 'harmless' ? `${lacks}. That does no harm here.` : `${lacks}.`
+  return missed.kind === 'harmless' ? `${lacks}. That does no harm here` : lacks
 }
 
 function tokenWords({ operation }: RecordedRequest, recording: Recording): string {

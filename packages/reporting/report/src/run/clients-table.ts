@@ -45,7 +45,7 @@ const listFigures = ({ behind }: Dialect): readonly Figure[] => [
   count(`failed ${behind.status}`, 'failed_412', true),
   count('unexpected', 'unexpected', true),
   count('failed jobs', 'failed_jobs', true),
-  count('stale values', 'old_value_jobs', true),
+  count('missed own writes', 'old_value_jobs', true),
   count('missed hand-overs', 'missed_hand_over_jobs', true),
   count('stale reads', 'stale_reads', true),
   latency('p50', { kind: 'percentile', percent: 50 }),

@@ -1,10 +1,10 @@
 /**
  * Fits the output of `run` into one terminal screen. The heading, warnings and verdict are never shortened, and the
- * tables share the remaining lines.
+ * tables share the remaining lines. Only steps may need more than the screen.
  */
 
 import { sumBy } from '@fourtwelve/protocol'
-import { formatScreen, PLAIN, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
+import { formatScreen, PLAIN, textWidth, wrapText, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
 
 /**
  * The number of lines that the output may use. A standard terminal has 24 lines, and the shell's prompt takes the last
@@ -54,6 +54,38 @@ const countWithGap = (lines: number): number => (lines === 0 ? 0 : lines + 1)
 export function cutLines(lines: Section, room: number, style: TextStyle): Section {
   if (lines.length <= room) return lines
   return room < 2 ? [] : [...lines.slice(0, room - 1), style.dim('  … --verbose shows the rest')]
+}
+
+/** A file with up to this many steps shows them all, even if they need more than one screen. */
+const ALL_STEPS_MAX = 40
+
+/**
+ * Formats all steps of a short file. Of a longer one, it shows the steps that `isKept` selects, and fills the rest of
+ * `room` with the steps that lead up to the first of them, or else with the last steps, which have the result.
+ */
+export function fitStepRows<Step extends { readonly step: number }>(
+  steps: readonly Step[],
+  { room, isKept }: { readonly room: number; readonly isKept: (step: Step) => boolean },
+  format: (steps: readonly Step[]) => Section,
+  style: TextStyle,
+): Section {
+  const kept = steps.map(isKept)
+  if (steps.length <= ALL_STEPS_MAX || !kept.includes(false)) return format(steps)
+  const end = kept.includes(true) ? kept.indexOf(true) : steps.length
+  const select = (context: number): readonly Step[] =>
+    steps.filter((_, at) => kept[at] === true || (at < end && at >= end - context))
+  const least = kept.includes(true) ? 0 : 1
+  let context = Math.max(least, Math.min(end, room - 1 - format(select(0)).length))
+  while (context > least && format(select(context)).length >= room) context -= 1
+  const shown = select(context)
+  const numbers = shown.map(({ step }) => step)
+  const ranges = numbers.map((number, at) => {
+    const [follows, goesOn] = [numbers[at - 1] === number - 1, numbers[at + 1] === number + 1]
+    return follows ? (goesOn ? '' : ` to ${number}`) : `${at === 0 ? '' : ', '}${number}`
+  })
+  const which = `step${shown.length === 1 ? '' : 's'} ${ranges.join('')}`
+  const note = wrapText(`(${which} of ${steps.length}; --verbose shows all)`, textWidth(style, 2))
+  return [...format(shown), ...note.map((line) => style.dim(`  ${line}`))]
 }
 
 /**

@@ -27,7 +27,9 @@ export function findRangeDoubt(scenario: Scenario, measurements: Measurements, s
       return isWithinLimit(value, comparator, limit) || comparator.startsWith('>') || value < limit
     }),
   ]
-  const jobs = listWrongJobs(scenario, read).filter((group) => !isCountedBy(allowing, group, scenario, read))
+  const jobs = listWrongJobs(scenario, read, measurements).filter(
+    (group) => !isCountedBy(allowing, group, scenario, read),
+  )
   if (jobs.length > 0) return describeJobGroups(jobs, scenario, read)
   if (share === null) return null
   const isMissed = ({ metric, aggregate, comparator, limit }: Threshold): boolean => {

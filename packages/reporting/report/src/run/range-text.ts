@@ -5,7 +5,7 @@ import { listVaryingLags, type LagTrial, type RangeCheck, type RangeFailure } fr
 import { joinWords } from '@fourtwelve/text'
 import { lagsOf, shortTime } from './lag-table.ts'
 import type { RunReport } from './run-report.ts'
-import { WRONG_OUTCOMES } from './unchecked-jobs.ts'
+import { describeOutcome } from './unchecked-jobs.ts'
 
 /** Returns a text such as `400ms`, or `400ms on n0->n1 and 50ms on n0->n2`. */
 export function describeTrialLag({ links }: LagTrial): string {
@@ -15,12 +15,11 @@ export function describeTrialLag({ links }: LagTrial): string {
 }
 
 export function describeRangeFailure({ trial, thresholds, job }: RangeFailure): string {
-  const verb = WRONG_OUTCOMES.find(({ outcome }) => outcome === job?.outcome)?.verb
   const expected = joinWords(thresholds.map(({ text }) => text))
   const start = `This run passed, but saw only some of the stated lags. At a lag of ${describeTrialLag(trial)},`
   return job === null
     ? `${start} the jobs missed ${expected}.`
-    : `${start} a job of ${job.client} ${verb}. The file expects ${expected}.`
+    : `${start} a job of ${job.client} ${describeOutcome(job)}. The file expects ${expected}.`
 }
 
 /** Returns a sentence about the further runs that have confirmed a pass, or nothing if there were none. */

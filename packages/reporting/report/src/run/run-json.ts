@@ -7,7 +7,14 @@
 import { exactJson } from '@fourtwelve/text'
 import type { InvariantResult } from '@fourtwelve/checker'
 import { formatLag, statedLag } from '@fourtwelve/runtime-contract'
-import { addLegacyFields, MICROS_PER_MS, type HistoryRecord, type JsonValue, type Micros } from '@fourtwelve/protocol'
+import {
+  addLegacyFields,
+  MICROS_PER_MS,
+  type HistoryRecord,
+  type JsonValue,
+  type Micros,
+  type ResponseMark,
+} from '@fourtwelve/protocol'
 import {
   COUNT_NAMES,
   METRICS,
@@ -102,6 +109,10 @@ interface StepJson {
   /** Why the request was forwarded, or null if it was not. */
   readonly forwarded: string | null
   readonly attempts: number | null
+  /** `marks` says what lag has done to the response, even if the step has passed. */
+  readonly marks: readonly ResponseMark[]
+  /** `stale_reads` is the number of the step's attempts that count in the counter of that name. */
+  readonly stale_reads: number
   readonly took_ms: number | null
   readonly note: string | null
   /** `done` means that the step expects nothing, and `inconclusive` that it needs a feature that is not simulated. */
@@ -195,6 +206,8 @@ function stepJson({ step, at, action, note, reply, verdict, failures, missedLimi
     unsupported: reply?.unsupported ?? null,
     forwarded: reply?.forwarded ?? null,
     attempts: reply?.attempts ?? null,
+    marks: reply?.marks ?? [],
+    stale_reads: reply?.staleReads ?? 0,
     took_ms: reply === null ? null : inMs(reply.took),
     note,
     verdict,

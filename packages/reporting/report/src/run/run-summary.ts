@@ -3,7 +3,7 @@
  * full tables instead.
  */
 
-import { dialectOf, formatDuration, sumBy } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, HARM_WORDS, sumBy } from '@fourtwelve/protocol'
 import { describeLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import { findVersion, nameServers, type CountName, type MetricName } from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
@@ -12,7 +12,7 @@ import { formatLatency } from './clients-table.ts'
 import { describeFaultEffects } from './fault-summary.ts'
 import { fitItems } from './fit-screen.ts'
 import type { RunReport } from './run-report.ts'
-import { createCountReader } from './unchecked-jobs.ts'
+import { countByOutcome, createCountReader, listWrongJobs } from './unchecked-jobs.ts'
 
 /** Returns a text such as `20ms (400ms on n0->n1)`. */
 export function describeLagPlan(lag: LagPlan): string {
@@ -45,7 +45,10 @@ export function summarizeClients(report: RunReport, room: number, style: TextSty
   const [only] = clients
   if (only === undefined) return []
   if (clients.length === 1)
-    return formatLabeled([...describeClient(report, only.name, only.mitigation), ...faultRows], style).slice(0, room)
+    return formatLabeled([...describeClient(report, only.name, only.mitigation, style), ...faultRows], style).slice(
+      0,
+      room,
+    )
   const read = createCountReader(report)
   const focus = clients.findIndex(({ name }) => read('wrong_jobs', name) > 0)
   const format = (shown: typeof clients): Section => [
@@ -60,16 +63,26 @@ const figure = (number: number): string => number.toLocaleString('en-US')
 const formatPercentile = ({ run }: RunReport, client: string, percent: number, name: MetricName = 'latency'): string =>
   formatLatency(run.measurements.value({ name, client }, { kind: 'percentile', percent }))
 
-function describeClient(report: RunReport, client: string, preset: string): readonly (readonly [string, string])[] {
+function describeClient(
+  report: RunReport,
+  client: string,
+  preset: string,
+  { columns }: TextStyle,
+): readonly (readonly [string, string])[] {
   const read = (name: CountName): number => createCountReader(report)(name, client)
   const { status } = dialectOf(report.scenario.server).behind
-  const stale = read('old_value_jobs') + read('missed_hand_over_jobs')
+  const groups = listWrongJobs(report.scenario, createCountReader(report), report.run.measurements)
+  const stale = countByOutcome(groups.filter(({ outcome }) => outcome !== 'failed'))
+  // A count of 0 would contradict the stale reads that harmed no job, or that made a job fail.
+  const shown = read('stale_reads') === 0 && stale.length === 0 ? [[HARM_WORDS['stale-read'].past, 0] as const] : stale
+  const outcomes = shown.map(([verb, jobs]) => `, ${figure(jobs)} ${verb}`).join('')
+  const counts = `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed${outcomes};`
+  const times = `p50 ${formatPercentile(report, client, 50, 'job_time')}, p95 ${formatPercentile(report, client, 95, 'job_time')}`
+  const isOneLine = `  requests  ${counts} ${times}`.length <= columns
   return [
     ['client', `${client} (preset: ${preset})`],
-    [
-      'jobs',
-      `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed, ${figure(stale)} read a stale value; p50 ${formatPercentile(report, client, 50, 'job_time')}, p95 ${formatPercentile(report, client, 95, 'job_time')}`,
-    ],
+    ['jobs', isOneLine ? `${counts} ${times}` : counts],
+    ...(isOneLine ? [] : [['', times] as const]),
     [
       'requests',
       `${figure(read('http_412'))} of ${figure(read('requests'))} got ${status}, ${figure(read('retries'))} retried, ${figure(read('forwarded'))} forwarded; p50 ${formatPercentile(report, client, 50)}, p99 ${formatPercentile(report, client, 99)}`,

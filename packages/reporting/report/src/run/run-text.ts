@@ -98,11 +98,10 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   const shown = title.slice(0, QUESTION_LINES_MAX)
   if (title.length > shown.length) shown.push(truncate(`${shown.pop()} …`, textWidth(style)))
   const answer = formatAnswer(report, verdict, options, style)
-  const hasFailedStep = run.steps.some(needsAttention)
   const reserved = Math.min(STEP_LINES_MIN, stepsTable(run.steps, style).length + 1)
   const results = [
     { rank: 3, format: (room: number) => summarizeClients(report, Math.min(room, CLIENT_LINES_MAX), style) },
-    { rank: hasFailedStep ? 1 : 5, format: (room: number) => fitSteps(run.steps, room, style) },
+    { rank: 5, format: (room: number) => fitSteps(run.steps, room, style) },
     { rank: 2, format: (room: number) => formatJob(verdict, options, Math.min(room, JOB_LINES_MAX), style) },
     { rank: 0, format: (room: number) => cutLines(formatViolations(report, style), room, style) },
     {
@@ -117,7 +116,7 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
   const { scenario, run, evaluation } = report
   const { style } = options
   const tables = [
-    stepsTable(run.steps, style),
+    stepsTable(run.steps, style, true),
     clientsTable(report, style, options.mitigation),
     formatClientWaits(scenario, style),
     rejectionLines(report, style),
@@ -188,7 +187,7 @@ function listHints(report: RunReport, { status, jobs }: RunVerdict, options: Run
 }
 
 const TERMS: readonly (readonly [use: RegExp, explanation: string])[] = [
-  [/failed jobs|stale values|missed hand-overs/, JOB_TERMS],
+  [/failed jobs|missed own writes|missed hand-overs/, JOB_TERMS],
   [/missed hand-overs/, 'In a hand-over, one job reads what another has just written.'],
   [/hold (\S+->|all|standby|n\d)/, HOLD_TERM],
 ]
@@ -200,7 +199,7 @@ const explainTerms = (text: string, style: TextStyle): readonly string[] =>
 export interface RunLineOptions extends RunTextOptions {
   /** The label that identifies the scenario at the start of its entry. */
   readonly label: string
-  /** Whether the entry shows all steps, instead of only those that failed. */
+  /** Whether the entry shows all steps, instead of only those that failed or have a mark. */
   readonly showsSteps?: boolean
 }
 

@@ -43,7 +43,7 @@ export function judgeRun(report: RunReport): RunVerdict {
   const { scenario, run, evaluation, range } = report
   if (range?.failure != null) return { status: 'fail', text: describeRangeFailure(range.failure), jobs: [] }
   const read = createCountReader(report)
-  const wrong = listWrongJobs(scenario, read)
+  const wrong = listWrongJobs(scenario, read, run.measurements)
   switch (evaluation.verdict) {
     case 'pass': {
       const [jobs, unchecked] = [listUncheckedJobs(report), listUnchecked(report)]
@@ -120,7 +120,7 @@ export function describeChecks(report: RunReport): string {
     ...listCheckedConditions(report).map(({ text }) => text),
     count(invariants, 'invariant'),
   ]
-  const jobs = describePassingJobs(report, listWrongJobs(scenario, createCountReader(report)))
+  const jobs = describePassingJobs(report, listWrongJobs(scenario, createCountReader(report), run.measurements))
   return [
     ...jobs,
     `Checked ${joinWords(checks)}.`,

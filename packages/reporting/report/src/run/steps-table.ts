@@ -1,10 +1,11 @@
 /** The steps of a run as a table. Notes, warnings and failures of a step are below its row. */
 
-import { formatDuration, isBehind, isSuccessStatus, type Micros } from '@fourtwelve/protocol'
+import { describeResponse, formatDuration, isBehind, isSuccessStatus, type Micros } from '@fourtwelve/protocol'
 import { isUncheckedStep, type StepResult } from '@fourtwelve/scenario'
-import { truncate, type Paint, type TextStyle } from '@fourtwelve/text'
+import { count, truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
-import { fitItems } from './fit-screen.ts'
+import { fitStepRows } from './fit-screen.ts'
+import { createDataFormatter } from './step-data.ts'
 import { describeMissedLimit } from './unchecked.ts'
 
 /** A response is cut to this many characters. */
@@ -26,11 +27,12 @@ const REQUEST_COLUMN = 4
 
 const isInDoubt = (step: StepResult): boolean => isUncheckedStep(step) || step.missedLimit != null
 
+/** Returns whether a step must never be hidden, because it failed, is in doubt, or has a mark. */
 export const needsAttention = (step: StepResult): boolean =>
-  step.verdict === 'fail' || step.verdict === 'inconclusive' || isInDoubt(step)
+  step.verdict === 'fail' || step.verdict === 'inconclusive' || isInDoubt(step) || listMarks(step).length > 0
 
 /** Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. */
-export function stepsTable(steps: readonly StepResult[], style: TextStyle): string[] {
+export function stepsTable(steps: readonly StepResult[], style: TextStyle, withData = false): string[] {
   if (steps.length === 0) return []
   const clients = new Set(steps.flatMap(({ reply }) => (reply === null ? [] : [reply.client])))
   const rowsWith = (options: Omit<RowOptions, 'withClient'>): readonly Row[] =>
@@ -38,34 +40,25 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle): stri
   const wide = rowsWith({ isNarrow: false })
   const rows = fits(COLUMNS, wide, style) ? wide : rowsWith({ isNarrow: true })
   const hasServedBy = shownColumns(COLUMNS, rows, style).includes(SERVED_BY)
-  const shown = hasServedBy ? rows : rows.map((row, at) => withForwarding(row, steps[at]))
+  const formatData = withData ? createDataFormatter(steps) : () => []
+  const shown = rows
+    .map((row, at) => (hasServedBy ? row : withForwarding(row, steps[at])))
+    .map((row, at) => ({ ...row, below: [...(row.below ?? []), ...formatData(steps[at]).map((text) => ({ text }))] }))
   return textTable(COLUMNS, shown, { style, indentAt: REQUEST_COLUMN })
 }
 
-/**
- * Formats the steps in at most `room` lines. A table that is too long loses its notes, and then whole steps. It keeps
- * the first failed or unchecked step longest, or else the first with a warning, or else the first with an error.
- */
+/** Formats the steps for `room` lines. A table that is too long loses its notes, and then as `fitStepRows` decides. */
 export function fitSteps(steps: readonly StepResult[], room: number, style: TextStyle): readonly string[] {
   const whole = stepsTable(steps, style)
   if (whole.length <= room) return whole
-  const focus = [
-    steps.findIndex(({ verdict }) => verdict === 'fail' || verdict === 'inconclusive'),
-    steps.findIndex(isInDoubt),
-    steps.findIndex(({ reply }) => reply !== null && reply.warnings.length > 0),
-    steps.findIndex(({ reply }) => reply !== null && reply.reason !== ''),
-  ].find((at) => at >= 0)
-  if (room < STEP_LINES_MIN) return []
-  return fitItems(steps, { focus: focus ?? 0, room, noun: 'step' }, (shown) => formatBriefSteps(shown, style), style)
+  return fitStepRows(steps, { room, isKept: needsAttention }, (shown) => formatBriefSteps(shown, style), style)
 }
 
-/** The titles, one step and the count of the others take this many lines. */
-const STEP_LINES_MIN = 3
 const RESPONSE_COLUMN = 5
 /** A response keeps this many characters, even beside a long request. */
 const RESPONSE_MIN = 16
 
-/** Gives each step one line, with as much of its error as fits. Only warnings and failures are below the rows. */
+/** Gives each step one line, with as much of its error as fits. Marks, warnings and failures are below the rows. */
 function formatBriefSteps(steps: readonly StepResult[], style: TextStyle): readonly string[] {
   const columns = COLUMNS.slice(0, RESPONSE_COLUMN + 1)
   const createRows = (width: number): readonly Row[] =>
@@ -120,6 +113,7 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
     cells,
     below: [
       ...(isNarrow && error !== '' ? [{ text: error, paint: paintOf(reply, style) }] : []),
+      ...listMarks(step).map((text) => ({ text, paint: style.yellow })),
       ...(note === null ? [] : [{ text: note, paint: style.dim }]),
       ...(reply?.warnings ?? []).map((warning) => ({ text: `warning: ${warning}`, paint: style.yellow })),
       ...failures.map((failure) => ({ text: `✗ ${failure}`, paint: style.red })),
@@ -127,6 +121,16 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
       ...(cause === null ? [] : [{ text: cause }]),
     ],
   }
+}
+
+/** Says what lag has done to the step's response, and to those of its earlier attempts. */
+function listMarks({ reply }: StepResult): readonly string[] {
+  if (reply === null) return []
+  const earlier = reply.staleReads - Number(reply.marks.includes('stale-read'))
+  return [
+    ...(reply.marks.length === 0 ? [] : [describeResponse(reply.marks, reply.servedBy ?? reply.node)]),
+    ...(earlier > 0 ? [`${count(earlier, 'stale read')} in earlier attempts`] : []),
+  ]
 }
 
 function markOf(step: StepResult, { green, red, yellow }: TextStyle): Cell {

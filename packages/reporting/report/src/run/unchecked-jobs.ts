@@ -3,12 +3,14 @@
  * condition of the scenario counts them.
  */
 
-import { sumBy } from '@fourtwelve/protocol'
+import { HARM_WORDS, sumBy, type Harm } from '@fourtwelve/protocol'
 import {
   getWrittenName,
   type ConditionResult,
   type CountName,
+  type FinishedJob,
   type JobOutcome,
+  type Measurements,
   type MetricName,
   type Scenario,
 } from '@fourtwelve/scenario'
@@ -21,6 +23,8 @@ export interface JobGroup {
   readonly client: string
   readonly outcome: WrongOutcome
   readonly jobs: number
+  /** `harms` splits the jobs with the outcome `old-value`, if it is known how they were harmed. */
+  readonly harms?: ReadonlyMap<Harm, number> | undefined
 }
 
 /** Returns the value of a counter, such as `failed_jobs`, for one client. */
@@ -37,9 +41,14 @@ interface OutcomeFacts {
   readonly verb: string
 }
 
-export const WRONG_OUTCOMES: readonly OutcomeFacts[] = [
+const WRONG_OUTCOMES: readonly OutcomeFacts[] = [
   { outcome: 'failed', metric: 'failed_jobs', alsoIn: ['wrong_jobs', 'unexpected', 'failed_412'], verb: 'failed' },
-  { outcome: 'old-value', metric: 'old_value_jobs', alsoIn: ['wrong_jobs', 'stale_reads'], verb: 'read a stale value' },
+  {
+    outcome: 'old-value',
+    metric: 'old_value_jobs',
+    alsoIn: ['wrong_jobs', 'stale_reads'],
+    verb: HARM_WORDS['stale-read'].past,
+  },
   {
     outcome: 'missed-hand-over',
     metric: 'missed_hand_over_jobs',
@@ -48,16 +57,42 @@ export const WRONG_OUTCOMES: readonly OutcomeFacts[] = [
   },
 ]
 
+/** Returns a phrase such as `failed` or `sent a write that changed nothing`. */
+export const describeOutcome = ({ outcome, harm }: Pick<FinishedJob, 'outcome' | 'harm'>): string =>
+  harm === undefined
+    ? (WRONG_OUTCOMES.find((facts) => facts.outcome === outcome)?.verb ?? outcome)
+    : HARM_WORDS[harm].past
+
+/** Counts the jobs of the groups by the phrase that describes them, beginning with those that failed. */
+export function countByOutcome(groups: readonly JobGroup[]): readonly (readonly [verb: string, jobs: number])[] {
+  const counts = new Map<string, number>()
+  for (const { outcome, jobs, harms } of WRONG_OUTCOMES.flatMap((facts) =>
+    groups.filter((one) => one.outcome === facts.outcome),
+  ))
+    for (const [harm, times] of harms ?? [[undefined, jobs] as const]) {
+      const verb = describeOutcome({ outcome, harm })
+      counts.set(verb, (counts.get(verb) ?? 0) + times)
+    }
+  return [...counts]
+}
+
 export const createCountReader =
   ({ run }: Pick<RunReport, 'run'>): ReadCount =>
   (name, client) =>
     run.measurements.value({ name, client }, { kind: 'count' })
 
-export const listWrongJobs = ({ clients }: Scenario, read: ReadCount): readonly JobGroup[] =>
+export const listWrongJobs = (
+  { clients }: Scenario,
+  read: ReadCount,
+  measurements?: Measurements,
+): readonly JobGroup[] =>
   clients.flatMap(({ name: client }) =>
-    WRONG_OUTCOMES.map(({ outcome, metric }) => ({ client, outcome, jobs: read(metric, client) })).filter(
-      ({ jobs }) => jobs > 0,
-    ),
+    WRONG_OUTCOMES.map(({ outcome, metric }) => ({
+      client,
+      outcome,
+      jobs: read(metric, client),
+      harms: outcome === 'old-value' ? measurements?.harms(client) : undefined,
+    })).filter(({ jobs }) => jobs > 0),
   )
 
 /**
@@ -86,7 +121,9 @@ export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
   const { scenario, evaluation } = report
   const read = createCountReader(report)
   const conditions = [...evaluation.thresholds, ...evaluation.mustHappen]
-  return listWrongJobs(scenario, read).filter((group) => !isCountedBy(conditions, group, scenario, read))
+  return listWrongJobs(scenario, read, report.run.measurements).filter(
+    (group) => !isCountedBy(conditions, group, scenario, read),
+  )
 }
 
 /**
@@ -100,12 +137,8 @@ export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scen
     names.length === clients.length
       ? ''
       : ` of ${names.length > NAMES_MAX ? `${names.length} clients` : joinWords(names)}`
-  const sums = WRONG_OUTCOMES.map(({ outcome, verb }) => ({
-    verb,
-    jobs: sumBy(groups, (group) => (group.outcome === outcome ? group.jobs : 0)),
-  })).filter(({ jobs }) => jobs > 0)
   return joinWords(
-    sums.map(({ jobs, verb }, at) =>
+    countByOutcome(groups).map(([verb, jobs], at) =>
       at === 0 ? `${countOutOf(jobs, total, 'job')}${whose} ${verb}` : `${jobs.toLocaleString('en-US')} ${verb}`,
     ),
   )

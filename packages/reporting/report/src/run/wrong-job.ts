@@ -3,12 +3,31 @@
  * example.
  */
 
-import { MICROS_PER_SECOND, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
+import {
+  describeResponse,
+  getOrCreate,
+  isSuccessStatus,
+  MICROS_PER_SECOND,
+  NO_MARKS,
+  sumBy,
+  type ResponseMark,
+  type CallRecord,
+  type HistoryRecord,
+  type ReplyRecord,
+} from '@fourtwelve/protocol'
 import { joinErrors, type FinishedJob } from '@fourtwelve/scenario'
-import type { Section, TextStyle } from '@fourtwelve/text'
+import {
+  countOutOf,
+  showControlCharacters,
+  textWidth,
+  truncate,
+  wrapText,
+  type Section,
+  type TextStyle,
+} from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { fitItems } from './fit-screen.ts'
-import { WRONG_OUTCOMES, type JobGroup } from './unchecked-jobs.ts'
+import { describeOutcome, type JobGroup } from './unchecked-jobs.ts'
 
 interface Attempt {
   readonly call: CallRecord
@@ -19,6 +38,8 @@ export interface WrongJob {
   readonly job: FinishedJob
   /** One list for each request of the job, with its first attempt and its retries. */
   readonly requests: readonly (readonly Attempt[])[]
+  /** `errors` counts the jobs with the same client and outcome by the error that made them fail. */
+  readonly errors: ReadonlyMap<string, number>
 }
 
 export interface WrongJobCollector {
@@ -37,6 +58,7 @@ export function collectWrongJobs(): WrongJobCollector {
   const byOperation = new Map<number, Attempt[]>()
   const open = new Map<number, Attempt>()
   const first = new Map<string, FinishedJob>()
+  const errors = new Map<string, Map<string, number>>()
   const forget = (job: FinishedJob | undefined): void => {
     for (const operation of job?.operations ?? []) byOperation.delete(operation)
   }
@@ -57,16 +79,50 @@ export function collectWrongJobs(): WrongJobCollector {
     onJob(job) {
       if (job.outcome === 'right') return forget(job)
       const key = `${job.outcome} ${job.client}`
+      if (job.outcome === 'failed')
+        countError(
+          getOrCreate(errors, key, () => new Map()),
+          job,
+        )
       const earlier = first.get(key)
       if (earlier !== undefined && earlier.began <= job.began) return forget(job)
       forget(earlier)
       first.set(key, job)
     },
     list: () =>
-      [...first.values()]
-        .toSorted((a, b) => a.began - b.began)
-        .map((job) => ({ job, requests: job.operations.map((operation) => byOperation.get(operation) ?? []) })),
+      [...first]
+        .toSorted(([, a], [, b]) => a.began - b.began)
+        .map(([key, job]) => ({
+          job,
+          requests: job.operations.map((operation) => byOperation.get(operation) ?? []),
+          errors: errors.get(key) ?? new Map(),
+        })),
   }
+}
+
+/** Errors can contain IDs, so only this many are told apart for each client. Further ones count by their status. */
+const ERRORS_MAX = 1_000
+const ERROR_LENGTH_MAX = 100
+
+function countError(counts: Map<string, number>, { error, failure }: FinishedJob): void {
+  const status = error === undefined ? 'a request lacks a value to send' : String(error.status || 'no response')
+  const text = isSuccessStatus(error?.status ?? 0)
+    ? (failure ?? status)
+    : `${status} ${joinErrors(error?.errors ?? [])}`.trim()
+  const key = counts.has(text) || counts.size < ERRORS_MAX ? text : status
+  counts.set(key, (counts.get(key) ?? 0) + 1)
+}
+
+/** Names the error that made the most jobs fail. It returns no lines if the only failure is that of the `shown` job. */
+function formatCommonError(jobs: readonly WrongJob[], shown: WrongJob, style: TextStyle): Section {
+  const counts = new Map<string, number>()
+  for (const [error, times] of jobs.flatMap(({ errors }) => [...errors]))
+    counts.set(error, (counts.get(error) ?? 0) + times)
+  const failed = sumBy([...counts.values()], (times) => times)
+  const [common] = [...counts].toSorted(([, a], [, b]) => b - a)
+  if (common === undefined || (failed === 1 && shown.job.outcome === 'failed')) return []
+  const text = `Most common error (${countOutOf(common[1], failed, 'failed job')}): ${truncate(common[0], ERROR_LENGTH_MAX)}`
+  return wrapText(showControlCharacters(text), textWidth(style))
 }
 
 const COLUMNS: readonly Column[] = (['left', 'right', 'left', 'left', 'left'] as const).map((align) => ({
@@ -77,7 +133,10 @@ const REQUEST_COLUMN = 3
 /** If a request has more attempts than this, the shortened table shows only its first and last attempts. */
 const ATTEMPTS_SHOWN_MAX = 3
 
-/** Formats the first of `jobs` that belongs to one of `groups`. The section is empty if there is no such job. */
+/**
+ * Formats the first of `jobs` that belongs to one of `groups`, and the most common error. The section is empty if there
+ * is no such job.
+ */
 export function formatFirstJob(
   jobs: readonly WrongJob[],
   groups: readonly JobGroup[],
@@ -87,24 +146,29 @@ export function formatFirstJob(
   const first = jobs.find(({ job }) =>
     groups.some(({ client, outcome }) => client === job.client && outcome === job.outcome),
   )
-  return first === undefined ? [] : formatWrongJob(first, room, style)
+  if (first === undefined) return []
+  const common = formatCommonError(jobs, first, style)
+  return [...formatWrongJob(first, room - common.length, style), ...common]
 }
 
 /** Formats the requests of a job in at most `room` lines. */
 export function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
   const focus = job.operations.indexOf(job.wrongOperation ?? -1)
-  const verb = WRONG_OUTCOMES.find(({ outcome }) => outcome === job.outcome)?.verb ?? job.outcome
   const lines = requests.map((attempts, at) => {
     const isShort = Number.isFinite(room) && attempts.length > ATTEMPTS_SHOWN_MAX
     const shown = isShort ? attempts.filter((_, nth) => nth === 0 || nth === attempts.length - 1) : attempts
-    return shown.map((attempt, nth) => ({ ...attempt, harmed: at === focus && nth === shown.length - 1 ? job : null }))
+    return shown.map((attempt, nth) => {
+      const isLast = nth === shown.length - 1
+      const marks = (isLast ? job.marks?.get(attempt.call.op) : undefined) ?? NO_MARKS
+      return { ...attempt, marks, harmed: at === focus && isLast ? job : null }
+    })
   })
   const format = (shown: readonly (readonly ShownAttempt[])[]): Section => {
     const createRows = (isNarrow: boolean): readonly Row[] =>
       shown.flatMap((attempts) => attempts.map((one, nth) => createRow(one, attempts[nth - 1], isNarrow, style)))
     const rows = createRows(!fits(COLUMNS, createRows(false), style))
     const [, ...table] = textTable(COLUMNS, rows, { style, indentAt: REQUEST_COLUMN })
-    return [`The first job of ${job.client} that ${verb}:`, ...table]
+    return [`The first job of ${job.client} that ${describeOutcome(job)}:`, ...table]
   }
   return fitItems(lines, { focus, room, noun: 'request' }, format, style)
 }
@@ -112,13 +176,7 @@ export function formatWrongJob({ job, requests }: WrongJob, room: number, style:
 interface ShownAttempt extends Attempt {
   /** The job if this is the attempt that made it fail or read stale data, and null for any other attempt. */
   readonly harmed: FinishedJob | null
-}
-
-function describeResponse({ call, reply, harmed }: ShownAttempt): string {
-  if (harmed === null || harmed.outcome === 'failed') return joinErrors(reply?.errors ?? [])
-  // A lost deletion or revocation gets a 204, except that a revocation by accessor gets a 200 with a warning.
-  const isLost = reply?.lastWritten === 0 && (reply.status === 204 || call.path.endsWith('/revoke-accessor'))
-  return `stale: ${reply?.servedBy ?? call.node} did not have the write yet${isLost ? ', and changed nothing' : ''}`
+  readonly marks: readonly ResponseMark[]
 }
 
 /**
@@ -126,11 +184,11 @@ function describeResponse({ call, reply, harmed }: ShownAttempt): string {
  * previous attempt had the same one.
  */
 function createRow(attempt: ShownAttempt, before: ShownAttempt | undefined, isNarrow: boolean, style: TextStyle): Row {
-  const { call, reply, harmed } = attempt
+  const { call, reply, harmed, marks } = attempt
   const isLost = reply === null || reply.status === 0
   const status = isLost ? 'no response' : String(reply.status)
-  const detail = describeResponse(attempt)
-  const isRepeated = before !== undefined && detail === describeResponse(before)
+  const detail = joinErrors(reply?.errors ?? [])
+  const isRepeated = before !== undefined && detail === joinErrors(before.reply?.errors ?? [])
   const paint = harmed === null ? {} : { paint: style.red }
   return {
     cells: [
@@ -140,7 +198,11 @@ function createRow(attempt: ShownAttempt, before: ShownAttempt | undefined, isNa
       { text: before === undefined ? `${call.method} ${call.path}` : `  attempt ${call.attempt}` },
       { text: isNarrow || detail === '' ? status : `${status}${isLost ? ':' : ''} ${detail}`, ...paint },
     ],
-    below: [isNarrow && !isRepeated ? detail : '', harmed?.failure ?? '']
+    below: [
+      isNarrow && !isRepeated ? detail : '',
+      describeResponse(marks, reply?.servedBy ?? call.node),
+      harmed?.failure ?? '',
+    ]
       .filter((text) => text !== '')
       .map((text) => ({ text, ...paint })),
   }

@@ -6,8 +6,8 @@ import {
   cutLines,
   describeSkippedChecks,
   describeUnchecked,
-  fitItems,
   fitScreen,
+  fitStepRows,
   formatCondition,
   formatFirstJob,
   isCountedBy,
@@ -102,14 +102,9 @@ export function writeResultText(
   const job = (room: number): Section => formatFirstJob(wrongJobs, groups, room, style)
   if (isVerbose)
     return formatScreen({ ...screen, results: [steps(real.steps), clients, conditions, job(Infinity), notes] }, style)
-  const focus = real.steps.findIndex((step) =>
-    unchecked.length > 0 ? isUncheckedStep(addReply(step)) : step.verdict === 'fail',
-  )
+  const isKept = (step: RealStep): boolean => step.verdict === 'fail' || isUncheckedStep(addReply(step))
   const results = [
-    {
-      rank: focus < 0 ? 4 : 1,
-      format: (room: number) => fitItems(real.steps, { focus, room, noun: 'step' }, steps, style),
-    },
+    { rank: 4, format: (room: number) => fitStepRows(real.steps, { room, isKept }, steps, style) },
     { rank: 3, format: (room: number) => cutLines(clients, room, style) },
     { rank: 5, format: (room: number) => cutLines(conditions, room, style) },
     { rank: 2, format: (room: number) => job(Math.min(room, JOB_LINES_MAX)) },

@@ -4,11 +4,18 @@
  */
 
 import { inspect, stripVTControlCharacters } from 'node:util'
-import { formatClockTime, formatDuration, LONG_RUN, type HistoryRecord, type Micros } from '@fourtwelve/protocol'
+import {
+  formatClockTime,
+  formatDuration,
+  LONG_RUN,
+  markStaleRead,
+  nameMarks,
+  type HistoryRecord,
+  type Micros,
+} from '@fourtwelve/protocol'
 import { describeLag, type LagModel } from '@fourtwelve/runtime-contract'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { showControlCharacters } from '@fourtwelve/text'
-import { describeStaleRead } from '../cluster/stale-read.ts'
 import type { LoggedRequest } from './cluster/request-log.ts'
 import { isNodeFault, WORST_CASE } from './conditions/conditions.ts'
 import type { SimulateOptions } from './options/options.ts'
@@ -153,7 +160,7 @@ function listCells({ number, node, method, path, status, endedAt, note, isStale 
     .replace(/^\d+ errors? occurred:\s+\* /, '')
     .replaceAll(/\s+/g, ' ')
     .trim()
-  const reason = isStale ? describeStaleRead(method) : error
+  const reason = isStale ? nameMarks(markStaleRead(method, path, status ?? 0)) : error
   const request = nameRequest(method, path)
   return [String(number), `${node ?? '-'}  ${request}  ${outcome} ${shorten(reason, NOTE_LENGTH_MAX)}`.trimEnd()]
 }
