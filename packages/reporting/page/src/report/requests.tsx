@@ -33,7 +33,7 @@ export function Requests({ state, part }: { readonly state: RunState; readonly p
               class={request === shown ? 'chosen' : ''}
               onClick={() => (state.cursor.value = request.began)}
             >
-              <td>{formatRunTime(request.began, 3)}</td>
+              <td class="with-unit">{formatRunTime(request.began, 3)}</td>
               <td>{`${request.method} ${request.path}`}</td>
               <td>{request.node}</td>
               <td class={isSuccessStatus(request.status) ? (isMarked(request) ? 'old' : '') : 'bad'}>

@@ -58,8 +58,10 @@ function textOf(words: readonly string[], width: number): string {
     return [times === 1 ? word : `${word} ×${times}`]
   })
   const room = Math.min(width - 24, STEPS_WIDTH)
-  while (parts.length > 1 && textWidth(parts.join(STEP_SEPARATOR), STEP_SIZE) > room) parts.shift()
-  return shorten(parts.join(STEP_SEPARATOR), STEP_SIZE, room)
+  const join = (from: number): string => [...(from > 0 ? ['…'] : []), ...parts.slice(from)].join(STEP_SEPARATOR)
+  let from = 0
+  while (from < parts.length - 1 && textWidth(join(from), STEP_SIZE) > room) from += 1
+  return shorten(join(from), STEP_SIZE, room)
 }
 
 const belongTogether = (before: StepLabel, { first, x, y }: StepLabel): boolean =>

@@ -9,7 +9,7 @@ import { HEAD_WIDTH, TARGET } from './shapes.tsx'
 import { textWidth } from './text-width.ts'
 
 const TICKS = 7
-/** The minimum distance, in pixels, between axis labels that have many digits. */
+/** The minimum distance, in pixels, between axis labels. */
 const TICK_GAP_MIN = 80
 /** Axis labels that show days, hours and minutes are at least this many pixels apart. */
 const CLOCK_GAP_MIN = 170
@@ -40,7 +40,7 @@ export function TimeAxis({ geometry, window, zero, onMove, label, ...props }: Ti
   const shown = isInMs ? `${Math.round(cursor - zero)} ms` : formatRunTime(cursor - zero, digits)
   const pill = Math.max(PILL_WIDTH, textWidth(shown, 12) + 16)
   const isLong = isLongRun(window.to - zero)
-  const gap = isLong ? CLOCK_GAP_MIN : digits > 1 ? TICK_GAP_MIN : 1
+  const gap = isLong ? CLOCK_GAP_MIN : TICK_GAP_MIN
   const unit = (isLong ? CLOCK_UNITS.find((each) => length / 1000 >= TICKS * each) : undefined) ?? 1
   const seconds = ticks(
     (window.from - zero) / 1000 / unit,
