@@ -19,8 +19,11 @@ const ELECTED = { wait_until: 'active' }
 const CAUGHT_UP = { wait_until: 'applied', node: 'standby' }
 const ODD_PATHS = ['secret/data//a', 'secret/./data/a', 'secret/data/b/..', 'sys', 'secret/data/.a', 'secret/data/a\tb']
 
-/** The counters that are left out depend on how long a run takes, because an active node also writes by itself. */
-const countEvents = ({ measurements }) => ({ ...measurements.counts(), wal_entries: null, storage_writes: null })
+/** An active node also writes by itself as time passes, and a failover can take more than one election. */
+function countEvents({ measurements }) {
+  const counts = measurements.counts()
+  return { ...counts, wal_entries: null, storage_writes: null, elections: counts.elections > 0 }
+}
 
 /** A fault keeps a standby behind, although a new log begins. */
 const keepBehind = (fault, replacing, ending) => (n) => [
