@@ -13,8 +13,15 @@ export interface ClientPolicy {
      */
     readonly unmetIndex?: true
   }
-  /** A request is retried after any error if it has one of these methods, or its path matches this pattern. */
-  readonly retriesAnyError?: { readonly methods: readonly Method[]; readonly path: string }
+  /**
+   * A request is retried after any error if it has one of these methods, or its path within its namespace matches this
+   * pattern. `versionChanges` adds the requests that delete, undelete or destroy versions of a secret.
+   */
+  readonly retriesAnyError?: {
+    readonly methods: readonly Method[]
+    readonly path: string
+    readonly versionChanges?: true
+  }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy
   /** The values of `X-Vault-Inconsistent`. OpenBao's clients send them with every request, even without an index. */

@@ -66,7 +66,7 @@ const GO_RETRY: typeof LINEAR_RETRY = { ...LINEAR_RETRY, retryAfter: 'go' }
 const GO_TIMEOUT: Micros = seconds(60)
 
 /** RawRequestWithContext of the Go client follows 301, 302 and 307 once for each call, with any method. */
-const GO_REDIRECTS = 1
+export const GO_REDIRECTS = 1
 
 /**
  * Most HTTP libraries repeat the method, body and `X-Vault-Token` after a 307. Python's requests follows 30 redirects,

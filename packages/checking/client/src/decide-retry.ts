@@ -84,16 +84,34 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
 const readRetryAfter = (header: string | undefined): Micros | null =>
   header !== undefined && /^\d{1,9}$/.test(header) ? seconds(Number(header)) : null
 
-/** Returns the policy for one request, after applying `retriesAnyError` and `neverRetries`. */
+type SentRequest = Pick<VaultRequest, 'method' | 'index'> & Partial<Pick<VaultRequest, 'path' | 'body'>>
+
+/** The body distinguishes these requests from a write to a secret that has such a word in its name. */
+const changesVersions = ({ path = '', body }: SentRequest): boolean =>
+  /\/(?:delete|undelete|destroy)\//.test(path) && body?.kind === 'json' && Object.keys(body.value).join() === 'versions'
+
+function removeNamespaces(path: string, namespaces: readonly string[]): string {
+  const segments = path.split('/')
+  return segments.slice(segments.findIndex((segment) => !namespaces.includes(segment))).join('/')
+}
+
+/**
+ * Returns the policy for one request, after applying `retriesAnyError` and `neverRetries`. `namespaces` has the names
+ * of all namespaces, which a path alone does not distinguish from mounts.
+ */
 export function policyFor(
   policy: ClientPolicy,
-  { method, index, path = '' }: Pick<VaultRequest, 'method' | 'index'> & { readonly path?: string },
+  request: SentRequest,
+  namespaces: readonly string[] = [],
 ): ClientPolicy {
+  const { method, index, path = '' } = request
   const { retry, neverRetries, retriesAnyError } = policy
   if (retry.kind === 'none') return policy
   if (
     retriesAnyError !== undefined &&
-    (retriesAnyError.methods.includes(method) || new RegExp(retriesAnyError.path).test(path))
+    (retriesAnyError.methods.includes(method) ||
+      new RegExp(retriesAnyError.path).test(removeNamespaces(path, namespaces)) ||
+      (retriesAnyError.versionChanges === true && changesVersions(request)))
   )
     return { ...policy, retry: { ...retry, retryAllErrors: true } }
   if (neverRetries === undefined) return policy

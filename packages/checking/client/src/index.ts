@@ -18,6 +18,7 @@ export { prepare } from './prepare-request.ts'
 export { CLIENT_SNIPPETS } from './snippets/index.ts'
 export { ONE_PROCESS, ONE_SIDECAR, type Snippet } from './snippets/snippet.ts'
 export {
+  findPolicy,
   nameProgram,
   PROGRAM_NAMES,
   PROGRAMS,

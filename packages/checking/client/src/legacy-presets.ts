@@ -21,8 +21,12 @@ const RETRIES_OF_1_0_0 = {
   'fast-read-your-writes': { retryServerErrors: true },
 } as const
 
+/** In release 1.10.0, `java-retry` also found these words in the name of a secret of KV version 1. */
+const JAVA_PATH_OF_1_10_0 =
+  '^(?:(?!data/|metadata/)[^/]+/)*(?:auth/.+/login(?:/|$)|auth/token/(?:create(?:/|$)|(?:lookup|renew|revoke)-self$)|sys/wrapping/|sys/leases/(?:renew|revoke)|(?:delete|undelete|destroy)/)'
+
 type ChangedPreset = keyof typeof RETRIES_OF_1_0_0
-export type LegacyPreset = `${ChangedPreset}-1.0.0` | 'java-retry-1.9.0'
+export type LegacyPreset = `${ChangedPreset}-1.0.0` | 'java-retry-1.9.0' | 'java-retry-1.10.0'
 type LegacyPresets = Readonly<Record<LegacyPreset, ClientPolicy & { readonly help: string }>>
 
 export function deriveLegacyPresets(
@@ -36,5 +40,7 @@ export function deriveLegacyPresets(
   })
   const retry = { ...current['java-retry'].retry, statuses: [412, 500, 502, 503, 'lost'] }
   const java = { ...current.none, retry, help: 'java-retry as in release 1.9.0.' }
-  return { ...Object.fromEntries(entries), 'java-retry-1.9.0': java } as LegacyPresets
+  const retriesAnyError = { methods: ['DELETE'], path: JAVA_PATH_OF_1_10_0 }
+  const byWords = { ...current['java-retry'], retriesAnyError, help: 'java-retry as in release 1.10.0.' }
+  return { ...Object.fromEntries(entries), 'java-retry-1.9.0': java, 'java-retry-1.10.0': byWords } as LegacyPresets
 }

@@ -43,14 +43,14 @@ export const FAST_RETRY: RetryPolicy = retryWithDoubling(40, milliseconds(50), s
 
 /**
  * The paths that vault-java-driver has a method for, other than a plain read, list or write. Mounts and database
- * credentials are left out, because a program may as well reach them with `logical()`, which retries less.
+ * credentials are left out, because a program may as well reach them with `logical()`, which retries less. What follows
+ * `users/` or `role/` in an auth method is a name, even if it is `login`.
  */
 const JAVA_METHODS = [
-  'auth/.+/login(?:/|$)',
+  'auth/(?!token/)[^/]+/(?:(?!users/|role/)[^/]+/)*login(?:/|$)',
   'auth/token/(?:create(?:/|$)|(?:lookup|renew|revoke)-self$)',
   'sys/wrapping/',
   'sys/leases/(?:renew|revoke)',
-  '(?:delete|undelete|destroy)/',
 ]
 
 /**
@@ -68,10 +68,6 @@ export const JAVA_RETRIES: Pick<ClientPolicy, 'retry' | 'retriesAnyError' | 'fol
     factor: 1,
     cap: null,
   },
-  // A namespace or a mount can come before these paths, but what follows `data/` or `metadata/` is a secret's name.
-  retriesAnyError: {
-    methods: ['DELETE'],
-    path: `^(?:(?!data/|metadata/)[^/]+/)*(?:${JAVA_METHODS.join('|')})`,
-  },
+  retriesAnyError: { methods: ['DELETE'], path: `^(?:${JAVA_METHODS.join('|')})`, versionChanges: true },
   followRedirects: 0,
 }

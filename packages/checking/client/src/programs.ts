@@ -5,8 +5,9 @@
  */
 
 import type { Dialect, DialectName } from '@fourtwelve/protocol'
-import type { ClientPreset } from './accepted-presets.ts'
-import type { VaultPreset } from './client-presets.ts'
+import { CLIENT_PRESETS, type ClientPreset } from './accepted-presets.ts'
+import type { ClientPolicy } from './client-policy.ts'
+import { GO_REDIRECTS, type VaultPreset } from './client-presets.ts'
 import type { ClientSnippetName } from './snippets/index.ts'
 
 export const PROGRAM_NAMES = [
@@ -59,6 +60,8 @@ interface Program {
   readonly signs?: { readonly userAgent: RegExp; readonly text: RegExp }
   /** The preset that models how the program handles a 412 with its default settings. */
   readonly preset: ClientPreset
+  /** The number of redirects that the program follows, if it shares its presets with programs that follow more. */
+  readonly followRedirects?: number
   /**
    * Whether the program reuses its connection. A program that does not, such as a CLI command, can reach a different
    * node with each request, even behind a TCP load balancer.
@@ -135,6 +138,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     title: 'vault CLI',
     commands: ['vault', 'bao'],
     preset: 'none',
+    followRedirects: GO_REDIRECTS,
     keepsConnection: false,
     kvPreflight: 'always',
     snippets: { go: ['envRetry2'], 'go-retry-5': ['envRetry5'] },
@@ -146,6 +150,8 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     title: 'curl',
     userAgent: /^curl\//,
     preset: 'none',
+    // curl follows a redirect only with `--location`, which none of its snippets adds.
+    followRedirects: 0,
     keepsConnection: false,
     snippets: {
       'hvac-retry-5': ['curlRetry'],
@@ -234,6 +240,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     title: 'Java (vault-java-driver)',
     signs: { userAgent: /^Java/, text: /vault-java-driver|jopenlibs|bettercloud\.vault|VaultException: .*status code/ },
     preset: 'none',
+    followRedirects: 0,
     // The driver creates a new HttpClient for each request, unless its VaultConfig supplies one.
     keepsConnection: false,
     // `grade` prints only the first snippet, because the second one fails its trial `bad-login`.
@@ -264,6 +271,15 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     fixes: ['new-token', 'long-lag', 'outage'],
   },
   other: { title: 'other clients', preset: 'none', keepsConnection: false, kvPreflight: 'maybe', snippets: {} },
+}
+
+/** Applies a program's limit on redirects to its own presets. Another preset, such as a sidecar's, is unchanged. */
+export function findPolicy(preset: ClientPreset, name: ProgramName = 'other'): ClientPolicy {
+  const { followRedirects, preset: asItComes, snippets } = PROGRAMS[name]
+  const isOwn = preset === asItComes || preset in snippets
+  return followRedirects !== undefined && isOwn
+    ? { ...CLIENT_PRESETS[preset], followRedirects }
+    : CLIENT_PRESETS[preset]
 }
 
 export const selectPrograms = (isWanted: (program: Program, name: ProgramName) => unknown): readonly ProgramName[] =>

@@ -67,8 +67,15 @@ describe('policyFor', () => {
     ['auth/approle/role/app/secret-id', false],
     ['secret/data/auth/ci/login', false],
     ['secret/data/delete/me', false],
-  ])('lets java-retry repeat a POST to %s after any error: %s', (path, isRepeated) => {
-    const { retry } = policyFor(CLIENT_PRESETS['java-retry'], { ...request('POST'), path })
+    ['kv/auth/web/login', false],
+    ['kv/delete/me', false],
+    ['auth/userpass/users/login', false],
+    ['auth/approle/role/login/secret-id', false],
+    ['secret/destroy/app', true, { versions: [1] }],
+    ['kv/app', false, { versions: [1] }],
+  ])('lets java-retry repeat a POST to %s after any error: %s', (path, isRepeated, value = { color: 'blue' }) => {
+    const sent = { ...request('POST'), path, body: { kind: 'json', value } }
+    const { retry } = policyFor(CLIENT_PRESETS['java-retry'], sent, ['team'])
     expect('retryAllErrors' in retry).toBe(isRepeated)
   })
 

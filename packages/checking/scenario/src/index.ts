@@ -122,6 +122,7 @@ export {
 } from './model/service-times.ts'
 export { applyStatedSituation, findOwner, getWrittenName } from './model/situation.ts'
 export { isBuiltFrom, type Exchange } from './evaluate/judge-read.ts'
+export { listNamespaces } from './model/namespaces.ts'
 export { statesRetry, withRetry } from './model/retry-override.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'
 export {

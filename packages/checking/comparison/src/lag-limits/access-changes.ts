@@ -4,19 +4,9 @@
  */
 
 import { isReadMethod } from '@fourtwelve/protocol'
-import type { ClientLoad, FlowRequest, Scenario } from '@fourtwelve/scenario'
+import { listNamespaces, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { planDryRun } from '../measuring/dry-run.ts'
-
-/** Returns the names of the namespaces that any request of the scenario creates. */
-function listNamespaces({ given, steps, clients }: Scenario): readonly string[] {
-  const requests = [
-    ...given.requests,
-    ...steps.flatMap((step) => (step.kind === 'request' ? step.request : [])),
-    ...clients.flatMap(({ flow }) => flow),
-  ]
-  return requests.flatMap(({ path }) => /(?:^|\/)sys\/namespaces\/([^/]+)\/?$/.exec(path)?.[1] ?? [])
-}
 
 /** Only namespaces can come before the mounts `sys` and `identity`. A placeholder may stand for a namespace. */
 function changesAccess({ method, path, save }: FlowRequest, namespaces: readonly string[]): boolean {

@@ -48,6 +48,7 @@ export interface Session {
   readonly random: Random
   readonly deadlines: Deadlines
   readonly memory: SessionMemory
+  readonly namespaces: readonly string[]
 }
 
 export const createSession = (
@@ -57,8 +58,9 @@ export const createSession = (
   {
     memory = createMemory(),
     random = cluster.random(`client ${name}`),
-  }: Partial<Pick<Session, 'memory' | 'random'>> = {},
-): Session => ({ name, policy, random, deadlines: createDeadlines(cluster, policy), memory })
+    namespaces = [],
+  }: Partial<Pick<Session, 'memory' | 'random' | 'namespaces'>> = {},
+): Session => ({ name, policy, random, deadlines: createDeadlines(cluster, policy), memory, namespaces })
 
 function findMemory({ policy: { index }, memory }: Session, node: NodeId): SessionMemory {
   if (index.kind === 'forget' || index.sharedBy !== 'session-in-cluster') return memory
@@ -111,7 +113,7 @@ export function runOperation(
   const firstNode = route()
   const memory = findMemory(session, firstNode)
   const request = prepare(session.policy, memory.states, template)
-  const policy = policyFor(session.policy, request)
+  const policy = policyFor(session.policy, request, session.namespaces)
   const isRecorded = cluster.isLean !== true
   const remembers = isRecorded && sendsAllReceived(policy, memory.states, template)
   /** The target of the last redirect. */

@@ -1,6 +1,6 @@
 /** The sessions of a client: what each remembers, and to which node it sends. */
 
-import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { findPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
 import { clusterOf, getOrCreate, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
 import { withRetry } from '../model/retry-override.ts'
@@ -28,14 +28,21 @@ const STREAMS_MAX = 10_000
 export const usesProxy = ({ mitigation }: ClientLoad): boolean => mitigation.startsWith('proxy-')
 
 /** `proxy` is the memory of a Proxy that other clients use, too. */
-export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dialect, proxy?: SessionMemory): Sessions {
+export function createSessions(
+  cluster: Cluster,
+  load: ClientLoad,
+  dialect: Dialect,
+  namespaces: readonly string[],
+  proxy?: SessionMemory,
+): Sessions {
   const { mitigation, retry, sendsHigherIndex } = load
-  const preset = withRetry(CLIENT_PRESETS[mitigation], retry, dialect)
+  const preset = withRetry(findPolicy(mitigation, load.program), retry, dialect)
   const policy = sendsHigherIndex === true ? { ...preset, sendsHigherIndex } : preset
   const shared = policy.index.kind === 'remember' && policy.index.sharedBy === 'all' ? (proxy ?? createMemory()) : null
   const create = (name: string, stream: number): RoutedSession => ({
     session: createSession(cluster, name, policy, {
       memory: shared ?? createMemory(),
+      namespaces,
       random: cluster.random(`client ${load.sessions === 1 ? load.name : `${load.name}-${stream + 1}`}`),
     }),
     route: createRoutes(cluster, load, stream),

@@ -27,6 +27,7 @@ import type { Measurements } from '../evaluate/measurements.ts'
 import { nodeOfRole } from './resolve-target.ts'
 import type { FaultRunner } from './faults.ts'
 import {
+  createMemory,
   createSession,
   runOperation,
   type OperationEnd,
@@ -35,6 +36,7 @@ import {
 } from '../requests/operation.ts'
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
+import { listNamespaces } from '../model/namespaces.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
 import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
@@ -111,7 +113,7 @@ export interface StepDeps {
 
 export function runSteps(
   cluster: Cluster,
-  scenario: Pick<Scenario, 'steps'>,
+  scenario: Pick<Scenario, 'given' | 'steps' | 'clients'>,
   { shared, counters, measurements, faults }: StepDeps,
   done: (results: readonly StepResult[]) => void,
 ): void {
@@ -119,6 +121,7 @@ export function runSteps(
   const results: StepResult[] = []
   const saved = new Map(shared)
   const sessions = new Map<string, Session>()
+  const namespaces = listNamespaces(scenario)
   const writes: Exchange[] = []
 
   /** Explains a lost majority in the target's cluster, which is the first cluster unless the target names another. */
@@ -138,7 +141,7 @@ export function runSteps(
     let session = sessions.get(client)
     const policy = retry === undefined ? CLIENT_PRESETS[mitigation] : withRetry(CLIENT_PRESETS[mitigation], retry)
     if (session?.policy !== policy) {
-      session = createSession(cluster, client, policy, session === undefined ? {} : { memory: session.memory })
+      session = createSession(cluster, client, policy, { memory: session?.memory ?? createMemory(), namespaces })
       sessions.set(client, session)
     }
     return session
