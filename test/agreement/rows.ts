@@ -111,7 +111,7 @@ export const ROWS = [
 
 const LAGS = ['lag_ms', ...Array.from({ length: 12 }, () => 10), 8000, 8000, 10].join('\n')
 
-/** Runs a command on a file. `unmet` has the names in `unmet_conditions`, and the reader's warning about a cut fault. */
+/** Runs a command on a file. `unmet` has the names in `unmet_conditions`, and the faults that are cut short. */
 export async function ask(file, line) {
   const [name, ...flags] = line.split(' ')
   const files = { 'a.yaml': JSON.stringify(file), [resolve('lag.csv')]: LAGS }

@@ -1,4 +1,4 @@
-/** Lists what a run has not met as plain data, for the commands that name such conditions instead of repeating the run. */
+/** Lists what a run has not met as plain data, for the commands that name such conditions instead of trying them. */
 
 import { formatDuration } from '@fourtwelve/protocol'
 import type { PlannedFault, Scenario } from '../model/scenario.ts'
