@@ -10,6 +10,9 @@ const LEFT_OUT = /^test\/(?:releases\/.*\/|repository\/timeouts\.test\.ts)/
 
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'test/kit/waiting.ts': ['vi.waitFor', 'vi.waitUntil'],
+  // These tests never end by themselves, because they show what happens after a timeout.
+  'packages/tools/test-cluster/test/signal.slow.test.ts': ['timeout: 500'],
+  'packages/tools/test-cluster/test/simulate-signal.test.ts': ['timeout: 200'],
   // The following timeouts belong to clients under test, and run on a simulated clock.
   'packages/checking/client/test/decide-retry.test.ts': ['timeout: NO_TIMEOUT'],
   'packages/fourtwelve/test/packaging/simulate-clients.long.test.ts': ['timeout: 100'],
