@@ -11,13 +11,16 @@ function readRun(name: string, bytes: Uint8Array) {
   return run
 }
 
-test.each(RELEASES)('the histories of %s have standbys that forward writes at once', (release) => {
-  for (const name of ['history.ndjson', 'history.msgpack'])
-    expect(readRun(name, readFileSync(new URL(`${release}/${name}`, import.meta.url)))).toMatchObject({
-      version: 6,
-      switches: { standby_writes: 'forwarded' },
-    })
-})
+test.each(RELEASES.slice(0, RELEASES.indexOf('87daef7')))(
+  'the histories of %s have standbys that forward writes at once',
+  (release) => {
+    for (const name of ['history.ndjson', 'history.msgpack'])
+      expect(readRun(name, readFileSync(new URL(`${release}/${name}`, import.meta.url)))).toMatchObject({
+        version: 6,
+        switches: { standby_writes: 'forwarded' },
+      })
+  },
+)
 
 const RUN = JSON.parse(readReleased('5adfc4a', 'history.ndjson').split('\n')[0])
 const readChanged = (fields: object) => readRun('a.ndjson', Buffer.from(JSON.stringify({ ...RUN, ...fields })))

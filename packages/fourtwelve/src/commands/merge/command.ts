@@ -120,6 +120,7 @@ const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = {
   8: '1.7.0',
   9: '1.8.0',
   10: '1.9.0',
+  11: '1.10.0',
 }
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
