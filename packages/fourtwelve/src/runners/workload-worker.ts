@@ -1,7 +1,7 @@
 /** Entry of a thread that runs workloads. */
 
 import { totalsOf, type JobTotals } from '@fourtwelve/comparison'
-import type { Scenario } from '@fourtwelve/scenario'
+import { listUnmet, type Scenario } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 import { limitPatterns } from './limit-patterns.ts'
 
@@ -11,7 +11,8 @@ export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid
 export function simulateWorkload(scenario: Scenario): WorkloadResult {
   limitPatterns()
   try {
-    return { totals: totalsOf(runWorkload(scenario, { isLean: true }), scenario) }
+    const run = runWorkload(scenario, { isLean: true })
+    return { totals: { ...totalsOf(run, scenario), unmet: listUnmet(scenario, run) } }
   } catch (error) {
     if (error instanceof GivenError) return { invalid: error.message }
     throw error

@@ -154,7 +154,7 @@ it.each([
 })
 
 it('draws a failed job in a comparison, also if only the last jobs fail', async () => {
-  const late = `${SCENARIO.replace('lag: 1s', 'lag: 0ms').replace('node: n1,', 'node: n1, pause: 20ms,')}faults: [{ at: 1700ms, do: hold, target: n0->n1, for: 1s }]\n`
+  const late = `${SCENARIO.replace('lag: 1s', 'lag: 0ms').replace('node: n1,', 'node: n1, pause: 20ms,')}faults: [{ at: 1700ms, do: hold, target: n0->n1 }]\n`
   const argv = ['compare', 's.yaml', '--only', 'none,batch', '--runs', '1', '--jobs', '1', '--report', 'r.html']
   const data = dataOf(await command(argv, { files: { 's.yaml': late } }))
   if (data.view !== 'comparison') throw new Error(data.view)

@@ -5,7 +5,6 @@ import { isReadMethod, micros, sumBy, type Micros } from '@fourtwelve/protocol'
 import {
   findUnmetByBoth,
   isUncheckedStep,
-  listUnmet,
   type ClientLoad,
   type CountName,
   type FlowRequest,
@@ -52,7 +51,7 @@ export interface JobTotals extends Load {
   readonly lagErrors: readonly Rejections[]
   /** The features that requests needed, but that are not simulated. */
   readonly unsupported: readonly string[]
-  /** `unmet` has the conditions of the workload that none of the runs has met. */
+  /** `unmet` has the conditions of the workload that none of the runs has met. The pages leave it out. */
   readonly unmet?: readonly Unmet[] | undefined
   /** `uncheckedStep` is the number of the first step that got an error which the file does not check. */
   readonly uncheckedStep?: number | undefined
@@ -143,7 +142,6 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
     rejections,
     lagErrors: countRejections(run, workload),
     unsupported: measurements.unsupported(),
-    unmet: listUnmet(workload, run),
     uncheckedStep: run.steps.find(isUncheckedStep)?.step,
     lags: sorted(
       lags.flatMap((lag) =>
