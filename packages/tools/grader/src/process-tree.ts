@@ -39,8 +39,10 @@ export function trackProcessTree(child: ChildProcess, marker: string, leadsGroup
   const descendants = new Set<number>()
   const isRunning = (): boolean => child.exitCode === null && child.signalCode === null
   function listPids(): readonly number[] {
-    if (process.platform !== 'linux') return []
+    if (process.platform !== 'linux' || pid === undefined) return []
     const marked = new Set(listMarked(marker))
+    // A second scan is skipped if nothing is left, because a check of `--always` ends before each response.
+    if (marked.size === 0 && !(leadsGroup ? sendSignal(-pid, 0) : isRunning())) return []
     const isRoot = (each: Relatives): boolean =>
       marked.has(each.pid) || (leadsGroup ? each.group === pid : each.pid === pid && isRunning())
     return listFamilies(isRoot)
