@@ -174,6 +174,8 @@ describe.each([
   it.each([
     ['same-value', [{ token_policies: ['app'] }]],
     ['same-value', [{ policies: ['app', 'default'], token_ttl: 60 }, { token_type }]],
+    ['same-value', [{ token_policies: 'default, app', token_ttl: '1m' }, { token_ttl: '60' }]],
+    ['old', [{ token_ttl: '2m' }]],
     ['old', [{ token_policies: ['app', 'more'] }]],
     ['old', [{ token_policies: [] }]],
     ['old', [{ token_policies: ['app'], token_max_ttl: 90 }]],

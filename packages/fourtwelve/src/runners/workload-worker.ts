@@ -1,18 +1,22 @@
 /** Entry of a thread that runs workloads. */
 
-import { totalsOf, type JobTotals } from '@fourtwelve/comparison'
-import { listUnmet, type Scenario } from '@fourtwelve/scenario'
+import { totalsOf, type JobTotals, type Workload } from '@fourtwelve/comparison'
+import { listUnmet } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 import { limitPatterns } from './limit-patterns.ts'
 
 /** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
 
-export function simulateWorkload(scenario: Scenario): WorkloadResult {
+export function simulateWorkload(scenario: Workload): WorkloadResult {
   limitPatterns()
   try {
     const run = runWorkload(scenario, { isLean: true })
-    return { totals: { ...totalsOf(run, scenario), unmet: listUnmet(scenario, run) } }
+    // A fitted workload forces its spikes on jobs at all their phases (see `fitJobs`).
+    const unmet = listUnmet(scenario, run).filter(
+      ({ kind, occurred }) => kind !== 'spike' || !occurred || scenario.stated === undefined,
+    )
+    return { totals: { ...totalsOf(run, scenario), unmet } }
   } catch (error) {
     if (error instanceof GivenError) return { invalid: error.message }
     throw error

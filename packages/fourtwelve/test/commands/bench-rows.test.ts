@@ -212,3 +212,11 @@ test.each([
   )
   expect(check).toMatchObject({ verdict: result, reason: expect.stringMatching(/^Done\. Not tested: .*its spikes\.$/) })
 })
+
+test('the spikes that --lags drops are an unmet condition', () => {
+  const io = memoryIo({ files: { 'a.yaml': writeJob('lag: { spikes: { every: 1s, add: 1s, for: 1s } }') } })
+  expect(planRows('a.yaml', { lags: [10] }, io).unmet).toEqual([
+    { kind: 'setting', name: 'lag.spikes', occurred: false },
+  ])
+  expect(planRows('a.yaml', {}, io).unmet).toEqual([])
+})

@@ -9,7 +9,7 @@ import { findJobTime } from './arrivals.ts'
 import { findSharedReads, listFixedPaths } from './dependencies.ts'
 import { keepsLastIndex, loseIndexes } from './learned-index.ts'
 import { planControl, SCHEDULES_MAX, type DoubtedKey, type LimitSearch } from './limit-test.ts'
-import { isOutage, listFaults, listOutages, listOutagesAtRequests, readTargets } from './outages.ts'
+import { isOutage, listFaults, listOutages, listOutagesAtRequests, mayLoseMajority, readTargets } from './outages.ts'
 import { createPlainTest, findSlack, measureDelay } from './overlaps.ts'
 import { findLagOfDelays, readDelays, type DelayKey } from './random-delays.ts'
 import { followsActiveNode, listNamedStandbys } from './routes.ts'
@@ -101,6 +101,7 @@ export const FAILS_ON_ACTIVE: KeyRule = {
   key: 'do',
   use: 'injects a fault that can fail a job even on the active node',
   async applies({ scenario, search: { run } }) {
+    if (mayLoseMajority(scenario)) return true
     const tests = scenario.clients.flatMap((one) =>
       listOutagesAtRequests(scenario, one, createPlainTest(scenario, one)),
     )

@@ -112,10 +112,25 @@ export const listFaults = ({ faults, steps }: Scenario): readonly TimedFault['fa
  */
 export function isOutage(scenario: Scenario, fault: TimedFault['fault']): boolean {
   if (fault.kind !== 'slow-disk') return !isDelay(fault)
-  const stopsVotes = (other: TimedFault['fault']): boolean =>
-    other.kind === 'slow-disk' ? other.node !== fault.node : !isDelay(other)
   const isOnStandby = /(standby|(^|\/)n[1-9]\d*)$/.test(fault.node)
-  return !isOnStandby || scenario.topology.some(({ standbys }) => standbys < 2) || listFaults(scenario).some(stopsVotes)
+  return !isOnStandby || scenario.topology.some(({ standbys }) => standbys < 2) || sharesMajority(scenario, fault)
+}
+
+const isDrawn = (fault: TimedFault['fault']): boolean =>
+  readTargets(fault).some((target) => /(^|\/)random(-standby)?$/.test(target))
+
+/** Returns whether `fault` is a slow disk, and another fault can keep a further node from acknowledging writes. */
+const sharesMajority = (scenario: Scenario, fault: TimedFault['fault']): boolean =>
+  fault.kind === 'slow-disk' &&
+  listFaults(scenario).some((other) =>
+    other.kind === 'slow-disk' ? other.node !== fault.node || (other !== fault && isDrawn(fault)) : !isDelay(other),
+  )
+
+/** Returns whether a slow disk and another fault can cost the majority at a time or a node that chance decides. */
+export function mayLoseMajority(scenario: Scenario): boolean {
+  const faults = listFaults(scenario)
+  const isRandom = faults.some(isDrawn) || scenario.faults.some(({ kind }) => kind === 'repeated')
+  return isRandom && faults.some((fault) => sharesMajority(scenario, fault))
 }
 
 /**

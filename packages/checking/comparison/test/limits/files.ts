@@ -683,6 +683,18 @@ const KEYS = [
   ['that disk without jobs on standbys', withBriefToken([slowDisk('active', '4s')]), 'unknown do', ON_ACTIVE],
   ['a rare slow disk', withBriefToken([slowDisk('n0', '4s', { every: '5m' })]), 'unknown do'],
   ['two flushes of a slow disk', withBriefToken([slowDisk('n0', '2s')]), 'unknown do'],
+  [
+    'slow disks on two random standbys',
+    withBriefToken([1, 2].map(() => slowDisk('random-standby', '4s'))),
+    'unknown do',
+    ON_ACTIVE,
+  ],
+  [
+    'rare slow disks on both standbys',
+    withBriefToken(['n1', 'n2'].map((node) => slowDisk(node, '4s', { every: '5m' }))),
+    'unknown do',
+    ON_ACTIVE,
+  ],
   ['a slow disk on a standby', withBriefToken([slowDisk('n1', '4s')]), '5s timing'],
   [
     'slow disks on both standbys',

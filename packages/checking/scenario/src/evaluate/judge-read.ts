@@ -3,8 +3,10 @@
 import {
   isEqualJson,
   isJsonObject,
+  MICROS_PER_SECOND,
   missesWrite,
   NO_INDEX,
+  parseDuration,
   sharesKey,
   textsOf,
   type JsonValue,
@@ -86,14 +88,27 @@ function showsWrite({ reply, request }: Exchange, { request: { method, path, bod
   if (body.kind !== 'json') return false
   if (request.path === path) return contains(reply.body?.['data'], body.value)
   // A write without values, such as a rotation, has an effect that no token shows.
-  return !isEqualJson(body.value, {}) && listSettings(reply.body?.['auth']).some((one) => contains(one, body.value))
+  if (!isJsonObject(body.value) || isEqualJson(body.value, {})) return false
+  const written = Object.fromEntries(Object.entries(body.value).map(([key, value]) => [key, readSetting(key, value)]))
+  return listSettings(reply.body?.['auth']).some((one) => contains(one, written))
+}
+
+/** Returns a setting in the form in which a token shows it: policies as a sorted list, and a TTL in seconds. */
+function readSetting(key: string, value: JsonValue): JsonValue {
+  if (key === 'token_ttl' && typeof value === 'string') {
+    const time = parseDuration(/^\d+$/.test(value) ? `${value}s` : value)
+    return time === null ? value : time / MICROS_PER_SECOND
+  }
+  if (key !== 'policies' && key !== 'token_policies') return value
+  const names = typeof value === 'string' ? value.split(',') : textsOf(value)
+  return names.map((name) => name.trim()).toSorted()
 }
 
 /** Lists the settings of a role or user that explain a token. Vault adds the policy `default` if they lack it. */
 function listSettings(auth: JsonValue | undefined): readonly JsonValue[] {
   if (!isJsonObject(auth)) return []
   const { lease_duration: token_ttl = null, token_type = null } = auth
-  const all = textsOf(auth['token_policies'])
+  const all = textsOf(auth['token_policies']).toSorted()
   const lists = [all, all.filter((name) => name !== 'default')]
   return lists.map((policies) => ({ policies, token_policies: policies, token_ttl, token_type }))
 }

@@ -40,7 +40,7 @@ export async function benchOwnJobs(
   const rows: FileRow[] = []
   const warnings = [...plan.warnings]
   let staleReads = 0
-  let unmet: readonly Unmet[] = []
+  let { unmet } = plan
   const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings, staleReads, unmet }, rows, io)
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
@@ -99,7 +99,7 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
 function summarizeRows(
   file: string,
   flags: BenchFlags,
-  plan: Plan & { readonly staleReads: number; readonly unmet: readonly Unmet[] },
+  plan: Plan & { readonly staleReads: number },
   rows: readonly FileRow[],
   io: Io,
 ): Outcome {

@@ -3,7 +3,7 @@
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import { convertFlag, type Scenario, type Setting, type Threshold } from '@fourtwelve/scenario'
+import { convertFlag, type Scenario, type Setting, type Threshold, type Unmet } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { isDeepStrictEqual } from 'node:util'
 import { loadRun } from '../../inputs/load-run.ts'
@@ -25,6 +25,8 @@ export interface Plan {
   readonly rows: readonly PlannedRow[]
   readonly notApplicable: Readonly<Record<string, string>>
   readonly warnings: readonly string[]
+  /** `unmet` has the conditions of the file that some row lacks. */
+  readonly unmet: readonly Unmet[]
 }
 
 const lagAllLinks = (ms: number): LagPlan => ({ default: constantLag(milliseconds(ms)), links: [] })
@@ -80,8 +82,9 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const rows: PlannedRow[] = []
   const notApplicable: Record<string, string> = {}
   const warnings: string[] = []
-  if (lags !== undefined && sizes.flatMap(({ lag }) => listLagModels(lag)).some(hasSpikes))
-    warnings.push("--lags replaces the file's whole `lag`, so its spikes are not applied.")
+  const dropsSpikes = lags !== undefined && sizes.flatMap(({ lag }) => listLagModels(lag)).some(hasSpikes)
+  const unmet: readonly Unmet[] = dropsSpikes ? [{ kind: 'setting', name: 'lag.spikes', occurred: false }] : []
+  if (dropsSpikes) warnings.push("--lags replaces the file's whole `lag`, so its spikes are not applied.")
   for (const scenario of sizes.flatMap((size) => lags?.map((ms) => ({ ...size, lag: lagAllLinks(ms) })) ?? size))
     for (const one of mitigation) {
       const changed = tryMitigation(one, scenario)
@@ -94,5 +97,5 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
       }
     }
   if (rows.length === 0 && flags.check !== true) throw new UserError(`${file}: ${[...new Set(warnings)].join('; ')}`)
-  return { scenario: sizes[0], rows, notApplicable, warnings }
+  return { scenario: sizes[0], rows, notApplicable, warnings, unmet }
 }

@@ -115,7 +115,12 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     FILE_RESULT_FORMAT,
     ({ version, digest }) => version < start.version && listDigests({ ...start, ...lagless }).includes(digest),
   )
-  let result = resume(saved.earlier, start, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
+  // A part that an earlier release began keeps its digests, which leave out the lag.
+  const restart =
+    saved.earlier === null
+      ? start
+      : { ...start, earlier_digests: isWidened ? listDigests(saved.earlier) : lagless.earlier_digests }
+  let result = resume(saved.earlier, restart, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
   const warnings = [
     ...describeSkippedChecks(scenario, false),
     ...listLagWarnings(scenario),

@@ -38,3 +38,8 @@ test('a part that was saved without them gains them', async () => {
   writeFileSync(part, JSON.stringify(older))
   expect(await save()).toBe(whole)
 })
+
+test('the stalls that a sweep forces on its jobs are not called untested', async () => {
+  const { out } = await sweep(JOBS, 'lag=10ms', '--stalls', '1s/1h', '--json')
+  expect(JSON.parse(out).unmet_conditions).toEqual([])
+})
