@@ -220,3 +220,9 @@ test('the spikes that --lags drops are an unmet condition', () => {
   ])
   expect(planRows('a.yaml', {}, io).unmet).toEqual([])
 })
+
+test('a listed link is an unmet condition only if it is slower than every lag of --lags', () => {
+  const io = memoryIo({ files: { 'a.yaml': writeJob('lag: { links: { n0->n1: 1s } }') } })
+  expect(planRows('a.yaml', { lags: [10] }, io).unmet).toMatchObject([{ name: 'lag.links' }])
+  expect(planRows('a.yaml', { lags: [10, 1000] }, io).unmet).toEqual([])
+})

@@ -3,8 +3,15 @@
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import { milliseconds } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import { convertFlag, type Scenario, type Setting, type Threshold, type Unmet } from '@fourtwelve/scenario'
-import { UserError } from '@fourtwelve/text'
+import {
+  convertFlag,
+  findHighestTried,
+  type Scenario,
+  type Setting,
+  type Threshold,
+  type Unmet,
+} from '@fourtwelve/scenario'
+import { joinWords, UserError } from '@fourtwelve/text'
 import { isDeepStrictEqual } from 'node:util'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
@@ -37,6 +44,15 @@ export const listLagModels = (plan: LagPlan): readonly LagPlan['default'][] => [
 ]
 
 const hasSpikes = (lag: LagPlan['default']): boolean => lag.kind === 'sampled' && lag.spikes !== null
+
+/** Lists the keys under `lag` that state more than the constant lags of `--lags`, which go up to `highestMs`. */
+function listDroppedKeys(scenarios: readonly Scenario[], highestMs: number): readonly string[] {
+  const links = scenarios.flatMap(({ lag }) => lag.links)
+  return [
+    ...(scenarios.flatMap(({ lag }) => listLagModels(lag)).some(hasSpikes) ? ['spikes'] : []),
+    ...(links.some(({ lag }) => findHighestTried(lag) > milliseconds(highestMs)) ? ['links'] : []),
+  ]
+}
 
 export const listThresholds = ({ expect }: Scenario): readonly Threshold[] => expect.liveThresholds ?? expect.thresholds
 
@@ -82,9 +98,10 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const rows: PlannedRow[] = []
   const notApplicable: Record<string, string> = {}
   const warnings: string[] = []
-  const dropsSpikes = lags !== undefined && sizes.flatMap(({ lag }) => listLagModels(lag)).some(hasSpikes)
-  const unmet: readonly Unmet[] = dropsSpikes ? [{ kind: 'setting', name: 'lag.spikes', occurred: false }] : []
-  if (dropsSpikes) warnings.push("--lags replaces the file's whole `lag`, so its spikes are not applied.")
+  const dropped = lags === undefined ? [] : listDroppedKeys(sizes, Math.max(...lags))
+  const unmet = dropped.map((key): Unmet => ({ kind: 'setting', name: `lag.${key}`, occurred: false }))
+  if (dropped.length > 0)
+    warnings.push(`--lags replaces the file's whole \`lag\`, so its ${joinWords(dropped)} are not applied.`)
   for (const scenario of sizes.flatMap((size) => lags?.map((ms) => ({ ...size, lag: lagAllLinks(ms) })) ?? size))
     for (const one of mitigation) {
       const changed = tryMitigation(one, scenario)

@@ -260,3 +260,10 @@ test('a printed repeat replaces a setting instead of naming it twice', async () 
   const { unmet_conditions } = await runJson(logins(spikes('20s')), '--set', 'lag.spikes.first=1m')
   expect(unmet_conditions[0].repro.match(/spikes\.first=\S+/g)).toEqual(['spikes.first=0s'])
 })
+
+test('compare advises the command that finds the harm of a rare step-down', async () => {
+  const text = logins(`${faults('{ every: 10m, do: step-down }')}\n${NO_WRONG_JOBS}`, 'arrival: { rate: 2/s }')
+  const { out } = await runOn(text, 'compare', '--only', 'active-only', '--jobs', '1')
+  const [, printed] = /Test it with `(.*?)`/.exec(out.replaceAll(/\s+/g, ' '))
+  expect(await repeat(text, printed)).toMatchObject({ unchecked: true })
+})

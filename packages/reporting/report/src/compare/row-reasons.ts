@@ -15,7 +15,7 @@ import {
 import { joinWords } from '@fourtwelve/text'
 import { formatDuration, MICROS_PER_MS, milliseconds, isSuccessStatus } from '@fourtwelve/protocol'
 import { MAX_LAG } from '@fourtwelve/runtime-contract'
-import { fuzzCommand } from '../repro-command.ts'
+import { fuzzCommand, reproCommand } from '../repro-command.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 
 /** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
@@ -68,7 +68,12 @@ export function suggestFuzzing(
   if (typeof doubt !== 'object' && doubt !== 'shared-data') return ''
   const { scenario, workload: file, settings: set = [] } = report
   if (scenario.isBuiltIn === true) return ' To test it with `fuzz`, write your jobs into a scenario file.'
-  const command = fuzzCommand({ file, set, mitigation: isBaseline(mitigation) ? undefined : mitigation.name })
+  const subject = { file, set, mitigation: isBaseline(mitigation) ? undefined : mitigation.name }
+  // Only `run` moves a repeated fault to the moments of the jobs.
+  const isOfFault = typeof doubt === 'object' && ['do', 'seed', 'target'].includes(doubt.key)
+  if (isOfFault && scenario.faults.some(({ kind }) => kind === 'repeated'))
+    return ` Test it with \`${reproCommand({ ...subject, seed: scenario.seed, usesLagFlag: true })}\`.`
+  const command = fuzzCommand(subject)
   const worst = milliseconds(Math.ceil(Math.min(MAX_LAG, findWorstLag(scenario)) / MICROS_PER_MS))
   return ` Test it up to your worst lag with \`${command} --lag 0s..${formatDuration(worst)}\`.`
 }
