@@ -27,6 +27,9 @@ const withoutJsonSchema: Plugin = {
   },
 }
 
+const emptyHelp = (code: string): string =>
+  code.replaceAll(/(?<=help: |(?:Rate|Count)\()(?:'[^'\\\n]*'|"[^"\\\n]*")/g, "''")
+
 /**
  * This Vite plugin empties the descriptions of switches, metrics, client presets and distributions, which only the
  * manual and the schema show.
@@ -37,8 +40,14 @@ const withoutHelp: Plugin = {
     filter: {
       id: /(?:protocol.dist.switches|scenario.dist.model.metrics|client.dist.client-presets|lag.distributions)\.js/,
     },
-    handler: (code) => code.replaceAll(/(?<=help: |(?:Rate|Count)\()(?:'[^'\\\n]*'|"[^"\\\n]*")/g, "''"),
+    handler: emptyHelp,
   },
+}
+
+/** This Vite plugin empties the descriptions of faults, which no page but the console shows. */
+const withoutFaultHelp: Plugin = {
+  name: 'without-fault-help',
+  transform: { filter: { id: /contract.dist.fault-catalog\.js/ }, handler: emptyHelp },
 }
 
 /** This Vite plugin removes the writer of the library `yaml`, because the pages only read YAML. */
@@ -50,11 +59,35 @@ const withoutYamlWriter: Plugin = {
   },
 }
 
+/**
+ * This Vite plugin removes the parts of zod that no scenario needs, but that a bundler must keep because every schema
+ * refers to them.
+ */
+const withoutUnusedZod: Plugin = {
+  name: 'without-unused-zod',
+  transform: {
+    filter: { id: /zod.v4.classic.schemas\.js/ },
+    handler: (code) =>
+      code
+        // Zod has deprecated methods such as `z.string().ipv4()`. Their replacements, such as `z.ipv4()`, stay.
+        .replaceAll(/^ {4}\w+\(params\) \{\s+return this\.check\(core\._\w+\(Zod\w+, params\)\);\s+\},/gm, '')
+        // No schema uses these methods.
+        .replaceAll(/^ {4}(?:and|catch|prefault)\(\w+\) \{[^}]+\},/gm, '')
+        // The memoizer only serves recursive schemas, and no schema is recursive.
+        .replace('core.config({ memoizer: core.memoizer() })', '')
+        // Zod's compiler needs `eval`, which the Content Security Policy of the pages forbids.
+        .replace('core.$ZodObjectJIT.', 'core.$ZodObject.'),
+  },
+}
+
 const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
 /** Bundles the entry file with everything that it imports, into code that can be inlined in a `<script>` element. */
-export async function bundle(entry: string): Promise<BuildStep<Bundle>> {
+export async function bundle(
+  entry: string,
+  { keepsFaultHelp = false }: { readonly keepsFaultHelp?: boolean } = {},
+): Promise<BuildStep<Bundle>> {
   const { build } = await import('vite')
   let inputs: readonly string[] = []
   // Record every loaded module as an input of the build step, including modules that only re-export others. Those are
@@ -69,7 +102,14 @@ export async function bundle(entry: string): Promise<BuildStep<Bundle>> {
     configFile: false,
     logLevel: 'error',
     root: dirname(entry),
-    plugins: [withoutJsonSchema, withoutHelp, withoutYamlWriter, listInputs],
+    plugins: [
+      withoutJsonSchema,
+      withoutHelp,
+      !keepsFaultHelp && withoutFaultHelp,
+      withoutYamlWriter,
+      withoutUnusedZod,
+      listInputs,
+    ],
     build: { write: false, target: 'es2022', lib: { entry, formats: ['iife'], name: 'fourtwelve' } },
   })
   const [result] = [built].flat()

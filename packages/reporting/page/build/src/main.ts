@@ -18,6 +18,9 @@ import { collectLicenses } from './licenses.ts'
 const STYLES = join(ROOT, 'src/style')
 /** Editors and file managers leave other files in the folder, such as `.DS_Store` and `._base.css`. */
 const isStyleSheet = (name: string): boolean => name.endsWith('.css') && !name.startsWith('.')
+/** Reads a style sheet without its comments and indentation. */
+const readStyleSheet = (name: string): string =>
+  readFileSync(join(STYLES, name), 'utf8').replaceAll(/\/\*.*?\*\/|^ +|(?<=[{};])\n */gms, '')
 const isOfConsole = (style: string): boolean => style.includes('console')
 const isOfGrade = (style: string): boolean => style.includes('grade')
 const require = createRequire(import.meta.url)
@@ -81,12 +84,11 @@ async function makePages(): Promise<BuildStep<null>> {
     return step.result
   }
   const fonts = await makePart('fonts', makeFonts)
-  const style = (names: readonly string[]): string =>
-    fonts + names.map((name) => readFileSync(join(STYLES, name), 'utf8')).join('')
+  const style = (names: readonly string[]): string => fonts + names.map(readStyleSheet).join('')
   const simulator = await makePart('simulator', () => bundle(join(ROOT, 'dist/simulator/worker.js')))
   const playground = await makePart('playground', () => bundle(join(ROOT, 'dist/main.js')))
   const grade = await makePart('grade', () => bundle(join(ROOT, 'dist/grade/main.js')))
-  const live = await makePart('console', () => bundle(join(ROOT, 'dist/console/main.js')))
+  const live = await makePart('console', () => bundle(join(ROOT, 'dist/console/main.js'), { keepsFaultHelp: true }))
   // Record the bundled files for the build of the npm package, which contains the pages and so needs their license
   // notices too.
   const files = [...FONT_FILES, ...[simulator, playground, grade, live].flatMap((each) => each.files)]
