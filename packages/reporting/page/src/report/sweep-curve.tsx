@@ -1,6 +1,7 @@
 /** Draws the charts of one row of a sweep, and the axis that all rows share. */
 
 import type { JSX } from 'preact'
+import { countWrong } from '../frame/fates.ts'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
 import { chooseCharts, type ComparedRow, type ComparisonData, type CurvePoint, type Range } from './comparison-data.ts'
 import { COST_LINES_HEIGHT, CostLines, describeCosts } from './cost-lines.tsx'
@@ -31,7 +32,7 @@ const placeOn = ({ from, to }: Range, at: number, width: number): number => ((at
 
 const CURVE_HEIGHT = 44
 const FULL_LABEL_WIDTH = 90
-/** The points at the ends of an unknown span keep this many pixels, so that their outcomes stay visible. */
+/** A point with harmed jobs at the end of an unknown span keeps this many pixels, so that its outcome stays visible. */
 const POINT_WIDTH = 3
 const COST_LABEL_WIDTH = 160
 
@@ -65,6 +66,8 @@ export function Curve({
     ...(hasOutcomes ? ['Failed jobs and stale reads'] : []),
     ...(hasCosts ? [describeCosts(points)] : []),
   ]
+  const measurePoint = (at: number): number =>
+    points.some((point) => point.at === at && countWrong(point) === 0) ? 0 : POINT_WIDTH
   const openNearest = (x: number): void => {
     const distance = ({ at }: CurvePoint): number => Math.abs(placeOn(range, at, width) - x)
     const [nearest] = points.toSorted((a, b) => distance(a) - distance(b))
@@ -83,7 +86,10 @@ export function Curve({
         <OutcomeAreas id={`curve-${name.replaceAll(/\W+/g, '-')}`} points={placed} top={0} height={CURVE_HEIGHT} />
       ) : null}
       {(hasOutcomes ? unknownSpans : []).map(({ from, to }) => {
-        const [left, right] = [placeOn(range, from, width) + POINT_WIDTH, placeOn(range, to, width) - POINT_WIDTH]
+        const [left, right] = [
+          placeOn(range, from, width) + measurePoint(from),
+          placeOn(range, to, width) - measurePoint(to),
+        ]
         return right <= left ? null : (
           <g key={from} class="unknown">
             <title>not simulated</title>
