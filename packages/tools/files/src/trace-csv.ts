@@ -1,7 +1,7 @@
 /** Reads measured lags from CSV text, for the distribution `trace`. */
 
 import { MAX_LAG } from '@fourtwelve/runtime-contract'
-import { micros, MICROS_PER_MS, MICROS_PER_SECOND, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_MS, MICROS_PER_SECOND, parseTypedDuration, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { Trace } from '@fourtwelve/scenario'
 import { CsvError, parse, type Options } from 'csv-parse/sync'
 
@@ -56,18 +56,22 @@ export function parseTrace(saved: string, column: string, mayQuote: boolean = tr
   try {
     const header = findHeader(text, column, mayQuote)
     checkLength(text, header)
-    refuseSummary(text, header, mayQuote)
-    const readTimes = (fields: readonly Located[]): Trace => {
+    const readTimes = (fields: readonly Located[]): readonly Micros[] => {
       if (fields.length === 0) throw new LineError(header.line, 'no values below the header')
       const mark = findDecimalMark(fields) ?? (header.delimiter === ';' ? 'unknown' : 'probably-point')
-      return { values: fields.map((field) => readTime(field, unit, mark, mayQuote)) }
+      return fields.map((field) => readTime(field, unit, mark, mayQuote))
     }
+    let values: readonly Micros[]
     try {
-      return readTimes(readRegularColumn(text, header))
+      values = readTimes(readRegularColumn(text, header))
     } catch {
       // Tracking lines is several times slower, so only a file with a flaw is read in that way.
-      return readTimes(readColumn(text, header))
+      values = readTimes(readColumn(text, header))
     }
+    const summary = findSummary(text, header, values)
+    if (summary === undefined) return { values }
+    const row = mayQuote && summary.text !== '' ? `the row ${JSON.stringify(summary.text)}` : 'this row'
+    throw new LineError(summary.line, `${row} looks like a summary, not a measurement: remove it`)
   } catch (error) {
     if (error instanceof LineError) return { error: error.message }
     throw error
@@ -95,31 +99,44 @@ function checkLength(text: string, header: Header): void {
       throw new LineError(line, `more than ${MAX_TRACE_VALUES} values: shorten the trace`)
 }
 
-const SUMMARY_LABEL =
-  /^(?:.+ )?(?:(?:sub)?totals?|sum|count|average|avg|mean|median|min(?:imum)?|max(?:imum)?|st\w*dev|p\d\d)\W*$/i
-const TIME_LABEL = /^\d[\d\s.,:/+TZ-]*(?:[AP]M|UTC)?$/
-const WORD_LABEL = /^\p{L}[\p{L}\s.:]*$/u
+/** This ending of a label says what was summarized, as in `Total (ms)` or `Sum of lag_ms`. */
+const SUBJECT = /(?: of .+| lag\w*)?(?: \(.*\))?[:.]?$/i
+const TOTAL = /^(?:(?:grand |sub|\S*\d )?totals?|sum)$/i
+const STATISTIC = /^(?:count|average|avg|mean|median|min(?:imum)?|max(?:imum)?|st\w*dev|p50|p9\d|\d\S* percentile)$/i
+
+/** Ranks a label by how well it identifies a measurement: a time is best, then a name, then nothing. */
+const rankLabel = ({ text }: Located): number => Number(text !== '') + Number(/^\d/.test(text))
 
 /**
- * Refuses a spreadsheet's summary row, whose value is no lag. The first other field of such a row is a word like
- * `Total`, or any word in a column of times. If all rows have such a label, they are measurements.
+ * Finds a spreadsheet's summary row by its label, which is its first other field. A word such as `max` could be a name
+ * or a note, so it counts only before the value, and only if all measurements have a digit in their label, as times do.
  */
-function refuseSummary(whole: string, { line: headerLine, delimiter, columns, at }: Header, mayQuote: boolean): void {
-  if (columns === 1) return
-  let summary: Located | undefined
-  let firstLabel: string | undefined
-  for (const { line, text } of readFilledLines(whole)) {
-    const fields = text.replaceAll('"', '').split(delimiter)
-    if (line <= headerLine || fields.length < columns || fields[at]?.trim() === '') continue
-    const label = fields.find((field, column) => column !== at && field.trim() !== '')?.trim() ?? ''
-    const isSummary =
-      label.length <= SHOWN_CHARACTERS &&
-      (SUMMARY_LABEL.test(label) || (WORD_LABEL.test(label) && TIME_LABEL.test(firstLabel ?? '')))
-    if (isSummary) summary ??= { line, text: mayQuote ? `the row ${JSON.stringify(label)}` : 'this row' }
-    else firstLabel ??= label
-    if (summary !== undefined && firstLabel !== undefined)
-      throw new LineError(summary.line, `${summary.text} looks like a summary, not a measurement: remove it`)
+function findSummary(whole: string, header: Header, values: readonly Micros[]): Located | undefined {
+  const { delimiter, columns, at } = header
+  if (columns === 1) return undefined
+  const rows: (Located & { readonly kind: 'total' | 'statistic' | null })[] = []
+  for (const { line, text: row } of readFilledLines(whole)) {
+    const fields = row.replaceAll('"', '').split(delimiter)
+    if (line <= header.line || fields.length < columns || fields[at]?.trim() === '') continue
+    const place = fields.findIndex((field, column) => column !== at && field.trim() !== '')
+    const text = fields[place]?.trim().slice(0, SHOWN_CHARACTERS) ?? ''
+    const word = text.replace(SUBJECT, '')
+    rows.push({
+      line,
+      text,
+      kind: TOTAL.test(word) ? 'total' : place < at && STATISTIC.test(word) ? 'statistic' : null,
+    })
   }
+  const measured = rows.filter(({ kind }) => kind === null)
+  const last = measured.at(-1)
+  if (last === undefined) return undefined
+  const areNumbered = measured.every(({ text }) => /\d/.test(text))
+  const above = values.slice(0, -1).filter((value) => value > 0)
+  const isSum = above.length > 1 && sumBy(above, (value) => value) === values.at(-1)
+  return (
+    rows.find(({ kind }) => kind === 'total' || (kind === 'statistic' && areNumbered)) ??
+    (isSum && rows.every((row) => row === last || rankLabel(row) > rankLabel(last)) ? last : undefined)
+  )
 }
 
 function findHeader(whole: string, column: string, mayQuote: boolean): Header {

@@ -38,12 +38,33 @@ describe('parseTrace', () => {
   })
 })
 
-test.each(['stat,w_us\nmax,1\nmax,2', 'node,w_us\nn1,1\neast,2', 't,stat,w_us\n1,last,1\n2,max,2'])(
-  '%j has no summary row',
-  (text) => {
-    expect(parseTrace(text, 'w_us')).toEqual({ values: [1, 2] })
+test.each([
+  'stat,w_us\nmax,1\nmax,2',
+  'node,w_us\nn1,1\neast,2',
+  't,stat,w_us\n1,last,1\n2,max,2',
+  't,w_us\n30 s,1\n1 min,2',
+  'w_us,note\n1,1\n2,restart',
+  'w_us,note\n1,1\n2,max',
+  'w_us,note\n1,1\n2,total outage',
+  'load,w_us\nlow,1\naverage,2',
+  't,w_us\n10:00,1\n,2',
+  't,w_us\n10:00,1\nnow,2',
+])('%j has no summary row', (text) => {
+  expect(parseTrace(text, 'w_us')).toEqual({ values: [1, 2] })
+})
+
+test.each(['Total (ms),9', 'Total lag,9', 'Sum of w_ms,9', '95th percentile,9', 'Max,2', ',3'])(
+  '%j is a summary row',
+  (row) => {
+    expect(parseTrace(`node,w_ms\nn1,1\nn2,2\n${row}`, 'w_ms')).toEqual({
+      error: expect.stringMatching(/^line 4: .* summary/),
+    })
   },
 )
+
+test('a measurement may equal the sum of those above it', () => {
+  expect(parseTrace('node,w_us\nn1,1\nn2,2\neast,3', 'w_us')).toEqual({ values: [1, 2, 3] })
+})
 
 describe('an invalid trace', () => {
   test('is rejected with the line and what to do', () => {
@@ -64,7 +85,7 @@ describe('an invalid trace', () => {
       ['t,w_ms\n10:00,1\n10:01,2\nTotal,3', 'w_ms', /^line 4: the row "Total" looks like a summary.*remove it$/],
       ['t,node,w_ms\n,"Average:",1\n,n1,1', 'w_ms', /^line 2: the row "Average:"/],
       ['w_ms,node\n1,n1\n1,n1 Total\n2,n2', 'w_ms', /^line 3: the row "n1 Total"/],
-      ['Zeit;w_ms\n04.01.2027 10:00;1\nSumme;1', 'w_ms', /^line 3: the row "Summe"/],
+      ['Zeit;w_ms\n04.01.2027 10:00;1\n04.01.2027 10:01;2\nSumme;3', 'w_ms', /^line 4: the row "Summe"/],
       ['w_ms\n0x10', 'w_ms', /^line 2: invalid time "0x10"/],
       ['w_ms\nInfinity', 'w_ms', /^line 2: invalid time "Infinity"/],
       ['w_ms\n1e999', 'w_ms', /^line 2: "1e999" is longer than 365 days$/],
