@@ -18,10 +18,12 @@ const MARK_WORDS: Readonly<Record<ResponseMark, string>> = {
 /**
  * Returns the marks of a response that counts as a stale read. A write that a standby has ignored returns no data, so
  * its status is not 200, except that a deletion or a revocation may get a 200 with a warning. A request that only
- * computes a result, such as an encryption, was never meant to change anything.
+ * computes a result, such as an encryption, was never meant to change anything. Nor was a lookup, which gets a 204
+ * if it finds nothing.
  */
 export function markStaleRead(method: string, path: string, status: number): readonly ResponseMark[] {
-  const isWrite = status !== 200 || method === 'DELETE' || path.endsWith('/revoke-accessor')
+  const isWrite =
+    (status !== 200 && !path.includes('/lookup')) || method === 'DELETE' || path.endsWith('/revoke-accessor')
   return !isReadMethod(method) && isSuccessStatus(status) && isWrite
     ? ['stale-read', 'changed-nothing']
     : ['stale-read']

@@ -135,6 +135,25 @@ describe('jobs', () => {
     expect((await runJson(asJobs(flow))).counters.old_value_jobs).toBe(1)
   })
 
+  test('that lose a deletion read no stale value on the page', async () => {
+    const { files } = await run(asJobs(LOST_DELETION, '{ rate: 1/s }'), '--report', 'r.html')
+    const page = files.get('r.html')?.replaceAll(/<script.*?<\/script>/gs, '')
+    expect(page).toMatch(/aria-label="[^"]* sent a write that changed nothing/)
+    expect(page).not.toContain('stale value')
+  })
+
+  test('whose failures the file allows do not count for the most common error', async () => {
+    const client = (name: string, rate: number, request: string): string =>
+      `name: ${name}, arrival: { rate: ${rate}/s }, flow: ${list([request])}`
+    const clients = list([
+      client('allowed', 5, 'get: sys/mounts, token: none'),
+      client('web', 2, 'get: secret/data/absent'),
+    ])
+    const thresholds = "{ 'wrong_jobs{client:web}': [count==0], 'failed_jobs{client:allowed}': [rate<=1] }"
+    const { out } = await run(`${GIVEN}duration: 1s\nclients: ${clients}\nexpect: { thresholds: ${thresholds} }`)
+    expect(out).toContain('Most common error (2 of 2 failed jobs): 404')
+  })
+
   test('have the same words in fuzz', async () => {
     const { out } = await command(['fuzz', 's.yaml', '--seeds', '1..1'], { files: { 's.yaml': asJobs(LOST_DELETION) } })
     expect(inOneLine(out)).toContain('make a job of app send a write that changes nothing')
@@ -158,6 +177,8 @@ test.each([
   ['POST', 'transit/encrypt/app', 200, false],
   ['POST', 'secret/data/app', 400, false],
   ['POST', 'auth/token/revoke-accessor', 200, true],
+  ['POST', 'auth/approle/role/r/secret-id/lookup', 204, false],
+  ['POST', 'identity/lookup/entity', 204, false],
   ['PUT', 'sys/leases/revoke', 204, true],
 ])('a stale %s %s with status %i has changed nothing: %s', (method, path, status, isLost) => {
   expect(markStaleRead(method, path, status).includes('changed-nothing')).toBe(isLost)

@@ -33,6 +33,8 @@ export const JobShape = ({
 
 export interface JobsGridProps {
   readonly fates: string
+  /** `summary` replaces the sentence for screen readers, which knows only the fates. */
+  readonly summary?: string
   /** The number of the first job in `fates`. */
   readonly first?: number
   /** The number of the selected job, or 0 if none is selected. */
@@ -41,7 +43,7 @@ export interface JobsGridProps {
   readonly children?: JSX.Element | string | undefined
 }
 
-export function JobsGrid({ fates, first = 1, selected, onSelect, children }: JobsGridProps): JSX.Element {
+export function JobsGrid({ fates, summary, first = 1, selected, onSelect, children }: JobsGridProps): JSX.Element {
   const rows = Math.ceil(fates.length / COLUMNS)
   const place = (at: number): readonly [number, number] => [
     (at % COLUMNS) * CELL + CELL / 2,
@@ -49,11 +51,13 @@ export function JobsGrid({ fates, first = 1, selected, onSelect, children }: Job
   ]
   const [x, y] = place(selected - first)
   const wrong = countFates(fates)
+  const label =
+    summary ?? `${fates.length} jobs: ${joinWords([`${wrong.failed} failed`, ...listOutdated(wrong, 'past')])}.`
   return (
     <figure class="jobs">
       <svg
         role="img"
-        aria-label={`${fates.length} jobs: ${joinWords([`${wrong.failed} failed`, ...listOutdated(wrong, 'past')])}.${selected === 0 ? '' : ` Job ${selected} is drawn.`}`}
+        aria-label={`${label}${selected === 0 ? '' : ` Job ${selected} is drawn.`}`}
         viewBox={`0 0 ${COLUMNS * CELL} ${rows * CELL}`}
         onClick={({ target }) => {
           const job = target instanceof Element ? target.closest('[data-job]')?.getAttribute('data-job') : null

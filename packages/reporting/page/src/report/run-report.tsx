@@ -13,7 +13,7 @@ import { JobsGrid } from '../frame/jobs-grid.tsx'
 import { FATES } from '../frame/fates.ts'
 import { endsTooEarly, findBegin, fitLag, measureLag } from '../timeline/fit-window.ts'
 import { isKept, isWrong } from '../recording/worst-job.ts'
-import { describeStaleReads } from '../frame/result-text.ts'
+import { describeStaleReads, resultText } from '../frame/result-text.ts'
 import { isOutdated, type RecordedJob, type Recording } from '../recording/recording.ts'
 import { useWidth } from '../frame/use-width.ts'
 import { Brackets } from './brackets.tsx'
@@ -127,6 +127,7 @@ function Jobs({ state, jobs }: { readonly state: RunState; readonly jobs: readon
   return (
     <JobsGrid
       fates={shown.map((job) => (doubtful.has(job) ? STALE : FATES[job.outcome])).join('')}
+      summary={resultText(shown, unit)}
       first={from + 1}
       selected={selected + 1}
       onSelect={(job) => selectRunJob(state, job - 1 + steps)}

@@ -95,7 +95,7 @@ function placeStep(
 }
 
 const ZONE_SIZE = 13
-const ZONE_TEXTS: Readonly<Record<Exclude<ZoneKind, 'bad'>, string>> = { fwd: 'forwarded', old: 'stale value' }
+const ZONE_TEXTS: Readonly<Record<Exclude<ZoneKind, 'bad'>, string>> = { fwd: 'forwarded', old: 'stale read' }
 
 /** Places a zone's label clear of its marks. If room is short, returns only the part before the colon, or null. */
 export function zoneLabel(

@@ -32,6 +32,7 @@ import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
 import { CHECK_ALL_JOBS, listUnchecked, suggestCheck } from './unchecked.ts'
 import { findHarmful, findRepeatCommand } from './unmet-text.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
+import { listTokens } from './step-data.ts'
 import { formatFirstJob, type WrongJob } from './wrong-job.ts'
 
 export interface RunTextOptions {
@@ -102,7 +103,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   const results = [
     { rank: 3, format: (room: number) => summarizeClients(report, Math.min(room, CLIENT_LINES_MAX), style) },
     { rank: 5, format: (room: number) => fitSteps(run.steps, room, style) },
-    { rank: 2, format: (room: number) => formatJob(verdict, options, Math.min(room, JOB_LINES_MAX), style) },
+    { rank: 2, format: (room: number) => formatJob(report, verdict, options, Math.min(room, JOB_LINES_MAX), style) },
     { rank: 0, format: (room: number) => cutLines(formatViolations(report, style), room, style) },
     {
       rank: 4,
@@ -116,7 +117,7 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
   const { scenario, run, evaluation } = report
   const { style } = options
   const tables = [
-    stepsTable(run.steps, style, true),
+    stepsTable(run.steps, style, listTokens(report)),
     clientsTable(report, style, options.mitigation),
     formatClientWaits(scenario, style),
     rejectionLines(report, style),
@@ -136,7 +137,7 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
       ...conditionLines(scenario, evaluation, style),
       style.dim(runSummary(report)),
     ],
-    formatJob(verdict, options, Infinity, style),
+    formatJob(report, verdict, options, Infinity, style),
     answer.length === 0 && hasOtherAnswer
       ? wrapText(`The file's answer, which this run does not confirm: ${scenario.answer}`, textWidth(style))
       : answer,
@@ -153,8 +154,14 @@ function formatAnswer(report: RunReport, { status }: RunVerdict, options: RunTex
   return wrapText(`The file's answer: ${answer}`, textWidth(style))
 }
 
-function formatJob({ jobs }: RunVerdict, { wrongJobs = [] }: RunTextOptions, room: number, style: TextStyle): Section {
-  return formatFirstJob(wrongJobs, jobs, room, style)
+function formatJob(
+  report: RunReport,
+  { jobs }: RunVerdict,
+  { wrongJobs = [] }: RunTextOptions,
+  room: number,
+  style: TextStyle,
+): Section {
+  return formatFirstJob(wrongJobs, jobs, room, style, listTokens(report))
 }
 
 const formatViolations = ({ evaluation }: RunReport, style: TextStyle): Section =>
@@ -220,7 +227,7 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
   const evidence = [
     ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
-    ...formatJob(verdict, options, JOB_LINES_MAX, inner),
+    ...formatJob(report, verdict, options, JOB_LINES_MAX, inner),
     ...listRunWarnings(report).flatMap((warning) => formatWarning(warning, inner)),
     ...(unrelated === 0 ? [] : [formatHint(suggestHandOver(unrelated), inner)]),
     ...(verdict.status === 'pass'

@@ -5,7 +5,7 @@ import { isUncheckedStep, type StepResult } from '@fourtwelve/scenario'
 import { count, truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
 import { fitStepRows } from './fit-screen.ts'
-import { createDataFormatter } from './step-data.ts'
+import { formatData } from './step-data.ts'
 import { describeMissedLimit } from './unchecked.ts'
 
 /** A response is cut to this many characters. */
@@ -31,8 +31,11 @@ const isInDoubt = (step: StepResult): boolean => isUncheckedStep(step) || step.m
 export const needsAttention = (step: StepResult): boolean =>
   step.verdict === 'fail' || step.verdict === 'inconclusive' || isInDoubt(step) || listMarks(step).length > 0
 
-/** Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. */
-export function stepsTable(steps: readonly StepResult[], style: TextStyle, withData = false): string[] {
+/**
+ * Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. With
+ * `tokens`, the table also shows the data that each step has read, and hides those tokens in it.
+ */
+export function stepsTable(steps: readonly StepResult[], style: TextStyle, tokens?: readonly string[]): string[] {
   if (steps.length === 0) return []
   const clients = new Set(steps.flatMap(({ reply }) => (reply === null ? [] : [reply.client])))
   const rowsWith = (options: Omit<RowOptions, 'withClient'>): readonly Row[] =>
@@ -40,10 +43,10 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle, withD
   const wide = rowsWith({ isNarrow: false })
   const rows = fits(COLUMNS, wide, style) ? wide : rowsWith({ isNarrow: true })
   const hasServedBy = shownColumns(COLUMNS, rows, style).includes(SERVED_BY)
-  const formatData = withData ? createDataFormatter(steps) : () => []
+  const listData = (at: number): readonly string[] => (tokens === undefined ? [] : formatData(steps[at], tokens))
   const shown = rows
     .map((row, at) => (hasServedBy ? row : withForwarding(row, steps[at])))
-    .map((row, at) => ({ ...row, below: [...(row.below ?? []), ...formatData(steps[at]).map((text) => ({ text }))] }))
+    .map((row, at) => ({ ...row, below: [...(row.below ?? []), ...listData(at).map((text) => ({ text }))] }))
   return textTable(COLUMNS, shown, { style, indentAt: REQUEST_COLUMN })
 }
 

@@ -6,6 +6,7 @@
 import {
   describeResponse,
   getOrCreate,
+  hideTokens,
   isSuccessStatus,
   MICROS_PER_SECOND,
   NO_MARKS,
@@ -106,22 +107,28 @@ const ERROR_LENGTH_MAX = 100
 
 function countError(counts: Map<string, number>, { error, failure }: FinishedJob): void {
   const status = error === undefined ? 'a request lacks a value to send' : String(error.status || 'no response')
+  // The value that an expectation got is left out, because it may be a token, and may differ in each job.
   const text = isSuccessStatus(error?.status ?? 0)
-    ? (failure ?? status)
+    ? (failure?.replace(/, got (?:["[{]|a credential).*/s, '') ?? status)
     : `${status} ${joinErrors(error?.errors ?? [])}`.trim()
   const key = counts.has(text) || counts.size < ERRORS_MAX ? text : status
   counts.set(key, (counts.get(key) ?? 0) + 1)
 }
 
 /** Names the error that made the most jobs fail. It returns no lines if the only failure is that of the `shown` job. */
-function formatCommonError(jobs: readonly WrongJob[], shown: WrongJob, style: TextStyle): Section {
+function formatCommonError(
+  jobs: readonly WrongJob[],
+  shown: WrongJob,
+  style: TextStyle,
+  tokens: readonly string[],
+): Section {
   const counts = new Map<string, number>()
   for (const [error, times] of jobs.flatMap(({ errors }) => [...errors]))
     counts.set(error, (counts.get(error) ?? 0) + times)
   const failed = sumBy([...counts.values()], (times) => times)
   const [common] = [...counts].toSorted(([, a], [, b]) => b - a)
   if (common === undefined || (failed === 1 && shown.job.outcome === 'failed')) return []
-  const text = `Most common error (${countOutOf(common[1], failed, 'failed job')}): ${truncate(common[0], ERROR_LENGTH_MAX)}`
+  const text = `Most common error (${countOutOf(common[1], failed, 'failed job')}): ${truncate(hideTokens(common[0], tokens), ERROR_LENGTH_MAX)}`
   return wrapText(showControlCharacters(text), textWidth(style))
 }
 
@@ -134,20 +141,22 @@ const REQUEST_COLUMN = 3
 const ATTEMPTS_SHOWN_MAX = 3
 
 /**
- * Formats the first of `jobs` that belongs to one of `groups`, and the most common error. The section is empty if there
- * is no such job.
+ * Formats the first of `jobs` that belongs to one of `groups`, and the most common error of those groups, which hides
+ * `tokens`. The section is empty if there is no such job.
  */
 export function formatFirstJob(
   jobs: readonly WrongJob[],
   groups: readonly JobGroup[],
   room: number,
   style: TextStyle,
+  tokens: readonly string[] = [],
 ): Section {
-  const first = jobs.find(({ job }) =>
+  const judged = jobs.filter(({ job }) =>
     groups.some(({ client, outcome }) => client === job.client && outcome === job.outcome),
   )
+  const [first] = judged
   if (first === undefined) return []
-  const common = formatCommonError(jobs, first, style)
+  const common = formatCommonError(judged, first, style, tokens)
   return [...formatWrongJob(first, room - common.length, style), ...common]
 }
 
