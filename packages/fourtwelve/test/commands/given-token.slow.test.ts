@@ -43,10 +43,25 @@ test.each([
   expect(saved.out).toMatch(/Safe for these jobs|No job failed/)
 })
 
-test('compare does not lengthen the run until the token has expired', async () => {
-  const text = SERVICE.replace(/^steps.*/m, '').replace('[app] }', '[app], ttl: 5s }')
+test.each(['ttl: 5s', 'num_uses: 30'])('compare does not lengthen the run beyond a token with %s', async (limit) => {
+  const text = SERVICE.replace(/^steps.*/m, '').replace('[app] }', `[app], ${limit} }`)
   const { out } = await runOn(text, 'compare', '--only', 'disable_performance_standby')
   expect(out).toContain('Safe for these jobs')
+})
+
+test.each(['', ', id: own-token'])('neither the data of a step nor the common error shows the token%s', async (id) => {
+  const text = `
+duration: 1s
+given: { requests: [{ post: auth/token/create, body: { policies: [default]${id} }, ${SAVE} }] }
+steps: [{ put: secret/data/t, node: n0, body: { data: { v: '\${old}' } } }, { get: secret/data/t, node: n0 }]
+clients:
+  - name: web
+    arrival: { rate: 2/s }
+    flow: [{ get: auth/token/lookup-self, token: old, expect: { body: { data.path: '\${old}', data.id: x } } }]
+${NO_WRONG_JOBS}`
+  const { out } = await runOn(text, 'run', '--verbose')
+  expect(out).toMatch(/data: \{"v":"(hvs.{5})?…"\}/)
+  expect(out).toMatch(/Most common error.*expected data.path to be\s"(hvs.{5})?…"\n/)
 })
 
 test('the file that fuzz writes still saves the token, and shows the failure', async () => {
@@ -64,7 +79,11 @@ test.each(['batch', 'child-batch'])(
       `{ get: auth/token/lookup-self, token: ${token}, expect: { body: { ${body} } } }`
     const text = `
 duration: 1s
-given: { users: { ci: { password: pw } }, requests: [{ ${login}, ${SAVE} }] }
+given:
+  users: { ci: { password: first } }
+  requests:
+    - { ${login.replace('pw', 'first')}, ${SAVE} }
+    - { post: auth/userpass/users/ci/password, body: { password: pw } }
 clients:
   - name: ci
     arrival: { rate: 2/s }

@@ -40,6 +40,8 @@ const BETWEEN_STALLS: Micros = micros(7_309_000)
  * A run's duration has this margin, because jobs arrive at random. 100 jobs hardly ever need 1.5 times their mean time.
  */
 const SPARE_TIME = 1.5
+/** This pattern finds a `num_uses`, `token_num_uses` or `secret_id_num_uses` above 0 in JSON. */
+const USE_LIMIT = /num_uses":"?[1-9]/
 
 const isChanging = (model: LagModel): boolean => model.kind === 'sampled' && model.distribution.dist !== 'constant'
 
@@ -100,7 +102,8 @@ const keepSize = ({ clients, duration }: Scenario, time: number): NonNullable<Wo
 
 /**
  * Whether a scenario's duration must change to give a fair sample. A scenario with faults or steps keeps its duration,
- * because they depend on it. So does one with rare jobs or a saved token, if its data would expire.
+ * because they depend on it. So does one with rare jobs or a saved token, if its data would expire or be
+ * used up.
  */
 export function needsFitting(scenario: Scenario): boolean {
   const { clients, faults, steps, lag, given } = scenario
@@ -110,7 +113,8 @@ export function needsFitting(scenario: Scenario): boolean {
   const time = measureArrivalTime(JOBS_MIN, rateOf(scenario) ?? Infinity)
   if (jobs < JOBS_MIN && time > SPARSE_RUN_TIME && !worksAfter(scenario, SPARE_TIME * time)) return false
   const longest = SPARE_TIME * Math.max(time, CHANGING_LAG_TIME, measureRound(lag))
-  if (given.requests.some(({ save }) => save !== undefined) && !worksAfter(scenario, longest)) return false
+  const isSaved = given.requests.some(({ save }) => save !== undefined)
+  if (isSaved && (USE_LIMIT.test(JSON.stringify(given)) || !worksAfter(scenario, longest))) return false
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
 }
 

@@ -121,15 +121,20 @@ function changeRoles(scenario: Scenario, change: (fields: JsonObject) => JsonObj
   const isRole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
   const usersFolder = `${formatMountPath(USERS_MOUNT)}users/`
   const hasUsers = isRole(usersFolder)
-  const users = given.users.map((user) => (hasUsers ? { ...user, fields: change(user.fields) } : user))
-  const requests = given.requests.map((row) => (isRole(row.path) ? { ...row, body: change(row.body) } : row))
   const savesLogin = given.requests.some(({ path, save }) => save !== undefined && /\/login(?:\/|$)/.test(path))
-  if (!savesLogin) return { ...given, users, requests }
+  if (!savesLogin) {
+    const users = given.users.map((user) => (hasUsers ? { ...user, fields: change(user.fields) } : user))
+    const requests = given.requests.map((row) => (isRole(row.path) ? { ...row, body: change(row.body) } : row))
+    return { ...given, users, requests }
+  }
   // A token that `given` saves is older than the mitigation, so the roles change only after all of `given`.
-  const ofUsers = users.map(({ place, name, fields }) => ({ place, path: usersFolder + name, body: fields }))
-  const changes = [...ofUsers, ...requests].flatMap(({ place, path, body }) =>
-    isRole(path) ? { place, path, body } : [],
-  )
+  const ofUsers = given.users.map(({ place, name, fields }) => ({ place, path: usersFolder + name, body: fields }))
+  const changes = [...ofUsers, ...given.requests].flatMap(({ place, path, body }) => {
+    if (!isRole(path)) return []
+    // An unchanged field could undo a later request, but a JWT role needs its `role_type` in every update.
+    const changed = Object.entries(change(body)).filter(([key, value]) => value !== body[key] || key === 'role_type')
+    return { place, path, body: Object.fromEntries(changed) }
+  })
   return { ...given, requests: [...given.requests, ...changes] }
 }
 

@@ -74,6 +74,8 @@ export interface Recommendation {
   readonly keepsReads: ComparedMitigation | null
   /** The best safe change, if `best` is to change nothing, although it lacks the margin that a change must have. */
   readonly withMargin: ComparedMitigation | null
+  /** The stall for which today's setup lacks that margin, if there is no `withMargin` to name. */
+  readonly uncoveredStall: Micros | null
   /** The best safe result if the user could change all that the platform allows. It is null if `best` is safe. */
   readonly outOfReach: ComparedMitigation | null
   /** For each part, the best result that changes only this part, if it helps and is not `best`. */
@@ -227,6 +229,7 @@ export function recommend(
     whenBusy,
     keepsReads,
     withMargin,
+    uncoveredStall: lacksMargin && withMargin === null ? STALL : null,
     outOfReach,
     alternatives,
     order: putInOrder(offered),

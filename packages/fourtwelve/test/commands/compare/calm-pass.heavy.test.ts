@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { SHORT_STARTER } from '../../../dist/commands/scenario-files/short-starter.js'
+import { command } from '../../memory-io.ts'
 import { runOn } from '../run/files.ts'
 
 const compare = async (...flags: string[]) =>
@@ -21,4 +22,25 @@ test('the request for the KV version stays in the scope of a program that always
 
 test('a legend says why a row with the figures of today has a question mark', async () => {
   expect(await compare('--only', 'none,go')).toMatch(/✓ none.* \? go .*\? = .*a change must be safe above 3s/)
+})
+
+test('the scope says that steps are not judged, if one has an expectation', async () => {
+  const withStep = (rest: string) => compare('--only', 'none', '--set', `steps=[{ get: sys/mounts, node: n0${rest} }]`)
+  expect(await withStep(', expect: 404')).toMatch(/Scope .*The steps are not judged/)
+  expect(await withStep('')).toMatch(/Scope (?!.*steps)/)
+})
+
+test('"no change" says that it lacks a margin, even if no allowed change has one', async () => {
+  const { out } = await command([
+    'compare',
+    '--lag',
+    '4ms',
+    '--client',
+    'java',
+    '--only',
+    'none,java-retry',
+    '--jobs',
+    '1',
+  ])
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(/Recommended: no change.*no margin for a stall of 3s/)
 })

@@ -31,8 +31,10 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
   const risks = listRemainingRisks(best.mitigation, scenario, report)
   const missed = lagErrorChecks.filter(({ isReproduced }) => !isReproduced)
   const condition = missed.every(({ isCertain }) => isCertain) ? '' : ', if lag is the cause'
+  const hasExpectations = scenario.steps.some((step) => step.kind === 'request' && step.request.expect !== null)
+  const steps = hasExpectations ? 'The steps are not judged: `run` checks their expectations.' : ''
   if (missed.length > 0 && risks.length === 0 && best.isUnconfirmed !== true)
-    return `The active node never lags, so this also covers ${missed.some(({ isSilent }) => isSilent) ? 'those requests' : 'the errors'} in the log${condition}.`
+    return `The active node never lags, so this also covers ${missed.some(({ isSilent }) => isSilent) ? 'those requests' : 'the errors'} in the log${condition}. ${steps}`.trimEnd()
   const dependencies = findDependencies(scenario)
   const needsOwn =
     dependencies.some(({ own }) => own.length > 0) ||
@@ -66,6 +68,7 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     list(false).length === 0
       ? ''
       : `${isBrief ? 'Not tested:' : 'It does not cover'} ${list(false).join(', or ')}${hint}.`,
+    steps,
     describeUntestedPreflight(scenario, best.mitigation, isBrief),
     ...listGapLimits(risks, best, report),
     idle.length === 0

@@ -120,6 +120,11 @@ export const describeMargin = ({ scenario }: ComparisonReport, { withMargin }: R
     ? ''
     : `To be safe in a stall of ${formatDuration(findNeededLimit(withMargin.mitigation, scenario))}: ${nameAlternative(withMargin)}`
 
+export const describeUncoveredStall = ({ uncoveredStall }: Recommendation): string =>
+  uncoveredStall === null
+    ? ''
+    : `The jobs have no margin for a stall of ${formatDuration(uncoveredStall)}, and no compared change that you allow is safe.`
+
 const nameAlternative = (result: ComparedMitigation): string =>
   `${result.mitigation.name}${missesThreshold(result) ? ', which misses a threshold' : ''}`
 

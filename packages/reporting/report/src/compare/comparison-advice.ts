@@ -31,7 +31,13 @@ import { count, joinWords } from '@fourtwelve/text'
 import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
-import { describeMargin, describeRoundTrips, explainChoice, listAlternatives } from './advice-reasons.ts'
+import {
+  describeMargin,
+  describeRoundTrips,
+  describeUncoveredStall,
+  explainChoice,
+  listAlternatives,
+} from './advice-reasons.ts'
 import { listWarnings } from './advice-warnings.ts'
 import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
@@ -118,6 +124,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
       describeFinding(assessLimit(recommendation, scenario), best, report),
       explainChange(report, recommendation),
       describeRoundTrips(report, recommendation),
+      describeUncoveredStall(recommendation),
       recommendation.withMargin === null ? '' : `${describeMargin(report, recommendation)}.`,
       explainTodaysMiss(report, recommendation),
       describeOpenThresholds(report, recommendation),
@@ -203,6 +210,7 @@ function listReasons(
         finding.isCaveat ? describeFinding(finding, best, report) : '',
         explainChange(report, recommendation),
         describeRoundTrips(report, recommendation),
+        describeUncoveredStall(recommendation),
         // Advice to change nothing has no row for the cost, so its reason gives the capacity.
         isBaseline(mitigation) && verdict !== 'not-enough' ? capacity : '',
         verdict === 'safe' ? '' : openThresholds,
