@@ -16,7 +16,7 @@ import {
   type NodeId,
   type ServeInfo,
 } from '@fourtwelve/protocol'
-import { createHash } from 'node:crypto'
+import { hashBody } from './hash-body.ts'
 
 export interface Sender {
   readonly pid: number
@@ -77,7 +77,7 @@ export interface Arrival {
   readonly queuedMs: number
   /** Whether the request went to the address to which `previous` was redirected. Such a request is no retry. */
   readonly followsRedirect: boolean
-  /** The number of retries so far that waited less than WAIT_MS_MIN. */
+  /** The number of retries so far that waited less than WAIT_MS_MIN since the last attempt at their address. */
   readonly hastyRetries: number
 }
 
@@ -184,6 +184,12 @@ function isFinalFailure(exchange: Exchange): boolean {
   return isRefusedLogin(exchange) || (usual?.status === exchange.status && isFailure(usual))
 }
 
+/** Whether the client has waited less than WAIT_MS_MIN in all since it last chose this address without a redirect. */
+function isTooSoon(previous: Exchange, addressee: NodeId | null, waitedMs: number): boolean {
+  const last = listAttempts(previous).findLast((each) => each.addressee === addressee && !each.followsRedirect)
+  return last !== undefined && waitedMs - last.waitedMs < WAIT_MS_MIN
+}
+
 /** Matches renewals. A client sends them in the background, and may exit before it would retry one. */
 const RENEWAL = /(?:^|\/)(?:auth\/token\/renew-self|sys\/(?:leases\/)?renew(?:\/.*)?)$/
 export const isRenewal = ({ path }: Arrival): boolean => RENEWAL.test(path)
@@ -212,11 +218,6 @@ function readGrant(body: JsonValue, token: string | null): Grant | null {
     ttl: fieldOf(fields, 'lease_duration'),
   }
 }
-
-const hashBody = (body: JsonValue, text: string | Buffer): string =>
-  createHash('sha256')
-    .update(isJsonObject(body) ? JSON.stringify({ ...body, request_id: undefined, errors: undefined }) : text)
-    .digest('base64')
 
 /** Matches the new requests of a run to the positions of the baseline. */
 export interface Locator {
@@ -261,7 +262,10 @@ export class ExchangeLog {
     const queuedMs = Math.min(waitMs, Math.max(0, totalQueuedMs - (previous?.totalQueuedMs ?? 0)))
     const position = previous !== null ? previous.position : STATUS_PATH.test(path) ? null : this.#locator.take(key)
     const followsRedirect = entrance !== undefined && previous?.location.startsWith(`${entrance.address}/`) === true
-    const isHasty = previous !== null && waitMs < WAIT_MS_MIN && !followsRedirect && !isFinalFailure(previous)
+    const addressee = entrance?.addressee ?? null
+    const waitedMs = (previous?.waitedMs ?? 0) + waitMs
+    const isHasty =
+      previous !== null && isTooSoon(previous, addressee, waitedMs) && !followsRedirect && !isFinalFailure(previous)
     this.#isAtRisk = previous !== null || position !== null
     return {
       at,
@@ -275,7 +279,7 @@ export class ExchangeLog {
           : LOGIN_PATH.test(path)
             ? 'login'
             : 'write',
-      addressee: entrance?.addressee ?? null,
+      addressee,
       token,
       hasNewToken: token !== null && this.#newTokens.has(token),
       hasIndex: index.length > 0,
@@ -287,7 +291,7 @@ export class ExchangeLog {
       previous,
       attempt: (previous?.attempt ?? 0) + 1,
       waitMs,
-      waitedMs: (previous?.waitedMs ?? 0) + waitMs,
+      waitedMs,
       queuedMs,
       followsRedirect,
       hastyRetries: (previous?.hastyRetries ?? 0) + Number(isHasty),
