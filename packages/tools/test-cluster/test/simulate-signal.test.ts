@@ -1,6 +1,7 @@
 import { anyConditions, simulate, type SimulatedCluster } from '@fourtwelve/test-cluster/fixture'
 import fc from 'fast-check'
-import { getEventListeners } from 'node:events'
+import { execFile } from 'node:child_process'
+import { getEventListeners, once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
@@ -48,6 +49,33 @@ test('an abort rejects as in Node.js, restores clocks and sockets, and writes no
   await expect(aborted).rejects.toMatchObject({ name: 'AbortError', code: 'ABORT_ERR', cause: 'enough' })
   expect(listGlobals()).toEqual(before)
   expect(existsSync(report)).toBe(false)
+})
+
+test('an aborted program that a child process resumes leaves no request and no timer in the next run', async () => {
+  const controller = new AbortController()
+  const child = execFile(process.execPath, ['-e', 'process.stdin.resume()'])
+  let late: Promise<unknown> | undefined
+  let timer: NodeJS.Timeout | undefined
+  const aborted = simulate({ signal: controller.signal }, (cluster) => {
+    controller.abort()
+    return (late = once(child, 'close').then(() => {
+      timer = setTimeout(() => undefined, 60_000)
+      return checkHealth(cluster).catch(({ cause }) => cause.code)
+    }))
+  })
+  await expect(aborted).rejects.toThrow('aborted')
+  const result = await simulate({}, async (cluster) => {
+    await checkHealth(cluster)
+    await sleep(10)
+    child.stdin?.end()
+    // A child process of this run keeps simulated time still, so that the idle connection stays in the pool.
+    const own = execFile(process.execPath, ['-e', 'process.stdin.resume()'])
+    const code = await late
+    own.stdin?.end()
+    await checkHealth(cluster)
+    return [code, cluster.requests().length]
+  }).finally(() => clearTimeout(timer))
+  expect(result).toEqual(['ECONNRESET', 2])
 })
 
 test('a call that is aborted before its turn rejects without running, and the others keep their order', async () => {

@@ -12,7 +12,7 @@ import type { Servers } from './cluster/servers.ts'
 import { describeRequest } from './describe-run.ts'
 import { waitInRealTime, type EventLoop } from './process/event-loop.ts'
 import type { RealIo } from './process/real-io.ts'
-import { runOutside } from './process/scope.ts'
+import { abandonProgram, runOutside } from './process/scope.ts'
 import type { Sockets } from './process/sockets.ts'
 import type { Timers } from './process/timers.ts'
 import type { Settings } from './options/read-options.ts'
@@ -104,7 +104,7 @@ export async function drive(run: Run, signal: AbortSignal | undefined): Promise<
  * order, the errors from the closed connections are still caught, and any retry timers that they cause never become
  * real timers.
  */
-export async function endRun({ sockets, io, loop, timers }: Run): Promise<void> {
+export async function endRun({ sockets, io, loop, timers, status }: Run): Promise<void> {
   const end = readRealTime() + LAST_WAIT_MAX_MS
   for (let round = 0; round < CLOSE_ROUNDS_MAX; round++) {
     // Wait for pending I/O. Otherwise the program could resume later, and send its requests to the next run's cluster.
@@ -113,6 +113,7 @@ export async function endRun({ sockets, io, loop, timers }: Run): Promise<void> 
     await loop.settle()
   }
   timers.release()
+  if (!status.hasReturned && (!status.hasFailed || (io.findOperation() ?? io.findPeer()) !== null)) abandonProgram()
 }
 
 const explainEndless = (what: string, limit: string): string =>

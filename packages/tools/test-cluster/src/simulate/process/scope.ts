@@ -15,12 +15,17 @@ export type Undo = (() => void)[]
 
 const context = new AsyncLocalStorage<object | null>()
 let running: object | null = null
+let abandoned: WeakSet<object> | null = null
+
+/** Keeps the current program out of all later runs. The program is unfinished, and real I/O may resume it. */
+export const abandonProgram = (): void => void (abandoned ??= new WeakSet()).add(running ?? {})
+export const isInAbandonedProgram = (): boolean => abandoned?.has(context.getStore() ?? {}) === true
 
 /**
  * Returns whether the calling code belongs to a simulated program. During a run, work that an earlier run's program
  * started counts too, because clients share connection pools and queues between runs.
  */
-export const isInProgram = (): boolean => running !== null && context.getStore() != null
+export const isInProgram = (): boolean => running !== null && context.getStore() != null && !isInAbandonedProgram()
 export const isInRunningProgram = (): boolean => running !== null && context.getStore() === running
 
 export const runOutside = <T>(run: () => T): T => context.run(null, run)
@@ -37,8 +42,9 @@ export async function runInScope<T>(body: (undo: Undo) => Promise<T>): Promise<T
   } finally {
     running = null
     for (const step of undo.toReversed()) step()
-    // Disable the context, because before Node.js 24 it slows down every promise in the process.
-    context.disable()
+    // Disable the context, because before Node.js 24 it slows down every promise in the process. An abandoned
+    // program must keep its context, or a later run would not recognize it.
+    if (abandoned === null) context.disable()
   }
 }
 

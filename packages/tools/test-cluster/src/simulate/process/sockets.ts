@@ -10,7 +10,7 @@ import { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { setImmediate } from 'node:timers'
 import tls from 'node:tls'
-import { intercept, type Undo } from './scope.ts'
+import { intercept, isInAbandonedProgram, type Undo } from './scope.ts'
 
 /**
  * The domain of the simulated cluster's host names. Names below `.invalid` never resolve, so a request that is sent
@@ -174,6 +174,8 @@ function joinInMemory(client: Socket, port: number): Duplex {
     _read: () => undefined,
     resetAndDestroy: () => client.destroy(),
     _writeGeneric(isList, data, encoding, done) {
+      // An abandoned program cannot connect, but a shared pool can give it a connection of the current run.
+      if (isInAbandonedProgram()) return void client.destroy(createResetError())
       // The original methods wait for the connection, and then call these methods again.
       if (client.connecting) return original._writeGeneric.call(client, isList, data, encoding, done)
       restartIdleTimer()
