@@ -35,6 +35,7 @@ test('java-retry repeats a rejected login in a namespace', () => {
 test.each([
   [{ client: 'java' }, 307],
   [{ client: 'java', mitigation: 'proxy-retry' }, 204],
+  [{ client: 'java', mitigation: 'read-your-writes' }, 204],
   [{ client: 'java', mitigation: 'java-retry-1.9.0' }, 204],
   [{ client: 'curl' }, 307],
   [{ client: 'curl', mitigation: 'hvac-retry-5' }, 307],
