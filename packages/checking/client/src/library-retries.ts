@@ -43,11 +43,11 @@ export const FAST_RETRY: RetryPolicy = retryWithDoubling(40, milliseconds(50), s
 
 /**
  * The paths that vault-java-driver has a method for, other than a plain read, list or write. Mounts and database
- * credentials are left out, because a program may as well reach them with `logical()`, which retries less. What follows
- * `users/` or `role/` in an auth method is a name, even if it is `login`.
+ * credentials are left out, because a program may as well reach them with `logical()`, which retries less. The paths of
+ * a role or a user with the name `login` are no logins.
  */
 const JAVA_METHODS = [
-  'auth/(?!token/)[^/]+/(?:(?!users/|role/)[^/]+/)*login(?:/|$)',
+  'auth/(?!token/|.+/role/login(?:/|$)|.+/users/login(?:/password|/policies)?$).+/login(?:/|$)',
   'auth/token/(?:create(?:/|$)|(?:lookup|renew|revoke)-self$)',
   'sys/wrapping/',
   'sys/leases/(?:renew|revoke)',
