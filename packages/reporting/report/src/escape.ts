@@ -8,12 +8,15 @@ const joinLines = (text: string): string => showControlCharacters(text.replaceAl
 
 /** An underscore inside a word is no markup, so that `max_retries` can stay readable. */
 const INLINE_MARKUP = /[\\`*[\]<>|~&$#]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu
+/** GitHub links `@name` and `#1` even after a backslash, so a space without width must follow the sign. */
+const REFERENCE = /(?<![a-z\d])@(?=[a-z\d])|#(?=\d)/gi
 
 /** Returns one line of GitHub's Markdown that shows the text as it is, in a paragraph, a heading or a table. */
 export const escapeMarkdown = (text: string): string =>
   joinLines(text)
     .trim()
     .replaceAll(INLINE_MARKUP, '\\$&')
+    .replaceAll(REFERENCE, '$&&#8203;')
     .replace(/^[-+=](?=[-=\s]|$)/, '\\$&')
     .replace(/^(\d+)([.)])(?=\s|$)/, '$1\\$2')
 
