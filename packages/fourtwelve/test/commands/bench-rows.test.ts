@@ -123,7 +123,7 @@ test("Markdown has the verdict, the marks and the warnings, and shows users' tex
   const print = (isComplete) => {
     let out = ''
     const io = { ...memoryIo(), stdout: { write: (text) => (out += text) } }
-    printOutcome(outcome, { file: 'a', flags: { markdown: true }, unused: [] }, io, { isComplete })
+    printOutcome(outcome, { file: 'a', flags: { markdown: true, verbose: true }, unused: [] }, io, { isComplete })
     return out
   }
   expect(print(true)).toMatchInlineSnapshot(`
@@ -146,7 +146,7 @@ test("Markdown has the verdict, the marks and the warnings, and shows users' tex
 
     Warning: A p99 is invalid, and counts may be off: the machine delayed some jobs.
 
-    Repeat it: \`\`fourtwelve bench \`a\`.yaml\`\`
+    Repeat it: \`\`fourtwelve bench \`a\`.yaml --verbose\`\`
     "
   `)
   expect(print(false)).toMatch(/^\*\*UNKNOWN The table is incomplete.*\n\nNOT VALID/)

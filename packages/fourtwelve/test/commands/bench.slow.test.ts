@@ -44,3 +44,11 @@ test('a signal keeps the lags that are finished', async () => {
   const [out, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')])
   expect([code, out]).toEqual([130, expect.stringMatching(/at a lag of 0:[^]*^fast-retry [^]*UNKNOWN [^]*incomplete/m)])
 })
+
+test('a signal before the first row leaves the header of the CSV', async () => {
+  const flags = 'bench --only first-read --standbys 1 --csv'
+  const child = spawn(process.execPath, [BIN, ...flags.split(' ')], { cwd: createFolder('fourtwelve-bench-') })
+  child.stderr.once('data', () => child.kill('SIGTERM'))
+  const [out, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')])
+  expect([code, out]).toEqual([130, expect.stringMatching(/^table,mitigation,lag,.*,p99_valid,active_cpu_us\r\n$/)])
+})

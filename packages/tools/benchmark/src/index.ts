@@ -13,7 +13,14 @@ export {
   type Check,
   type FileRow,
 } from './forwarding/file-jobs.ts'
-export { formatRowsAsCsv, listFileRows, listFixedRows, outlineFileRow, type JsonRow } from './forwarding/json-rows.ts'
+export {
+  formatRowsAsCsv,
+  listFileRows,
+  listFixedRows,
+  outlineFileRow,
+  outlineFixedRows,
+  type JsonRow,
+} from './forwarding/json-rows.ts'
 export {
   chooseTables,
   listUsedFlags,

@@ -15,7 +15,7 @@ import { exitAtSignal } from '../../terminal/signals.ts'
 import { benchFixedJob } from './fixed-job.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { DEFAULT_ROWS } from './plan-rows.ts'
-import { printOutcome, type BenchCall } from './print-outcome.ts'
+import { formatBenchCsv, printOutcome, type BenchCall } from './print-outcome.ts'
 
 const PROGRESS_MS = 250
 
@@ -131,6 +131,7 @@ async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
   const line = startProgressLine(io)
   const began = io.now()
   let stage = ''
+  let hasEnded = false
   let timer: NodeJS.Timeout | undefined
   const show = (): void => line.update(() => `${Math.round((io.now() - began) / 1000)}s  stage ${stage}`)
   const onStage = (name: string): void => {
@@ -144,9 +145,10 @@ async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
   const end = (): void => {
     clearInterval(timer)
     line.end()
-    const incomplete = summarize?.()
-    summarize = undefined
-    if (incomplete !== undefined) printOutcome(incomplete, call, io, { isComplete: false })
+    if (hasEnded) return
+    hasEnded = true
+    if (summarize !== undefined) printOutcome(summarize(), call, io, { isComplete: false })
+    else if (flags.csv === true && stage !== '') io.stdout.write(formatBenchCsv([], call))
   }
   // The rows are printed before a file's cluster is stopped, because a second signal ends the process at once.
   if (file === undefined) exitAtSignal(io, end)
@@ -156,7 +158,7 @@ async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
     const outcome = await (file === undefined
       ? benchFixedJob(flags, deps, io)
       : (await import('./own-jobs.ts')).benchOwnJobs(file, flags, deps, io))
-    summarize = undefined
+    hasEnded = true
     return outcome
   } finally {
     end()

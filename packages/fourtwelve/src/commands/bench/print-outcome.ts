@@ -1,6 +1,6 @@
 /** Prints the rows of `bench` as text, Markdown, JSON or CSV. */
 
-import { CHECK_STATUSES, formatRowsAsCsv, outlineFileRow } from '@fourtwelve/benchmark'
+import { CHECK_STATUSES, chooseTables, formatRowsAsCsv, outlineFileRow, outlineFixedRows } from '@fourtwelve/benchmark'
 import { escapeMarkdown, formatCodeSpan } from '@fourtwelve/report'
 import {
   formatHint,
@@ -24,6 +24,9 @@ export interface BenchCall {
 }
 
 const INCOMPLETE = 'The table is incomplete, because bench ended early.'
+
+export const formatBenchCsv = (rows: Outcome['rows'], { file, flags }: Omit<BenchCall, 'unused'>): string =>
+  formatRowsAsCsv(rows, file === undefined ? outlineFixedRows(chooseTables(flags.only)) : [outlineFileRow(flags)])
 
 export function printOutcome(
   outcome: Outcome,
@@ -55,8 +58,14 @@ export function printOutcome(
     ...(flags.check && { verdict: check?.verdict ?? 'inconclusive' }),
   }
   if (flags.json === true) io.stdout.write(`${JSON.stringify(json)}\n`)
-  else if (flags.csv === true) io.stdout.write(formatRowsAsCsv(rows, file === undefined ? {} : outlineFileRow(flags)))
-  else io.stdout.write(formatMarkdown({ ...outcome, check }, isComplete ? null : doubts))
+  else if (flags.csv === true) io.stdout.write(formatBenchCsv(rows, { file, flags }))
+  else
+    io.stdout.write(
+      formatMarkdown(
+        { ...outcome, check, command: flags.verbose ? `${command} --verbose` : command },
+        isComplete ? null : doubts,
+      ),
+    )
   const style = textStyle(io.stderr, io.env)
   const notes = [
     ...warnings.map((warning) => `warning: ${warning}`),

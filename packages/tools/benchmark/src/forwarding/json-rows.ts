@@ -99,6 +99,13 @@ export const listFixedRows = ({
   })) ?? []),
 ]
 
+/** Returns a row without figures for each of these tables. */
+export function outlineFixedRows(tables: ReadonlySet<unknown>): readonly JsonRow[] {
+  const rows = [{ lagMs: 0 }]
+  const empty = { firstRead: { rows }, oneRequest: rows, tokenTypes: rows, capacity: { rows, lagMs: 0 } }
+  return listFixedRows(empty as unknown as Forwarding).filter(({ table }) => tables.has(table))
+}
+
 /** Gives each percentile a column of its own, so that `job_time_ms.p50` becomes `job_time_p50_ms`. */
 const flatten = (row: JsonRow): ReadonlyMap<string, Value> =>
   new Map(
@@ -110,8 +117,8 @@ const flatten = (row: JsonRow): ReadonlyMap<string, Value> =>
   )
 
 /** The header has the columns of `outline` and of all rows, and a row leaves those of other tables empty. */
-export function formatRowsAsCsv(rows: readonly JsonRow[], outline: JsonRow = {}): string {
+export function formatRowsAsCsv(rows: readonly JsonRow[], outline: readonly JsonRow[] = []): string {
   const flat = rows.map(flatten)
-  const header = [...new Set([flatten(outline), ...flat].flatMap((row) => [...row.keys()]))]
+  const header = [...new Set([...outline.map(flatten), ...flat].flatMap((row) => [...row.keys()]))]
   return formatCsv([header, ...flat.map((row) => header.map((name) => row.get(name) ?? null))])
 }
