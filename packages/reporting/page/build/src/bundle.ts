@@ -72,7 +72,9 @@ const withoutUnusedZod: Plugin = {
         // Zod has deprecated methods such as `z.string().ipv4()`. Their replacements, such as `z.ipv4()`, stay.
         .replaceAll(/^ {4}\w+\(params\) \{\s+return this\.check\(core\._\w+\(Zod\w+, params\)\);\s+\},/gm, '')
         // No schema uses these methods.
-        .replaceAll(/^ {4}(?:and|catch|prefault)\(\w+\) \{[^}]+\},/gm, '')
+        .replaceAll(/^ {4}(?:and|catch|prefault|multipleOf|step|lowercase|uppercase|slugify)\(.*\n.*\n {4}\},/gm, '')
+        // The pages only parse, and only synchronously.
+        .replaceAll(/^ {4}(?:async )?(?:\w*(?:[eE]ncode|[dD]ecode|Async)|validate)\b.*\n.*\n {4}\},/gm, '')
         // The memoizer only serves recursive schemas, and no schema is recursive.
         .replace('core.config({ memoizer: core.memoizer() })', '')
         // Zod's compiler needs `eval`, which the Content Security Policy of the pages forbids.
