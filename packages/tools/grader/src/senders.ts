@@ -30,6 +30,9 @@ const ANCESTORS_MAX = 8
 /** The search for a script's descendants stops at this many, because each one costs several file reads. */
 const PROCESSES_MAX = 32
 
+/** Sorts older processes first. Start times are counted in ticks, so the IDs decide within one tick. */
+const compareStarts = (a: number, b: number): number => readStartMs(a) - readStartMs(b) || a - b
+
 export class SenderWatch {
   #pid: number | undefined
   #failedPid: number | undefined
@@ -44,7 +47,7 @@ export class SenderWatch {
 
   /** Takes the youngest of these processes for the sender, because an older one may be a proxy or its parent. */
   watch(connected: readonly number[]): void {
-    const pid = connected.toSorted((a, b) => readStartMs(b) - readStartMs(a))[0] ?? this.#pid
+    const pid = connected.toSorted(compareStarts).at(-1) ?? this.#pid
     if (pid !== undefined && pid !== this.#pid) this.#lineage = listAncestors(pid)
     this.#pid = pid
   }
@@ -88,8 +91,7 @@ interface Ancestor {
 function listAncestors(child: number, limit = ANCESTORS_MAX): readonly Ancestor[] {
   const pid = readParent(child)
   if (limit === 0 || pid <= 1 || pid === process.pid) return []
-  // Start times are counted in ticks, so the IDs decide between two processes of the same tick.
-  const earlier = listChildren(pid).filter((other) => (readStartMs(other) - readStartMs(child) || other - child) < 0)
+  const earlier = listChildren(pid).filter((other) => compareStarts(other, child) < 0)
   return [{ pid, earlier }, ...listAncestors(pid, limit - 1)]
 }
 

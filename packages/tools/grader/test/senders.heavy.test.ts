@@ -18,3 +18,16 @@ test.skipIf(lacks('cat', '/proc/self/schedstat'))('a sender is no longer polled 
   // If polling had gone on after `stop`, it would have set `scriptMs`.
   expect(sender.scriptMs).toBeUndefined()
 })
+
+test.skipIf(lacks('cat', '/proc/self/schedstat'))('the sender is not a shell that started in its tick', async () => {
+  // A shell holds a copy of its output, which is a socket, while it redirects the output of a command.
+  const script = `exec 3>&1; sh -c 'echo $$; exec sleep 600'; :`
+  // Most of these shells start in the same tick as their command.
+  for (let run = 0; run < 5; run++) {
+    const client = startClient(['sh', '-c', script], process.env)
+    onTestFinished(async () => void (await client.stop()))
+    await until(() => client.readPrinted()[0].includes('\n'))
+    client.watchDelays()
+    expect(client.readSender(() => 0).pid).toBe(Number(client.readPrinted()[0]))
+  }
+})
