@@ -146,7 +146,7 @@ test("Markdown has the verdict, the marks and the warnings, and shows users' tex
 
     Warning: A p99 is invalid, and counts may be off: the machine delayed some jobs.
 
-    Repeat it: \`\`fourtwelve bench \`a\`.yaml --verbose\`\`
+    Repeat it: \`\`npx fourtwelve bench \`a\`.yaml --verbose\`\`
     "
   `)
   expect(print(false)).toMatch(/^\*\*UNKNOWN The table is incomplete.*\n\nNOT VALID/)

@@ -85,7 +85,7 @@ function formatMarkdown({ screen, check, command }: Outcome, doubts: Section | n
     ...screen.results.flat().map((table) => table.trimEnd()),
     joinLines(screen.subject),
     ...(screen.warnings ?? []).map((warning) => escapeMarkdown(`Warning: ${warning}`)),
-    `Repeat it: ${formatCodeSpan(command)}`,
+    `Repeat it: ${formatCodeSpan(`npx ${command}`)}`,
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
 }
