@@ -59,6 +59,7 @@ export {
   listTrials,
   type GradedClient,
   type GradedDifference,
+  ASK_FOR_LEADER,
   ONLY_QUICK_FAILOVER,
   type GradedPosition,
   type GradedRequest,

@@ -1,4 +1,11 @@
-import { gradeJunit, gradeMarkdown, gradeText, ONLY_QUICK_FAILOVER, type GradeReport } from '@fourtwelve/report'
+import {
+  ASK_FOR_LEADER,
+  gradeJunit,
+  gradeMarkdown,
+  gradeText,
+  ONLY_QUICK_FAILOVER,
+  type GradeReport,
+} from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { expect, test } from 'vitest'
 
@@ -94,6 +101,16 @@ test('failures with one cause share their advice and their code, and --verbose r
   expect(text.match(/^retries = 5$/gm)).toHaveLength(1)
   expect(text).toMatch(/FAIL {2}The client fails 3 of 3 trials, for 1 reason\.\n$/)
   expect(gradeText(report, PLAIN, true).match(/Repeat: /g)).toHaveLength(3)
+})
+
+test('the advice to ask for the leader is listed apart from other retries, and promises no code', () => {
+  const fail = (name: string, title: string, lines: object | null) =>
+    createTrial(name, { result: 'fail', fix: { cause: 'no-retry', title, note: null, lines } })
+  const trials = [fail('step-down', 'Retry', { text: 'retries = 5' }), fail('crash', ASK_FOR_LEADER, null)]
+  const text = gradeText(createReport(trials, { result: 'fail', client: 'other' }), PLAIN)
+  expect(text).toContain(`2. ${ASK_FOR_LEADER} (crash)`)
+  expect(text).toContain('This code is for only step-down.')
+  expect(text).not.toContain('--client')
 })
 
 test.each([

@@ -2,7 +2,7 @@
 
 import { CLIENT_SNIPPETS, PROGRAMS, type Snippet, type Trouble } from '@fourtwelve/client'
 import type { DialectName } from '@fourtwelve/protocol'
-import type { FailureCause, GradedClient, GradeFix, TrialName } from '@fourtwelve/report'
+import { ASK_FOR_LEADER, type FailureCause, type GradedClient, type GradeFix, type TrialName } from '@fourtwelve/report'
 import { findProgram } from './recognize-client.ts'
 import { CERTIFICATE_PROXY, CLI_PROXY, GO_REDIRECTS, PROXY, RETRY_SNIPPETS } from './snippets.ts'
 import type { Verdict } from './trials/trial.ts'
@@ -177,6 +177,7 @@ interface Sender {
   /** All trials that the program has failed. */
   readonly failed: readonly TrialName[]
   readonly hasCertificateLogin: boolean
+  readonly isAtDeadAddress: boolean
 }
 
 function explainGoRedirect(client: GradedClient): string {
@@ -212,6 +213,10 @@ export function findFix(trial: TrialName, cause: FailureCause, sender: Sender, d
   const { client, isGo, hasCertificateLogin } = sender
   const { advice, trouble, isDoneByProxy } = (dialect === 'openbao' ? OPENBAO_REMEDIES : REMEDIES)[trial]
   const heading = { cause, by_proxy: false, ...(dialect === 'openbao' ? OPENBAO_HEADINGS : HEADINGS)[cause] }
+  if (trial === 'crash' && cause === 'no-retry' && sender.isAtDeadAddress) {
+    const note = 'A crashed node breaks each connection. Retry with growing waits, for 20 s or more.'
+    return { ...heading, title: ASK_FOR_LEADER, note, advice: `${ASK_FOR_LEADER}. ${note}`, lines: null }
+  }
   if (trial === 'redirect' && isGo) {
     const note = explainGoRedirect(client)
     return { ...heading, note, advice: note, lines: client === 'go' ? GO_REDIRECTS : null }

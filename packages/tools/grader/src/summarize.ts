@@ -52,6 +52,7 @@ export function summarize(
       client,
       isGo: isGoProgram(client, verdict.met[0]?.userAgent ?? ''),
       failed: failed.filter((other) => findSender(other) === client),
+      isAtDeadAddress: verdict.isAtDeadAddress === true,
       hasCertificateLogin: requests.some(({ kind, hasCertificate }) => kind === 'login' && hasCertificate === true),
     }
     return findFix(name, findCause(name, verdict, stage.dialect.name), sender, stage.dialect.name)

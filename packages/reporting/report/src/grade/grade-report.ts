@@ -62,7 +62,10 @@ export type TrialCoverage = 'full' | 'partial' | 'not-applicable'
 /** The text of `untested` for a client that passes a failover trial without `--failover real`. */
 export const ONLY_QUICK_FAILOVER = 'Only a quick failover was tested: see --failover real.'
 
-/** Why a trial failed. Failures with the same cause have the same title, and one change fixes them all. */
+/** The title of the fix for a client that stays at a crashed node's address. No client has code for this fix. */
+export const ASK_FOR_LEADER = 'Ask VAULT_ADDR for the leader again before each retry'
+
+/** Why a trial failed. */
 export type FailureCause =
   | 'no-retry'
   | 'no-wait'

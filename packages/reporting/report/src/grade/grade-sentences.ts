@@ -67,13 +67,13 @@ export function writeGradeHeadline(report: GradeReport): string {
   return `The client fails ${countOutOf(0, trials.length, 'trial')}: ${joinWords(tallies)}.`
 }
 
-/** A group of failed trials that have the same cause, so that one change fixes them all. */
+/** A group of failed trials whose fixes have the same title, so that one change fixes them all. */
 export type FailureGroup = readonly [GradedTrial, ...GradedTrial[]]
 
 export function groupByCause({ trials }: GradeReport): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup>()
   for (const trial of trials.filter(({ result }) => result === 'fail')) {
-    const cause = trial.fix?.cause ?? trial.reason
+    const cause = trial.fix?.title ?? trial.reason
     const earlier = groups.get(cause)
     groups.set(cause, earlier === undefined ? [trial] : [...earlier, trial])
   }

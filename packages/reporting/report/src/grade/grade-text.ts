@@ -17,7 +17,7 @@ import {
   type TextStyle,
 } from '@fourtwelve/text'
 import { drawGrid, explainFailure, quoteLine } from './grade-details.ts'
-import type { FailureCause, GradedTrial, GradeReport } from './grade-report.ts'
+import { ASK_FOR_LEADER, type FailureCause, type GradedTrial, type GradeReport } from './grade-report.ts'
 import {
   describeDifference,
   findGradeStatus,
@@ -158,7 +158,8 @@ function listHints(report: GradeReport): readonly string[] {
     return report.strict ? [] : ['--strict also tests lost responses, redirects, giving up and every request']
   const hasProxyFix = failures.some(({ fix }) => isOnlyHinted(fix, report))
   const lacksCode = failures.some(
-    ({ fix }) => (fix?.cause === 'no-retry' || fix?.cause === 'no-index') && fix.lines === null,
+    ({ fix }) =>
+      (fix?.cause === 'no-retry' || fix?.cause === 'no-index') && fix.lines === null && fix.title !== ASK_FOR_LEADER,
   )
   return [
     ...(hasProxyFix ? ['a Vault Proxy can retry for you: --verbose prints its configuration'] : []),

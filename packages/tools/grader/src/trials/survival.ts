@@ -170,16 +170,16 @@ function judgeHit(hit: Hit, ending: Ending, positions: readonly Position[]): Req
       ? conclude('pass', `It logged in again after the ${status === 0 ? 'broken connection' : status}.`)
       : conclude(...judgeOpenRenewal(request, last, ending, positions))
   if (hasSucceeded && !isDropped) return conclude('pass', `It did its work without repeating ${request}.`)
-  const isAtCrashedNode = !met.includes(last) && last.status === 0 && last.addressee !== null
+  const isAtDeadAddress = last.status === 0 && last.addressee !== null && !last.followsRedirect
   const tried =
     attempts.length === 1
       ? `It did not retry the ${status === 0 ? 'broken connection' : status} of ${request}.`
-      : isAtCrashedNode
+      : isAtDeadAddress && !met.includes(last)
         ? `It retried ${request} at the crashed node.`
         : `It gave up after ${describeRetries(attempts)}, at ${request}.`
-  if (hasSucceeded) return conclude('fail', `${tried} ${ignored}`)
+  if (hasSucceeded) return { ...conclude('fail', `${tried} ${ignored}`), isAtDeadAddress }
   const ended =
     ending.hasDied || ending.always === 'broken' || ending.always === 'missed' ? `${tried} ${badEnd}` : tried
   const reason = ending.overrun === null ? ended : `${ending.overrun} ${request} had not got through.`
-  return { ...conclude('fail', reason), isDoubtful: true }
+  return { ...conclude('fail', reason), isDoubtful: true, isAtDeadAddress }
 }

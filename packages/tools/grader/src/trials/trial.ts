@@ -150,6 +150,8 @@ export interface Verdict {
   readonly met: readonly Exchange[]
   /** The cause of a failure, if it is not the usual one of the trial. */
   readonly cause?: FailureCause
+  /** Whether the connection of the last attempt broke at a node's address that the client had chosen itself. */
+  readonly isAtDeadAddress?: boolean
   /**
    * This says what prevented the test. With `limit`, the trial had chosen enough other requests. With `delay`, the
    * client was too slow to show whether it waits.
