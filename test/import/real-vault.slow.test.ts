@@ -120,7 +120,7 @@ describe.for(['vault', 'bao'])('a real %s', (name) => {
     const { scenario } = await importLog(lines.join('\n'))
     expect(scenario.slice(scenario.indexOf('\nclients:')).match(/ after: /g)).toHaveLength(3)
     const url = await startVault({ program })
-    const result = await against(scenario, [url, '--yes', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
+    const result = await against(scenario, [url, '--yes', '--verbose', '--set', 'duration=2s'], { VAULT_TOKEN: ROOT })
     // A response of transit does not show which version of its key the node had.
     expect(result.text).toMatch(
       /Inconclusive on .*: no response tells whether transit\/decrypt\/cards has a stale value/,
