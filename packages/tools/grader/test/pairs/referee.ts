@@ -58,6 +58,8 @@ export async function startReferee(dialect: 'vault' | 'openbao') {
   }
 
   async function run(code: string, { stored }: Pair, lags: boolean) {
+    // The hold of the previous run would survive the restore.
+    await cluster.release('n1')
     await cluster.restore()
     let node = 'n0'
     const disk: Record<string, unknown> = {}
