@@ -41,6 +41,8 @@ interface Help {
    */
   readonly setting?: string
   readonly mitigation?: VaultPreset | 'go-strong' | 'index-forward'
+  /** The row shows this setting instead if a comparison has simulated only its mitigation, as with `--only`. */
+  readonly fallback?: Help
 }
 
 interface Program {
@@ -130,7 +132,11 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     best: { retry: 'hvac-retry-5', index: 'hvac-read-your-writes' },
     row: {
       place: 5,
-      vault: { setting: 'X-Vault-Index, retries', mitigation: 'hvac-read-your-writes' },
+      vault: {
+        setting: 'X-Vault-Index, retries',
+        mitigation: 'hvac-read-your-writes',
+        fallback: { setting: '5 retries on 412', mitigation: 'hvac-retry-5' },
+      },
       openbao: { title: 'Python (hvac), curl', setting: 'X-Vault-Index', mitigation: 'index-forward' },
     },
   },

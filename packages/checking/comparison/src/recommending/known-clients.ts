@@ -44,7 +44,8 @@ export function clientResults(results: readonly ComparedMitigation[], scenario: 
     dialect.name !== 'openbao' || sendsSameRequests(program) || !hasStep(scenario, 'login')
   return IN_ORDER.filter(isSimulated).flatMap((name): ClientResult[] => {
     const { preset, row } = PROGRAMS[name]
-    const help = row?.[dialect.name]
+    const best = row?.[dialect.name]
+    const help = findRow(best?.mitigation) === undefined ? (best?.fallback ?? best) : best
     // With OpenBao, a client's default retries change nothing, because a lagging standby returns 429 only to clients
     // that send an index.
     const asItComes = preset === 'go-no-retry' || dialect.name === 'openbao' ? 'none' : preset
