@@ -1,7 +1,8 @@
 /** Lists files in which one condition harms jobs, although a plain run of the file may miss that harm. */
 
 import { faultSpec } from '@fourtwelve/runtime-contract'
-import { resolve } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 
 const CREATE = {
@@ -85,7 +86,9 @@ function listFaultRows(kind, { flow, hit = '59900ms', before = [], ...keys }) {
 }
 
 const writeSpikes = (times) => ({ default: '10ms', spikes: { add: '8s', for: '4s', ...times } })
-const TRACE = { dist: 'trace', file: 'lag.csv', column: 'lag_ms', changes_every: '10s' }
+/** The threads of `fuzz` read a trace from the disk. */
+const TRACE_PATH = fileURLToPath(new URL('lag.csv', import.meta.url))
+const TRACE = { dist: 'trace', file: TRACE_PATH, column: 'lag_ms', changes_every: '10s' }
 const createLagRow = (name, word, keys, pace = 'dense') => ({
   name,
   word,
@@ -109,12 +112,10 @@ export const ROWS = [
   createLagRow('spikes between jobs', 'spike', { lag: writeSpikes({ every: '77s' }) }, 'sparse'),
 ]
 
-const LAGS = ['lag_ms', ...Array.from({ length: 12 }, () => 10), 8000, 8000, 10].join('\n')
-
 /** Runs a command on a file. `unmet` has the names in `unmet_conditions`, and the faults that are cut short. */
 export async function ask(file, line) {
   const [name, ...flags] = line.split(' ')
-  const files = { 'a.yaml': JSON.stringify(file), [resolve('lag.csv')]: LAGS }
+  const files = { 'a.yaml': JSON.stringify(file), [TRACE_PATH]: readFileSync(TRACE_PATH, 'utf8') }
   const { code, out, err } = await command([name, 'a.yaml', '--json', ...flags], { files })
   if (out === '') throw new Error(`${line} exited with ${code}: ${err}`)
   const json = JSON.parse(out)
