@@ -33,5 +33,6 @@ export {
   wrapText,
   type Paint,
   type TextStyle,
+  formatNumber,
 } from './text.ts'
 export { HOLD_TERM, JOB_TERM, JOB_TERMS } from './terms.ts'

@@ -3,7 +3,7 @@
  * verdict comes last, because users look at the last line when a command ends.
  */
 
-import { count, oneLine, textWidth, wrapText, type Paint, type TextStyle } from './text.ts'
+import { count, oneLine, textWidth, wrapText, type Paint, type TextStyle, formatNumber } from './text.ts'
 
 /**
  * The result of a command or of one check. `unchecked` means that something failed, but the user did not ask to check
@@ -85,7 +85,7 @@ export function formatLabeled(rows: readonly (readonly [string, ...string[]])[],
 
 /** Formats a count with its total, such as `2 of 20 jobs`. */
 export const countOutOf = (part: number, total: number, noun: string): string =>
-  `${part.toLocaleString('en-US')} of ${count(total, noun)}`
+  `${formatNumber(part)} of ${count(total, noun)}`
 
 /** Wraps the text beside a prefix, and aligns its later lines with the first. */
 function wrapAfter(prefix: string, text: string, style: TextStyle, paintPrefix: Paint): Section {

@@ -76,7 +76,7 @@ export const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').tr
 
 /** Formats a number with its noun, as in `1 step` or `2,000 steps`. */
 export const count = (number: number, noun: string): string =>
-  `${number.toLocaleString('en-US')} ${noun}${number === 1 ? '' : 's'}`
+  `${formatNumber(number)} ${noun}${number === 1 ? '' : 's'}`
 
 /** Shortens a text to at most `length` characters. A shortened text ends in an ellipsis. */
 export const truncate = (text: string, length: number): string =>
@@ -85,3 +85,7 @@ export const truncate = (text: string, length: number): string =>
 /** Joins words as in `a and b` or `a, b and c`. */
 export const joinWords = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`
+
+/** Formats a number like `12,345`. Small integers avoid `toLocaleString`, whose first call loads the locale's data. */
+export const formatNumber = (number: number): string =>
+  Number.isInteger(number) && number >= 0 && number < 1000 ? String(number) : number.toLocaleString('en-US')

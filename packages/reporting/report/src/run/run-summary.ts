@@ -6,7 +6,7 @@
 import { dialectOf, formatDuration, HARM_WORDS, sumBy } from '@fourtwelve/protocol'
 import { describeLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import { findVersion, nameServers, type CountName, type MetricName } from '@fourtwelve/scenario'
-import { count, formatLabeled, type Section, type TextStyle } from '@fourtwelve/text'
+import { count, formatLabeled, type Section, type TextStyle, formatNumber } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { formatLatency } from './clients-table.ts'
 import { describeFaultEffects } from './fault-summary.ts'
@@ -58,8 +58,6 @@ export function summarizeClients(report: RunReport, room: number, style: TextSty
   return fitItems(clients, { focus, room, noun: 'client' }, format, style)
 }
 
-const figure = (number: number): string => number.toLocaleString('en-US')
-
 const formatPercentile = ({ run }: RunReport, client: string, percent: number, name: MetricName = 'latency'): string =>
   formatLatency(run.measurements.value({ name, client }, { kind: 'percentile', percent }))
 
@@ -75,8 +73,8 @@ function describeClient(
   const stale = countByOutcome(groups.filter(({ outcome }) => outcome !== 'failed'))
   // A count of 0 would contradict the stale reads that harmed no job, or that made a job fail.
   const shown = read('stale_reads') === 0 && stale.length === 0 ? [[HARM_WORDS['stale-read'].past, 0] as const] : stale
-  const outcomes = shown.map(([verb, jobs]) => `, ${figure(jobs)} ${verb}`).join('')
-  const counts = `${figure(read('failed_jobs'))} of ${figure(read('jobs'))} failed${outcomes};`
+  const outcomes = shown.map(([verb, jobs]) => `, ${formatNumber(jobs)} ${verb}`).join('')
+  const counts = `${formatNumber(read('failed_jobs'))} of ${formatNumber(read('jobs'))} failed${outcomes};`
   const times = `p50 ${formatPercentile(report, client, 50, 'job_time')}, p95 ${formatPercentile(report, client, 95, 'job_time')}`
   const isOneLine = `  requests  ${counts} ${times}`.length <= columns
   return [
@@ -85,7 +83,7 @@ function describeClient(
     ...(isOneLine ? [] : [['', times] as const]),
     [
       'requests',
-      `${figure(read('http_412'))} of ${figure(read('requests'))} got ${status}, ${figure(read('retries'))} retried, ${figure(read('forwarded'))} forwarded; p50 ${formatPercentile(report, client, 50)}, p99 ${formatPercentile(report, client, 99)}`,
+      `${formatNumber(read('http_412'))} of ${formatNumber(read('requests'))} got ${status}, ${formatNumber(read('retries'))} retried, ${formatNumber(read('forwarded'))} forwarded; p50 ${formatPercentile(report, client, 50)}, p99 ${formatPercentile(report, client, 99)}`,
     ],
   ]
 }
@@ -107,10 +105,10 @@ function formatClients(report: RunReport, clients: RunReport['scenario']['client
     cells: [
       name,
       mitigation,
-      figure(read('jobs', name)),
-      figure(read('failed_jobs', name)),
-      figure(read('old_value_jobs', name) + read('missed_hand_over_jobs', name)),
-      `${figure(read('http_412', name))} of ${figure(read('requests', name))}`,
+      formatNumber(read('jobs', name)),
+      formatNumber(read('failed_jobs', name)),
+      formatNumber(read('old_value_jobs', name) + read('missed_hand_over_jobs', name)),
+      `${formatNumber(read('http_412', name))} of ${formatNumber(read('requests', name))}`,
       formatPercentile(report, name, 99),
       formatPercentile(report, name, 50, 'job_time'),
       formatPercentile(report, name, 95, 'job_time'),

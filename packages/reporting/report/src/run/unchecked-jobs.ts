@@ -14,7 +14,7 @@ import {
   type MetricName,
   type Scenario,
 } from '@fourtwelve/scenario'
-import { countOutOf, joinWords } from '@fourtwelve/text'
+import { countOutOf, joinWords, formatNumber } from '@fourtwelve/text'
 import type { RunReport } from './run-report.ts'
 
 type WrongOutcome = Exclude<JobOutcome, 'right'>
@@ -139,7 +139,7 @@ export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scen
       : ` of ${names.length > NAMES_MAX ? `${names.length} clients` : joinWords(names)}`
   return joinWords(
     countByOutcome(groups).map(([verb, jobs], at) =>
-      at === 0 ? `${countOutOf(jobs, total, 'job')}${whose} ${verb}` : `${jobs.toLocaleString('en-US')} ${verb}`,
+      at === 0 ? `${countOutOf(jobs, total, 'job')}${whose} ${verb}` : `${formatNumber(jobs)} ${verb}`,
     ),
   )
 }
