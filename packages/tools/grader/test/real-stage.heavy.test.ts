@@ -81,6 +81,12 @@ describe.skipIf(lacksOnWindows('executable scripts'))('--real-server', () => {
     expect(readEvents()).toHaveLength(starts)
   })
 
+  test('sends no request to another process that has taken the port', async () => {
+    const { run, readEvents } = prepare(VAULT, {}, { START_ERROR: 'address already in use', STRANGER: '1' })
+    await expect(run()).rejects.toThrow('address already in use')
+    expect(readEvents()).toEqual(['failed start', 'failed start', 'failed start'])
+  })
+
   test('reports a root token that the server refuses', () =>
     expect(prepare(VAULT, { rootToken: 'a.b' }).run()).rejects.toThrow(/refuses this --root-token.*400.*a dot/))
 

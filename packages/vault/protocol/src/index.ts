@@ -156,6 +156,7 @@ export {
   runSettings,
   STEP_DOWN_PERIOD,
   UNAUTHENTICATED_ACCESS,
+  SERVER_STARTED,
   type ReplicationStanza,
   type ServerConfig,
   type UnauthenticatedAccess,

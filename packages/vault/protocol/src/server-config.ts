@@ -8,6 +8,12 @@ import type { ListenerStanza } from './listener.ts'
 import { micros, MICROS_PER_SECOND, milliseconds, seconds, type Micros } from './micros.ts'
 import { DEFAULT_SWITCHES, type Switches } from './switches.ts'
 
+/**
+ * Vault and OpenBao print this text when their listeners are open. Until then, a response on the port can come from
+ * another process that took the port first.
+ */
+export const SERVER_STARTED = 'server started!'
+
 /** Vault's `replication` stanza (docs/vault/replication.md#replication-stanza), as far as one cluster needs it. */
 export interface ReplicationStanza {
   readonly allow_forwarding_via_header: boolean

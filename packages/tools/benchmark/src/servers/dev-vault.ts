@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { sendOne, type Server } from '../measuring/load.ts'
-import { cleanEnv, startProcess, stopProcess } from './processes.ts'
+import { cleanEnv, startProcess, stopProcess, watchStart } from './processes.ts'
 import { freePort, hasOpenBao, VAULT, versionOf } from './raft-cluster.ts'
 import { LOOKUP } from '../measuring/requests.ts'
 
@@ -30,9 +30,11 @@ export async function startDevVault(): Promise<DevVault> {
   const flags = ['-dev', `-dev-listen-address=${host}`, '-dev-root-token-id=root', '-log-level=error']
   const began = performance.now()
   const child = startProcess(VAULT, ['server', ...flags], 'ignore', env)
+  const requireStart = watchStart(child)
   const server = { pid: child.pid ?? null, address: `http://${host}`, token: 'root' }
   for (;;) {
     try {
+      requireStart()
       await sendOne(server, LOOKUP)
       return { ...server, startMs: performance.now() - began, stop: () => stopProcess(child, 'SIGKILL') }
     } catch (error) {

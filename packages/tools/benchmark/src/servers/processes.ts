@@ -2,6 +2,7 @@
  * Tracks the processes and folders of a benchmark, and removes them at exit, also after an error, SIGINT or SIGTERM.
  */
 
+import { SERVER_STARTED } from '@fourtwelve/protocol'
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -55,6 +56,18 @@ export function startProcess(
   running.add(child)
   child.stdout.resume()
   return child.on('exit', () => running.delete(child))
+}
+
+/** Returns a function that throws until a Vault or OpenBao process has opened its listeners. */
+export function watchStart(child: Child): () => void {
+  let [tail, hasStarted] = ['', false]
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    hasStarted ||= (tail + text).includes(SERVER_STARTED)
+    tail = (tail + text).slice(-SERVER_STARTED.length)
+  })
+  return () => {
+    if (!hasStarted) throw new Error(`this command has not opened its port: ${child.spawnargs.join(' ')}`)
+  }
 }
 
 export async function firstLine(child: Child): Promise<string> {

@@ -14,7 +14,7 @@ import { createServer } from 'node:net'
 import { basename, join, resolve as resolvePath } from 'node:path'
 import { startDelayProxy, type DelayProxy } from './delay-proxy.ts'
 import type { Server } from '../measuring/load.ts'
-import { newFolder, startProcess, stopProcess } from './processes.ts'
+import { newFolder, startProcess, stopProcess, watchStart } from './processes.ts'
 
 export const BAO: string = process.env['BAO'] ?? 'bao'
 export const VAULT: string = process.env['VAULT'] ?? 'vault'
@@ -157,6 +157,7 @@ async function createNode(binary: string, at: number, options: RealClusterOption
   // The server's stderr is ignored, because it logs errors about its lock at every start and stop.
   const spawn = (): ReturnType<typeof startProcess> => startProcess(program, words, 'ignore', env, folder)
   let child = spawn()
+  let requireStart = watchStart(child)
   const server = { pid: child.pid ?? null, address, token: '' }
   const kill = (): Promise<void> => stopProcess(child, 'SIGKILL')
   const needProxy = (): DelayProxy => {
@@ -171,8 +172,14 @@ async function createNode(binary: string, at: number, options: RealClusterOption
     release: () => needProxy().release(),
     kill,
     launch() {
-      if (child.killed) child = spawn()
-      return until(() => ask(server, 'GET', 'sys/seal-status'))
+      if (child.killed) {
+        child = spawn()
+        requireStart = watchStart(child)
+      }
+      return until(() => {
+        requireStart()
+        return ask(server, 'GET', 'sys/seal-status')
+      })
     },
     async remove() {
       await kill()

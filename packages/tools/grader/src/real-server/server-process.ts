@@ -6,7 +6,7 @@
 
 import { CERTIFICATE_HEADER } from '@fourtwelve/http'
 import { UserError } from '@fourtwelve/text'
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { SERVER_STARTED, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { freePorts, type TlsFiles } from '@fourtwelve/test-cluster/preflight'
 import { spawn } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
@@ -82,10 +82,13 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: HAS_SIGNALS,
   })
-  let log = ''
+  let [log, hasStarted] = ['', false]
   // The server logs to standard error, but it reports a failed start, such as a taken port, on standard output.
   for (const output of [child.stdout, child.stderr])
-    output.setEncoding('utf8').on('data', (text: string) => (log = (log + text).slice(-LOG_LENGTH_MAX)))
+    output.setEncoding('utf8').on('data', (text: string) => {
+      hasStarted ||= (log + text).includes(SERVER_STARTED)
+      log = (log + text).slice(-LOG_LENGTH_MAX)
+    })
   let hasEnded = false
   const ended = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(
     () => (hasEnded = true),
@@ -131,7 +134,9 @@ async function startOnFreePorts(setup: ServerSetup, storage: string, isRecovery:
       process.off('exit', kill)
     },
   }
-  return orStop(server, () => server.waitFor(() => api.ask('GET', 'sys/seal-status').then(() => true)))
+  return orStop(server, () =>
+    server.waitFor(async () => hasStarted && api.ask('GET', 'sys/seal-status').then(() => true)),
+  )
 }
 
 export async function orStop(server: ServerProcess, prepare: () => Promise<unknown>): Promise<ServerProcess> {

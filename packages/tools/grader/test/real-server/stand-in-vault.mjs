@@ -9,19 +9,23 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { buffer } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 
 const [, , verb, configFlag, mode] = process.argv
 if (verb === 'version') {
   console.log(process.env.VERSION)
   process.exit(0)
 }
+
+const config = JSON.parse(readFileSync(configFlag.replace('-config=', ''), 'utf8'))
+const port = Number(config.listener.tcp.address.split(':')[1])
 if (process.env.START_ERROR !== undefined) {
+  if (process.env.STRANGER !== undefined) await holdPortAsStranger()
   report('failed start')
   console.log(process.env.START_ERROR)
   process.exit(1)
 }
 
-const config = JSON.parse(readFileSync(configFlag.replace('-config=', ''), 'utf8'))
 const file = `${(config.storage.file ?? config.storage.raft).path}/data`
 const stored = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : { writes: '', mounts: {}, entries: {} }
 const { mounts, entries } = stored
@@ -30,6 +34,15 @@ let isSealed = true
 
 function report(event) {
   appendFileSync(process.env.EVENTS, `${event}\n`)
+}
+
+/** Answers on the port for a while, as another Vault would that has taken the port first. */
+async function holdPortAsStranger() {
+  createServer((request, response) => {
+    report(`a stranger got ${request.url}`)
+    response.end('{}')
+  }).listen(port, '127.0.0.1')
+  await sleep(200)
 }
 
 /** The file grows with each write, so a change shows even where file times are coarse. */
@@ -119,4 +132,4 @@ createServer(async (request, response) => {
   const body = text.startsWith('{') ? JSON.parse(text) : {}
   const [status, answer = {}] = serve(request, decodeURI(pathname.slice('/v1/'.length)), body, searchParams.has('list'))
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(answer))
-}).listen(Number(config.listener.tcp.address.split(':')[1]), '127.0.0.1')
+}).listen(port, '127.0.0.1', () => console.log('==> Vault server started! Log data will stream in below:'))
