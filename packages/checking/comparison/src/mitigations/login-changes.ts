@@ -112,8 +112,11 @@ function tryBatchTokens(scenario: Scenario, change: (ttl: string) => Scenario): 
   }
 }
 
+/** `isUpdate` is true if an earlier request of `given` has written the same role. */
+type ChangeRole = (fields: JsonObject, isUpdate: boolean) => JsonObject
+
 /** Changes every role of the auth methods that jobs log in with, because each session may have a role of its own. */
-function changeRoles(scenario: Scenario, change: (fields: JsonObject) => JsonObject): Given {
+function changeRoles(scenario: Scenario, changeRole: ChangeRole): Given {
   const { given } = scenario
   const folders = listRoles(scenario).map(
     (role) => `${formatMountPath(role)}${role.type === 'userpass' ? 'users' : 'role'}/`,
@@ -121,10 +124,20 @@ function changeRoles(scenario: Scenario, change: (fields: JsonObject) => JsonObj
   const isRole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
   const usersFolder = `${formatMountPath(USERS_MOUNT)}users/`
   const hasUsers = isRole(usersFolder)
+  const written = new Set<string>()
+  const change = (path: string, fields: JsonObject): JsonObject => {
+    const isUpdate = written.has(path)
+    written.add(path)
+    return changeRole(fields, isUpdate)
+  }
   const savesLogin = given.requests.some(({ path, save }) => save !== undefined && /\/login(?:\/|$)/.test(path))
   if (!savesLogin) {
-    const users = given.users.map((user) => (hasUsers ? { ...user, fields: change(user.fields) } : user))
-    const requests = given.requests.map((row) => (isRole(row.path) ? { ...row, body: change(row.body) } : row))
+    const users = given.users.map((user) =>
+      hasUsers ? { ...user, fields: change(usersFolder + user.name, user.fields) } : user,
+    )
+    const requests = given.requests.map((row) =>
+      isRole(row.path) ? { ...row, body: change(row.path, row.body) } : row,
+    )
     return { ...given, users, requests }
   }
   // A token that `given` saves is older than the mitigation, so the roles change only after all of `given`.
@@ -132,7 +145,9 @@ function changeRoles(scenario: Scenario, change: (fields: JsonObject) => JsonObj
   const changes = [...ofUsers, ...given.requests].flatMap(({ place, path, body }) => {
     if (!isRole(path)) return []
     // An unchanged field could undo a later request, but a JWT role needs its `role_type` in every update.
-    const changed = Object.entries(change(body)).filter(([key, value]) => value !== body[key] || key === 'role_type')
+    const changed = Object.entries(change(path, body)).filter(
+      ([key, value]) => value !== body[key] || key === 'role_type',
+    )
     return { place, path, body: Object.fromEntries(changed) }
   })
   return { ...given, requests: [...given.requests, ...changes] }
@@ -158,8 +173,10 @@ function withChildToken(request: FlowRequest, ttl: string): readonly FlowRequest
 }
 
 /** Vault reads `token_policies`, and `policies` only without it. Each is a list, or a text with commas. */
-function withPolicy(fields: JsonObject): JsonObject {
+function withPolicy(fields: JsonObject, isUpdate: boolean): JsonObject {
   const key = fields['token_policies'] === undefined && fields['policies'] !== undefined ? 'policies' : 'token_policies'
+  // An update without policies keeps those of the role, which already include the child policy.
+  if (isUpdate && fields[key] === undefined) return fields
   return { ...fields, [key]: [...listOf(fields[key]), CHILD_POLICY] }
 }
 

@@ -124,6 +124,16 @@ it.each([
   })
 })
 
+it("child-batch keeps a user's policies if a later request of `given` updates another field", () => {
+  const update = { place: 'given.requests[0]', path: 'auth/userpass/users/ci', body: { token_ttl: '1h' } }
+  const { given } = workload()
+  const changed = apply(
+    'child-batch',
+    ofJob([LOGIN, READ], {}, { given: { ...given, requests: [...given.requests, update] } }),
+  )
+  expect(changed.given.requests.at(-1)).toEqual(update)
+})
+
 describe("the writer's index", () => {
   const handOver = (program, rest) =>
     workload({ clients: [writer(), reader([READ, WAITING_READ])].map((one) => ({ ...one, program })), ...rest })
