@@ -71,7 +71,7 @@ export function measureLag(trials: ReadonlyMap<TrialName, CompletedTrial>): LagS
   if (stuck === undefined || stuck.verdict.met.length === 0 || stuck.verdict.obstacle === 'delay') return null
   const attempts = listRetried(stuck)
   const last = attempts.at(-1)
-  // A client that went to the active node did not wait for the standby, so its waits show no lag.
+  // If the last attempt went to the active node, the client's waits do not show how much lag it survives.
   if (last?.hasAvoidedStandby === true) return null
   // Only the attempts with the last token count, because each new token must be replicated anew.
   const kept = attempts.filter(({ token }) => token === last?.token)

@@ -1,4 +1,4 @@
-/** Fills maps. Node.js 20 has neither `Map.groupBy` nor `getOrInsertComputed`. */
+/** These functions fill maps, because Node.js 20 has neither `Map.groupBy` nor `getOrInsertComputed`. */
 
 interface Entries<Key, Value> {
   get(key: Key): Value | undefined

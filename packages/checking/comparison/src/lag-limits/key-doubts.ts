@@ -115,7 +115,7 @@ export const FAILS_ON_ACTIVE: KeyRule = {
   },
 }
 
-/** A schedule has no other job's flush to wait for, so a slow disk gets that time added. */
+/** A slow disk's delay is raised, because a write can also wait for another job's flush, which no schedule has. */
 const addWaitForDisk = (row: FaultRow): FaultRow =>
   row.kind === 'once' && row.fault.kind === 'slow-disk'
     ? { ...row, fault: { ...row.fault, by: micros(findDiskDelay(row.fault)) } }

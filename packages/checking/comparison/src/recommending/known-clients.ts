@@ -20,7 +20,7 @@ export interface ClientResult {
   readonly asItComes: JobTotals
   readonly setting: string | null
   readonly withSetting: JobTotals | null
-  /** What makes the client safe. It is null if neither does, or if the client sends other requests than these jobs. */
+  /** `safeWith` is null if the client is unsafe either way, or if it sends other requests than these jobs. */
   readonly safeWith: 'defaults' | 'setting' | null
 }
 

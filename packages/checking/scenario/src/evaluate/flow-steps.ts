@@ -55,7 +55,7 @@ function findWork<Key>(works: Map<Key, NodeWork>, key: Key): NodeWork {
 
 function recordWork(step: FlowStep, { reply, served }: Exchange): void {
   const { node, isActive = false, servedBy, forwarded, lastWritten } = served
-  // A node forwards requests only to an active node.
+  // The node that served a forwarded request was active, because requests are forwarded to no other node.
   const workOf = (one: NodeId): NodeWork =>
     isActive || one !== node ? findWork(step.onActive, clusterOf(one)) : findWork(step.onStandby, one)
   const active = findWork(step.onActive, clusterOf(servedBy))

@@ -44,7 +44,7 @@ export interface FinishedJob {
   readonly failure?: string | undefined
   /** `error` is the response that made the job fail. Its status is 0 if there was no response. */
   readonly error?: { readonly status: number; readonly errors: readonly string[] } | undefined
-  /** `harm` says what the outcome `old-value` has meant for this job, and is undefined for the other outcomes. */
+  /** `harm` is the way in which the job missed its own write. Only a job with the outcome `old-value` has one. */
   readonly harm?: Harm | undefined
   /** `marks` has the marks of each operation whose last response has any. */
   readonly marks?: ReadonlyMap<number, readonly ResponseMark[]> | undefined

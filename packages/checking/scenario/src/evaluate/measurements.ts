@@ -112,7 +112,7 @@ export class Measurements {
   /** Write outages are measured only in the primary, because it writes the data that all clusters share. */
   readonly #primary: ClusterName
 
-  /** The list has each cluster's active node at the start, beginning with the primary's. */
+  /** The first argument has each cluster's active node at the start, beginning with the primary's. */
   constructor([first]: readonly NodeId[], clients: readonly ClientLoad[] = []) {
     this.#outages = new WriteOutages(first ?? null)
     this.#primary = first === undefined ? ONLY_CLUSTER : clusterOf(first)

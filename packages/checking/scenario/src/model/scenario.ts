@@ -166,7 +166,7 @@ export interface Given {
 }
 
 interface GivenWrite extends GivenRow {
-  /** The default is PUT. */
+  /** Without `method`, the request is a PUT. */
   readonly method?: 'POST'
   readonly path: string
   readonly body: JsonObject

@@ -50,7 +50,7 @@ export function applySettings(
     } else {
       for (const path of paths.found) {
         current = replaceAt(current, path, given.found)
-        // Only a mapping or a list can bring old keys, which the paths of later settings would not find.
+        // A mapping or a list may contain former names of keys. They are renamed now, so that later settings find them.
         if (typeof given.found === 'object') current = upgradeNames(current, legacy)
         applied.push({ setting, path })
       }

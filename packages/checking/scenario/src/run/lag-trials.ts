@@ -36,7 +36,7 @@ export const isTrace = (model: LagModel): boolean => model.kind === 'sampled' &&
 export const readChanging = (model: LagModel): StatedLag | null =>
   model.kind === 'raft' || model.distribution.dist === 'constant' ? null : statedLag(model)
 
-/** A trace is left out, because it changes in the same way with every seed. */
+/** Returns the statistics of a lag that depends on the seed. A trace gets null, because every seed replays it alike. */
 const readVarying = (model: LagModel): StatedLag | null => (isTrace(model) ? null : readChanging(model))
 
 /** Lists the links to the standbys and secondaries whose lag is a range or a distribution. */

@@ -60,7 +60,7 @@ export function listMissedFaults(
   })
 }
 
-/** Steps under a range are left out, because `fuzz` chooses its own ranges, and `sweep` and `bench` judge no steps. */
+/** Omits the kind `step-range`, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps. */
 export function listUnmet(scenario: Scenario, run: ScenarioRun): readonly Unmet[] {
   const unmet = listUnmetConditions(scenario, run).filter(({ kind }) => kind !== 'step-range')
   return findUnmetByAny([unmet, listMissedFaults(scenario, run, unmet)])

@@ -31,7 +31,7 @@ const user: z.ZodType<JsonObject> = strictObject({
 
 type Write = Omit<Given['requests'][number], 'place'>
 
-/** Only a scenario has requests that could use a saved value. */
+/** This schema rejects `save` outside a scenario, because only a scenario has requests that could use the value. */
 const NO_SAVE = z
   .never({
     error: 'only a scenario can use a saved value: remove `save`',

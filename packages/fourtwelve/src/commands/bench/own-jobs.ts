@@ -107,7 +107,7 @@ function summarizeRows(
   const result = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
   const missing = flags.mitigation === undefined ? [] : Object.keys(notApplicable)
   const check = flags.check && addUnmet(checkRows(rows, missing), unmet, flags.strict === true)
-  // A setting and a range have their own warnings, which say what to do.
+  // Unapplied settings and untried lags are left out, because they have their own warnings, which say what to do.
   const others = unmet.filter(({ kind }) => kind !== 'setting' && kind !== 'lag')
   const show = (style: TextStyle, isMarkdown = false): Screen => {
     const screen = summarizeFileJobs(result, style, { isVerbose: flags.verbose === true, isMarkdown })

@@ -51,7 +51,7 @@ export interface SweepJson {
   readonly axis: AxisName
   readonly points: readonly SweepPoint[]
   readonly break_points: readonly SweepBreakPoint[]
-  /** This list joins those of all rows. It is absent before format 12. */
+  /** `unmet_conditions` joins the lists of all rows. It is absent before format 12. */
   readonly unmet_conditions?: readonly Unmet[]
 }
 

@@ -89,7 +89,7 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
     group,
     lines: chart(curvesOf(sweep, group), axis, range, style),
   }))
-  // A line has the name of its mitigation, spaces, and then the cells.
+  // A line has a mitigation's name, spaces, and then the cells, so a space after a cell is a gap in the curve.
   const hasGap = charts.some(({ lines }) => lines.slice(0, -1).some((line) => / +\S+ /.test(line)))
   const legend = [
     `${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`,

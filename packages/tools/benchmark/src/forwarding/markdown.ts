@@ -2,7 +2,7 @@
 
 import { escapeMarkdown, formatMarkdownTable } from '@fourtwelve/report'
 
-/** A table is either text that is wrapped at this width, or Markdown. */
+/** A layout is the width in columns at which a table of plain text is wrapped, or `markdown`. */
 export type Layout = number | 'markdown'
 
 /** The first row has the titles. The first `names` columns name a row, and the others have figures. */
