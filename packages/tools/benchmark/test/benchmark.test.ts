@@ -307,5 +307,6 @@ test('in Markdown, each table has a line for each of its rows, and keeps its mar
     [firstRead.rows, oneRequest, tokenTypes, CAPACITY_MITIGATIONS].map(({ length }) => length),
   )
   for (const lines of tables) expect(new Set(lines.map((line) => line.split('|').length)).size).toBe(1)
+  for (const [titles] of tables) expect(titles).not.toMatch(/\| +\|/)
   expect(text.match(/^NOT VALID: \w+/gm)).toEqual(['NOT VALID: One', 'NOT VALID: Service'])
 })

@@ -35,6 +35,8 @@ interface Table<Item> {
   /** Maps the title of each column to the function that formats its cells. The first column has the name of the row. */
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
+  /** In Markdown, a row begins with its group and its name, under these two titles. */
+  readonly nameTitles: readonly [string, string]
   readonly below?: (item: Item) => readonly Cell[]
   /** The reasons why the figures are not valid. If there is one, the heading begins with NOT VALID. */
   readonly whyInvalid: readonly string[]
@@ -46,7 +48,12 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: La
   const heading = markHeading(intro, whyInvalid)
   if (width === 'markdown') {
     const rows = items.map((item) => [groupOf(item), ...Object.values(columns).map((cell) => cell(item))])
-    return tabulateInMarkdown(heading, [['', ...Object.keys(columns)], ...rows], [...whyInvalid, ...notes], 2)
+    return tabulateInMarkdown(
+      heading,
+      [[...table.nameTitles, ...Object.keys(columns).slice(1)], ...rows],
+      [...whyInvalid, ...notes],
+      2,
+    )
   }
   const [titles, ...lines] = textTable(
     Object.keys(columns).map((title, at) => ({ title, align: at === 0 ? 'left' : 'right' })),
@@ -91,6 +98,7 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: Layou
       forwarded: ({ forwarded }) => formatShare(forwarded),
       'CPU µs': ({ activeCpuMicros }) => formatCpu(activeCpuMicros, (known) => rounded(Math.round(known))),
     },
+    nameTitles: ['lag', 'mitigation'],
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
     below: (row) => listCaptions(nameMitigation(row)),
     whyInvalid: warnOfInvalid(rows),
@@ -111,6 +119,7 @@ export function formatOneRequest(rows: readonly RequestRow[], width: Layout = WI
       rate: ({ perSecond }) => `${rounded(perSecond)}/s`,
       'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
     },
+    nameTitles: ['server', 'request'],
     groupOf: ({ server }) => server,
     whyInvalid: warnOfInvalid(rows),
   }
@@ -148,6 +157,7 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: Layout = WIDT
         formatCpu(busiestCpuMicros, (known) => `${rounded(1e6 / roundFigure(known))}/s`),
       measured: ({ perSecond }) => `${rounded(perSecond)}/s`,
     },
+    nameTitles: ['type', 'cluster'],
     groupOf: ({ type }) => (type === 'service' ? 'Service tokens' : 'Batch tokens'),
     whyInvalid: warnOfInvalid(rows),
     notes: footnotes,
