@@ -28,7 +28,7 @@ export const SWITCHES = {
   },
   token_create: {
     values: ['rpc', 'forward'],
-    help: 'Whether a standby creates a service token through an RPC to the active node, or forwards the whole request after trying it.',
+    help: 'Whether a standby creates a service token through an RPC to the active node, or forwards the whole request after trying it. Vault before 1.13 ignores it.',
   },
   lease_entry: {
     values: ['separate', 'combined'],
