@@ -76,7 +76,9 @@ describe.skipIf(!hasBrowser())('the advice', () => {
       expect(await page.locator('.recommendation pre').allInnerTexts()).toEqual(
         recommendation?.code.map((lines) => lines.text),
       )
-      expect(await page.locator('.group .title').count()).toBe(9)
+      // The advice for a busy node and the advice that keeps reads on the standbys share one of the unfolded rows.
+      expect(recommendation?.when_busy).toBe(recommendation?.failover?.keeps_reads?.mitigation)
+      expect(await page.locator('.group .title').count()).toBe(8)
       expect(await badLabels(page)).toEqual([])
       expect(await accessibilityProblems(page)).toEqual([])
       await page.getByText('more mitigations').click()
