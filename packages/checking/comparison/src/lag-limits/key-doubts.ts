@@ -115,7 +115,7 @@ export const FAILS_ON_ACTIVE: KeyRule = {
   },
 }
 
-/** A slow disk's delay is raised, because a write can also wait for another job's flush, which no schedule has. */
+/** Raises a slow disk's delay by the wait for another job's flush, because the search runs one job at a time. */
 const addWaitForDisk = (row: FaultRow): FaultRow =>
   row.kind === 'once' && row.fault.kind === 'slow-disk'
     ? { ...row, fault: { ...row.fault, by: micros(findDiskDelay(row.fault)) } }

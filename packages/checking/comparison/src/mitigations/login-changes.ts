@@ -175,7 +175,7 @@ function withChildToken(request: FlowRequest, ttl: string): readonly FlowRequest
 /** Vault reads `token_policies`, and `policies` only without it. Each is a list, or a text with commas. */
 function withPolicy(fields: JsonObject, isUpdate: boolean): JsonObject {
   const key = fields['token_policies'] === undefined && fields['policies'] !== undefined ? 'policies' : 'token_policies'
-  // An update without policies keeps those of the role, which already include the child policy.
+  // Vault keeps a role's policies if an update omits them, and the role's first write has added CHILD_POLICY.
   if (isUpdate && fields[key] === undefined) return fields
   return { ...fields, [key]: [...listOf(fields[key]), CHILD_POLICY] }
 }

@@ -20,7 +20,7 @@ export interface ClientResult {
   readonly asItComes: JobTotals
   readonly setting: string | null
   readonly withSetting: JobTotals | null
-  /** `safeWith` is null if the client is unsafe either way, or if it sends other requests than these jobs. */
+  /** `safeWith` is null if neither its defaults nor `setting` make the client safe, or if it runs other jobs. */
   readonly safeWith: 'defaults' | 'setting' | null
 }
 

@@ -15,7 +15,7 @@ import {
 } from '@fourtwelve/protocol'
 import { hasResult, judgeBuilt, type Exchange } from './judge-read.ts'
 
-/** Each map of earlier requests is emptied at this size, to bound the memory. At worst, a mark is then missing. */
+/** Each map of earlier requests is emptied at this size to save memory. A later response may then lack its mark. */
 const REMEMBERED_MAX = 20_000
 /** A token is checked against the revocations of this many ancestors. */
 const ANCESTORS_MAX = 100

@@ -60,7 +60,7 @@ export function listMissedFaults(
   })
 }
 
-/** Omits the kind `step-range`, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps. */
+/** Lists the file's conditions that a run did not test, except `step-range`, which matters only to `run`. */
 export function listUnmet(scenario: Scenario, run: ScenarioRun): readonly Unmet[] {
   const unmet = listUnmetConditions(scenario, run).filter(({ kind }) => kind !== 'step-range')
   return findUnmetByAny([unmet, listMissedFaults(scenario, run, unmet)])

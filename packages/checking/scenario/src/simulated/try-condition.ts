@@ -40,7 +40,7 @@ const EVENTS_FACTOR = 4
 const SPARE_EVENTS = 1_000_000
 /** Repeats beyond a condition's minimum end after this many repeats or events in total. */
 const FURTHER_MAX = { repeats: 30, events: 100_000 }
-/** The budget charges a repeat one event for this many characters of its scenario's JSON, for the time to load it. */
+/** Loading this many characters of a scenario's JSON takes about as long as simulating one event. */
 const CHARACTERS_PER_EVENT = 16
 
 const TOO_LONG = 'Its repeats would take too long.'

@@ -89,7 +89,7 @@ export function sweepText(sweep: SweepJson, style: TextStyle, isVerbose: boolean
     group,
     lines: chart(curvesOf(sweep, group), axis, range, style),
   }))
-  // A line has a mitigation's name, spaces, and then the cells, so a space after a cell is a gap in the curve.
+  // A chart line is a name, padding and one character per cell. A space after a cell means an unknown outcome.
   const hasGap = charts.some(({ lines }) => lines.slice(0, -1).some((line) => / +\S+ /.test(line)))
   const legend = [
     `${RIGHT} all jobs work  ${OLD_VALUE} some ${outdated}  ${BARS} some to all jobs fail`,

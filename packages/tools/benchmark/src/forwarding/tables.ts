@@ -35,7 +35,7 @@ interface Table<Item> {
   /** Maps the title of each column to the function that formats its cells. The first column has the name of the row. */
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
-  /** In Markdown, a row begins with its group and its name, under these two titles. */
+  /** The first two columns of the Markdown table have these titles, such as `lag` and `mitigation`. */
   readonly nameTitles: readonly [string, string]
   readonly below?: (item: Item) => readonly Cell[]
   /** The reasons why the figures are not valid. If there is one, the heading begins with NOT VALID. */

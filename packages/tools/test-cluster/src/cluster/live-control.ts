@@ -165,7 +165,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
       connectedNodes(link, cluster.nodes).every((pair) => pair.every((node) => primary.includes(node)))
     const cuts = active.all().filter((fault) => fault.kind === 'cut' && isInPrimary(fault.link))
     await replaceData(copy, why, cuts, () => cluster.renumber(copy, why, afterRestart))
-    // The replacement is recorded before the stopped nodes start, because it has ended faults even if a start fails.
+    // Record the restore or promotion first, because it has ended faults even if a stopped node fails to start.
     active.add({ kind: why })
     await startStoppedNodes(primary)
   }
