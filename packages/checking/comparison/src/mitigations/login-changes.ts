@@ -126,8 +126,10 @@ function changeRoles(scenario: Scenario, changeRole: ChangeRole): Given {
   const hasUsers = isRole(usersFolder)
   const written = new Set<string>()
   const change = (path: string, fields: JsonObject): JsonObject => {
-    const isUpdate = written.has(path)
-    written.add(path)
+    // Auth methods convert the name of a user or role to lower case.
+    const key = path.replace(/[^/]+$/, (name) => name.toLowerCase())
+    const isUpdate = written.has(key)
+    written.add(key)
     return changeRole(fields, isUpdate)
   }
   const savesLogin = given.requests.some(({ path, save }) => save !== undefined && /\/login(?:\/|$)/.test(path))

@@ -124,8 +124,8 @@ it.each([
   })
 })
 
-it("child-batch keeps a user's policies if a later request of `given` updates another field", () => {
-  const update = { place: 'given.requests[0]', path: 'auth/userpass/users/ci', body: { token_ttl: '1h' } }
+it.each(['ci', 'CI'])("child-batch keeps a user's policies if `given` later updates another field of %s", (name) => {
+  const update = { place: 'given.requests[0]', path: `auth/userpass/users/${name}`, body: { token_ttl: '1h' } }
   const { given } = workload()
   const changed = apply(
     'child-batch',
