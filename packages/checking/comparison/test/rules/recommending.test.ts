@@ -228,6 +228,14 @@ describe('a well-known client', () => {
     ])
   })
 
+  it("shows hvac's retries unless its code for the index was simulated", () => {
+    expect(listSettings(['none', 'hvac-retry-5'], WORKLOAD)).toEqual(['5 retries on 412', null])
+    expect(listSettings(['none', 'hvac-retry-5', 'hvac-read-your-writes'], WORKLOAD)).toEqual([
+      'X-Vault-Index, retries',
+      null,
+    ])
+  })
+
   it.each([{ mitigation: 'go' }, { retry: { max: 3 } }])('without retries is left out if the jobs have %j', (rest) => {
     expect(listSettings(['none', 'go', 'read-your-writes-retry-5'], ofJob([READ], rest))).toEqual([
       'ReadYourWrites, 5 retries',
