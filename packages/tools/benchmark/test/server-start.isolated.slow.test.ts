@@ -21,3 +21,11 @@ test('a Raft cluster sends no request to another process that has taken its port
   await expect(startRealCluster(program, { standbys: 0 })).rejects.toThrow('has not opened its port')
   expect(existsSync(`${program}.requests`)).toBe(false)
 })
+
+test('a Raft cluster stops waiting for a server that has ended', async () => {
+  const program = join(createFolder('fourtwelve-ended-'), 'vault')
+  writeFileSync(program, '#!/bin/sh\nexit 1\n', { mode: 0o755 })
+  PATIENCE.startMsMax = Infinity
+
+  await expect(startRealCluster(program, { standbys: 0 })).rejects.toThrow('has ended during its start')
+})

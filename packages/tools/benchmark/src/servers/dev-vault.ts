@@ -1,5 +1,6 @@
 /** `vault server -dev`, which keeps its data in memory: what people start today when a test needs a Vault. */
 
+import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { sendOne, type Server } from '../measuring/load.ts'
 import { cleanEnv, startProcess, stopProcess, watchStart } from './processes.ts'
@@ -38,7 +39,7 @@ export async function startDevVault(): Promise<DevVault> {
       await sendOne(server, LOOKUP)
       return { ...server, startMs: performance.now() - began, stop: () => stopProcess(child, 'SIGKILL') }
     } catch (error) {
-      if (performance.now() - began > START_MS_MAX) throw error
+      if (error instanceof UserError || performance.now() - began > START_MS_MAX) throw error
       await sleep(POLL_MS)
     }
   }

@@ -3,6 +3,7 @@
  */
 
 import { SERVER_STARTED } from '@fourtwelve/protocol'
+import { UserError } from '@fourtwelve/text'
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -58,7 +59,10 @@ export function startProcess(
   return child.on('exit', () => running.delete(child))
 }
 
-/** Returns a function that throws until a Vault or OpenBao process has opened its listeners. */
+/**
+ * Returns a function that throws until a Vault or OpenBao process has opened its listeners. If the process has ended,
+ * the function throws UserError, because waiting is then useless.
+ */
 export function watchStart(child: Child): () => void {
   let [tail, hasStarted] = ['', false]
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -66,7 +70,12 @@ export function watchStart(child: Child): () => void {
     tail = (tail + text).slice(-SERVER_STARTED.length)
   })
   return () => {
-    if (!hasStarted) throw new Error(`this command has not opened its port: ${child.spawnargs.join(' ')}`)
+    const command = child.spawnargs.join(' ')
+    if (!running.has(child))
+      throw new UserError(
+        `this command has ended during its start: ${command}. Another program may have taken its port, so try again.`,
+      )
+    if (!hasStarted) throw new Error(`this command has not opened its port: ${command}`)
   }
 }
 

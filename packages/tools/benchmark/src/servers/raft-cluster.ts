@@ -218,13 +218,14 @@ export async function ask(node: Server, method: string, path: string, body?: obj
   return response.status === 204 ? {} : ((await response.json()) as Record<string, unknown>)
 }
 
-/** Repeats an attempt until it does not throw. Throws UserError if it still fails after `startMsMax`. */
+/** Repeats a failed attempt, unless it has thrown UserError. Throws UserError if it still fails after `startMsMax`. */
 export async function until(attempt: () => Promise<unknown>): Promise<void> {
   for (const end = Date.now() + PATIENCE.startMsMax; ;) {
     try {
       await attempt()
       return
     } catch (error) {
+      if (error instanceof UserError) throw error
       if (Date.now() > end)
         throw new UserError(`a server is not ready after ${PATIENCE.startMsMax / 1000} s: ${String(error)}`)
       await new Promise((resolve) => setTimeout(resolve, POLL_MS))
