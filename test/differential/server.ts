@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { Agent, request as httpRequest } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { SERVER_STARTED, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { launch } from '../kit/programs.ts'
 import { freePort } from '../kit/real-servers.ts'
@@ -46,7 +46,7 @@ export async function startReal({ program }: Referee): Promise<Server> {
     disable_mlock: true,
   }
   writeFileSync(join(folder, 'config.json'), JSON.stringify(config))
-  return start(program, ['server', '-config=config.json'], folder, config.api_addr)
+  return start(program, ['server', '-config=config.json'], folder, config.api_addr, SERVER_STARTED)
 }
 
 export async function startFourtwelve({ edition }: Referee, version: string): Promise<Server> {
@@ -57,15 +57,31 @@ export async function startFourtwelve({ edition }: Referee, version: string): Pr
   ]
   const options = ['--uninitialized', '--standbys=0', '--storage=memory', '--no-history', ...settings]
   const ports = [`--port=${port}`, `--control-port=${await freePort()}`]
-  return start(process.execPath, [BIN, 'serve', ...options, ...ports], newFolder(), `http://127.0.0.1:${port}`)
+  const address = `http://127.0.0.1:${port}`
+  return start(process.execPath, [BIN, 'serve', ...options, ...ports], newFolder(), address, address)
 }
 
-function start(program: string, words: readonly string[], folder: string, address: string): Promise<Server> {
+/** The server gets no request before it prints `whenReady`, because another process may have taken its port. */
+async function start(
+  program: string,
+  words: readonly string[],
+  folder: string,
+  address: string,
+  whenReady: string,
+): Promise<Server> {
   const env = { PATH: process.env['PATH'], HOME: folder, TMPDIR: folder }
-  const { end } = launch([program, ...words], { cwd: folder, env, stdio: 'ignore' })
+  const { end, printed } = launch([program, ...words], { cwd: folder, env, stdio: ['ignore', 'pipe', 'ignore'] })
   const stop = async (): Promise<void> => {
     await end('SIGKILL')
     rmSync(folder, { recursive: true, force: true })
+  }
+  try {
+    await eventually(() => {
+      if (!printed.out.includes(whenReady)) throw new Error(`${program} has not opened ${address}: ${printed.out}`)
+    })
+  } catch (error) {
+    await stop()
+    throw error
   }
   return setUp(connect(address, stop), address)
 }
