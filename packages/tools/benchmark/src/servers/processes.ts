@@ -72,9 +72,7 @@ export function watchStart(child: Child): () => void {
   return () => {
     const command = child.spawnargs.join(' ')
     if (!running.has(child))
-      throw new UserError(
-        `this command has ended during its start: ${command}. Another program may have taken its port, so try again.`,
-      )
+      throw new UserError(`this command has ended during its start: ${command}. Check that the program runs.`)
     if (!hasStarted) throw new Error(`this command has not opened its port: ${command}`)
   }
 }
