@@ -115,7 +115,10 @@ export const FAILS_ON_ACTIVE: KeyRule = {
   },
 }
 
-/** Raises a slow disk's delay by the wait for another job's flush, because the search runs one job at a time. */
+/**
+ * Raises the delay of a `slow-disk` fault. A real write can also wait for the flush of another job, but the search for
+ * a safe lag runs only one job at a time.
+ */
 const addWaitForDisk = (row: FaultRow): FaultRow =>
   row.kind === 'once' && row.fault.kind === 'slow-disk'
     ? { ...row, fault: { ...row.fault, by: micros(findDiskDelay(row.fault)) } }

@@ -20,7 +20,7 @@ export interface ClientResult {
   readonly asItComes: JobTotals
   readonly setting: string | null
   readonly withSetting: JobTotals | null
-  /** `safeWith` is null if neither its defaults nor `setting` make the client safe, or if it runs other jobs. */
+  /** `safeWith` says what makes the client safe. It is null if nothing does, or if its requests were not simulated. */
   readonly safeWith: 'defaults' | 'setting' | null
 }
 

@@ -15,7 +15,10 @@ import {
 } from '@fourtwelve/protocol'
 import { hasResult, judgeBuilt, type Exchange } from './judge-read.ts'
 
-/** Each map of earlier requests is emptied at this size to save memory. A later response may then lack its mark. */
+/**
+ * Each map of earlier requests is emptied at this size to save memory. A later response may then not be marked as a
+ * stale read, for example.
+ */
 const REMEMBERED_MAX = 20_000
 /** A token is checked against the revocations of this many ancestors. */
 const ANCESTORS_MAX = 100

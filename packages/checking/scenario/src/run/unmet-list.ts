@@ -60,7 +60,10 @@ export function listMissedFaults(
   })
 }
 
-/** Lists the file's conditions that a run did not test, except `step-range`, which matters only to `run`. */
+/**
+ * Lists the conditions of a scenario, such as a spike or a fault, that a run did not test. The kind `step-range` is
+ * left out, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps.
+ */
 export function listUnmet(scenario: Scenario, run: ScenarioRun): readonly Unmet[] {
   const unmet = listUnmetConditions(scenario, run).filter(({ kind }) => kind !== 'step-range')
   return findUnmetByAny([unmet, listMissedFaults(scenario, run, unmet)])

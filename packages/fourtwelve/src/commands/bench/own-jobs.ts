@@ -107,7 +107,7 @@ function summarizeRows(
   const result = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
   const missing = flags.mitigation === undefined ? [] : Object.keys(notApplicable)
   const check = flags.check && addUnmet(checkRows(rows, missing), unmet, flags.strict === true)
-  // The general warning omits settings and lags that `bench` did not apply, because each has its own warning.
+  // The warning about untested conditions leaves out settings and lags, because `bench` warns of those separately.
   const others = unmet.filter(({ kind }) => kind !== 'setting' && kind !== 'lag')
   const show = (style: TextStyle, isMarkdown = false): Screen => {
     const screen = summarizeFileJobs(result, style, { isVerbose: flags.verbose === true, isMarkdown })

@@ -69,7 +69,7 @@ export function suggestFuzzing(
   const { scenario, workload: file, settings: set = [] } = report
   if (scenario.isBuiltIn === true) return ' To test it with `fuzz`, write your jobs into a scenario file.'
   const subject = { file, set, mitigation: isBaseline(mitigation) ? undefined : mitigation.name }
-  // For a recurring fault, suggest `run`, because only `run` retries the scenario with the fault during a job.
+  // For a recurring fault, suggest `run` instead of `fuzz`, because only `run` makes the fault coincide with a job.
   const isOfFault = typeof doubt === 'object' && ['do', 'seed', 'target'].includes(doubt.key)
   if (isOfFault && scenario.faults.some(({ kind }) => kind === 'repeated'))
     return ` Test it with \`${reproCommand({ ...subject, seed: scenario.seed, usesLagFlag: true })}\`.`

@@ -51,7 +51,7 @@ export interface SweepJson {
   readonly axis: AxisName
   readonly points: readonly SweepPoint[]
   readonly break_points: readonly SweepBreakPoint[]
-  /** `unmet_conditions` has the file's conditions that some row did not test. It is absent before format 12. */
+  /** `unmet_conditions` has the conditions, such as a fault, that some row did not test. Format 12 added it. */
   readonly unmet_conditions?: readonly Unmet[]
 }
 

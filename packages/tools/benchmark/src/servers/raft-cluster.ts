@@ -218,7 +218,7 @@ export async function ask(node: Server, method: string, path: string, body?: obj
   return response.status === 204 ? {} : ((await response.json()) as Record<string, unknown>)
 }
 
-/** Repeats a failed attempt, unless it has thrown UserError. Throws UserError if it still fails after `startMsMax`. */
+/** Calls `attempt` until it succeeds. Throws UserError after `PATIENCE.startMsMax`, or if `attempt` throws one. */
 export async function until(attempt: () => Promise<unknown>): Promise<void> {
   for (const end = Date.now() + PATIENCE.startMsMax; ;) {
     try {

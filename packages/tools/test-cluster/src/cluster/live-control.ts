@@ -165,7 +165,7 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
       connectedNodes(link, cluster.nodes).every((pair) => pair.every((node) => primary.includes(node)))
     const cuts = active.all().filter((fault) => fault.kind === 'cut' && isInPrimary(fault.link))
     await replaceData(copy, why, cuts, () => cluster.renumber(copy, why, afterRestart))
-    // Record the restore or promotion first, because it has ended faults even if a stopped node fails to start.
+    // A restore or promotion ends some faults. Remove them from the list now, because starting a node can throw.
     active.add({ kind: why })
     await startStoppedNodes(primary)
   }
