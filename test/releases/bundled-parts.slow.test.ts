@@ -26,7 +26,8 @@ test.each([
   ['7cb5acf', []],
   ['5adfc4a', []],
   ['87daef7', []],
-])('the parts of %s continue, except for scenario 13 and %j', async (release, changed) => {
+  ['cf9b166', []],
+])('the parts of %s continue, except for changed scenarios such as %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
   const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
@@ -43,8 +44,8 @@ test.each([
       expect([digest, ...earlier_digests], line).toContain(part.digest)
     }
   }
-  expect(refused, 'after rewording a scenario, add its former wording to shards/legacy-wordings.json').toEqual([
-    ...WITHOUT_LOGINS,
+  expect(refused, 'after rewording a scenario, add its former wording to shards/saved-wordings.json').toEqual([
+    ...(release === 'cf9b166' ? [] : WITHOUT_LOGINS),
     ...changed,
   ])
 })

@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { parseScenario, readScenarioValue } from '@fourtwelve/scenario'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { expect, test } from 'vitest'
-import { digestScenario } from '../../packages/fourtwelve/dist/shards/digest.js'
+import { digestOf, identifyScenario } from '../../packages/fourtwelve/dist/shards/digest.js'
 
 const SCENARIO = `question: Does it work?
 answer: It does.
@@ -22,7 +22,7 @@ function digestText(text: string): string {
   const readTrace = (path: string) => ({ text: path === resolve('slow.csv') ? 'lag_ms\n1\n9\n' : 'lag_ms\n1\n2\n' })
   const { scenario, problems } = parseScenario(text, { file: 'a.yaml', traces: createTraceSource('.', readTrace, []) })
   expect(problems).toBeUndefined()
-  return digestScenario(readScenarioValue(text, []), scenario, 'sweep')
+  return digestOf(identifyScenario(readScenarioValue(text, []), scenario), 'sweep')
 }
 
 test('the digest of a scenario is the same in every release', () => {

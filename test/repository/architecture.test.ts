@@ -132,9 +132,7 @@ describe.each(names)('package %s', (name) => {
 
   test('exports no two things under one name', () => {
     const declaration = /^export (?:abstract |async )?(?:function\*?|const|let|class|interface|type) (\w+)/gm
-    // The names in legacy-exports.ts are public, and stand for the forms that today's functions had in release 0.1.0.
     const exported = own
-      .filter(({ path }) => basename(path) !== 'legacy-exports.ts')
       .flatMap(({ text }) => [...new Set(Array.from(text.matchAll(declaration), ([, word]) => word))])
       .toSorted((a, b) => a.localeCompare(b))
     expect(exported.filter((word, at) => word === exported[at + 1])).toEqual([])
@@ -235,7 +233,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
     'tools/grader/src/watchdog.ts',
     'tools/test-cluster/src/simulate/cluster/committed-data.ts',
     'fourtwelve/src/page/write-page.ts',
-    'fourtwelve/src/commands/sweep/legacy-parts.ts',
+    'fourtwelve/src/commands/sweep/upgrade-sweep-part.ts',
     'fourtwelve/src/terminal/version.ts',
   ],
 }

@@ -12,7 +12,7 @@ export interface GeneratedCluster extends Pick<ScenarioFile, 'lag' | 'network' |
   readonly topology: FileCluster
 }
 
-export function generateCluster(dice: Dice, standbysMax: number): GeneratedCluster {
+export function generateCluster(dice: Dice, standbysMax: number, drawsFailover: boolean): GeneratedCluster {
   const drawn = dice.weighted([
     [1, 3],
     [2, 4],
@@ -28,7 +28,7 @@ export function generateCluster(dice: Dice, standbysMax: number): GeneratedClust
     lag: generateLagPlan(dice, standbys),
     ...(network === null ? {} : { network }),
     ...flush,
-    server: generateServer(dice),
+    server: generateServer(dice, drawsFailover),
   }
 }
 
@@ -77,27 +77,15 @@ const RARELY: Readonly<Record<string, number>> = {
   old_epoch: 0.03,
 } satisfies { readonly [S in SwitchName]?: number }
 const OFTEN_ENOUGH = 0.1
-/**
- * Only `fuzz --wide` draws these switches, because adding a switch or value would change the scenario of every existing
- * seed.
- */
-const NOT_DRAWN: ReadonlySet<string> = new Set([
-  'failover',
-  'kv_preflight',
-  'new_kv2_mount',
-  'alias_metadata',
-  'standby_writes',
-])
+const REAL_FAILOVER_SHARE = 0.2
 
-export const isDrawnByAll = (name: string, value: string): boolean => !NOT_DRAWN.has(name) && value !== 'accepted'
-
-function generateServer(dice: Dice): JsonObject {
+function generateServer(dice: Dice, drawsFailover: boolean): JsonObject {
   const switches = Object.fromEntries(
     Object.entries(SWITCHES)
-      .filter(([name]) => !NOT_DRAWN.has(name))
-      .filter(([name]) => dice.happens(RARELY[name] ?? OFTEN_ENOUGH))
-      .map(([name, { values }]) => [name, dice.pick<string>(values.filter((value) => isDrawnByAll(name, value)))]),
+      .filter(([name]) => name !== 'failover' && dice.happens(RARELY[name] ?? OFTEN_ENOUGH))
+      .map(([name, { values }]) => [name, dice.pick<string>(values)]),
   )
+  if (drawsFailover && dice.happens(REAL_FAILOVER_SHARE)) switches['failover'] = 'real'
   const replication: JsonObject = {
     ...(dice.happens(0.5) ? { allow_forwarding_via_header: true } : {}),
     ...(dice.happens(0.35) ? { allow_forwarding_via_token: 'new_token' } : {}),

@@ -1,38 +1,15 @@
 /**
  * Generates faults, either as steps of a script or as entries of `faults` in a scenario with clients. Simple faults
- * come from the examples in the fault catalog, so `fuzz --wide` uses a new fault without a change here. SEQUENCES adds
+ * come from the examples in the fault catalog, so `fuzz` uses a new fault without a change here. SEQUENCES adds
  * situations that chance alone seldom creates.
  */
 
 import { FAULT_NAMES, faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
 import type { JsonObject } from '@fourtwelve/protocol'
 import { faultStepRow } from '@fourtwelve/scenario'
-import { diceOf, type Dice, type Streams } from './dice.ts'
+import type { Dice } from './dice.ts'
 import { generateLag } from './generate-cluster.ts'
 import type { FileRow } from './scenario-file.ts'
-
-/**
- * The faults that released seeds draw from one stream, in this order. Any change to this list would change their
- * scenarios.
- */
-const RELEASED: readonly FaultName[] = [
-  'lag',
-  'spike',
-  'hold',
-  'cut',
-  'pause',
-  'kill',
-  'forwarding',
-  'slow-disk',
-  'slow-apply',
-  'clock-skew',
-  'shipper-buffer',
-  'step-down',
-  'promote',
-  'backup',
-  'restore',
-  'condition',
-]
 
 /**
  * The faults that end another, such as `heal`. They are not drawn as a kind of fault, because the key `for` ends a
@@ -41,9 +18,7 @@ const RELEASED: readonly FaultName[] = [
 const ENDINGS = new Set(
   FAULT_NAMES.filter((name) => faultSpec(name).endedBy !== name).map((name) => faultSpec(name).endedBy),
 )
-/** The faults that were added to the catalog later. Only wide scenarios have them. */
-const LATER = FAULT_NAMES.filter((name) => !RELEASED.includes(name) && !ENDINGS.has(name))
-const LATER_SHARE = 0.2
+const DRAWN_FAULTS = FAULT_NAMES.filter((name) => !ENDINGS.has(name))
 
 /**
  * Factors that make a fault more or less likely than others. Most bugs appear when the leader changes, and few
@@ -63,16 +38,9 @@ const SHARES: Readonly<Partial<Record<FaultName, number>>> = {
 export function generateFaultChoices(dice: Dice): readonly FaultName[] {
   if (dice.happens(0.34)) return []
   const share = dice.pick([0.15, 0.3, 0.5])
-  const chosen = RELEASED.filter((name) => dice.happens(share * (SHARES[name] ?? 1)))
-  return chosen.length === 0 ? [dice.pick(RELEASED)] : chosen
+  const chosen = DRAWN_FAULTS.filter((name) => dice.happens(share * (SHARES[name] ?? 1)))
+  return chosen.length === 0 ? [dice.pick(DRAWN_FAULTS)] : chosen
 }
-
-/**
- * Chooses among the faults in LATER. Each has its own random stream, so a new fault changes only the scenarios that
- * choose it.
- */
-export const generateLaterFaultChoices = (streams: Streams): readonly FaultName[] =>
-  LATER.filter((name) => diceOf(streams(`fault ${name}`)).happens(LATER_SHARE * (SHARES[name] ?? 1)))
 
 const parametersOf = (dice: Dice, name: FaultName): JsonObject =>
   name === 'lag' ? { lag: generateLag(dice) } : dice.pick(faultSpec(name).examples)

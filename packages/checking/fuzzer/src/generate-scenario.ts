@@ -3,12 +3,12 @@
  * Invariant: the same seed gives the same scenario on every machine, and every scenario is valid.
  */
 
+import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { explainMissingFault } from '@fourtwelve/runtime-contract'
 import { DIALECTS, isJsonObject, type DialectName, type Switches } from '@fourtwelve/protocol'
 import { diceOf, type Streams } from './dice.ts'
-import { listDrawnPresets } from './drawn-presets.ts'
 import { generateCluster } from './generate-cluster.ts'
-import { generateFaultChoices, generateLaterFaultChoices } from './generate-faults.ts'
+import { generateFaultChoices } from './generate-faults.ts'
 import { generateLoad } from './generate-load.ts'
 import { generateScript, GIVEN } from './generate-script.ts'
 import { withForgeries, type Forgery } from './forge.ts'
@@ -16,7 +16,7 @@ import { inOpenBao } from './in-openbao.ts'
 import type { ScenarioFile } from './scenario-file.ts'
 import { inTwoClusters, RENUMBERS, STANDBYS_IN_EACH_MAX } from './two-clusters.ts'
 import { generateHandOver } from './wide-clients.ts'
-import { addWideSwitches, WIDE_GIVEN } from './wide-cluster.ts'
+import { WIDE_GIVEN } from './wide-given.ts'
 import { WIDE_PARTS } from './wide-parts.ts'
 
 /**
@@ -45,9 +45,15 @@ const COOLDOWN = '20s'
  */
 const COOLDOWN_AFTER_RENUMBERING = '6m'
 
+const PRESET_NAMES = Object.keys(CLIENT_PRESETS)
+const PRESETS: Readonly<Record<DialectName, readonly string[]>> = {
+  vault: PRESET_NAMES.filter((name) => !name.startsWith('bao-')),
+  openbao: ['none', 'go', ...PRESET_NAMES.filter((name) => name.startsWith('bao-'))],
+}
+
 /**
- * Sets the scenario's `failover` switch. Unless a value was chosen or drawn, it is `quick`, so that seeds from earlier
- * releases run as they did.
+ * Sets the scenario's `failover` switch. Unless a value was chosen or drawn, it is `quick`, because a real failover
+ * would outlast most of the short scenarios.
  */
 export function withFailover({ file, forgeries }: Draft, chosen?: Switches['failover']): Draft {
   const drawn = file.server?.['switches']
@@ -58,7 +64,7 @@ export function withFailover({ file, forgeries }: Draft, chosen?: Switches['fail
 
 /**
  * Generates the scenario of a seed. If `kind` is null, the seed chooses between a script and a load. With `isWide`, the
- * scenario uses separate random streams, and can include features that were added after the first seeds were released.
+ * scenario uses separate random streams, and can include more secrets engines, hand-overs and real failovers.
  */
 export function generateScenario(
   streamsOfSeed: Streams,
@@ -74,20 +80,18 @@ export function generateScenario(
   const areTwo = clusters.happens(TWO_CLUSTERS_SHARE) && !isOpenBao
   const place = (file: ScenarioFile): ScenarioFile =>
     isOpenBao ? inOpenBao(diceOf(streams('openbao')), file) : areTwo ? inTwoClusters(clusters, file) : file
-  const cluster = generateCluster(diceOf(streams('cluster')), areTwo ? STANDBYS_IN_EACH_MAX : Infinity)
+  const cluster = generateCluster(diceOf(streams('cluster')), areTwo ? STANDBYS_IN_EACH_MAX : Infinity, isWide)
   const { standbys } = cluster.topology
-  const laterFaults = isWide ? generateLaterFaultChoices(streams) : []
-  const choices = [...generateFaultChoices(diceOf(streams('faults'))), ...laterFaults].filter(
+  const choices = generateFaultChoices(diceOf(streams('faults'))).filter(
     (name) => explainMissingFault({ kind: name }, DIALECTS[dialect]) === null,
   )
-  const mixes = diceOf(streams('behaviour'))
-  const mitigations = listDrawnPresets(dialect, isWide).filter(() => mixes.happens(0.6))
+  const mixes = diceOf(streams('presets'))
+  const mitigations = PRESETS[dialect].filter(() => mixes.happens(0.6))
   const known = mitigations.length === 0 ? ['none'] : mitigations
   const common = {
     question: `Does every invariant hold in the scenario of seed ${seed}?`,
     seed,
     ...cluster,
-    ...(isWide ? { server: addWideSwitches(diceOf(streams('switches')), cluster.server) } : {}),
     cooldown: COOLDOWN,
     given: isWide ? WIDE_GIVEN : GIVEN,
     expect: { must_happen: ['operations >= 1'] },

@@ -10,7 +10,7 @@ import { findOldestVersion, PART_FIELDS, UNMET_LIST, type Part, type PartFormat 
 import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
 
 /** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
-export const FILE_RESULT_VERSION = 9
+export const FILE_RESULT_VERSION = 10
 
 export interface FileFinding {
   readonly seed: number
@@ -34,7 +34,7 @@ export interface FileResult extends Part, FileTotals {
    * differ in how their seeds were run, and format 8 also adds `forwarded_reads`. Format 9 adds `kept_lags` and
    * `unmet_conditions`.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10
   readonly verdict: 'pass' | 'fail' | 'inconclusive'
   readonly name: string
   readonly mutant: string | null
@@ -83,7 +83,7 @@ const texts = z.array(z.string())
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),

@@ -9,8 +9,8 @@ import type { FuzzFinding, SeedRun } from '@fourtwelve/fuzzer'
 import { z } from 'zod'
 import { findOldestVersion, PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
 
-/** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
-export const SEED_RANGE_VERSION = 2
+/** Raise this number when a release changes how seeds are drawn, run or judged, so that saved seeds are run again. */
+export const SEED_RANGE_VERSION = 3
 
 export type SeedFinding = Omit<FuzzFinding, 'kind' | 'stillViolated'>
 
@@ -24,8 +24,8 @@ interface Violations {
 
 export interface SeedRangeJson extends Part {
   readonly kind: 'fuzz'
-  /** Both formats have the same fields. */
-  readonly version: 1 | 2
+  /** All formats have the same fields. */
+  readonly version: 1 | 2 | 3
   /** The name of the injected mutant, or null for the unmodified node. */
   readonly mutant: string | null
   /** The whole range of seeds, across all shards. */
@@ -98,7 +98,7 @@ const count = z.int().min(0)
 const seedRange: z.ZodType<SeedRangeJson> = z.object({
   kind: z.literal('fuzz'),
   ...PART_FIELDS,
-  version: z.literal([1, 2]),
+  version: z.literal([1, 2, 3]),
   mutant: z.string().nullable(),
   seeds: z.object({ from: count, to: count }),
   scenarios: count,
@@ -120,4 +120,4 @@ const seedRange: z.ZodType<SeedRangeJson> = z.object({
     .nullable(),
 })
 
-export const SEED_RANGE_FORMAT: PartFormat<SeedRangeJson> = { kind: 'fuzz', schema: seedRange }
+export const SEED_RANGE_FORMAT: PartFormat<SeedRangeJson> = { kind: 'fuzz', schema: seedRange, ignoresDigest: true }

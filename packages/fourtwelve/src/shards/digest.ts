@@ -4,17 +4,19 @@ import { DIGEST_START, isJsonObject, mixText, type JsonObject, type JsonValue } 
 import type { Scenario } from '@fourtwelve/scenario'
 
 /** Values with different salts get different digests. A new salt therefore invalidates all saved parts. */
-export const digestOf = (value: object, salt: string): string =>
-  mixText(DIGEST_START, `${salt} ${JSON.stringify(value)}`).toString(16)
+export const digestOf = (value: object, salt: string): string => digestOfJson(JSON.stringify(value), salt)
+
+export const digestOfJson = (json: string, salt: string): string =>
+  mixText(DIGEST_START, `${salt} ${json}`).toString(16)
 
 /**
- * Returns the digest of what a scenario file states, apart from its prose. The parsed scenario would not do, because it
- * changes whenever a release adds a key or a default. It only supplies the values of lag traces, which count instead of
- * their paths.
+ * Returns what a scenario file states apart from its prose, as the value for a digest. The parsed scenario would not do,
+ * because it changes whenever a release adds a key or a default. It only supplies the values of lag traces, which count
+ * instead of their paths.
  */
-export function digestScenario(file: JsonObject, parsed: Scenario, salt: string): string {
+export function identifyScenario(file: JsonObject, parsed: Scenario): object {
   const { question: _, answer: __, ...stated } = file
-  return digestOf([dropNotesAndPaths(stated), listTraces(parsed)], salt)
+  return [dropNotesAndPaths(stated), listTraces(parsed)]
 }
 
 /** Below these keys, users choose the names, so a `note` or a `file` there is data. */

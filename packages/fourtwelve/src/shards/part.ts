@@ -7,6 +7,7 @@ import type { Shard } from '@fourtwelve/report'
 import { UNMET_KINDS, type Unmet } from '@fourtwelve/scenario'
 import { readJson, UserError } from '@fourtwelve/text'
 import { z } from 'zod'
+import { upgradeCommand } from './renamed-presets.ts'
 
 export interface Part {
   readonly kind: 'sweep' | 'fuzz' | 'fuzz-file'
@@ -29,6 +30,8 @@ export interface PartFormat<P extends Part> {
   /** The command's name in error messages. The default is `kind`. */
   readonly command?: string
   readonly schema: z.ZodType<P>
+  /** This is true if the work has no scenario file, so that the command alone identifies it. */
+  readonly ignoresDigest?: true
   /** Lists the commands that may continue a saved part. By default, only the part's own command may. */
   readonly listCommands?: (part: P) => readonly string[]
 }
@@ -38,7 +41,7 @@ export const PART_FIELDS: {
   readonly [Key in Exclude<keyof Part, 'kind' | 'earlier_digests'>]: z.ZodType<(Part & { readonly version: 1 })[Key]>
 } = {
   version: z.literal(1),
-  command: z.string(),
+  command: z.string().transform(upgradeCommand),
   digest: z.string(),
   shard: z.object({ place: z.int().min(1), of: z.int().min(1) }).nullable(),
   finished: z.boolean(),
@@ -115,7 +118,7 @@ export function parseAllParts<P extends Part>(
   )
   const pathOf = new Map<number, string>()
   for (const { path, part } of [first, ...others]) {
-    if (part.command !== first.part.command || !digests.has(part.digest))
+    if (part.command !== first.part.command || !(format.ignoresDigest ?? digests.has(part.digest)))
       throw new UserError(differentWork(path, part, first.path, first.part))
     if ((part.shard?.of ?? 1) !== of)
       throw new UserError(`${path} is one of ${part.shard?.of ?? 1} parts, but ${first.path} is one of ${of}`)

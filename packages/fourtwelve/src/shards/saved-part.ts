@@ -59,7 +59,8 @@ function readEarlier<P extends Part>(
   const earlier = parsePart({ path, text: read.text }, format)
   const commands = format.listCommands?.(earlier) ?? [earlier.command]
   if (commands.includes(head.command) && isSameShard(earlier, head)) {
-    if (listDigests(head).includes(earlier.digest) || isSameInOlderFormat(earlier)) return earlier
+    if (format.ignoresDigest ?? (listDigests(head).includes(earlier.digest) || isSameInOlderFormat(earlier)))
+      return earlier
     throw new UserError(
       `--save ${path} has another result, because the scenario has changed since it was saved: restore the scenario to continue, or name another file to start again`,
     )

@@ -72,7 +72,9 @@ test('the JSON names a link as it did in earlier releases', async () => {
   const file = { ...jobs([LOGIN]), lag: { default: '300ms', links: { 'n0->n2': '200ms' } } }
   const { workload: scenario, ...comparison } = await compare(file, { only: 'none' })
   const setup = { scenario, workload: 'jobs', runtime: 'simulation', acrossClusters: null, command: '' } as const
-  expect(JSON.stringify(comparisonJson({ ...comparison, ...setup }))).toContain('"lag_text":"300ms (200ms on n0->n2)"')
+  expect(JSON.stringify(comparisonJson({ ...comparison, ...setup }))).toContain(
+    '"lag_text":"300ms (200ms on standby n2)"',
+  )
 })
 
 const READER = { flow: [{ get: 'auth/token/lookup-self' }] }

@@ -10,7 +10,7 @@ import { NODES, unpackDataDir } from '../../../../test/releases/recorded-data.ts
 import { shouldSkip } from '../../../../test/kit/skip.ts'
 import { appendToAuditFile } from '../dist/node/audit-file.js'
 import { databaseFile, FORMAT, readClusterDir } from '../dist/setup/cluster-dir.js'
-import { migrateDisks } from '../dist/setup/legacy-disks.js'
+import { migrateDisks } from '../dist/setup/migrate-disks.js'
 import { openClusterDir } from '../dist/setup/open-cluster-dir.js'
 import { flushDirectory, removeClosed, restrictToOwner } from '../dist/storage/file-system.js'
 import { openTables } from '../dist/storage/tables.js'

@@ -32,7 +32,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { createRecorder } from '../dist/node/recorder.js'
 import { loadNode } from '../dist/setup/node-disk.js'
-import { LEGACY_FORMATS } from '../dist/storage/legacy-formats.js'
+import { EARLIER_DISK_FORMATS } from '../dist/storage/disk-formats-2-and-3.js'
 import { openLmdbStorage } from '../dist/storage/lmdb-storage.js'
 import { verifyState } from '../dist/storage/load-state.js'
 import { packMeta, packRow, packSlice, toPairs, unpackRow, unpackSlice } from '../dist/storage/rows.js'
@@ -229,7 +229,7 @@ test('the check of a disk without checksums finds a row with another index, or w
   tables.log.putSync(1, packMeta([3, 'c1', 1, [usual, usual]]))
   const verifyLastRow = (first: unknown, last: unknown) => () => {
     tables.log.putSync(3, packMeta([3, 'c1', first, [last]]))
-    verifyState(tables, LEGACY_FORMATS.get(3))
+    verifyState(tables, EARLIER_DISK_FORMATS.get(3))
   }
   expect(verifyLastRow(3, usual)).not.toThrow()
   expect(verifyLastRow(2, usual)).toThrow('entry 3 of its log is missing')

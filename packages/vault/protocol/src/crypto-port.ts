@@ -14,7 +14,7 @@ export interface CryptoPort {
    * Decrypts a nonce followed by its ciphertext, with the cipher of an earlier release. Only persistent clusters need
    * this.
    */
-  openLegacy?(blob: Uint8Array): Uint8Array | null
+  openFormat2?(blob: Uint8Array): Uint8Array | null
   /** Hashes an id with a key, which gives the form that ids have in storage (docs/vault/formats.md#stored-ids). */
   saltedId(id: string): string
   /** A live node has the RSA of its platform. Without it, RSA is computed in JavaScript, with keys from `random`. */

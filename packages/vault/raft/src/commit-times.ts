@@ -13,8 +13,6 @@ interface CommitTime {
   readonly through: WalIndex
   /** Everything up to `through` was committed at this monotonic time. */
   readonly at: Micros
-  /** If this node made the commit, it had sent the entries up to this index before it announced the commit. */
-  readonly sentIndex?: WalIndex
 }
 
 /**
@@ -44,11 +42,8 @@ export class CommitTimes {
     }
   }
 
-  /**
-   * Returns the commits beyond an index, oldest first. With a follower's `matchIndex`, the list also has the commits
-   * that were announced after that entry. Repeating those is harmless, and the fingerprints of runs depend on it.
-   */
-  listAfter(index: WalIndex, matchIndex: number = Infinity): readonly CommitTime[] {
-    return this.#times.listLastWhile(({ through, sentIndex = -1 }) => through > index || sentIndex >= matchIndex)
+  /** Returns the commits beyond an index, oldest first. */
+  listAfter(index: WalIndex): readonly CommitTime[] {
+    return this.#times.listLastWhile(({ through }) => through > index)
   }
 }

@@ -42,7 +42,7 @@ export function receiveProbeResponse(turn: RaftTurn, from: NodeId, response: Mes
   peer.pendingSnapshot = null
   peer.sentIndex = matchIndex
   peer.matchIndex = matchIndex
-  sendCommitsAfter(turn, from, response.commit, matchIndex)
+  sendCommitsAfter(turn, from, response.commit)
   // The follower must learn where both logs match, even if there is nothing to add.
   if (!replicateTo(turn, peer)) sendEntries(turn, peer, [])
   advanceCommit(turn)
@@ -61,9 +61,9 @@ function findMatchIndex(log: Log, { lastIndex, commit, terms }: MessageOf<'probe
 }
 
 /** Sends each commit with its own time: a follower's replication lag runs from then. */
-function sendCommitsAfter({ raft, effects }: RaftTurn, to: NodeId, known: WalIndex, matchIndex?: WalIndex): void {
+function sendCommitsAfter({ raft, effects }: RaftTurn, to: NodeId, known: WalIndex): void {
   const { term, log } = raft
-  const missed = log.commitTimes.listAfter(known, matchIndex)
+  const missed = log.commitTimes.listAfter(known)
   for (const { through, at } of missed)
     effects.push({ kind: 'send', to, message: { kind: 'commit', term, commit: through, commitTime: at } })
   if (missed.at(-1)?.through === log.committed) return
@@ -119,7 +119,7 @@ function advanceCommit(turn: RaftTurn): void {
   log.committed = commit
   log.committedAt = commitTime
   log.undoLog.commit(commit)
-  log.commitTimes.add({ through: commit, at: commitTime, sentIndex: log.persisted })
+  log.commitTimes.add({ through: commit, at: commitTime })
   effects.push({ kind: 'committed', through: commit })
   machine.onCommitted(turn, commit)
   // A follower that is not probed yet must first get the commits that it has missed.

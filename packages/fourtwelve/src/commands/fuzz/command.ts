@@ -79,7 +79,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
         .argParser(readSeeds)
         .conflicts(['for', 'seed']),
     )
-    .option('--wide', 'without a file: also try transit, hand-overs and all switches')
+    .option('--wide', 'without a file: also try transit, hand-overs and real failovers')
     .option('--liveness', 'without a file: permanently kill a minority of the nodes in every scenario')
     .addOption(dialectOption())
     .addOption(jobsOption())

@@ -15,8 +15,9 @@ import {
 } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
 import { createFileWarner, loadMitigation } from '../../inputs/load-mitigation.ts'
-import { digestOf, digestScenario } from '../../shards/digest.ts'
-import { listWordings } from '../../shards/legacy-scenarios.ts'
+import { digestOf, identifyScenario } from '../../shards/digest.ts'
+import { listWordings } from '../../shards/saved-wordings.ts'
+import { listVersionedDigests } from '../../shards/renamed-presets.ts'
 import { listDigests } from '../../shards/part.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
@@ -64,8 +65,8 @@ interface FileOptions extends PrintOptions {
   readonly mutant: string | null
 }
 
-/** The release since which each seed has generated the same conditions. It is the salt of the digests. */
-const SEEDS_SINCE = '1.2.0'
+/** Changing this salt of the digests would make all saved parts unusable. */
+const SALT = '1.2.0'
 const PROGRESS_INTERVAL_MS = 250
 /** A seed that simulates more jobs than this can take long, so the user gets a warning. */
 const QUICK_JOBS_MAX = 20_000
@@ -80,10 +81,11 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
   const mitigated = mitigate(interpretScenario(scenario), createFileWarner(path, io))
+  const identity = identifyScenario(stated, scenario)
   const lagless = {
-    digest: digestScenario(stated, scenario, SEEDS_SINCE),
+    digest: digestOf(identity, SALT),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
-    earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SEEDS_SINCE)),
+    earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SALT)),
   }
   const head = {
     kind: 'fuzz-file',
@@ -109,17 +111,20 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     ...startFileTotals(scenario, bounds),
     finding: null,
   }
+  const listEarlierDigests = (): readonly string[] => [
+    ...lagless.earlier_digests,
+    // The digests of format 8 and older leave out the lag.
+    ...listVersionedDigests(identity, SALT).flatMap((digest) => [digest, digestOf(bounds, digest)]),
+  ]
   const saved = openSavedPart(
     options.save,
     start,
     FILE_RESULT_FORMAT,
-    ({ version, digest }) => version < start.version && listDigests({ ...start, ...lagless }).includes(digest),
+    ({ version, digest }) => version < start.version && listEarlierDigests().includes(digest),
   )
-  // A part that an earlier release began keeps its digests, which leave out the lag.
-  const restart =
-    saved.earlier === null
-      ? start
-      : { ...start, earlier_digests: isWidened ? listDigests(saved.earlier) : lagless.earlier_digests }
+  // A part keeps the digests that an earlier release gave it, so that it still merges with the other shards.
+  const savedDigests = saved.earlier === null ? [] : listDigests(saved.earlier).filter((one) => one !== start.digest)
+  const restart = { ...start, earlier_digests: [...new Set([...head.earlier_digests, ...savedDigests])] }
   let result = resume(saved.earlier, restart, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
   const warnings = [
     ...describeSkippedChecks(scenario, false),

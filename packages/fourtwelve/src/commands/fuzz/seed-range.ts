@@ -1,10 +1,8 @@
 /** `fourtwelve fuzz --seeds A..B`: runs every seed of a range, or those of one shard. */
 
 import type { FuzzFinding, FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
-import { isJsonObject } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
-import { digestOf } from '../../shards/digest.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
@@ -20,7 +18,6 @@ import {
   SEED_RANGE_VERSION,
   type SeedRangeJson,
 } from '../../fuzzing/seed-range-json.ts'
-import { generateDraft } from '../../fuzzing/shrink-finding.ts'
 import { formatTaskFlags, pickTaskFlags, type TaskFlags } from '../../fuzzing/task-flags.ts'
 import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
 
@@ -34,27 +31,13 @@ interface SeedRangeOptions extends SeedRangePrintOptions, TaskFlags {
   readonly save?: string
 }
 
-/** These are the salts of the digests. Changing one would make the saved parts of earlier releases unusable. */
-const SEEDS_SINCE = '1.0.0'
-const WIDE_SEEDS_SINCE = '1.2.0'
-
-/** Returns the digest of the first seed's scenario as 1.9.0 generated it, which is without `standby_writes`. */
-function digestSeeds(options: SeedRangeOptions): string {
-  const draft = generateDraft(options.seeds.from, null, options)
-  const server = draft.file.server ?? {}
-  const switches = isJsonObject(server['switches']) ? server['switches'] : {}
-  const { standby_writes: drawn, ...others } = switches
-  const file = drawn === undefined ? draft.file : { ...draft.file, server: { ...server, switches: others } }
-  return digestOf({ ...draft, file }, options.wide ? WIDE_SEEDS_SINCE : SEEDS_SINCE)
-}
-
 export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<ExitCode> {
   const { mutant, save, seeds, shard } = options
   const start: SeedRangeJson = {
     kind: 'fuzz',
     version: SEED_RANGE_VERSION,
     command: `npx fourtwelve fuzz --seeds ${seeds.from}..${seeds.to}${formatTaskFlags(options)}`,
-    digest: digestSeeds(options),
+    digest: '',
     shard,
     finished: false,
     mutant,

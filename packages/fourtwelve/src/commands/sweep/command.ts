@@ -43,8 +43,10 @@ import { openSavedPart } from '../../shards/saved-part.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
 import { VERSION } from '../../terminal/version.ts'
-import { digestWorkload } from './digest-workload.ts'
-import { continueHead, isSameLegacyWork } from './legacy-parts.ts'
+import { digestOf } from '../../shards/digest.ts'
+import { listVersionedDigests } from '../../shards/renamed-presets.ts'
+import { identifyWorkload, SWEEP_SALT } from './identify-workload.ts'
+import { continueHead, isSameWorkInFormats1To4 } from './upgrade-sweep-part.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
@@ -155,6 +157,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     const reasons = Array.from(leftOut, ([name, reason]) => `${name} (${reason})`)
     throw new UserError(`none of these mitigations applies to ${workload}: ${reasons.join(', ')}`)
   }
+  const identity = identifyWorkload(workload, written, { ...options, ...convertToFlags(origin) }, io.readText)
   const fresh: SweepHead = {
     kind: 'sweep',
     version: 12,
@@ -163,7 +166,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
       '--seed',
       String(scenario.seed),
     ]),
-    digest: digestWorkload(workload, written, { ...options, ...convertToFlags(origin) }, io.readText),
+    digest: digestOf(identity, SWEEP_SALT),
     shard,
     finished: false,
     release: VERSION,
@@ -176,7 +179,13 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     axis: axis.name,
   }
   const work = { name: workload, scenario, written }
-  const saved = openSavedPart(save, fresh, SWEEP_FORMAT, (earlier) => isSameLegacyWork(earlier, work))
+  const saved = openSavedPart(
+    save,
+    fresh,
+    SWEEP_FORMAT,
+    (earlier) =>
+      listVersionedDigests(identity, SWEEP_SALT).includes(earlier.digest) || isSameWorkInFormats1To4(earlier, work),
+  )
   const head = continueHead(fresh, saved.earlier)
   const swept = applicable.filter(({ name }) => head.mitigations.includes(name))
   const curves = others.flatMap((at) => swept.map((mitigation): Curve => ({ mitigation, at })))

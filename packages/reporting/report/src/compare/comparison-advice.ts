@@ -189,7 +189,7 @@ function listReasons(
   const join = (...sentences: readonly string[]): string => sentences.filter((one) => one !== '').join(' ')
   const finding = assessLimit(recommendation, scenario)
   const requirement = findRequirement(mitigation, scenario)
-  const capacity = describeCapacity(best, scenario, true)
+  const capacity = describeCapacity(best, scenario)
   const cost = join(
     requirement === null ? '' : `It needs ${requirement}.`,
     ...listChanges(mitigation, scenario).map((change) => change.cost(scenario)),

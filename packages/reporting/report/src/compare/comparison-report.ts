@@ -89,11 +89,11 @@ function describeLink(link: LinkId, { topology }: Workload): string {
 }
 
 /** States the default lag and its stalls, the links whose usual lag differs, and the number of faults. */
-export function describeWholeLag(workload: Workload, nameLink: typeof describeLink = describeLink): string {
+export function describeWholeLag(workload: Workload): string {
   const plan = getStatedLag(workload)
   const usual = describeUsualLag(plan.default)
   const links = plan.links.flatMap(({ link, lag }) =>
-    describeUsualLag(lag) === usual ? [] : [`${describeUsualLag(lag)} on ${nameLink(link, workload)}`],
+    describeUsualLag(lag) === usual ? [] : [`${describeUsualLag(lag)} on ${describeLink(link, workload)}`],
   )
   const spikes = plan.default.kind === 'raft' ? null : plan.default.spikes
   const faults = workload.faults.length + workload.steps.filter(({ kind }) => kind === 'fault').length

@@ -29,7 +29,8 @@ export function nameFullNode(activeLoad: number, standbyLoad: number): string {
 export const findFullNode = ({ totals }: MitigationResult, workload: Workload): string =>
   nameFullNode(totals.activeLoad, totals.standbyLoad * (1 - getSituation(workload).activeBusy))
 
-function describeSize(workload: Workload, login: string | null = nameChargedLogin(workload)): string {
+function describeSize(workload: Workload): string {
+  const login = nameChargedLogin(workload)
   const { activeBusy } = getSituation(workload)
   return joinWords([
     hasOwnServiceTimes(workload) ? 'your service times' : `${count(getCores(workload), 'core')} (--cores)`,
@@ -38,13 +39,10 @@ function describeSize(workload: Workload, login: string | null = nameChargedLogi
   ])
 }
 
-/** The long form names the login in a sentence of its own, because programs may compare the first one. */
-export function describeCapacity(result: MitigationResult, workload: Workload, isBrief: boolean = false): string {
+export function describeCapacity(result: MitigationResult, workload: Workload): string {
   const capacity = estimateCapacity(result, workload)
   if (capacity === null) return ''
-  const login = nameChargedLogin(workload)
-  const rate = `With ${describeSize(workload, isBrief ? login : null)}, ${findFullNode(result, workload)} is full at ${capacity.jobsPerSecond} jobs/s.`
-  return isBrief || login === null ? rate : `${rate} That rate is for logins with ${login}.`
+  return `With ${describeSize(workload)}, ${findFullNode(result, workload)} is full at ${capacity.jobsPerSecond} jobs/s.`
 }
 
 /** On a node that is busier than this, requests wait noticeably for each other. */

@@ -8,7 +8,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { randomFillSync, randomUUID } from 'node:crypto'
 import { hex, SEAL_NONCE_BYTES, utf8, type CryptoPort } from '@fourtwelve/protocol'
 import type { SavedKeys } from '@fourtwelve/vault-node'
-import { openLegacy } from './legacy-cipher.ts'
+import { openFormat2 } from './format-2-cipher.ts'
 import { useCiphers } from './token-ciphers.ts'
 
 /** The secrets of one cluster, which sign and encrypt its tokens. */
@@ -59,7 +59,7 @@ export function createRealCrypto(keys: ClusterKeys, random: (length: number) => 
     mac: (data) => keyed._cloneInto(reused).update(data).digest(),
     seal: (plain, nonce) => seal(plain, nonce, sealKey),
     open: (sealed, nonce) => open(sealed, nonce, sealKey),
-    openLegacy: (blob) => openLegacy(blob, sealKey),
+    openFormat2: (blob) => openFormat2(blob, sealKey),
     saltedId: (id) => `h${useCiphers().hash(utf8(id), saltKey)}`,
   }
 }

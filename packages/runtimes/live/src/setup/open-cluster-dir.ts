@@ -59,7 +59,7 @@ const listDisks = (folder: string, nodes: readonly NodeId[]): readonly string[] 
   nodes.map((node) => databaseFile(folder, node))
 
 async function migrate(folder: string, nodes: readonly NodeId[], stored: StoredClusters, now: Micros): Promise<void> {
-  const { migrateDisks } = await import('./legacy-disks.ts')
+  const { migrateDisks } = await import('./migrate-disks.ts')
   try {
     await stageDisks(folder, nodes, stored.identities, async (staging) => {
       await migrateDisks({ format: stored.format, from: folder, to: staging, nodes, now })

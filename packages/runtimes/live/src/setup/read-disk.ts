@@ -7,7 +7,7 @@
 import { writeSync } from 'node:fs'
 import { ABORT } from 'lmdb'
 import { DiskDamage } from '../storage/checksum.ts'
-import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
+import { EARLIER_DISK_FORMATS } from '../storage/disk-formats-2-and-3.ts'
 import { verifyState } from '../storage/load-state.ts'
 import { DISK_FORMAT, openTables, TABLE_NAMES, type DiskFormat, type Tables } from '../storage/tables.ts'
 
@@ -51,7 +51,7 @@ function verifyFreePages({ root, meta }: Tables): void {
 }
 
 async function readDisks([formatNumber, ...paths]: readonly string[]): Promise<void> {
-  const format = LEGACY_FORMATS.get(Number(formatNumber)) ?? DISK_FORMAT
+  const format = EARLIER_DISK_FORMATS.get(Number(formatNumber)) ?? DISK_FORMAT
   writeSync(1, 'started\n')
   for (const path of paths) {
     const tables = openTables(path, 'existing')

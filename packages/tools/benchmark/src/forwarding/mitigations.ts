@@ -11,7 +11,7 @@ import type { FirstReadRow } from './result.ts'
 export interface Mitigation {
   /** `--mitigation` takes this name, and all tables and charts show it. */
   readonly name: string
-  /** `jsonName` is the value of `mitigation` in the JSON's `firstRead`. Never change it: scripts compare it. */
+  /** `jsonName` is the value of `mitigation` in the JSON's `firstRead`. */
   readonly jsonName: string
   readonly preset: ClientPreset
   /** Set if the cluster must be configured with `allow_forwarding_via_token`. */

@@ -9,7 +9,7 @@ import {
   FALLBACK_BEHAVIORS,
   FORWARD_CAUSES,
   HISTORY_VERSION,
-  LEGACY_HISTORY_VERSION,
+  OLDEST_HISTORY_VERSION,
   SWITCHES,
   type EntryFact,
   type FinalStateRecord,
@@ -213,7 +213,7 @@ export function validateRecord(record: unknown, isFirst: boolean): string | null
   if (isFirst && kind !== 'run') return `a history must start with a \`run\` record, not \`${String(kind)}\``
   if (kind === 'run' && version !== HISTORY_VERSION) {
     return (
-      `this history has format version ${describeValue(version)}, but a version from ${LEGACY_HISTORY_VERSION} to ${HISTORY_VERSION} is required: ` +
+      `this history has format version ${describeValue(version)}, but a version from ${OLDEST_HISTORY_VERSION} to ${HISTORY_VERSION} is required: ` +
       'record it again, or use the fourtwelve that wrote it'
     )
   }

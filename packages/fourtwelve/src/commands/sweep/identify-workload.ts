@@ -4,19 +4,22 @@ import { readScenarioValue, type ReadText, type Scenario } from '@fourtwelve/sce
 import { UserError } from '@fourtwelve/text'
 import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import { listFlags, type WorkloadOptions } from '../../inputs/workload.ts'
-import { digestOf, digestScenario } from '../../shards/digest.ts'
+import { identifyScenario } from '../../shards/digest.ts'
 
-const SALT = 'sweep'
+export const SWEEP_SALT = 'sweep'
 
-/** `written` is the parsed file `name`. It is null for a built-in workload, which the command alone determines. */
-export function digestWorkload(
+/**
+ * Returns the value for the digest of a sweep. `written` is the parsed file `name`. It is null for a built-in workload,
+ * which the command alone determines.
+ */
+export function identifyWorkload(
   name: string,
   written: Scenario | null,
   options: WorkloadOptions,
   readText: ReadText,
-): string {
-  if (written === null) return digestOf({ name }, SALT)
+): object {
+  if (written === null) return { name }
   const read = readScenario(name, readText)
   if ('error' in read) throw new UserError(`${name}: ${read.error}`)
-  return digestScenario(readScenarioValue(read.text, [...(options.set ?? []), ...listFlags(options)]), written, SALT)
+  return identifyScenario(readScenarioValue(read.text, [...(options.set ?? []), ...listFlags(options)]), written)
 }

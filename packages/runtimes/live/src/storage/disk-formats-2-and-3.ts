@@ -40,7 +40,7 @@ const FORMAT_2: DiskFormat = {
   hardStateKey: 'ballot',
 }
 
-export const LEGACY_FORMATS: ReadonlyMap<number, DiskFormat> = new Map([
+export const EARLIER_DISK_FORMATS: ReadonlyMap<number, DiskFormat> = new Map([
   [2, FORMAT_2],
   [3, FORMAT_3],
 ])

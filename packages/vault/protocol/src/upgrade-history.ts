@@ -3,7 +3,7 @@
 import { HISTORY_VERSION } from './history.ts'
 import type { Switches } from './switches.ts'
 
-export const LEGACY_HISTORY_VERSION = 2
+export const OLDEST_HISTORY_VERSION = 2
 
 /** These formats lack some switches, and formats 3 and 4 also lack the optional `keys` of replies. */
 const VERSIONS_WITH_FEWER_FIELDS: readonly unknown[] = [3, 4, 5]
@@ -77,14 +77,14 @@ function rename(value: unknown, renames: Renames | undefined): unknown {
 }
 
 /** Returns the switches that 1.9.0 and older did not store, with the values that describe how those releases ran. */
-export const getLegacySwitches = (dialect: unknown): Pick<Switches, 'standby_writes'> => ({
+export const getUnstoredSwitches = (dialect: unknown): Pick<Switches, 'standby_writes'> => ({
   standby_writes: dialect === 'openbao' ? 'tried-first' : 'forwarded',
 })
 
 function upgradeRun(run: Mapping): Mapping {
   const { dialect, switches } = run
   // Invalid switches stay as they are, so that the reader reports them.
-  const completed = isMapping(switches) ? { ...getLegacySwitches(dialect), ...switches } : switches
+  const completed = isMapping(switches) ? { ...getUnstoredSwitches(dialect), ...switches } : switches
   return { ...run, version: HISTORY_VERSION, switches: completed }
 }
 
@@ -93,11 +93,11 @@ function upgradeRun(run: Mapping): Mapping {
  * format.
  */
 export function createHistoryUpgrader(): (record: unknown) => unknown {
-  let isLegacy = false
+  let isFormat2 = false
   return (record) => {
-    if (!isMapping(record) || record['kind'] !== 'run') return isLegacy ? rename(record, RECORD) : record
-    isLegacy = record['version'] === LEGACY_HISTORY_VERSION
-    if (isLegacy) return upgradeRun(rename(record, RECORD) as Mapping)
+    if (!isMapping(record) || record['kind'] !== 'run') return isFormat2 ? rename(record, RECORD) : record
+    isFormat2 = record['version'] === OLDEST_HISTORY_VERSION
+    if (isFormat2) return upgradeRun(rename(record, RECORD) as Mapping)
     return VERSIONS_WITH_FEWER_FIELDS.includes(record['version']) ? upgradeRun(record) : record
   }
 }

@@ -4,14 +4,14 @@ import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { Given, Scenario } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import LEGACY_WORDINGS from './legacy-wordings.json' with { type: 'json' }
+import SAVED_WORDINGS from './saved-wordings.json' with { type: 'json' }
 
 /**
- * `legacy-wordings.json` lists the bundled scenarios whose wording differed in 1.2.0 or 1.3.0. The digests of those
+ * `saved-wordings.json` lists the bundled scenarios whose wording differed in 1.2.0 or 1.3.0. The digests of those
  * releases cover the wording, so it is needed to recognize their parts. If you reword a scenario,
  * test/releases/bundled-parts.slow.test.ts fails until its former wording is in that file.
  */
-interface LegacyWording {
+interface SavedWording {
   readonly file: string
   readonly question?: string
   readonly answer: string
@@ -36,11 +36,11 @@ export function listWordings(parsed: Scenario, path: string): readonly object[] 
   const { statedSwitches: _, ...scenario } = parsed
   const switches = dropDefaults(scenario.server.switches, ['standby_writes'], DEFAULT_SERVER_CONFIG.switches)
   const server = { ...scenario.server, switches }
-  const wordings = LEGACY_WORDINGS.filter(({ file }) => file === basename(path))
+  const wordings = SAVED_WORDINGS.filter(({ file }) => file === basename(path))
   return [scenario, ...wordings.map((wording) => reword(scenario, wording))].map((one) => ({ ...one, server }))
 }
 
-function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: LegacyWording): Scenario {
+function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: SavedWording): Scenario {
   const { expect } = scenario
   return {
     ...scenario,

@@ -4,8 +4,8 @@ import { fitJobs, getUnchanged, type Workload } from '@fourtwelve/comparison'
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { SweepHead } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
-import { digestOf } from '../../shards/digest.ts'
-import { dropDefaults, listWordings } from '../../shards/legacy-scenarios.ts'
+import { listVersionedDigests } from '../../shards/renamed-presets.ts'
+import { dropDefaults, listWordings } from '../../shards/saved-wordings.ts'
 import { listDigests, type Part } from '../../shards/part.ts'
 
 /** The releases that have written each `version` of a part. */
@@ -44,26 +44,30 @@ interface Work {
   readonly written: Scenario | null
 }
 
-export function isSameLegacyWork(earlier: Part, { name, scenario, written }: Work): boolean {
+export function isSameWorkInFormats1To4(earlier: Part, { name, scenario, written }: Work): boolean {
   if (written === null) return true
   const candidates =
     earlier.version === 1
       ? [asReleased(written)]
       : listSamples(scenario, written).flatMap((one) => listWordings(one, name))
   const releases = RELEASES[earlier.version] ?? []
-  return releases.some((release) => candidates.some((one) => earlier.digest === digestOf(one, release)))
+  return releases.some((release) =>
+    candidates.some((one) => listVersionedDigests(one, release).includes(earlier.digest)),
+  )
 }
 
 /**
- * A continued part keeps the release that began it. A part that names no release keeps its earlier digests instead, so
- * that it still merges with the parts that were not continued.
+ * A continued part keeps the release that began it. It also keeps its earlier digests, so that it still merges with the
+ * parts that were not continued.
  */
 export function continueHead(fresh: SweepHead, earlier: SweepHead | null): SweepHead {
   if (earlier === null) return fresh
   const continued = keepExclusions(fresh, earlier)
-  if (earlier.release !== undefined) return { ...continued, release: earlier.release }
+  const digests = listDigests(earlier).filter((digest) => digest !== fresh.digest)
+  if (earlier.release !== undefined)
+    return { ...continued, release: earlier.release, ...(digests.length === 0 ? {} : { earlier_digests: digests }) }
   const { release: _, ...head } = continued
-  return { ...head, earlier_digests: listDigests(earlier).filter((digest) => digest !== head.digest) }
+  return { ...head, earlier_digests: digests }
 }
 
 /** A shard cannot gain a mitigation that did not apply when it began, because that would move curves between shards. */

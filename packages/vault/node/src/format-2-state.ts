@@ -42,7 +42,7 @@ const OLDER_NAMES: Readonly<Record<string, string>> = {
 
 const KEY_IN_MOUNT = /^logical\/([^/]+)\/(.*)$/s
 
-export function convertLegacyState(values: Values, now: Micros): Values {
+export function convertFormat2State(values: Values, now: Micros): Values {
   const mounts = new Map<string, Mount>()
   for (const [key, value] of values) {
     if (!key.startsWith(MOUNT_PREFIX)) continue

@@ -8,7 +8,7 @@ import type { TokenEntry } from '../records/token-entry.ts'
 import { tokenKey } from '../storage/keys.ts'
 import type { Store } from '../storage/store.ts'
 
-interface LegacyFields extends Pick<BatchEntry, 'policies' | 'path' | 'ttl'> {
+interface Format2Fields extends Pick<BatchEntry, 'policies' | 'path' | 'ttl'> {
   readonly parent?: string
   readonly meta?: BatchEntry['meta']
   readonly display_name: string
@@ -17,14 +17,14 @@ interface LegacyFields extends Pick<BatchEntry, 'policies' | 'path' | 'ttl'> {
 }
 
 /** Returns null if the token is not a batch token of format 2, or if its parent is gone. */
-export function openLegacyBatchToken(store: Store, crypto: CryptoPort, token: string): BatchEntry | null {
+export function openFormat2BatchToken(store: Store, crypto: CryptoPort, token: string): BatchEntry | null {
   const blob = readBatchBlob(token)
-  if (crypto.openLegacy === undefined || blob?.keyTerm !== 1 || blob.version !== 2) return null
-  const plain = crypto.openLegacy(Uint8Array.from([...blob.nonce, ...blob.sealed]))
+  if (crypto.openFormat2 === undefined || blob?.keyTerm !== 1 || blob.version !== 2) return null
+  const plain = crypto.openFormat2(Uint8Array.from([...blob.nonce, ...blob.sealed]))
   const text = plain === null ? null : fromUtf8(plain)
   if (text === null) return null
   // The cipher has proved that this cluster wrote the text.
-  const fields = JSON.parse(text) as LegacyFields
+  const fields = JSON.parse(text) as Format2Fields
   const parent = fields.parent === undefined ? '' : store.get<TokenEntry>(tokenKey(fields.parent))?.accessor
   if (parent === undefined) return null
   return {

@@ -1,10 +1,10 @@
 /** Writes the disks of an earlier release in today's format, into another directory. The old ones are only read. */
 
 import { mixNumber, term, type Micros, type NodeId, type StoredValue, type Term } from '@fourtwelve/protocol'
-import { convertLegacyState } from '@fourtwelve/vault-node'
+import { convertFormat2State } from '@fourtwelve/vault-node'
 import { databaseFile, nodeDir } from './cluster-dir.ts'
 import { addChecksum } from '../storage/checksum.ts'
-import { LEGACY_FORMATS } from '../storage/legacy-formats.ts'
+import { EARLIER_DISK_FORMATS } from '../storage/disk-formats-2-and-3.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
 import type { LogPosition } from '../storage/node-storage.ts'
 import { loadState } from '../storage/load-state.ts'
@@ -55,7 +55,7 @@ async function convertDisks({ format, from, to, nodes, now }: Migration): Promis
     if (newest === null || isNewer(disk.end, newest.end)) newest = disk
   }
   if (newest === null) throw new Error('a cluster must have a node')
-  const pairs = convertLegacyState(newest.values, now)
+  const pairs = convertFormat2State(newest.values, now)
   for (const node of nodes) {
     const storage = openLmdbStorage(nodeDir(to, node), 'durable', () => undefined)
     try {
@@ -78,7 +78,7 @@ interface ReplayedDisk {
 async function replayDisk(path: string, format: number): Promise<ReplayedDisk> {
   const tables = openTables(path, 'existing')
   try {
-    const diskFormat = LEGACY_FORMATS.get(format)
+    const diskFormat = EARLIER_DISK_FORMATS.get(format)
     const loaded = diskFormat === undefined ? null : loadState(tables, diskFormat)
     if (loaded === null) throw new Error(`${path} has no state of format ${format}`)
     const values = new Map(loaded.pairs)

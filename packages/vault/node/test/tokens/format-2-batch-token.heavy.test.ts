@@ -8,7 +8,7 @@ import { makeToken } from '../reply-parts.ts'
 
 const node = oneNode()
 const NONCE = new Uint8Array(12)
-const crypto: CryptoPort = { ...node.crypto, openLegacy: (bytes) => node.crypto.open(bytes.subarray(12), NONCE) }
+const crypto: CryptoPort = { ...node.crypto, openFormat2: (bytes) => node.crypto.open(bytes.subarray(12), NONCE) }
 const find = (token: string) => findToken(node.state, crypto, node.now(), token)
 const FIELDS = {
   policies: ['a'],
