@@ -64,8 +64,8 @@ describe('a merge key', () => {
     expect(parseServeConfig('<<: { standbys: 4 }', { file: 'c.yaml' }).cluster.topology[0].standbys).toBe(4)
   })
 
-  test('works in a file that was pasted with no-break spaces', () => {
-    expect(goodScenario(CLIENTS.replace('<<: ', '<<:\u00A0'))).toEqual(goodScenario(CLIENTS))
+  test('is an error if a no-break space follows it', () => {
+    expect(problemLines(CLIENTS.replace('<<: ', '<<:\u00A0'))).toContainEqual(expect.stringContaining('no-break space'))
   })
 
   test('leaves each error at the line that has the value', () => {

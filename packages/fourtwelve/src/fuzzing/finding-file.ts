@@ -37,7 +37,7 @@ const NAMES_TRIED_MAX = 1_000
 function findPlace(path: string, scenario: string, io: Io): { readonly file: string; readonly isWritten: boolean } {
   for (let nth = 1; nth <= NAMES_TRIED_MAX; nth += 1) {
     const file = nth === 1 ? path : path.replace(/\.yaml$/, `.${nth}.yaml`)
-    const existing = io.readText(file)
+    const existing = io.readText(file, undefined, 'replace')
     if ('error' in existing || existing.text === scenario) return { file, isWritten: 'text' in existing }
   }
   return { file: path, isWritten: false }

@@ -10,7 +10,7 @@ const FILE_NAME = /^(?!https?:).*\.(?:json|hcl|log)$/i
 /** If `word` names a file from a real Vault, throws a UserError that says what the file is and what to run. */
 export function refuseVaultFile(word: string | undefined, readText: Io['readText']): void {
   if (word === undefined || !FILE_NAME.test(word)) return
-  const read = readText(word, INPUT_BYTES_MAX)
+  const read = readText(word, INPUT_BYTES_MAX, 'replace')
   const mistake = 'text' in read ? explainMistake(word, read.text) : null
   if (mistake !== null) throw new UserError(mistake)
 }

@@ -18,7 +18,7 @@ const FILE_NAME = /^\S+\.(?:log|txt|json|ndjson|out|err|hcl|ya?ml|gz|csv)$/i
 
 export async function readInput(input: string, io: Io): Promise<string> {
   if (input === '-') return io.readInput()
-  const read = io.readText(input, INPUT_BYTES_MAX)
+  const read = io.readText(input, INPUT_BYTES_MAX, 'replace')
   if ('text' in read) return read.text
   if (read.error === describeExcess(INPUT_BYTES_MAX)) {
     throw new UserError(`${input} ${read.error}: pipe a part of it into explain, for example with tail or grep`)

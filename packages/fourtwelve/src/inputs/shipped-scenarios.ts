@@ -26,7 +26,7 @@ export function readScenario(file: string, readText: ReadText): ReturnType<ReadT
   const read = readText(file, INPUT_BYTES_MAX)
   if ('error' in read && read.error.includes('is a directory'))
     return { error: `is a directory: name a scenario file, or give \`run\` the pattern "${join(file, '*.yaml')}"` }
-  if ('text' in read || !SHIPPED.test(file)) return read
+  if ('text' in read || !read.error.includes('no such file') || !SHIPPED.test(file)) return read
   const shipped = new URL(basename(file), FOLDER)
   return existsSync(shipped) ? { text: readFileSync(shipped, 'utf8') } : read
 }

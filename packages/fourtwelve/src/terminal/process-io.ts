@@ -1,6 +1,6 @@
 /** Files, streams and signals of this machine. */
 
-import { decodeText, describeExcess, dirError, INPUT_BYTES_MAX, readChunks, readTextFile } from '@fourtwelve/files'
+import { decodeLossily, describeExcess, dirError, INPUT_BYTES_MAX, readChunks, readTextFile } from '@fourtwelve/files'
 import { UserError } from '@fourtwelve/text'
 import { isatty } from 'node:tty'
 import type { Output, Io } from './io.ts'
@@ -30,7 +30,7 @@ export function nodeIo(): Io {
         if (length > INPUT_BYTES_MAX) throw new UserError(`standard input ${describeExcess(INPUT_BYTES_MAX)}`)
         chunks.push(chunk)
       }
-      return decodeText(Buffer.concat(chunks))
+      return decodeLossily(Buffer.concat(chunks))
     },
     readInputChunks: () => process.stdin,
     untilSignal: (mayExit) => new Promise((resolve) => void listenForSignals(resolve, mayExit)),

@@ -1,10 +1,11 @@
 import { main } from 'fourtwelve/commands'
-import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { loadScenario } from '../../dist/inputs/load-scenario.js'
+import { readScenario } from '../../dist/inputs/shipped-scenarios.js'
 import { createTraceSource } from '@fourtwelve/files/trace-files'
 import { readTextFile } from '@fourtwelve/files'
 import { command, memoryIo } from '../memory-io.ts'
@@ -46,22 +47,41 @@ test.each([
     })
 })
 
-test.each([`\`\`\`yaml\n${CLEAN}\`\`\`\n`, CLEAN.replaceAll(' ', '\u00A0'), CLEAN.replace('  ', '\u00A0 ')])(
-  'the pasted scenario %j reads like a clean one',
-  (text) => {
-    expect(load(CLEAN)).toHaveProperty('scenario')
-    expect(load(text)).toEqual(load(CLEAN))
-  },
-)
+test.each([
+  [`\`\`\`yaml\n${CLEAN}\`\`\`\n`, /a\.yaml:1:1: .*code fence/],
+  [`${CLEAN}\`\`\`\n`, /a\.yaml:6:1: .*code fence/],
+  [CLEAN.replaceAll(' ', '\u00A0'), /no-break space/],
+  [CLEAN.replace('  ', '\u00A0 '), /a\.yaml:3:1: .*no-break space/],
+  [CLEAN.replaceAll('\n', '\r'), /CR alone/],
+])('the error for the pasted scenario %j names the cause', async (text, cause) => {
+  expect(await command(['run', 'a.yaml'], { files: { 'a.yaml': text } })).toMatchObject({
+    code: 4,
+    err: expect.stringMatching(cause),
+  })
+})
 
-test('files are read in the encodings of Windows, and up to a limit', () => {
+test('a bundled scenario does not stand in for a file of the same name that cannot be read', () => {
+  const read = { error: 'line 1 has bytes that are not valid UTF-8' }
+  const name = `scenarios/${readdirSync(new URL('../../../../scenarios', import.meta.url)).toSorted()[0]}`
+  expect(readScenario(name, () => read)).toEqual(read)
+})
+
+test('files are read with a byte order mark, and up to a limit', () => {
   const file = join(folder, 'a.yaml')
-  for (const bytes of [Buffer.from(`\uFEFF${CLEAN}`, 'utf16le'), Buffer.from(CLEAN, 'latin1')]) {
+  const marked = `\uFEFF${CLEAN}`
+  for (const bytes of [marked, Buffer.from(marked, 'utf16le'), Buffer.from(marked, 'utf16le').swap16()]) {
     writeFileSync(file, bytes)
     expect(readTextFile(file)).toEqual({ text: CLEAN })
   }
   writeFileSync(file, Buffer.alloc(2 ** 20 + 1))
   expect(readTextFile(file, 2 ** 20)).toEqual({ error: 'is larger than the limit of 1 MiB' })
+})
+
+test('one Latin-1 byte is an error, and never changes the other characters', () => {
+  const file = join(folder, 'mixed.yaml')
+  writeFileSync(file, Buffer.concat([Buffer.from('password: pässwörd\n'), Buffer.from('# café\n', 'latin1')]))
+  expect(readTextFile(file)).toEqual({ error: 'line 2 has bytes that are not valid UTF-8: save the file as UTF-8' })
+  expect(readTextFile(file, undefined, 'replace')).toEqual({ text: 'password: pässwörd\n# caf\uFFFD\n' })
 })
 
 test.skipIf(lacksOnWindows('symbolic links without a privilege'))(

@@ -1,16 +1,25 @@
-/** Decodes text in the encodings that people save it in. */
+/** Decodes UTF-8, or the UTF-16 with a byte order mark that PowerShell and Excel save. */
 
-import { isUtf8 } from 'node:buffer'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
+import { TextDecoder } from 'node:util'
 
-/** PowerShell and Excel save UTF-16 with a byte order mark. Returns null without one. */
-export function findUtf16(bytes: Buffer): 'utf-16le' | 'utf-16be' | null {
-  const mark = bytes.toString('hex', 0, 2)
-  return mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : null
+export const INVALID_BYTES = 'has bytes that are not valid UTF-8: save the file as UTF-8'
+
+/** Creates the decoder for a file that begins with `start`. Unless it is `fatal`, invalid bytes become U+FFFD. */
+export const createDecoder = (start: Uint8Array, fatal: boolean = false): TextDecoder =>
+  new TextDecoder(getBOMEncoding(start) ?? 'utf-8', { fatal })
+
+/** Decodes a log, or a file that is only searched. Invalid bytes become U+FFFD. */
+export const decodeLossily = (bytes: Uint8Array): string => createDecoder(bytes).decode(bytes)
+
+export function decodeText(bytes: Uint8Array): { readonly text: string } | { readonly error: string } {
+  try {
+    return { text: createDecoder(bytes, true).decode(bytes) }
+  } catch {
+    return { error: describeInvalidBytes(decodeLossily(bytes)) }
+  }
 }
 
-/** Decodes UTF-16 or UTF-8. Anything else is read as Windows-1252, in which older Windows programs save text. */
-export function decodeText(bytes: Buffer): string {
-  const encoding = findUtf16(bytes) ?? (isUtf8(bytes) ? 'utf-8' : 'windows-1252')
-  // Unless it decodes a stream, Node 20 takes Windows-1252 for Latin-1, which lacks € and the typographic quotes.
-  return new TextDecoder(encoding).decode(bytes, { stream: encoding === 'windows-1252' })
-}
+/** Returns the error for a text in which a decoder has replaced invalid bytes. The error names the first such line. */
+export const describeInvalidBytes = (text: string): string =>
+  `line ${text.slice(0, text.indexOf('\uFFFD')).split('\n').length} ${INVALID_BYTES}`

@@ -4,7 +4,7 @@ import { isJsonObject, type JsonObject } from '@fourtwelve/protocol'
 import { shellQuote, tryJson, UserError } from '@fourtwelve/text'
 import { constants, gunzipSync } from 'node:zlib'
 import { findAuditEntries } from './audit-entries.ts'
-import { decodeText } from './decode-text.ts'
+import { decodeLossily } from './decode-text.ts'
 import { RecordSplitter } from './log-records.ts'
 
 export type FileKind = 'audit-log' | 'server-config' | 'agent-config' | 'probe' | 'health'
@@ -90,7 +90,7 @@ export function recognizeBytes(bytes: Buffer): FileKind | null {
   } catch {
     return null
   }
-  return recognizeText(decodeText(head.subarray(0, HEAD_BYTES)))
+  return recognizeText(decodeLossily(head.subarray(0, HEAD_BYTES)))
 }
 
 /** Says what a file is and what to run. The text goes after the file's name. */

@@ -1,7 +1,7 @@
 /** Reads the user's files, and creates directories. */
 
 export { findAuditEntries } from './audit-entries.ts'
-export { decodeText, findUtf16 } from './decode-text.ts'
+export { decodeLossily, describeInvalidBytes } from './decode-text.ts'
 export { createDir, dirError, removeOnExit, replaceFile } from './directories.ts'
 export {
   describeFileKind,

@@ -3,7 +3,7 @@
 import type { ReadText } from '@fourtwelve/scenario'
 import { systemError, UserError } from '@fourtwelve/text'
 import { closeSync, openSync, readSync } from 'node:fs'
-import { decodeText } from './decode-text.ts'
+import { decodeLossily, decodeText } from './decode-text.ts'
 import { describeFileKind, isGzip, recognizeBytes } from './file-kind.ts'
 
 /** The size limit for a scenario, a configuration, a trace or standard input. */
@@ -21,7 +21,7 @@ export const STAT_OPTIONS = { bigint: true } as const
 export const describeExcess = (bytesMax: number): string => `is larger than the limit of ${bytesMax / 2 ** 20} MiB`
 
 /** Reads in chunks, because a pipe or a device does not tell its size. */
-export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX) => {
+export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX, invalidBytes = 'refuse') => {
   const chunks: Buffer[] = []
   let length = 0
   try {
@@ -31,8 +31,8 @@ export const readTextFile: ReadText = (path, bytesMax = TEXT_BYTES_MAX) => {
       chunks.push(Buffer.from(chunk))
     }
     const bytes = Buffer.concat(chunks)
-    const error = isGzip(bytes) ? describeUnreadable(path, bytes) : null
-    return error === null ? { text: decodeText(bytes) } : { error }
+    if (isGzip(bytes)) return { error: describeUnreadable(path, bytes) ?? 'is compressed: decompress it with gunzip' }
+    return invalidBytes === 'replace' ? { text: decodeLossily(bytes) } : decodeText(bytes)
   } catch (error) {
     return { error: systemError(error instanceof UserError ? error.cause : error) }
   }

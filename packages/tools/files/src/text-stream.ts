@@ -3,7 +3,7 @@
 import { systemError, UserError } from '@fourtwelve/text'
 import { pipeline, Readable } from 'node:stream'
 import { constants, createGunzip } from 'node:zlib'
-import { findUtf16 } from './decode-text.ts'
+import { createDecoder } from './decode-text.ts'
 import { isGzip } from './file-kind.ts'
 
 export type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>
@@ -53,7 +53,10 @@ export async function peek<Piece extends { readonly length: number }>(
   return { head, all: replay(), close: () => rest.return() }
 }
 
-/** Unpacks gzip, and decodes UTF-8 or UTF-16. `reader` is the command that an error names. Throws UserError. */
+/**
+ * Unpacks gzip, and decodes UTF-8 or UTF-16. Invalid bytes become U+FFFD, because a log may contain any bytes. `reader`
+ * is the command that an error names. Throws UserError.
+ */
 export async function* decodeChunks(
   name: string,
   chunks: Chunks,
@@ -69,7 +72,7 @@ export async function* decodeChunks(
     throw new UserError(`${name} is packed, but not by gzip. Unpack it: ${command} FILE | npx fourtwelve ${reader} -`)
   }
   const { head, all } = isGzip(magic) ? await peek(gunzip(name, packed.all, warn), MAGIC_BYTES) : packed
-  const decoder = new TextDecoder(findUtf16(Buffer.concat(head)) ?? 'utf-8')
+  const decoder = createDecoder(Buffer.concat(head))
   for await (const chunk of all) yield decoder.decode(chunk, { stream: true })
 }
 

@@ -1,9 +1,9 @@
 /** Reads measured lags from CSV text, for the distribution `trace`. */
 
 import { MAX_LAG } from '@fourtwelve/runtime-contract'
-import { micros, MICROS_PER_MS, MICROS_PER_SECOND, parseTypedDuration, sumBy, type Micros } from '@fourtwelve/protocol'
+import { micros, MICROS_PER_MS, MICROS_PER_SECOND, parseTypedDuration, type Micros } from '@fourtwelve/protocol'
 import type { Trace } from '@fourtwelve/scenario'
-import { CsvError, parse, type Options } from 'csv-parse/sync'
+import { CsvError, parse } from 'csv-parse/sync'
 
 /** This limit allows a whole day of more than ten values a second. */
 export const MAX_TRACE_VALUES = 1_000_000
@@ -36,6 +36,13 @@ interface Located {
   readonly text: string
 }
 
+/** The `text` of a row is its field in the requested column. */
+interface Row extends Located {
+  /** The start of the first other field that is not empty. */
+  readonly label: string
+  readonly isLabelFirst: boolean
+}
+
 interface Header {
   readonly line: number
   readonly offset: number
@@ -49,29 +56,21 @@ interface Header {
  * Reads one column of CSV text with a header. The name of the column ends in its unit: `_us`, `_ms` or `_s`. Without
  * `mayQuote`, an error repeats nothing of the text.
  */
-export function parseTrace(saved: string, column: string, mayQuote: boolean = true): Trace {
+export function parseTrace(text: string, column: string, mayQuote: boolean = true): Trace {
   const unit = UNITS.get(/_[a-z]+$/.exec(column)?.[0] ?? '')
   if (unit === undefined) return { error: `column "${column}" has no unit: its name must end in _us, _ms or _s` }
-  const text = saved.replace(/^\uFEFF/, '').replace(/\n```\s*$/, '')
   try {
     const header = findHeader(text, column, mayQuote)
     checkLength(text, header)
-    const readTimes = (fields: readonly Located[]): readonly Micros[] => {
-      if (fields.length === 0) throw new LineError(header.line, 'no values below the header')
-      const mark = findDecimalMark(fields) ?? (header.delimiter === ';' ? 'unknown' : 'probably-point')
-      return fields.map((field) => readTime(field, unit, mark, mayQuote))
+    const rows = readRows(text, header)
+    if (rows.length === 0) throw new LineError(header.line, 'no values below the header')
+    const summary = findSummary(rows)
+    if (summary !== undefined) {
+      const row = mayQuote ? `the row ${JSON.stringify(summary.label)}` : 'this row'
+      throw new LineError(summary.line, `${row} looks like a summary, not a measurement: remove it`)
     }
-    let values: readonly Micros[]
-    try {
-      values = readTimes(readRegularColumn(text, header))
-    } catch {
-      // Tracking lines is several times slower, so only a file with a flaw is read in that way.
-      values = readTimes(readColumn(text, header))
-    }
-    const summary = findSummary(text, header, values)
-    if (summary === undefined) return { values }
-    const row = mayQuote && summary.text !== '' ? `the row ${JSON.stringify(summary.text)}` : 'this row'
-    throw new LineError(summary.line, `${row} looks like a summary, not a measurement: remove it`)
+    const mark = findDecimalMark(rows) ?? (header.delimiter === ';' ? 'unknown' : 'probably-point')
+    return { values: rows.map((row) => readTime(row, unit, mark, mayQuote)) }
   } catch (error) {
     if (error instanceof LineError) return { error: error.message }
     throw error
@@ -101,44 +100,26 @@ function checkLength(text: string, header: Header): void {
 
 /** This ending of a label says what was summarized, as in `Total (ms)` or `Sum of lag_ms`. */
 const SUBJECT = /(?: of .+| lag\w*)?(?: \(.*\))?[:.]?$/i
-const TOTAL = /^(?:(?:grand |sub|\S*\d )?totals?|sum)$/i
-const STATISTIC = /^(?:count|average|avg|mean|median|min(?:imum)?|max(?:imum)?|st\w*dev|p50|p9\d|\d\S* percentile)$/i
-
-/** Ranks a label by how well it identifies a measurement: a time is best, then a name, then nothing. */
-const rankLabel = ({ text }: Located): number => Number(text !== '') + Number(/^\d/.test(text))
+const TOTAL = /^(?:(?:grand |sub|\S*\d )?total[es]?|totaal|sum|summe|gesamt(?:summe|ergebnis)?|somme|suma|som+a)$/i
+const AVERAGE = /^(?:average|avg|mean|mittelwert|durchschnitt|moyenne|promedio|gemiddelde)$/i
+const STATISTIC = /^(?:count|median|min(?:imum)?|max(?:imum)?|st\w*dev|p50|p9\d|\d\S* percentile)$/i
 
 /**
- * Finds a spreadsheet's summary row by its label, which is its first other field. A word such as `max` could be a name
- * or a note, so it counts only before the value, and only if all measurements have a digit in their label, as times do.
+ * Finds a spreadsheet's summary row by its label. A word such as `max` could be a name, so it counts only if all
+ * measurements have a digit in their label, as times do. A word after the value could be a note, unless it is a total.
  */
-function findSummary(whole: string, header: Header, values: readonly Micros[]): Located | undefined {
-  const { delimiter, columns, at } = header
-  if (columns === 1) return undefined
-  const rows: (Located & { readonly kind: 'total' | 'statistic' | null })[] = []
-  for (const { line, text: row } of readFilledLines(whole)) {
-    const fields = row.replaceAll('"', '').split(delimiter)
-    if (line <= header.line || fields.length < columns || fields[at]?.trim() === '') continue
-    const place = fields.findIndex((field, column) => column !== at && field.trim() !== '')
-    const text = fields[place]?.trim().slice(0, SHOWN_CHARACTERS) ?? ''
-    const word = text.replace(SUBJECT, '')
-    rows.push({
-      line,
-      text,
-      kind: TOTAL.test(word) ? 'total' : place < at && STATISTIC.test(word) ? 'statistic' : null,
-    })
-  }
-  const measured = rows.filter(({ kind }) => kind === null)
-  const last = measured.at(-1)
-  if (last === undefined) return undefined
-  const areNumbered = measured.every(({ text }) => /\d/.test(text))
-  const above = values.slice(0, -1).filter((value) => value > 0)
-  const isSum = above.length > 1 && sumBy(above, (value) => value) === values.at(-1)
-  return (
-    rows.find(({ kind }) => kind === 'total' || (kind === 'statistic' && areNumbered)) ??
-    (isSum && rows.every((row) => row === last || rankLabel(row) > rankLabel(last)) ? last : undefined)
-  )
+function findSummary(rows: readonly Row[]): Row | undefined {
+  const kinds = rows.map(({ label, isLabelFirst }) => {
+    const word = label.replace(SUBJECT, '')
+    return (isLabelFirst ? [TOTAL, AVERAGE, STATISTIC] : [TOTAL]).find((kind) => kind.test(word))
+  })
+  const measured = rows.filter((_, at) => kinds[at] === undefined)
+  if (measured.length === 0) return undefined
+  const areNumbered = measured.every(({ label }) => /\d/.test(label))
+  return rows.find((_, at) => kinds[at] !== undefined && (kinds[at] !== STATISTIC || areNumbered))
 }
 
+/** Finds the line that names the column, and takes the delimiter from that line. */
 function findHeader(whole: string, column: string, mayQuote: boolean): Header {
   const tried: Located[] = []
   for (const { line, text, offset } of readFilledLines(whole)) {
@@ -173,33 +154,24 @@ function splitNames(line: string, delimiters: readonly string[]): readonly strin
 
 const OPEN_QUOTE = 'unbalanced double quotes'
 
-const CSV_OPTIONS = {
-  record_delimiter: ['\r\n', '\n', '\r'],
-  from: 2,
-  trim: true,
-  skip_empty_lines: true,
-  skip_records_with_empty_values: true,
-} satisfies Options
-
-/** Reads the column quickly, without line numbers. Throws unless every row has as many fields as the header. */
-function readRegularColumn(text: string, { offset, delimiter, columns, at }: Header): readonly Located[] {
-  const names = Array.from({ length: columns }, (_, column) => (column === at ? 'text' : false))
-  const rows = parse<{ text: string }>(text.slice(offset), { ...CSV_OPTIONS, delimiter, columns: names })
-  return rows.map((row) => ({ line: 0, text: row.text.trim() }))
-}
-
-function readColumn(text: string, { line: first, offset, delimiter, columns, at }: Header): readonly Located[] {
-  const fields: Located[] = []
+function readRows(text: string, { line: first, offset, delimiter, columns, at }: Header): readonly Row[] {
+  const rows: Row[] = []
   try {
     parse(text.slice(offset), {
       delimiter,
-      ...CSV_OPTIONS,
+      record_delimiter: ['\r\n', '\n', '\r'],
+      from: 2,
+      trim: true,
+      skip_empty_lines: true,
+      skip_records_with_empty_values: true,
       relax_column_count: true,
       on_record(record: string[], { lines }) {
         const line = first + lines - 1
         if (record.length < columns || record.slice(columns).some((field) => field !== ''))
           throw new LineError(line, `${record.length} fields, but the header has ${columns}`)
-        fields.push({ line, text: record[at]?.trim() ?? '' })
+        const place = record.findIndex((field, column) => column !== at && field.trim() !== '')
+        const label = record[place]?.trim().slice(0, SHOWN_CHARACTERS) ?? ''
+        rows.push({ line, text: record[at]?.trim() ?? '', label, isLabelFirst: place < at })
         return null
       },
     })
@@ -207,7 +179,7 @@ function readColumn(text: string, { line: first, offset, delimiter, columns, at 
     // The library's own message would quote the file.
     throw error instanceof CsvError ? new LineError(first + Number(error['lines']) - 1, OPEN_QUOTE) : error
   }
-  return fields
+  return rows
 }
 
 type DecimalMark = '.' | ',' | 'probably-point' | 'unknown'

@@ -10,13 +10,13 @@ describe('parseTrace', () => {
     expect(parseTrace(text, 'w_us')).toEqual({ values: [3, 10] })
     expect(parseTrace(text, 'w_s')).toEqual({ values: [250_000, 1000] })
   })
-  test('accepts a byte order mark, CRLF, empty lines, spaces and quotes', () => {
-    const text = '\uFEFF"who, where", "w_ms" ,note\r\n\r\n"a ""b""",  1 ,x\r\n"c,d","2",\r\n'
+  test('accepts CRLF, empty lines, spaces and quotes', () => {
+    const text = '"who, where", "w_ms" ,note\r\n\r\n"a ""b""",  1 ,x\r\n"c,d","2",\r\n'
     expect(parseTrace(text, 'w_ms')).toEqual({ values: [1000, 2000] })
   })
   test.each([
     'time;w_ms\n1;300,5\n2;1500\n',
-    '```csv\nw_ms\n300.5 ms\n1.5 s\n```\n',
+    'w_ms\n300.5 ms\n1.5 s\n',
     'sep=;\ntime;w_ms\n1;300,5\n;\n2;1.500\n',
     'Lag of "n1"\n\ntime\tW_MS\n\t300.5\n2\t1,500\n',
     'w_ms\r300,5\r1 500\r',
@@ -46,14 +46,15 @@ test.each([
   'w_us,note\n1,1\n2,restart',
   'w_us,note\n1,1\n2,max',
   'w_us,note\n1,1\n2,total outage',
-  'load,w_us\nlow,1\naverage,2',
+  'stat,w_us\navg,1\navg,2',
+  'node,w_us\neast,1\nmax,2',
   't,w_us\n10:00,1\n,2',
   't,w_us\n10:00,1\nnow,2',
 ])('%j has no summary row', (text) => {
   expect(parseTrace(text, 'w_us')).toEqual({ values: [1, 2] })
 })
 
-test.each(['Total (ms),9', 'Total lag,9', 'Sum of w_ms,9', '95th percentile,9', 'Max,2', ',3'])(
+test.each(['Total (ms),9', 'Total lag,9', 'Sum of w_ms,9', '95th percentile,9', 'Max,2', 'Mittelwert,9'])(
   '%j is a summary row',
   (row) => {
     expect(parseTrace(`node,w_ms\nn1,1\nn2,2\n${row}`, 'w_ms')).toEqual({
@@ -62,8 +63,19 @@ test.each(['Total (ms),9', 'Total lag,9', 'Sum of w_ms,9', '95th percentile,9', 
   },
 )
 
-test('a measurement may equal the sum of those above it', () => {
-  expect(parseTrace('node,w_us\nn1,1\nn2,2\neast,3', 'w_us')).toEqual({ values: [1, 2, 3] })
+test.each(['10:02', 'now', ''])('the row %j may equal the sum of the rows above it', (label) => {
+  expect(parseTrace(`time,w_us\n10:00,100\n10:01,100\n${label},200`, 'w_us')).toEqual({ values: [100, 100, 200] })
+})
+
+test.each([
+  ['Summe', 'Zeit;w_ms\n10:00;1\n10:01;2\nSumme;3\nMittelwert;1,5'],
+  ['Average', 'day,w_ms\n"Monday, January 5, 2026",1\n"Tuesday, January 6, 2026",2\nAverage,1.5'],
+  ['Max', 'day,w_ms\n"Monday, January 5, 2026",1\n"Tuesday, January 6, 2026",2\nMax,2'],
+  ['Average', 'node,w_ms\neast,1\nwest,2\nAverage,7'],
+])('the label %s marks a summary in %j', (label, text) => {
+  expect(parseTrace(text, 'w_ms')).toEqual({
+    error: `line 4: the row "${label}" looks like a summary, not a measurement: remove it`,
+  })
 })
 
 describe('an invalid trace', () => {

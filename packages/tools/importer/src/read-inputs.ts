@@ -5,6 +5,7 @@ import {
   decodeChunks,
   describeExcess,
   describeFileKind,
+  describeInvalidBytes,
   forEachLine,
   INPUT_BYTES_MAX,
   peek,
@@ -122,6 +123,7 @@ async function readWhole(name: string, texts: AsyncIterable<string>): Promise<st
     whole += text
     if (whole.length > INPUT_BYTES_MAX) throw new UserError(`${name} ${describeExcess(INPUT_BYTES_MAX)}`)
   }
+  if (whole.includes('\uFFFD')) throw new UserError(`${name} cannot be read: ${describeInvalidBytes(whole)}`)
   return whole
 }
 

@@ -1,3 +1,5 @@
+import { readChunks } from '@fourtwelve/files'
+import { main } from 'fourtwelve/commands'
 import { oneLine } from '@fourtwelve/text'
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -6,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { drawTimes, makeRandom, makeToken, readSecret, repeat, writeJob, writeSecret } from './made-up-log.ts'
-import { command } from '../../../fourtwelve/test/memory-io.ts'
+import { command, memoryIo } from '../../../fourtwelve/test/memory-io.ts'
 
 const standbys = [{ address: 'https://vault-1', samples: 9, lag_ms: { p50: 100, p90: 100, p99: 100, max: 100 } }]
 const files = {
@@ -39,6 +41,20 @@ test('import writes a scenario for which compare names the mount and the role', 
   const { out } = await command(argv, { files: Object.fromEntries(imported.files) })
   expect(out).toContain('Lag 100ms')
   expect(out).toContain('ns=admin\nrole=auth/approle/role/builder')
+})
+
+test('invalid bytes are replaced in a log, but are an error in a configuration', async () => {
+  const folder = createFolder('latin1-')
+  const run = (name: 'audit.log' | 'vault.hcl') => {
+    writeFileSync(join(folder, name), `${files[name]}\n# café\n`, 'latin1')
+    const io = { ...memoryIo({}), readChunks }
+    return main(['import', join(folder, name)], io).then((code) => ({ code, err: io.err() }))
+  }
+  expect(await run('audit.log')).toMatchObject({ code: 0, err: expect.stringContaining('20 jobs') })
+  expect(await run('vault.hcl')).toMatchObject({
+    code: 4,
+    err: expect.stringContaining('vault.hcl cannot be read: line 4 has bytes that are not valid UTF-8'),
+  })
 })
 
 test('the stale reads of the log are in the text, the JSON and the scenario with their hand-over', async () => {

@@ -32,9 +32,9 @@ test.each([
   expect(read(changes)).toEqual({ error: expect.stringContaining(error) })
 })
 
-test('reads a file with a byte order mark, and refuses one that is cut', () => {
+test('reads a file with the line ends of Windows, and refuses one that is cut', () => {
   const text = JSON.stringify(SAVED)
-  expect(readProbeResult(`\uFEFF${text}\r\n`)).toEqual({ result: SAVED })
+  expect(readProbeResult(`${text}\r\n`)).toEqual({ result: SAVED })
   expect(readProbeResult(text.slice(0, -9))).toEqual({ error: expect.stringContaining('not complete JSON') })
 })
 

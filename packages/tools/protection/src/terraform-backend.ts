@@ -139,6 +139,6 @@ function listFields(value: JsonValue | undefined, name: string): readonly JsonVa
 }
 
 export function readText(path: string): string {
-  const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX) : { text: '' }
+  const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX, 'replace') : { text: '' }
   return 'text' in read ? read.text : ''
 }

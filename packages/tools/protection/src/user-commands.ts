@@ -186,7 +186,7 @@ export function listCallsInScript({ words, directory, env }: ProgramCall): reado
 function readScript(path: string): string | null {
   // Read only regular files, because reading a pipe or a device would consume input that is meant for the user's
   // command.
-  const read = findKind(path) === 'file' ? readTextFile(path, SCRIPT_BYTES_MAX) : { error: 'not a file' }
+  const read = findKind(path) === 'file' ? readTextFile(path, SCRIPT_BYTES_MAX, 'replace') : { error: 'not a file' }
   return 'error' in read || read.text.includes('\0') ? null : read.text
 }
 

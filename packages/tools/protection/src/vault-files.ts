@@ -20,7 +20,7 @@ export function disableTokenHelpers(env: Environment): Environment {
   const defaults = { VAULT_CONFIG_PATH: '.vault', BAO_CONFIG_PATH: '.bao' }
   const withHelper = Object.entries(defaults).filter(([variable, name]) => {
     const path = env[variable] || join(findHome(env), name)
-    const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX) : { text: '' }
+    const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX, 'replace') : { text: '' }
     return 'text' in read && read.text.includes('token_helper')
   })
   return Object.fromEntries(withHelper.map(([variable]) => [variable, devNull]))

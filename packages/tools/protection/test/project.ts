@@ -12,11 +12,11 @@ import { protectFiles } from '../dist/protect-files.js'
 export const TOKEN_FILE = '../home/.vault-token'
 
 /** The commands run in `work`, and `home` is the home directory. */
-export function createProject(files: Record<string, string>, variables: Record<string, string> = {}) {
+export function createProject(files: Record<string, string | Buffer>, variables: Record<string, string> = {}) {
   const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "fourtwelve-user's files-")))
   onTestFinished(() => fs.rmSync(root, { recursive: true }))
   const at = (path: string) => join(root, 'work', path)
-  const write = (path: string, text: string) => {
+  const write = (path: string, text: string | Buffer) => {
     fs.mkdirSync(dirname(at(path)), { recursive: true })
     fs.writeFileSync(at(path), text)
   }

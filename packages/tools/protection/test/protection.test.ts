@@ -53,6 +53,7 @@ describe('a remote state', () => {
   test.each([
     [{ 'a.tf': 'terraform {\r\n  required_providers {\r\n  }\r\n  cloud {\r\n  }\r\n}' }, 'cloud'],
     [{ 'a.tofu': '\uFEFFterraform {\n  backend http { address = "http://a/#b" }\n}' }, 'http'],
+    [{ 'a.tf': Buffer.from(`# café\n${S3}`, 'latin1') }, 's3'],
     [{ 'a.tf.json': '{"terraform": [{"backend": {"gcs": {}}}]}' }, 'gcs'],
     [{ 'z.tf': 'terraform {\n backend "local" {}\n}', 'override.tf': S3 }, 's3'],
     [{ 'z.tf': S3, 'a_override.tf': 'terraform {\n backend "local" {}\n}' }, null],

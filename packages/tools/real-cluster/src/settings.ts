@@ -114,14 +114,14 @@ function readDirectory({ name, value }: Variable): string {
   } catch (error) {
     throw new UserError(`${name}: ${value} cannot be read: ${systemError(error)}`)
   }
-  const files = paths.map((path) => readTextFile(join(value, path), FILE_BYTES_MAX))
+  const files = paths.map((path) => readTextFile(join(value, path), FILE_BYTES_MAX, 'replace'))
   return files.flatMap((file) => ('text' in file ? [file.text] : [])).join('\n')
 }
 
 function readFile({ name, value }: Variable): string {
   // PEM content is refused first, because the error below quotes the value, which could be a private key.
   if (value.includes('-----BEGIN')) throw new UserError(`${name} must be the path of a file, not its content`)
-  const file = readTextFile(value, FILE_BYTES_MAX)
+  const file = readTextFile(value, FILE_BYTES_MAX, 'replace')
   if ('error' in file) throw new UserError(`${name}: ${value} cannot be read: ${file.error}`)
   return file.text
 }
@@ -153,6 +153,6 @@ function readStoredToken(env: Environment): Variable | undefined {
   const home = env['HOME'] ?? env['USERPROFILE']
   if (home === undefined) return undefined
   const name = join(home, '.vault-token')
-  const file = readTextFile(name, FILE_BYTES_MAX)
+  const file = readTextFile(name, FILE_BYTES_MAX, 'replace')
   return 'text' in file && file.text.trim() !== '' ? { name, value: file.text.trim() } : undefined
 }

@@ -6,10 +6,9 @@
 import type { JsonValue } from '@fourtwelve/protocol'
 import { applyMerges, isMergeKey, readYamlDocuments, type YamlDocument } from '@fourtwelve/text/yaml'
 import { isAlias, isMap, isPair, isScalar, isSeq, type Alias, type Document, type YAMLMap } from 'yaml'
-import { explainPastedLine, NO_BREAK_SPACE, repairPastedYaml } from './pasted-yaml.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import { findUnquotedPlaceholders, maskPlaceholders, UNQUOTED_PLACEHOLDER } from './unquoted-placeholders.ts'
-import { caretExcerpt, explainYamlError } from './yaml-errors.ts'
+import { caretExcerpt, explainLine, explainYamlError, NO_BREAK_SPACE } from './yaml-errors.ts'
 
 /** The maximum length of a file in UTF-16 code units, which is ten times the largest handwritten scenario. */
 export const TEXT_LENGTH_MAX = 262_144
@@ -42,15 +41,7 @@ interface SyntaxProblem {
 
 type ReadYaml = Source | { readonly problems: readonly SyntaxProblem[] }
 
-/** Parses YAML. Only if the text is invalid, this repairs damage from copying and pasting, and tries again. */
 export function readYaml(text: string): ReadYaml {
-  const read = readExactly(text)
-  if ('value' in read || text.length > TEXT_LENGTH_MAX) return read
-  const repaired = repairPastedYaml(text)
-  return repaired === text ? read : readExactly(repaired)
-}
-
-function readExactly(text: string): ReadYaml {
   if (text.length > TEXT_LENGTH_MAX) {
     return {
       problems: [
@@ -85,7 +76,7 @@ function listSyntaxProblems(text: string, lines: readonly number[], document: Do
   const problems = listMistakes(text, document).map(({ offset, message }): SyntaxProblem => {
     const place = placeAt(lines, offset)
     const line = text.slice(lines[place.line - 1] ?? 0, lines[place.line] ?? text.length)
-    return { ...place, message: explainPastedLine(line) ?? message, excerpt: caretExcerpt(line, place.column) }
+    return { ...place, message: explainLine(line) ?? message, excerpt: caretExcerpt(line, place.column) }
   })
   return firstPerLine(problems).slice(0, SYNTAX_ERRORS_MAX)
 }

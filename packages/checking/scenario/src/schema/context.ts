@@ -21,8 +21,15 @@ export const nodesIn = (topology: Topology): Pick<SchemaContext, 'topology' | 'n
   nodes: nodesOfTopology(topology),
 })
 
-/** Reads a text file. One with more than `bytesMax` bytes is an error. */
-export type ReadText = (path: string, bytesMax?: number) => { readonly text: string } | { readonly error: string }
+/**
+ * Reads a text file. A file with more than `bytesMax` bytes is an error. So is a file with invalid bytes, unless the
+ * caller only searches the text and asks to `replace` them.
+ */
+export type ReadText = (
+  path: string,
+  bytesMax?: number,
+  invalidBytes?: 'refuse' | 'replace',
+) => { readonly text: string } | { readonly error: string }
 
 /** The values of a column in their order, or an error with the number of its line. */
 export type Trace = { readonly values: readonly Micros[] } | { readonly error: string }

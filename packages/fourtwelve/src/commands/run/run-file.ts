@@ -215,7 +215,7 @@ async function updateExpected(file: string, { report, transcript }: OneRun, io: 
   if (verdict !== 'pass') {
     return io.stderr.write(`${path}: not written, because the verdict is ${verdict}\n`)
   }
-  const before = io.readText(path)
+  const before = io.readText(path, undefined, 'replace')
   const change = 'error' in before ? 'created' : before.text === transcript ? 'unchanged' : 'changed: review the diff'
   const sink = io.createFile(path, 'replace')
   sink.write(transcript)

@@ -36,7 +36,7 @@ export function addInitCommand(program: Command, { io, finish }: CommandContext)
 }
 
 function writeStarter(file: string, starter: string, isForced: boolean, io: Io): void {
-  if (!isForced && 'text' in io.readText(file)) {
+  if (!isForced && 'text' in io.readText(file, undefined, 'replace')) {
     throw new UserError(`${file} exists: choose another file, or overwrite it with --force`)
   }
   const sink = io.createFile(file, isForced ? 'replace' : 'refuse')

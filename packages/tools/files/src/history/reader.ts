@@ -3,15 +3,18 @@
  * file is read in chunks, so it is never in memory as a whole.
  */
 
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { createHistoryUpgrader, DEFAULT_SERVER_CONFIG, type HistoryRecord, type RunRecord } from '@fourtwelve/protocol'
 import { readJson, UserError } from '@fourtwelve/text'
 import { Unpackr } from 'msgpackr'
+import { isUtf8 } from 'node:buffer'
+import type { TextDecoder } from 'node:util'
 import { historyFormat, isBlank } from './format.ts'
 import { CALLS_TRACKED, HistoryOrder } from './order.ts'
 import { FRAME_HEADER_BYTES } from './writer.ts'
 import { validateRecord } from './validate-record.ts'
 import { isObject } from './record-checks.ts'
-import { convertToUtf8 } from './encoding.ts'
+import { createDecoder, INVALID_BYTES } from '../decode-text.ts'
 
 /** The size limit of a record is high, because the bootstrap entries of a log can be large. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
@@ -53,6 +56,7 @@ export function* readHistory(
   const decode = ({ bytes, overhead }: Chunk): unknown => {
     if (isJson) {
       const read = readJson(bytes.toString('utf8'))
+      if ('value' in read && !isUtf8(bytes)) throw invalid(`this line ${INVALID_BYTES}`)
       if ('value' in read) return read.value
       if (bytes.includes('}\r{')) throw invalid('its lines end with CR alone: save it with LF or CRLF')
       throw invalid(read.exceedsLimit ? read.error : overhead === 0 ? CUT_LINE : INVALID_JSON)
@@ -89,7 +93,7 @@ export function* readHistory(
     number--
   }
   let isFirst = true
-  for (const part of convertToUtf8(parts)) {
+  for (const part of convertToUtf8(path, parts)) {
     if (part.length === 0) continue
     if (isFirst) {
       const format = historyFormat(part)
@@ -104,6 +108,23 @@ export function* readHistory(
   if (isFirstRecord) throw new UserError(`${path} is not a history: it is empty`)
   startRun()
   if (unmatched.replies > 0) warn(`${path}: ${describeUnmatched(unmatched.replies, unmatched.hasDropped)}`)
+}
+
+/**
+ * Converts a file with a byte order mark, as `ctl history > file` writes it in PowerShell. A file without a mark passes
+ * unchanged, because it may be MessagePack.
+ */
+function* convertToUtf8(path: string, parts: Iterable<Uint8Array>): Iterable<Uint8Array> {
+  let decoder: TextDecoder | null | undefined
+  try {
+    for (const part of parts) {
+      if (decoder === undefined) decoder = getBOMEncoding(part) === null ? null : createDecoder(part, true)
+      yield decoder === null ? part : Buffer.from(decoder.decode(part, { stream: true }))
+    }
+    decoder?.decode()
+  } catch (error) {
+    throw error instanceof TypeError ? new UserError(`${path} ${INVALID_BYTES}`) : error
+  }
 }
 
 const INVALID_JSON = 'invalid JSON: each record must be one JSON object on one line'

@@ -113,7 +113,7 @@ const AGAIN = 'Write it again with `fourtwelve probe --save FILE`'
 
 /** Never throws. The error is the text to put after the name of the file. */
 export function readProbeResult(text: string): { readonly result: SavedProbe } | { readonly error: string } {
-  const read = readJson(text.replace(/^\uFEFF/, ''))
+  const read = readJson(text)
   if ('error' in read)
     return { error: read.exceedsLimit ? `cannot be read: ${read.error}` : `is not complete JSON. ${AGAIN}` }
   const { value } = read

@@ -27,7 +27,7 @@ export async function chooseTls(
     throw new UserError('--tls-cert and --tls-key go together: use both, or only --tls for a self-signed certificate')
   }
   const read = (file: string): string => {
-    const text = readText(file)
+    const text = readText(file, undefined, 'replace')
     if ('error' in text) throw new UserError(`${file} cannot be read: ${text.error}`)
     return text.text
   }
