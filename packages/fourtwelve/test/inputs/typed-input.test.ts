@@ -53,6 +53,7 @@ test.each([
   [CLEAN.replaceAll(' ', '\u00A0'), /no-break space/],
   [CLEAN.replace('  ', '\u00A0 '), /a\.yaml:3:1: .*no-break space/],
   [CLEAN.replaceAll('\n', '\r'), /CR alone/],
+  [`# A comment\rlag: 1s\n${CLEAN}`, /a\.yaml:1:12: .*CR alone/],
 ])('the error for the pasted scenario %j names the cause', async (text, cause) => {
   expect(await command(['run', 'a.yaml'], { files: { 'a.yaml': text } })).toMatchObject({
     code: 4,

@@ -74,7 +74,6 @@ export const NO_BREAK_SPACE: RegExp = /[\u00A0\u2007\u202F]/
 
 /** Explains a syntax error by a character of its line that the parser does not name. Returns null if there is none. */
 export function explainLine(line: string): string | null {
-  if (/\r(?!\n|$)/.test(line)) return 'the lines end with CR alone: save the file with LF or CRLF'
   if (/^(?:```|~~~)/.test(line)) return 'this is a code fence of Markdown: keep only the lines between the fences'
   return NO_BREAK_SPACE.test(line) ? 'this line has a no-break space: replace it with an ordinary one' : null
 }

@@ -51,6 +51,9 @@ export function readYaml(text: string): ReadYaml {
   }
   const lines = lineStarts(text)
   const problemAt = (offset: number, message: string): SyntaxProblem => ({ ...placeAt(lines, offset), message })
+  // The parser does not end a line at CR, so a comment would hide the lines after it.
+  const loneCr = text.search(/\r[^\r\n]/)
+  if (loneCr >= 0) return { problems: [problemAt(loneCr, 'this line ends with CR alone: save it with LF or CRLF')] }
   const [first, second] = readYamlDocuments(text, { schema: 'core' })
   if (first === undefined) return { problems: [problemAt(0, 'empty document')] }
   if ('excess' in first) return { problems: [problemAt(first.offset, first.excess)] }
