@@ -9,6 +9,9 @@ export async function launch(argv: readonly string[], compileCache?: string): Pr
   // would make their code coverage imprecise.
   const env = { ...process.env }
   if (compileCache !== undefined) process.env['NODE_COMPILE_CACHE'] ??= compileCache
+  // Node.js ignores SIGXFSZ, so that a write beyond `ulimit -f` is an error instead of a crash. Without this listener,
+  // `write-file-atomic` would restore the signal's default action.
+  process.on('SIGXFSZ', () => undefined)
   const isServing = argv[0] === 'serve' && !argv.includes('--help') && !argv.includes('-h')
   const endUnused = isServing ? await startFirstThread() : null
   try {

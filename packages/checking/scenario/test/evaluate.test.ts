@@ -63,7 +63,7 @@ describe('an expectation', () => {
     ],
     ['servedBy', 'n1', 'n0', 'n0 to serve it, but n1 did'],
     ['forwarded', true, false, 'it to be not forwarded, but it was forwarded (write)'],
-    ['forwarded', 'write', 'rpc', 'it to be forwarded (rpc), but it was forwarded (write)'],
+    ['forwarded', 'write', 'rpc', 'the cause of the forwarding to be "rpc", got "write"'],
     ['after', 2000, 3000, 'a duration of at least 3ms, got 2ms'],
     ['within', 2000, 1000, 'a duration of at most 1ms, got 2ms'],
   ])('of %s accepts %j, and explains why %j is not met', (key, met, unmet, message) => {

@@ -6,7 +6,7 @@
 import { createDir, replaceFile } from '@fourtwelve/files'
 import type { RunningCluster } from '@fourtwelve/test-cluster'
 import { systemError, UserError } from '@fourtwelve/text'
-import { statSync } from 'node:fs'
+import { lstatSync, rmSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 /** Programs depend on these keys. */
@@ -59,6 +59,9 @@ export function toReady(
 export function writeReadyFile(path: string, ready: Ready): void {
   checkReadyFile(path)
   try {
+    // `replaceFile` follows a link and keeps the owner, and either could give the root token to another user.
+    const earlier = lstatSync(path, { throwIfNoEntry: false })
+    if (earlier?.isSymbolicLink() === true || earlier?.uid !== (process.getuid?.() ?? 0)) rmSync(path, { force: true })
     replaceFile(path, `${JSON.stringify(ready, null, 2)}\n`, 0o600)
   } catch (error) {
     throw new UserError(`--ready-file ${path} cannot be written: ${systemError(error)}`)

@@ -33,7 +33,7 @@ import { checkHeap, createFullHeapError, isHeapNearlyFull } from './check-heap.t
 import { delayClients, isAppliedLive, listNotApplied } from './live-delays.ts'
 import { addSchedule, BACKLOG_MAX } from './live-schedule.ts'
 import { watchQueues } from './node-queues.ts'
-import { countAffordableConnections, namesOpenFiles, OPEN_FILES_WARNING } from './open-files.ts'
+import { countAffordableConnections } from './open-files.ts'
 import { isDistorted, timeJob, watchStalls, type TimedJob } from './stalls.ts'
 
 const RECORDS_PER_HEAP_CHECK = 256
@@ -170,7 +170,6 @@ export async function runLive(
 
 /** Turns an error that is due to a limit of this machine into a UserError. */
 function explainError(error: unknown): unknown {
-  if (namesOpenFiles(error)) return new UserError(OPEN_FILES_WARNING)
   if (String(error).includes('JS heap out of memory')) return createFullHeapError()
   return error instanceof DataDirError ? new UserError(error.message) : error
 }

@@ -1,24 +1,20 @@
 /** Keeps a live run within this process's limit on open files, and detects when the run has reached that limit. */
 
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { readFilesMax } from '@fourtwelve/live/open-files'
+import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
 
 /** The process and each node's thread need up to this many files besides the connections of the clients. */
 const RESERVED_FILES = { process: 64, node: 16 }
 /** A process that cannot open this many further files counts as being at its limit. */
 const SPARE_FILES_MIN = 16
-/** The limit on open files is read only on Linux. Elsewhere, this default of macOS is assumed. */
-const ASSUMED_FILES_MAX = 10_240
-const LIMITS_FILE = '/proc/self/limits'
 
 export const OPEN_FILES_WARNING =
   'This machine could not keep up, because the run needs more open files than `ulimit -Hn` allows. Raise that limit.'
 
 /** Returns how many connections fit beside the nodes. Both ends of a connection are open files of this process. */
 export function countAffordableConnections(nodes: number): number {
-  const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, 'utf8') : ''
-  const files = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? ASSUMED_FILES_MAX)
-  return Math.max(1, Math.floor((files - RESERVED_FILES.process - nodes * RESERVED_FILES.node) / 2))
+  return Math.max(1, Math.floor((readFilesMax() - RESERVED_FILES.process - nodes * RESERVED_FILES.node) / 2))
 }
 
 export const namesOpenFiles = (error: unknown): boolean => /\bE[MN]FILE\b|Too many open files/.test(String(error))

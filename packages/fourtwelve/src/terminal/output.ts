@@ -1,6 +1,7 @@
 /** Colors and progress on a terminal. */
 
 import { PLAIN, showControlCharacters, type Paint, type TextStyle } from '@fourtwelve/text'
+import { WriteStream } from 'node:tty'
 import type { Io, Output } from './io.ts'
 
 const CSI = '\u001B['
@@ -21,11 +22,10 @@ export const guardOutput = (output: Output): Output => ({
     ),
 })
 
-/** NO_COLOR disables colors, FORCE_COLOR enables them. Otherwise only terminals get them, and not in CI. */
+/** Node.js decides whether a terminal has colors. A pipe or a file gets colors only if FORCE_COLOR asks for them. */
 export function textStyle({ isTerminal, columns, controlPrefix = CSI }: Output, env: Io['env']): TextStyle {
-  const isSet = (name: string): boolean => (env[name] ?? '') !== ''
-  const hasColors = isSet('FORCE_COLOR') || (isTerminal && env['TERM'] !== 'dumb' && !isSet('CI'))
-  if (!hasColors || isSet('NO_COLOR')) return { ...PLAIN, columns }
+  const hasColors = (isTerminal || Boolean(env['FORCE_COLOR'])) && WriteStream.prototype.hasColors(env)
+  if (!hasColors) return { ...PLAIN, columns }
   const paint = (on: number, off: number): Paint => {
     const [start, end] = [`${controlPrefix}${on}m`, `${controlPrefix}${off}m`]
     return (text) => start + text.replaceAll(end, end + start) + end

@@ -2,10 +2,9 @@
  * Writes the result files of commands.
  *
  * Invariants:
- * - Until `close`, the path has the earlier file or nothing. Neither a write error nor a signal such as Ctrl-C leaves
- *   a half-written file. SIGKILL during `close` can, if the file is new or is overwritten in place.
- * - A file that is replaced keeps its links, mode and owner. If a new file cannot preserve those, the existing file is
- *   overwritten in place.
+ * - Until `close`, the content is in a temporary file, and the path has the earlier file or nothing. Neither a write
+ *   error nor a signal such as Ctrl-C leaves a half-written file. SIGKILL during `close` can.
+ * - An earlier file is overwritten in place, so it keeps its links, mode and owner, and may be mounted into a container.
  * - A device, a pipe or this process's standard output gets the content as it is written, without waiting for `close`.
  */
 
@@ -15,18 +14,15 @@ import {
   accessSync,
   closeSync,
   constants,
-  fchmodSync,
-  fchownSync,
   fstatSync,
   lstatSync,
   openSync,
   readSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
   truncateSync,
-  writeSync,
+  writeFileSync,
   type BigIntStats,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -34,29 +30,14 @@ import { dirname, join, sep } from 'node:path'
 import type { TextSink } from './io.ts'
 import { holdSignals } from './signals.ts'
 
-/**
- * The size of the write buffer, in UTF-16 units for text and in bytes otherwise. Writes are buffered, because a history
- * file has millions of short lines.
- */
-const BUFFER_LENGTH = 65_536
-/**
- * The maximum amount of content that is held in memory until the file is closed. Anything more goes to a temporary
- * file.
- */
-const IN_MEMORY_BYTES_MAX = 4 * 2 ** 20
-
-/**
- * Writes all bytes to a file descriptor. The loop is needed because a nearly full disk accepts part of a write, and
- * reports the error only at the next write.
- */
-export function writeAll(file: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at)
-}
+/** Writes are collected up to this size, because a history file has millions of short lines. */
+const BUFFER_BYTES = 65_536
 
 interface Target {
-  put(bytes: Uint8Array): void
-  complete(): void
-  release(): void
+  /** The descriptor that gets the content as it is written. */
+  readonly file: number
+  complete?(): void
+  release?(): void
 }
 
 export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSink {
@@ -67,24 +48,21 @@ export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSi
   } catch (error) {
     throw toUserError(error)
   }
-  let buffer = ''
   let parts: Uint8Array[] = []
-  let partsLength = 0
+  let length = 0
   let failure: UserError | null = null
   let isOpen = true
   const release = (): void => {
-    if (isOpen) target.release()
+    if (isOpen) target.release?.()
     isOpen = false
   }
   const flush = (isLast = false): void => {
-    const [text, bytes] = [Buffer.from(buffer, 'utf8'), Buffer.concat(parts)]
-    buffer = ''
+    const bytes = Buffer.concat(parts)
     parts = []
-    partsLength = 0
+    length = 0
     try {
-      target.put(text)
-      target.put(bytes)
-      if (isLast) target.complete()
+      writeFileSync(target.file, bytes)
+      if (isLast) target.complete?.()
     } catch (error) {
       release()
       failure = toUserError(error)
@@ -94,16 +72,10 @@ export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSi
   return {
     write(part) {
       if (failure !== null) throw failure
-      if (typeof part === 'string') {
-        // Text and bytes have separate buffers, so flush the bytes first to keep the order of the writes.
-        if (parts.length > 0) flush()
-        buffer += part
-      } else {
-        if (buffer !== '') flush()
-        parts.push(part)
-        partsLength += part.length
-      }
-      if (buffer.length + partsLength >= BUFFER_LENGTH) flush()
+      const bytes = typeof part === 'string' ? Buffer.from(part) : part
+      parts.push(bytes)
+      length += bytes.length
+      if (length >= BUFFER_BYTES) flush()
     },
     close() {
       if (isOpen) flush(true)
@@ -132,8 +104,7 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
   const stream = existing?.isFile() === true ? STREAMS.find((file) => isSameFile(file, existing)) : undefined
   // If stdout or stderr is redirected to this file, write to that descriptor. Opening the file again would erase what
   // the command has printed.
-  if (stream !== undefined)
-    return { put: (bytes) => writeAll(stream, bytes), complete: () => undefined, release: () => undefined }
+  if (stream !== undefined) return { file: stream }
   if (existing?.isFile() === true && flags === 'w') {
     accessSync(path, constants.W_OK)
     const real = dirname(realpathSync(path))
@@ -142,7 +113,7 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
   // A device or a pipe is opened directly. For any other path that gets here, such as a directory, `openSync` throws
   // the appropriate error.
   const file = openSync(path, flags)
-  return { put: (bytes) => writeAll(file, bytes), complete: () => undefined, release: () => closeSync(file) }
+  return { file, release: () => closeSync(file) }
 }
 
 /** The file descriptors of standard output and standard error. */
@@ -154,89 +125,34 @@ function isSameFile(file: number, { dev, ino }: BigIntStats): boolean {
 }
 
 /**
- * Replaces an existing file atomically, by writing a temporary file and renaming it. Returns false if that is
- * impossible, for example if the file has other hard links or is mounted into a container.
+ * Holds the content in a temporary file until it is complete. That file is unlinked at once, so that the operating
+ * system frees it when the process ends, even after SIGKILL.
  */
-function replaceFile(path: string, fill: (file: number) => void): boolean {
-  const earlier = statSync(path, { ...STAT_OPTIONS, throwIfNoEntry: false })
-  if (earlier?.nlink !== 1n) return false
-  const real = realpathSync(path)
-  if (dirError(dirname(real)) !== null) return false
-  const sibling = join(dirname(real), `.fourtwelve-${crypto.randomUUID()}`)
-  const file = openSync(sibling, 'wx', 0o600)
-  try {
-    fill(file)
-    try {
-      fchownSync(file, Number(earlier.uid), Number(earlier.gid))
-      fchmodSync(file, Number(earlier.mode))
-      renameSync(sibling, real)
-      return true
-    } catch {
-      return false
-    }
-  } finally {
-    closeSync(file)
-    rmSync(sibling, { force: true })
-  }
-}
-
 function holdContent(path: string, flags: 'w' | 'wx', directory: string): Target {
-  let held: Uint8Array[] = []
-  let heldBytes = 0
-  let overflow: number | null = null
-  return {
-    put(bytes) {
-      held.push(bytes)
-      heldBytes += bytes.length
-      if (heldBytes <= IN_MEMORY_BYTES_MAX) return
-      overflow ??= openNameless(directory)
-      writeAll(overflow, Buffer.concat(held))
-      held = []
-      heldBytes = 0
-    },
-    complete() {
-      holdSignals()
-      const fill = (file: number): void => {
-        if (overflow !== null) copyContent(overflow, file)
-        writeAll(file, Buffer.concat(held))
-      }
-      if (flags === 'w' && replaceFile(path, fill)) return
-      const file = openSync(path, flags)
-      try {
-        try {
-          fill(file)
-        } finally {
-          closeSync(file)
-        }
-      } catch (error) {
-        // Discard the partial content. A symbolic link is not deleted, because it may be a system link such as
-        // /dev/stdout, so its target is emptied instead.
-        if (lstatSync(path).isFile()) rmSync(path)
-        else truncateSync(path)
-        throw error
-      }
-    },
-    release() {
-      if (overflow !== null) closeSync(overflow)
-    },
-  }
+  const temporary = join(directory, `.fourtwelve-${crypto.randomUUID()}`)
+  const file = openSync(temporary, 'wx+', 0o600)
+  rmSync(temporary)
+  return { file, complete: () => copyContent(file, path, flags), release: () => closeSync(file) }
 }
 
-/**
- * Opens a temporary file and unlinks it at once, so that the operating system frees it when the process ends, even
- * after SIGKILL.
- */
-function openNameless(directory: string): number {
-  const path = join(directory, `.fourtwelve-${crypto.randomUUID()}`)
-  const file = openSync(path, 'wx+', 0o600)
-  rmSync(path)
-  return file
-}
-
-function copyContent(from: number, to: number): void {
-  const chunk = Buffer.allocUnsafe(IN_MEMORY_BYTES_MAX)
-  for (let at = 0, length = 1; length > 0; at += length) {
-    length = readSync(from, chunk, 0, chunk.length, at)
-    writeAll(to, chunk.subarray(0, length))
+function copyContent(from: number, path: string, flags: 'w' | 'wx'): void {
+  holdSignals()
+  const to = openSync(path, flags)
+  try {
+    try {
+      const chunk = Buffer.allocUnsafe(BUFFER_BYTES)
+      for (let at = 0, length = 1; length > 0; at += length) {
+        length = readSync(from, chunk, 0, chunk.length, at)
+        writeFileSync(to, chunk.subarray(0, length))
+      }
+    } finally {
+      closeSync(to)
+    }
+  } catch (error) {
+    // Discard the partial content. A symbolic link is not deleted, because it may be a system link such as
+    // /dev/stdout, so its target is emptied instead.
+    if (lstatSync(path).isFile()) rmSync(path)
+    else truncateSync(path)
+    throw error
   }
 }

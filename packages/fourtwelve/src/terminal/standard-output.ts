@@ -6,10 +6,9 @@
 
 import { STAT_OPTIONS } from '@fourtwelve/files'
 import { systemError, UserError } from '@fourtwelve/text'
-import { fstatSync } from 'node:fs'
+import { fstatSync, writeFileSync } from 'node:fs'
 import { Writable } from 'node:stream'
 import type { Io } from './io.ts'
-import { writeAll } from './result-file.ts'
 
 /**
  * Returns whether the error means that the reader has closed the output, as in `fourtwelve run ... | head`. A pipe
@@ -64,7 +63,7 @@ export function openStandardOutput(): StandardOutput {
       if (failure !== null) return
       try {
         if (isCaptured(stdout)) stdout.write(text)
-        else if (isFile) return writeAll(stdout.fd, Buffer.from(text))
+        else if (isFile) return writeFileSync(stdout.fd, Buffer.from(text))
         else writeToStream(text)
         // Check for an error now instead of waiting for the callback. Until the callback runs, a failed stream would
         // buffer all further text in memory.

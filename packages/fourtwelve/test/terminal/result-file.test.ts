@@ -6,7 +6,7 @@ import { createFolder } from '../../../../test/kit/folders.ts'
 import { createFile } from '../../dist/terminal/result-file.js'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 
-test('a result that is too large for the memory appears whole, and only when it is closed', () => {
+test('a large result appears whole, and only when it is closed', () => {
   const folder = createFolder('fourtwelve-result-')
   const file = createFile(join(folder, 'a'), 'refuse')
   const parts = Array.from({ length: 100 }, (_, at) => `${at}é`.repeat(25_000))

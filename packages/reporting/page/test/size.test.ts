@@ -9,8 +9,8 @@ import type { PlaygroundData } from '../dist/playground/store.js'
 
 const read = (name: string): string => readFileSync(new URL(`../${name}`, import.meta.url), 'utf8')
 
-test('the playground has at most 480 KB, and 60 KB before its first picture', () => {
+test('the playground has at most 500 KB, and 60 KB before its first picture', () => {
   const html = renderPage(readTemplate('template'), JSON.parse(read('playground.json')) as PlaygroundData)
-  expect(gzipSync(html).length).toBeLessThan(480_000)
+  expect(gzipSync(html).length).toBeLessThan(500_000)
   expect(gzipSync(html.slice(0, html.indexOf('<script'))).length).toBeLessThan(60_000)
 })

@@ -45,6 +45,7 @@ import { startNodeThread } from './threads/node-thread.ts'
 import { createNodeThreads } from './threads/node-threads.ts'
 import { writeDisks } from './threads/write-disks.ts'
 import { createRunningTime, readRunningTime } from './machine/running-time.ts'
+import { withFilesFor } from './machine/open-files.ts'
 import { clockFrom, createSharedClock, startLag } from './machine/wall-clock.ts'
 
 export async function startLiveCluster(options: LiveOptions): Promise<LiveCluster> {
@@ -144,8 +145,10 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
   }
 
   const restart = async (id: NodeId, faults: readonly NodeCommand[]): Promise<void> => {
-    if (folder !== null && !isCreating) await checkDiskForRestart(databaseFile(folder, id))
-    await start(id)
+    await withFilesFor(1, async () => {
+      if (folder !== null && !isCreating) await checkDiskForRestart(databaseFile(folder, id))
+      await start(id)
+    })
     for (const fault of faults) await threads.of(id).send(fault)
     await threads.join([id])
   }
@@ -166,7 +169,7 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     try {
       // Start the stopped nodes with the new cluster on empty disks. A node that cannot start stays stopped.
       if (folder !== null) clearClusterDir(folder, notRunning())
-      await Promise.allSettled(notRunning().map(start))
+      await Promise.allSettled(notRunning().map((id) => withFilesFor(1, () => start(id))))
       // Reset even the nodes that have just started, so that all nodes wait for `start`.
       await Promise.all(
         own.map((id) => threads.send(id, { kind: 'reset', setup: setupOf(id) }).catch(() => killNode(id))),

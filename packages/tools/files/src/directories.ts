@@ -1,7 +1,7 @@
-/** Creates directories, replaces files, and removes temporary files at exit. */
+/** Creates directories, and removes temporary files at exit. */
 
 import { systemError, tryOr } from '@fourtwelve/text'
-import { closeSync, mkdirSync, openSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, rmdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 
 /** Creates a directory with its parents. Returns null, or the error as text that follows the path. */
@@ -79,21 +79,6 @@ const creationError = (error: unknown): string =>
 
 const kindOf = (path: string): 'directory' | 'file' | 'missing' =>
   tryOr('missing', () => (statSync(path).isDirectory() ? 'directory' : 'file'))
-
-/**
- * Replaces a file atomically, so that a reader never sees half of it, even if this process crashes. Throws the file
- * system's errors.
- */
-export function replaceFile(path: string, text: string, mode: number): void {
-  const replacement = `${path}.${process.pid}.tmp`
-  try {
-    writeFileSync(replacement, text, { mode })
-    renameSync(replacement, path)
-  } catch (error) {
-    rmSync(replacement, { force: true })
-    throw error
-  }
-}
 
 const temporary = new Set<string>()
 let isListening = false

@@ -2,7 +2,8 @@
 
 export { findAuditEntries } from './audit-entries.ts'
 export { decodeLossily, describeInvalidBytes } from './decode-text.ts'
-export { createDir, dirError, removeOnExit, replaceFile } from './directories.ts'
+export { createDir, dirError, removeOnExit } from './directories.ts'
+export { replaceFile } from './replace-file.ts'
 export {
   describeFileKind,
   explainMistake,

@@ -1,6 +1,6 @@
 /** Reads the product, the edition and the version from the name of the servers' container image. */
 
-import type { DialectName } from '@fourtwelve/protocol'
+import { isVersionAtLeast, type DialectName } from '@fourtwelve/protocol'
 import { fillDefaults, isPlaceholder } from './placeholders.ts'
 
 export interface ServerImage {
@@ -45,7 +45,10 @@ export function readTag(tag: string): string | null {
  * the cluster look safe from lag.
  */
 export const hasOpenBaoTag = (image: ServerImage | null): boolean =>
-  image?.dialect === null && image.edition === 'community' && /^2\.(?:[5-9]|\d\d)/.test(image.version ?? '')
+  image?.dialect === null &&
+  image.edition === 'community' &&
+  isVersionAtLeast(image.version ?? '', 2, 5) &&
+  !isVersionAtLeast(image.version ?? '', 3)
 
 export const isEnterpriseTag = (tag: string): boolean => /[-+_]ent\b/.test(tag)
 

@@ -1,6 +1,6 @@
 /** What a node says about itself without a token. */
 
-import { DIALECTS } from '@fourtwelve/protocol'
+import { DIALECTS, isVersionAtLeast } from '@fourtwelve/protocol'
 import { truncate } from '@fourtwelve/text'
 import { describeReply, type Endpoint, type Failure, type Timed } from './endpoint.ts'
 import { isQuotaRefusal } from './quota.ts'
@@ -63,7 +63,7 @@ export async function readServer(endpoint: Endpoint, signal: AbortSignal): Promi
   }
   return {
     // OpenBao began at 2.0, and lacks the field `enterprise`, which Vault has had since before its own 2.0.
-    product: !('enterprise' in body) && Number.parseInt(version, 10) >= 2 ? 'openbao' : 'vault',
+    product: !('enterprise' in body) && isVersionAtLeast(version, 2) ? 'openbao' : 'vault',
     version,
     isEnterprise: body['enterprise'] === true || /\+(?:ent|prem|pro)/.test(version),
     clusterId: readText(body['cluster_id']),
@@ -109,17 +109,12 @@ function namePosition({ isEnterprise }: Server, isActive: boolean): string {
   return isActive ? 'last_wal' : 'performance_standby_last_remote_wal'
 }
 
-function isAtLeast({ version }: Server, major: number, minor: number): boolean {
-  const [first = 0, second = 0] = version.split('.').map((part) => Number.parseInt(part, 10))
-  return first > major || (first === major && second >= minor)
-}
-
 /**
  * Whether a standby is expected to serve reads. OpenBao's do since 2.5. No status endpoint shows whether that is
  * disabled, so only `probe --write` can find out.
  */
 export const expectReads = (server: Server, status: Status): boolean =>
-  server.product === 'openbao' ? isAtLeast(server, 2, 5) : status.isPerformanceStandby
+  server.product === 'openbao' ? isVersionAtLeast(server.version, 2, 5) : status.isPerformanceStandby
 
 export const nameServer = ({ product, version }: Pick<Server, 'product' | 'version'>): string =>
   `${DIALECTS[product].product} ${version}`.trimEnd()

@@ -1,7 +1,7 @@
 /** What the jobs of one or more runs did, and the figures that compare mitigations. */
 
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
-import { isReadMethod, micros, sumBy, type Micros } from '@fourtwelve/protocol'
+import { findPercentile, isReadMethod, micros, rankPercentile, sumBy, type Micros } from '@fourtwelve/protocol'
 import {
   findUnmetByBoth,
   isUncheckedStep,
@@ -265,20 +265,18 @@ export const missedHandOverInterval = (totals: JobTotals): Interval =>
 
 /** Returns the time within which `percent` of all jobs finish, or null if too many fail for that. */
 export function jobTime({ times, jobs, strata }: JobTotals, percent: number): Micros | null {
-  if (strata === undefined) return times[rankOf(percent, jobs)] ?? null
+  if (strata === undefined) return times[rankPercentile(percent, jobs) - 1] ?? null
   const weighted = strata.flatMap(({ weight, totals }) =>
     totals.times.map((time) => ({ time, weight: weight / totals.jobs })),
   )
-  let done = 0
+  // The sum starts slightly above 0, so that its rounding errors cannot keep it below a share that it has reached.
+  let done = 1e-9
   return weighted.sort((a, b) => a.time - b.time).find(({ weight }) => (done += weight) >= percent / 100)?.time ?? null
 }
 
 /** Returns a percentile of the measured lag, or null if no standby applied a write. */
 export const measuredLag = ({ lags }: JobTotals, percent: number): Micros | null =>
-  lags[rankOf(percent, lags.length)] ?? null
-
-/** The position of a percentile in a sorted list, by the nearest rank. */
-const rankOf = (percent: number, length: number): number => Math.max(1, Math.ceil((percent / 100) * length)) - 1
+  findPercentile(lags, percent) ?? null
 
 /** The 97.5th percentile of the standard normal distribution. */
 const Z = 1.959964

@@ -129,15 +129,15 @@ function checkServed({ servedBy, forwarded }: ReplyExpectation, served: ServeInf
   const isExpected =
     forwarded === null || (typeof forwarded === 'boolean' ? forwarded === isForwarded : forwarded === served.forwarded)
   const wanted = typeof forwarded === 'string' ? `forwarded (${forwarded})` : forwarded ? 'forwarded' : 'not forwarded'
+  const mismatch =
+    typeof forwarded === 'string' && isForwarded
+      ? `expected the cause of the forwarding to be "${forwarded}", got "${served.forwarded}"`
+      : `expected it to be ${wanted}, but it was ${isForwarded ? `forwarded (${served.forwarded})` : 'not forwarded'}`
   return [
     ...(servedBy === null || servedBy === served.servedBy
       ? []
       : [`expected ${servedBy} to serve it, but ${served.servedBy} did`]),
-    ...(isExpected
-      ? []
-      : [
-          `expected it to be ${wanted}, but it was ${isForwarded ? `forwarded (${served.forwarded})` : 'not forwarded'}`,
-        ]),
+    ...(isExpected ? [] : [mismatch]),
   ]
 }
 

@@ -4,6 +4,7 @@
  * deterministic.
  */
 
+import { findPercentile } from '@fourtwelve/protocol'
 import type { Aggregate } from '../model/metric-expression.ts'
 
 /** The maximum number of values that are kept. Each takes 8 bytes. */
@@ -54,15 +55,9 @@ export class Latencies {
       case 'max':
         return this.#max
       case 'med':
-        return this.#percentile(50)
+        return findPercentile(this.sorted(), 50) ?? 0
       case 'percentile':
-        return this.#percentile(aggregate.percent)
+        return findPercentile(this.sorted(), aggregate.percent) ?? 0
     }
-  }
-
-  /** Computes a percentile by the nearest-rank method. */
-  #percentile(percent: number): number {
-    const sorted = this.sorted()
-    return sorted[Math.max(1, Math.ceil((percent / 100) * sorted.length)) - 1] ?? 0
   }
 }

@@ -3,7 +3,7 @@
  * docs/guides/compare.md#versions has the sources.
  */
 
-import { dialectOf, type DialectName, type ServerConfig } from '@fourtwelve/protocol'
+import { dialectOf, isVersionAtLeast, parseVersion, type DialectName, type ServerConfig } from '@fourtwelve/protocol'
 import type { Situation } from './scenario.ts'
 
 /**
@@ -33,22 +33,12 @@ export interface Servers {
 }
 
 /**
- * Parses a version such as `2.6.2`, `v2.6` or `1.18.5+ent` into its major, minor and patch numbers. Returns null if the
- * text does not begin with a version.
- */
-export function parseVersion(text: string): readonly number[] | null {
-  const match = /^v?(\d+)\.(\d+)(?:\.(\d+))?/.exec(text)
-  return match === null ? null : [match[1], match[2], match[3] ?? 0].map(Number)
-}
-
-/**
  * Returns whether `version` is older than `than`. It returns false if `version` cannot be parsed, and treats a
  * prerelease like its release.
  */
 export function isOlder(version: string, than: string): boolean {
-  const other = parseVersion(than) ?? []
-  const differences = (parseVersion(version) ?? []).map((part, at) => part - (other[at] ?? 0))
-  return (differences.find((difference) => difference !== 0) ?? 0) < 0
+  const other = parseVersion(than)
+  return other !== null && parseVersion(version) !== null && !isVersionAtLeast(version, ...other)
 }
 
 /**

@@ -4,22 +4,19 @@ import type { ServerConfig } from '@fourtwelve/protocol'
 import { exactJson } from '@fourtwelve/text'
 import { fitToVersion } from '../interpret/fit-to-version.ts'
 import type { Scenario } from '../model/scenario.ts'
-import { isCommunity, isTooOld, nameServers, parseVersion } from '../model/versions.ts'
+import { isCommunity, isTooOld, nameServers } from '../model/versions.ts'
 import type { Finding } from '../problems/problem.ts'
 
 const HEADERS = 'X-Vault-Index and the headers that ask for forwarding'
 
-/** Warns if a scenario uses a feature that its version lacks, or if that version cannot be read. */
+/** Warns if a scenario uses a feature that its version lacks. */
 export function findIgnoredFeatures(scenario: Scenario): readonly Finding[] {
   const message = describeIgnored(scenario)
   return message === null ? [] : [{ path: ['server', 'version'], at: 'value', message, suggestion: null }]
 }
 
 function describeIgnored(scenario: Scenario): string | null {
-  const version = scenario.situation?.version
-  if (version === undefined) return null
-  if (parseVersion(version) === null)
-    return `"${version}" is no version number, so all features are simulated: write it as in 1.15.2+ent`
+  if (scenario.situation?.version === undefined) return null
   const fitted = fitToVersion(scenario)
   const listUses = ({ server, clients, steps }: Scenario): string => exactJson([server.listener, clients, steps])
   if (listUses(fitted) !== listUses(scenario))

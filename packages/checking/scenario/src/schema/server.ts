@@ -10,6 +10,7 @@ import {
   FALLBACK_BEHAVIORS,
   formatDuration,
   micros,
+  parseVersion,
   SWITCHES,
   UNAUTHENTICATED_ACCESS,
   type DialectName,
@@ -163,10 +164,12 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     ),
   version: z
     .string()
-    .min(1)
+    .refine((version) => parseVersion(version) !== null, {
+      error: ({ input }) => `must be a version number such as 1.19.0+ent, not ${JSON.stringify(input)}`,
+    })
     .optional()
     .describe(
-      'The server version that sys/health reports, as a quoted string. A scenario runs without the features that this version lacks.',
+      'The server version that sys/health reports, as a quoted string such as "1.19.0+ent". A scenario runs without the features that this version lacks.',
     ),
 }
 

@@ -8,11 +8,12 @@
  * - A file runs once in a thread, whether this module loads it or Node does.
  */
 
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync } from 'node:fs'
 import { createRequire, Module } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
+import writeFileAtomic from 'write-file-atomic'
 
 const CHECKSUM_BYTES = 4
 const KEEP_AFTER_MS = 2_000
@@ -89,23 +90,17 @@ function readCache(file: string, computeChecksum: ComputeChecksum): Buffer | und
   }
 }
 
-/** Writes a temporary file and renames it, because other threads and processes may use the cache at the same time. */
+/** Writes the cache atomically, because other threads and processes may use it at the same time. */
 function writeCache(file: string, script: Script, computeChecksum: ComputeChecksum): void {
-  const unfinished = `${file}.${process.pid}-${Math.random()}`
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o755 })
-    // The file is created first, so that a read-only installation does not serialize the code in vain at each start.
-    writeFileSync(unfinished, '', { flag: 'wx', mode: 0o644 })
-  } catch {
-    return
-  }
-  try {
+    // The permission is checked first, so that a read-only installation does not serialize the code at each start.
+    accessSync(dirname(file), constants.W_OK)
     const code = script.createCachedData()
     const checksum = Buffer.alloc(CHECKSUM_BYTES)
     checksum.writeUInt32BE(computeChecksum(code))
-    writeFileSync(unfinished, Buffer.concat([checksum, code]))
-    renameSync(unfinished, file)
+    writeFileAtomic.sync(file, Buffer.concat([checksum, code]), { mode: 0o644, fsync: false })
   } catch {
-    rmSync(unfinished, { force: true })
+    // Without a cache, the next start only takes longer.
   }
 }

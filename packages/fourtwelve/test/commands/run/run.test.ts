@@ -332,13 +332,18 @@ describe('colors', () => {
   const hasColors = async (isTerminal: boolean, env: Record<string, string>): Promise<boolean> =>
     (await command(['run', 'a.yaml'], { files, isTerminal, env })).out.includes('\u001b[')
 
-  it('are only for terminals, except with FORCE_COLOR', async () => {
-    expect(await hasColors(true, {})).toBe(true)
-    expect(await hasColors(false, {})).toBe(false)
-    expect(await hasColors(true, { CI: 'true' })).toBe(false)
-    expect(await hasColors(true, { TERM: 'dumb' })).toBe(false)
-    expect(await hasColors(false, { FORCE_COLOR: '1' })).toBe(true)
-    expect(await hasColors(true, { NO_COLOR: '1', FORCE_COLOR: '1' })).toBe(false)
+  it.each<[boolean, Record<string, string>, boolean]>([
+    [true, {}, true],
+    [true, { TERM: 'dumb' }, false],
+    [true, { NO_COLOR: '1' }, false],
+    [true, { FORCE_COLOR: '0' }, false],
+    [false, {}, false],
+    [false, { CI: 'true', GITHUB_ACTIONS: 'true' }, false],
+    [false, { FORCE_COLOR: '1' }, true],
+    [false, { FORCE_COLOR: '0' }, false],
+    [false, { FORCE_COLOR: '' }, false],
+  ])('on a terminal (%s) with %o: %s', async (isTerminal, env, expected) => {
+    expect(await hasColors(isTerminal, { TERM: 'xterm-256color', ...env })).toBe(expected)
   })
 })
 

@@ -4,6 +4,7 @@ import { listMitigations, tryMitigation } from '@fourtwelve/comparison'
 import { interpretScenario, parseScenario, parseServeConfig } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
 import { loadRun } from '../../../dist/inputs/load-run.js'
+import { command } from '../../memory-io.ts'
 import { NO_WRONG_JOBS, runJson, writeLogins } from './files.ts'
 
 const writeJobs = (keys: string, preset = 'go') =>
@@ -87,12 +88,28 @@ test.each(['read-your-writes', 'read-your-writes-retry-5', 'agent-retry'])(
   },
 )
 
-test.each([
-  ['version: Vault v1.9.4', 'is no version number'],
-  [
-    'version: 1.9.4+ent, replication: { allow_forwarding_via_token: new_token }',
-    'allow_forwarding_via_token has no effect',
-  ],
-])('a server with %s gets a warning', async (keys, warning) => {
-  expect((await runJson(writeJobs(`server: { ${keys} }`))).err).toContain(warning)
+test('a setting that the version lacks gets a warning', async () => {
+  const keys = 'version: 1.9.4+ent, replication: { allow_forwarding_via_token: new_token }'
+  expect((await runJson(writeJobs(`server: { ${keys} }`))).err).toContain('allow_forwarding_via_token has no effect')
 })
+
+test('a version with a leading v behaves like the same version without it', async () => {
+  const text = `server: { version: v1.19.0+ent }
+steps:
+  - { post: auth/token/create, node: standby, body: { policies: [default] }, expect: { forwarded: rpc } }
+  - { get: sys/health, node: active, expect: { body: { removed_from_cluster: false } } }
+  - { get: sys/ha-status, node: active, expect: { body: { data.nodes.0.version: 1.19.0 } } }`
+  expect((await command(['run', 'a.yaml'], { files: { 'a.yaml': text } })).code).toBe(0)
+})
+
+test.each([['run latest.yaml'], ['run a.yaml --set server.version=latest'], ['serve --set server.version=latest']])(
+  '%s refuses a version that is no number',
+  async (words) => {
+    const files = { 'a.yaml': writeJobs(''), 'latest.yaml': writeJobs('server: { version: latest }') }
+    const { code, err } = await command(words.split(' '), { files })
+    expect([code, err]).toEqual([
+      4,
+      expect.stringContaining('must be a version number such as 1.19.0+ent, not "latest"'),
+    ])
+  },
+)

@@ -4,9 +4,10 @@
  */
 
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import writeFileAtomic from 'write-file-atomic'
 
 export const PAGE_FOLDER: string = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -67,13 +68,8 @@ function hasChangedSince(time: number, path: string): boolean {
   return status === undefined || Math.floor(status.ctimeMs) > time
 }
 
-/**
- * Writes a file atomically, by writing a temporary file and renaming it, because other processes may read or write the
- * file at the same time.
- */
+/** Writes a file atomically, because other processes may read or write the file at the same time. */
 export function writeWhole(path: string, text: string): void {
-  const unfinished = `${path}.${process.pid}`
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(unfinished, text)
-  renameSync(unfinished, path)
+  writeFileAtomic.sync(path, text)
 }

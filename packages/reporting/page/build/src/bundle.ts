@@ -10,20 +10,12 @@ export interface Bundle {
   readonly files: readonly string[]
 }
 
-const SCHEMA_GENERATOR = /zod.*(?:json-schema-processors|to-json-schema)/
-
-/**
- * A Vite plugin that removes the descriptions of scenario keys and zod's JSON Schema generator from the bundle. No page
- * generates the JSON Schema, so they would only add to its size.
- */
-const withoutJsonSchema: Plugin = {
-  name: 'without-json-schema',
+/** This Vite plugin removes the descriptions of scenario keys, which only the JSON Schema and the manual show. */
+const withoutKeyDescriptions: Plugin = {
+  name: 'without-key-descriptions',
   transform: {
-    filter: { id: [/scenario.dist.schema./, SCHEMA_GENERATOR] },
-    handler: (code, id) =>
-      SCHEMA_GENERATOR.test(id)
-        ? Array.from(code.matchAll(/^export (?:const|function) (\w+)/gm), ([, name]) => `export let ${name}`).join('\n')
-        : code.replaceAll(/\.describe\((?:'(?:[^'\\\n]|\\.)*'|"[^"\\\n]*")\)/g, ''),
+    filter: { id: /scenario.dist.schema./ },
+    handler: (code) => code.replaceAll(/\.describe\((?:'(?:[^'\\\n]|\\.)*'|"[^"\\\n]*")\)/g, ''),
   },
 }
 
@@ -59,29 +51,6 @@ const withoutYamlWriter: Plugin = {
   },
 }
 
-/**
- * This Vite plugin removes the parts of zod that no scenario needs, but that a bundler must keep because every schema
- * refers to them.
- */
-const withoutUnusedZod: Plugin = {
-  name: 'without-unused-zod',
-  transform: {
-    filter: { id: /zod.v4.classic.schemas\.js/ },
-    handler: (code) =>
-      code
-        // Zod has deprecated methods such as `z.string().ipv4()`. Their replacements, such as `z.ipv4()`, stay.
-        .replaceAll(/^ {4}\w+\(params\) \{\s+return this\.check\(core\._\w+\(Zod\w+, params\)\);\s+\},/gm, '')
-        // No schema uses these methods.
-        .replaceAll(/^ {4}(?:and|catch|prefault|multipleOf|step|lowercase|uppercase|slugify)\(.*\n.*\n {4}\},/gm, '')
-        // The pages only parse, and only synchronously.
-        .replaceAll(/^ {4}(?:async )?(?:\w*(?:[eE]ncode|[dD]ecode|Async)|validate)\b.*\n.*\n {4}\},/gm, '')
-        // The memoizer only serves recursive schemas, and no schema is recursive.
-        .replace('core.config({ memoizer: core.memoizer() })', '')
-        // Zod's compiler needs `eval`, which the Content Security Policy of the pages forbids.
-        .replace('core.$ZodObjectJIT.', 'core.$ZodObject.'),
-  },
-}
-
 const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
@@ -104,14 +73,7 @@ export async function bundle(
     configFile: false,
     logLevel: 'error',
     root: dirname(entry),
-    plugins: [
-      withoutJsonSchema,
-      withoutHelp,
-      !keepsFaultHelp && withoutFaultHelp,
-      withoutYamlWriter,
-      withoutUnusedZod,
-      listInputs,
-    ],
+    plugins: [withoutKeyDescriptions, withoutHelp, !keepsFaultHelp && withoutFaultHelp, withoutYamlWriter, listInputs],
     build: { write: false, target: 'es2022', lib: { entry, formats: ['iife'], name: 'fourtwelve' } },
   })
   const [result] = [built].flat()

@@ -3,6 +3,7 @@
  * times are in milliseconds.
  */
 
+import { findPercentile } from '@fourtwelve/protocol'
 import { appliedTime, listMissedWrites, type RecordedJob, type Recording } from '../recording/recording.ts'
 
 const ENTRIES_MEASURED = 50
@@ -20,7 +21,7 @@ export function measureLag(recording: Recording, stated: number): number {
       ? [Math.max(0, ...nodes.map((node) => (appliedTime(recording, node, firstIndex + at) ?? time) - time))]
       : [],
   )
-  return Math.max(stated, lags.toSorted((a, b) => a - b)[lags.length >> 1] ?? 0)
+  return Math.max(stated, findPercentile(Float64Array.from(lags).sort(), 50) ?? 0)
 }
 
 /**

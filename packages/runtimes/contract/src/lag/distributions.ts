@@ -8,7 +8,15 @@
  * stream.
  */
 
-import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
+import {
+  findPercentile,
+  formatDuration,
+  micros,
+  seconds,
+  type JsonObject,
+  type JsonValue,
+  type Micros,
+} from '@fourtwelve/protocol'
 import { exp, ln, normalQuantile, normalTail } from '../math/exact-math.ts'
 
 export interface Random {
@@ -156,7 +164,7 @@ export const DISTRIBUTIONS: { readonly [D in DistributionName]: DistributionSpec
     parameters: { values: { kind: 'trace' } },
     quantile({ values }) {
       const sorted = Float64Array.from(values).sort()
-      return (p) => sorted[Math.max(0, Math.ceil(p * sorted.length) - 1)] ?? 0
+      return (p) => findPercentile(sorted, 100 * p) ?? 0
     },
     sequence({ values }) {
       let at = 0

@@ -4,6 +4,7 @@
  */
 
 import { SHARE_ENV, Worker } from 'node:worker_threads'
+import { hasFilesFor } from '../machine/open-files.ts'
 import { realTime } from '../machine/real-time.ts'
 
 export interface Thread {
@@ -29,8 +30,12 @@ const startThread = (entry: URL): Thread => ({
   entry: entry.href,
 })
 
-/** Starts threads for `takeThread`, until there are `count` of them or SPARES_MAX. */
+/**
+ * Starts threads for `takeThread`, until there are `count` of them or SPARES_MAX. Starts none if they would run out of
+ * files, which the start of the cluster then reports.
+ */
 export function prepareThreads(entry: URL, count: number): void {
+  if (!hasFilesFor(count)) return
   while (listSpares(entry.href).length < Math.min(count, SPARES_MAX)) addSpare(startThread(entry))
 }
 

@@ -1,9 +1,10 @@
 /** Provides what the results of all benchmarks share: the median, and a description of the machine. */
 
+import { findPercentile } from '@fourtwelve/protocol'
 import { cpus, loadavg } from 'node:os'
 
 export const median = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
+  findPercentile(Float64Array.from(values).sort(), 50) ?? Number.NaN
 
 export interface Machine {
   readonly node: string

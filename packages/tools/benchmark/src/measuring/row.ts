@@ -1,5 +1,6 @@
 /** A row of the benchmark: what was measured, next to what, and whether that is fast enough. */
 
+import { findPercentile } from '@fourtwelve/protocol'
 import { PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { median } from './result.ts'
@@ -57,10 +58,10 @@ export function figuresOf(
   rival: readonly number[] = [],
 ): Pick<Row, 'value' | 'middleHalf' | 'rival'> {
   const sorted = own.toSorted((a, b) => a - b)
-  const at = (share: number): number => sorted[Math.round((sorted.length - 1) * share)] ?? Number.NaN
+  const at = (percent: number): number => findPercentile(sorted, percent) ?? Number.NaN
   return {
     value: median(own),
-    ...(own.length > 1 && { middleHalf: [at(0.25), at(0.75)] }),
+    ...(own.length > 1 && { middleHalf: [at(25), at(75)] }),
     ...(rival.length > 0 && { rival: median(rival) }),
   }
 }

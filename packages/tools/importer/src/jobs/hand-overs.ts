@@ -3,6 +3,7 @@
  * written.
  */
 
+import { findPercentile } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { Operation } from '../log/operation.ts'
 import type { Need } from '../reads/prerequisites.ts'
@@ -61,7 +62,7 @@ function describeKind(kind: Kind, client: Client): HandOver | null {
     write: read.action === 'login' ? write : (simulatedWriter?.kind.steps[simulatedWriter.at]?.operation ?? write),
     read: steps.find(({ follows }) => follows === wait.link)?.operation ?? read,
     jobs: gaps.length,
-    gap: waited[waited.length >> 1] ?? 0,
+    gap: findPercentile(waited, 50) ?? 0,
     logsInAfter: steps[wait.at]?.operation.action === 'login',
     isSimulated: client.writer !== null,
   }

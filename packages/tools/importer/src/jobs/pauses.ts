@@ -4,7 +4,7 @@
  * forwards the requests of a token that it does not have yet. All times are in milliseconds.
  */
 
-import { sumBy } from '@fourtwelve/protocol'
+import { findPercentile, sumBy } from '@fourtwelve/protocol'
 import { listTraits, type Job, type LoggedStep } from './job.ts'
 
 /** The most sample jobs whose pauses a client gets. With 40, each represents 2.5% of the logged jobs. */
@@ -140,7 +140,7 @@ export function drawRows(flow: LoggedPauses, delays: readonly Delays[], holding:
  * scenario includes the fastest job even if such jobs are rare.
  */
 const findQuantile = (sorted: ArrayLike<number>, nth: number, count: number): number =>
-  sorted[nth === 0 ? 0 : Math.floor(((nth + 0.5) * sorted.length) / count)] ?? 0
+  findPercentile(sorted, nth === 0 ? 0 : (100 * (nth + 0.5)) / count) ?? 0
 
 /**
  * Scales the pauses that `findOwn` selects in each row, so that their sums have the same distribution as `times`. The

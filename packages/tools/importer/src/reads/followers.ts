@@ -3,7 +3,7 @@
  * change to their token's policy.
  */
 
-import { addTo, groupBy, sumBy } from '@fourtwelve/protocol'
+import { addTo, findPercentile, groupBy, sumBy } from '@fourtwelve/protocol'
 import { isDeletion, isLoginAttempt, maskKey, needsWrite } from '../log/operation.ts'
 import { findChangedPolicies } from '../log/changed-policies.ts'
 import type { RequestLog } from '../log/request-log.ts'
@@ -164,7 +164,7 @@ export function chooseFollowers(samples: readonly Sample[], writes: WriteIndex):
  */
 function takesTurns(samples: readonly Sample[], writes: WriteIndex): boolean {
   const turns = listGroups(samples, ({ write }) => write).map(({ length }) => length)
-  const usual = turns.toSorted((a, b) => a - b)[turns.length >> 1] ?? 0
+  const usual = findPercentile(Float64Array.from(turns).sort(), 50) ?? 0
   const paths = [...new Set(samples.map(({ path }) => path))]
   const written = sumBy(paths, (path) => writes.count(path))
   const regular = turns.filter((reads) => reads === usual).length

@@ -2,7 +2,15 @@
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
 import type { SavedProbe } from '@fourtwelve/probe'
-import { formatDuration, seconds, sumBy, type DialectName, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import {
+  findPercentile,
+  formatDuration,
+  seconds,
+  sumBy,
+  type DialectName,
+  type JsonObject,
+  type JsonValue,
+} from '@fourtwelve/protocol'
 import { parseStalls } from '@fourtwelve/runtime-contract'
 import { count } from '@fourtwelve/text'
 import { STANDBYS_MAX } from '@fourtwelve/scenario'
@@ -223,7 +231,7 @@ function writeArrival({ client, writer }: Flow, duration: number): JsonObject {
   }
   const untilWrite = sumBy(
     writer.pauses.slice(1, (client.writer?.at ?? 0) + 1),
-    (pauses) => pauses.toSorted((a, b) => a - b)[pauses.length >> 1] ?? 0,
+    (pauses) => findPercentile(Float64Array.from(pauses).sort(), 50) ?? 0,
   )
   const ahead = kind.wait?.at === 0 ? undefined : writeDurations(leads.map((lead) => Math.max(0, lead - untilWrite)))
   const jobs = Math.min(mustBeOnlyReader(kind) ? 1 : READERS_MAX, Number((rate / writer.rate).toPrecision(2)))

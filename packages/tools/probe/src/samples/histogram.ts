@@ -1,5 +1,7 @@
 /** Computes percentiles of any number of durations in constant memory. */
 
+import { rankPercentile } from '@fourtwelve/protocol'
+
 /** The buckets grow by one percent, so a percentile is off by about half a percent at most. */
 const GROWTH = Math.log(1.01)
 /** This many buckets cover durations from 0 ms to more than a year. */
@@ -25,7 +27,7 @@ export function createHistogram(): Histogram {
     },
     count: () => total,
     quantile(p) {
-      const rank = Math.max(1, Math.ceil(p * total))
+      const rank = rankPercentile(100 * p, total)
       if (rank >= total) return max
       let [bucket, seen] = [-1, 0]
       while (seen < rank) seen += counts[++bucket] ?? Infinity

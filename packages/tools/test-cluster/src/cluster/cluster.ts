@@ -14,6 +14,7 @@ import zlib from 'node:zlib'
 import { CONTROL_HOST, nodesOfTopology, type ClusterControl, lagOfLink } from '@fourtwelve/runtime-contract'
 import { createControlServer, nodeAddressAt, type Backend } from '@fourtwelve/http'
 import { startLiveCluster, type LagNote, type LiveCluster, type StorageMode } from '@fourtwelve/live'
+import { withFilesFor } from '@fourtwelve/live/open-files'
 import { realTime } from '@fourtwelve/live/real-time'
 import { createSharedState, type SharedState } from '@fourtwelve/live/shared-state'
 import {
@@ -112,9 +113,10 @@ export async function serveCluster(options: ServeOptions): Promise<RunningCluste
   // The command checks the version itself, but `startCluster` runs in the user's process.
   if (!Object.hasOwn(zlib, 'crc32'))
     throw new UserError(`Node.js ${process.versions.node} is too old for fourtwelve: use 20.19+, 22.2+, 24 or 26`)
+  const threads = nodesOfTopology(options.served.topology).length + (options.balancer === null ? 0 : 1)
   for (let attempt = 1; ; attempt++) {
     try {
-      return await startWhole(options)
+      return await withFilesFor(threads, () => startWhole(options))
     } catch (error) {
       if (!isPortTaken(error)) throw error
       if (options.port !== 0 || attempt === STARTS_MAX)

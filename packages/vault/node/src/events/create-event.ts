@@ -3,14 +3,13 @@
  * (docs/vault/events.md#format).
  */
 
-import { randomUuid, sortKeys, type WalIndex } from '@fourtwelve/protocol'
+import { isVersionAtLeast, randomUuid, sortKeys, type WalIndex } from '@fourtwelve/protocol'
 import { rfc3339Nano } from '@fourtwelve/vault-sdk/formats'
 import type { PluginEvent } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
 import type { EventNotification } from '../messages/event-notification.ts'
 import { pathWithin } from '../mounts/mount.ts'
 import { encodeWrittenIndex } from '../response/reply.ts'
-import { isVersionAtLeast } from '../state/version.ts'
 
 /** Builds the event notification for a write. `wrote` is the index of the last log entry that the write appended. */
 export function createEvent(context: RequestContext, reported: PluginEvent, wrote: WalIndex): EventNotification {
@@ -25,7 +24,7 @@ export function createEvent(context: RequestContext, reported: PluginEvent, wrot
     operation: type.slice(type.indexOf('/') + 1),
     path: mountPath + path,
     ...(dataPath === undefined ? {} : { data_path: mountPath + dataPath }),
-    ...(isVersionAtLeast(node.config, 1, 20) ? { vault_index: encodeWrittenIndex(turn, request, wrote) } : {}),
+    ...(isVersionAtLeast(node.config.version, 1, 20) ? { vault_index: encodeWrittenIndex(turn, request, wrote) } : {}),
   })
   const id = randomUuid(crypto)
   const body = {

@@ -5,12 +5,11 @@
  * It needs no messages or timers of its own, so a run has the same events whichever version the server reports.
  */
 
-import { micros, type Micros, type NodeId } from '@fourtwelve/protocol'
+import { isVersionAtLeast, micros, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { heartbeatInterval } from '@fourtwelve/raft'
 import { isSealed, knownActive } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
 import { readRunningTime, type Turn } from '../state/turn.ts'
-import { isVersionAtLeast } from '../state/version.ts'
 import { ECHO_INTERVAL } from './echo.ts'
 
 /** Vault reports a connection as unhealthy when its last successful echo is this old. */
@@ -41,7 +40,7 @@ export function confirmHaConnection(turn: Turn, from: NodeId, silentFor: Micros)
 export function checkHaConnection(node: NodeState, monotonicNow: Micros): HaHealth | null {
   const { config, failover, raft } = node
   if (failover.haConnection === null || isSealed(node)) return null
-  if (config.dialect === 'openbao' || !isVersionAtLeast(config, 1, 19)) return null
+  if (config.dialect === 'openbao' || !isVersionAtLeast(config.version, 1, 19)) return null
   const { openedAt, confirmedAt } = failover.haConnection
   const now = readRunningTime({ monotonicNow, raft })
   // Each heartbeat confirms the one before it, so the confirmation of a working connection is up to two intervals old.

@@ -1,6 +1,6 @@
 /** The version that a server reports, in its forms. */
 
-import { dialectOf, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
+import { dialectOf, isVersionAtLeast, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
 import type { Servers } from '@fourtwelve/vault-sdk'
 
 /** The build date of the Vault version that is simulated by default. */
@@ -10,21 +10,17 @@ export const BUILD_DATE = '2025-02-24T09:40:28Z'
 export const isEnterprise = ({ dialect, switches }: ServerConfig): boolean =>
   dialect !== 'openbao' && switches.edition === 'enterprise'
 
-/** Returns the version without its edition, such as `1.18.5`. */
-export const bareVersion = ({ version }: ServerConfig): string => version.replace(/\+.*/, '')
-
-export function isVersionAtLeast({ version }: ServerConfig, major: number, minor: number, patch = 0): boolean {
-  const [ownMajor = 0, ownMinor = 0, ownPatch = 0] = version.split('.').map((number) => Number.parseInt(number, 10))
-  if (ownMajor !== major) return ownMajor > major
-  return ownMinor === minor ? ownPatch >= patch : ownMinor > minor
-}
+/** Returns the version without a leading `v` and without its edition, such as `1.18.5`. */
+export const bareVersion = ({ version }: ServerConfig): string => version.replaceAll(/^v|\+.*/g, '')
 
 export function isAmong(config: ServerConfig, servers: Servers | undefined): boolean {
   if (servers === undefined || servers === true) return servers === true
   const { name } = dialectOf(config)
   if (typeof servers === 'string') return servers === name
   if (name !== 'vault') return false
-  return 'before' in servers ? !isVersionAtLeast(config, ...servers.before) : isVersionAtLeast(config, ...servers)
+  return 'before' in servers
+    ? !isVersionAtLeast(config.version, ...servers.before)
+    : isVersionAtLeast(config.version, ...servers)
 }
 
 /** Returns the version that a built-in plugin reports. */
@@ -37,5 +33,7 @@ export const builtinVersion = (config: ServerConfig): string =>
  */
 export function describeRemoval(config: ServerConfig): JsonObject {
   if (config.dialect === 'openbao') return {}
-  return isVersionAtLeast(config, 1, 19) && config.switches.storage === 'raft' ? { removed_from_cluster: false } : {}
+  return isVersionAtLeast(config.version, 1, 19) && config.switches.storage === 'raft'
+    ? { removed_from_cluster: false }
+    : {}
 }

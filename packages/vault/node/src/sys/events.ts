@@ -3,7 +3,7 @@
  * (docs/vault/events.md#subscribing).
  */
 
-import type { VaultRequest } from '@fourtwelve/protocol'
+import { isVersionAtLeast, type VaultRequest } from '@fourtwelve/protocol'
 import { matchesGlob, weakBool } from '@fourtwelve/vault-sdk/formats'
 import { errorOutcome } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
@@ -12,7 +12,6 @@ import { subscribe } from '../events/subscriptions.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { isSecondary } from '../records/replication-role.ts'
 import type { NodeState } from '../state/node-state.ts'
-import { isVersionAtLeast } from '../state/version.ts'
 
 /** The maximum number of subscribers on one node. Further subscriptions get a 503. */
 const SUBSCRIBERS_MAX = 1_000
@@ -66,7 +65,8 @@ function findUnsupported(node: NodeState, http: VaultRequest, params: RequestCon
 }
 
 /** Since 1.21.5, Vault forwards the events of a primary to its secondaries, which is not simulated. */
-const needsEventsOfPrimary = (node: NodeState): boolean => isSecondary(node) && isVersionAtLeast(node.config, 1, 21, 5)
+const needsEventsOfPrimary = (node: NodeState): boolean =>
+  isSecondary(node) && isVersionAtLeast(node.config.version, 1, 21, 5)
 
 const typePatternOf = (params: RequestContext['params']): string => (params['type'] ?? '').trim()
 

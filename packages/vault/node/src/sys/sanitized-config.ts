@@ -1,6 +1,12 @@
 /** `sys/config/state/sanitized`: the file that a real node would have (docs/vault/system.md#server-info). */
 
-import { DEFAULT_SERVER_CONFIG, wholeSeconds, type JsonObject, type ServerConfig } from '@fourtwelve/protocol'
+import {
+  DEFAULT_SERVER_CONFIG,
+  isVersionAtLeast,
+  wholeSeconds,
+  type JsonObject,
+  type ServerConfig,
+} from '@fourtwelve/protocol'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
@@ -60,9 +66,9 @@ function read({ turn: { node } }: RequestContext): Outcome {
     max_lease_ttl: secondsOf('max_lease_ttl'),
     seals: [{ disabled: false, name: 'shamir', priority: 1, type: 'shamir' }],
     storage: { cluster_addr: cluster, disable_clustering: false, ...raft, redirect_addr: api, type },
-    ...(Number.parseInt(config.version, 10) < 2
-      ? {}
-      : { enable_unauthenticated_access: config.enable_unauthenticated_access }),
+    ...(isVersionAtLeast(config.version, 2)
+      ? { enable_unauthenticated_access: config.enable_unauthenticated_access }
+      : {}),
     ...(isEnterprise(config) ? { replication: describeReplication(config) } : {}),
   }
   return { kind: 'data', data }
