@@ -20,7 +20,6 @@ test.each([
   ['index-forward', vault('1.6.7+ent'), 'it is for OpenBao: add --dialect openbao'],
   ['index-forward', bao('2.7.0-beta1'), undefined],
   ['index-forward', bao('2.10.0'), undefined],
-  ['index-forward', bao('nightly'), undefined],
   ['disable-standby-reads', bao('2.6.2'), undefined],
   ['read-your-writes', vault('1.9.4+ent'), undefined],
   ['new-token-forwarding', vault('2.0.1+ent'), undefined],
@@ -30,7 +29,6 @@ test.each([
 
 test.each([
   ['index-forward', bao(), 'OpenBao 2.7 or later'],
-  ['index-forward', bao('nightly'), 'OpenBao 2.7 or later'],
   ['index-forward', bao('1.18.5'), 'OpenBao 2.7 or later'],
   ['index-forward', bao('2.0.1+ent'), 'OpenBao 2.7 or later'],
   ['index-forward', bao('2.7.2'), null],

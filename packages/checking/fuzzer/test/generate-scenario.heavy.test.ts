@@ -50,7 +50,9 @@ describe('a drawn scenario', () => {
         generateScenario((name) => createRandomStreams(seed).stream(name), seed, null, dialect),
       ),
     )
-    expect(createHash('sha256').update(JSON.stringify(drafts)).digest('hex').slice(0, 16)).toMatchInlineSnapshot(`"3de10b1d4c31c563"`)
+    expect(createHash('sha256').update(JSON.stringify(drafts)).digest('hex').slice(0, 16)).toMatchInlineSnapshot(
+      `"3de10b1d4c31c563"`,
+    )
   })
 
   it('is another for another seed', () => {

@@ -10,9 +10,9 @@ export const digestOfJson = (json: string, salt: string): string =>
   mixText(DIGEST_START, `${salt} ${json}`).toString(16)
 
 /**
- * Returns what a scenario file states apart from its prose, as the value for a digest. The parsed scenario would not do,
- * because it changes whenever a release adds a key or a default. It only supplies the values of lag traces, which count
- * instead of their paths.
+ * Returns what a scenario file states apart from its prose, as the value for a digest. The parsed scenario would not
+ * do, because it changes whenever a release adds a key or a default. It only supplies the values of lag traces, which
+ * count instead of their paths.
  */
 export function identifyScenario(file: JsonObject, parsed: Scenario): object {
   const { question: _, answer: __, ...stated } = file

@@ -4,7 +4,7 @@
  * Invariants:
  * - Until `close`, the content is in a temporary file, and the path has the earlier file or nothing. Neither a write
  *   error nor a signal such as Ctrl-C leaves a half-written file. SIGKILL during `close` can.
- * - An earlier file is overwritten in place, so it keeps its links, mode and owner, and may be mounted into a container.
+ * - An earlier file is overwritten in place, so it keeps its links, mode and owner, and may be a container's mount.
  * - A device, a pipe or this process's standard output gets the content as it is written, without waiting for `close`.
  */
 

@@ -112,7 +112,7 @@ test('a trace outside the directory works as in the releases, but only a column 
 
 test('a terminal gets our colors, and no control sequence of a scenario', async () => {
   const files = { 'a.yaml': CLEAN.replace('Café?', '"a\\e[31mb\\e]0;c\\a"') }
-  const { out } = await command(['run', 'a.yaml'], { files, isTerminal: true })
+  const { out } = await command(['run', 'a.yaml'], { files, isTerminal: true, env: { TERM: 'xterm' } })
   expect(out).toContain('a\\u001b[31mb\\u001b]0;c\\u0007')
   expect(out).toContain('\u001B[1ma\\u001b[31mb\\u001b]0;c\\u0007\u001B[22m')
 })

@@ -1,3 +1,5 @@
+/** Replaces the files that other processes may read at any time, such as saved parts and ready files. */
+
 import { writeFileSync } from 'node:fs'
 import writeFileAtomic from 'write-file-atomic'
 

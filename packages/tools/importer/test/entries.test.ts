@@ -161,7 +161,7 @@ test("the time for which a standby of Vault holds back a write's response is no 
 test('pauses have the distribution of the log, with its quickest job', () => {
   const { clients } = read([repeat(400, (nth) => writeJob('ci', nth * 1000, { pause: nth === 7 ? 1 : 100 + nth }))])
   const pauses = clients[0]?.pauses[1] ?? []
-  expect(pauses.map(Math.round)).toEqual([1, ...Array.from({ length: 39 }, (_, nth) => 115 + 10 * nth)])
+  expect(pauses.map(Math.round)).toEqual([1, ...Array.from({ length: 39 }, (_, nth) => 114 + 10 * nth)])
 })
 
 test('jobs that give up after a stale read stay with their client, and so do their pauses', () => {

@@ -1,6 +1,7 @@
 /** A live cluster behind HTTP, with its control API. */
 
-export { serveCluster, type RunningCluster } from './cluster/cluster.ts'
+export { serveCluster } from './cluster/cluster.ts'
+export type { RunningCluster } from './cluster/serve-options.ts'
 export { adaptLiveCluster } from './cluster/live-adapter.ts'
 export { clusterFields } from './cluster/live-history.ts'
 export { createRequestTally, type AffectedRequest, type RequestCounts } from './cluster/request-tally.ts'

@@ -1,6 +1,6 @@
 /** Percentiles by the nearest-rank method, so that a percentile is always one of the values. */
 
-/** Removes rounding errors before a rank is rounded up. Without it, 99.9 percent of 1,000 values would be rank 1,000. */
+/** Removes rounding errors before a rank is rounded up. Otherwise, p99.9 of 1,000 values would be rank 1,000. */
 const WITHOUT_ROUNDING_ERROR = 1 - 4 * Number.EPSILON
 
 /** Returns the rank of a percentile among `count` values. The smallest value has rank 1. */

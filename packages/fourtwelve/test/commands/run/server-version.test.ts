@@ -102,7 +102,7 @@ steps:
   expect((await command(['run', 'a.yaml'], { files: { 'a.yaml': text } })).code).toBe(0)
 })
 
-test.each([['run latest.yaml'], ['run a.yaml --set server.version=latest'], ['serve --set server.version=latest']])(
+test.each([['run latest.yaml'], ['run a.yaml --set server.version=latest'], ['serve --set version=latest']])(
   '%s refuses a version that is no number',
   async (words) => {
     const files = { 'a.yaml': writeJobs(''), 'latest.yaml': writeJobs('server: { version: latest }') }

@@ -7,7 +7,8 @@ import type { Imported } from '../import-files.ts'
 import { describeJob, type Client } from '../jobs/clients.ts'
 import { describeHandOver, formatPath, listHandOvers } from '../jobs/hand-overs.ts'
 import { countStale, type Observed } from '../reads/observed.ts'
-import { describeCoverage, formatRate, NOT_IN_LOG } from '../scenario/write-scenario.ts'
+import { formatRate } from '../scenario/write-client.ts'
+import { describeCoverage, NOT_IN_LOG } from '../scenario/write-scenario.ts'
 import { describeLagErrors, toLagErrorsJson, toSilentJson } from './lag-errors.ts'
 
 export function describeDetails(imported: Imported, style: TextStyle): readonly Section[] {

@@ -29,7 +29,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
-import type { RunningCluster } from './cluster.ts'
+import type { RunningCluster } from './serve-options.ts'
 
 export interface LiveAdapter {
   readonly contract: Cluster

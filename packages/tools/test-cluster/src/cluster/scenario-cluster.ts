@@ -2,7 +2,8 @@
 
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import type { ServeConfig } from '@fourtwelve/scenario'
-import { serveCluster, type ServeOptions, type RunningCluster } from './cluster.ts'
+import { serveCluster } from './cluster.ts'
+import type { RunningCluster, ServeOptions } from './serve-options.ts'
 
 /** `onRecords` gets the records of the nodes. By default, the process crashes if a node exits unexpectedly. */
 export const startScenarioCluster = (
