@@ -13,6 +13,7 @@ export {
   formatHint,
   formatLabeled,
   formatMark,
+  formatNote,
   formatScreen,
   formatVerdict,
   formatWarning,

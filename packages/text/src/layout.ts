@@ -21,6 +21,8 @@ export interface Screen {
   readonly results: readonly Section[]
   /** Sentences that can change the reader's decision. They are printed with and without `--verbose`. */
   readonly warnings?: readonly string[]
+  /** Sentences that only inform, and never change a verdict. */
+  readonly notes?: readonly string[]
   /** Suggestions for what the user can do next. A hint is never wrapped, so that a command in it can be copied. */
   readonly hints?: readonly string[]
   /**
@@ -35,14 +37,15 @@ const INDENT = '  '
 const GAP = '  '
 
 export function formatScreen(
-  { subject, results, warnings = [], hints = [], verdict }: Screen,
+  { subject, results, warnings = [], notes = [], hints = [], verdict }: Screen,
   style: TextStyle,
 ): string {
-  const notes = [
+  const remarks = [
     ...warnings.flatMap((warning) => formatWarning(warning, style)),
+    ...notes.flatMap((note) => formatNote(note, style)),
     ...hints.map((hint) => formatHint(hint, style)),
   ]
-  return joinSections([subject, ...results, notes, verdict])
+  return joinSections([subject, ...results, remarks, verdict])
 }
 
 export const joinSections = (sections: readonly Section[]): string =>
@@ -67,6 +70,8 @@ export function formatVerdict(status: Status, text: string, style: TextStyle): S
 
 export const formatWarning = (text: string, style: TextStyle): Section =>
   wrapAfter('warning: ', text, style, style.yellow)
+
+export const formatNote = (text: string, style: TextStyle): Section => wrapAfter('note: ', text, style, style.dim)
 
 export const formatHint = (text: string, style: TextStyle): string => `${style.dim('hint:')} ${oneLine(text)}`
 

@@ -1,4 +1,4 @@
-/** Checks histories against invariants. Pure. */
+/** Checks histories against invariants, and defines the result of a command. It does no I/O. */
 
 export type { OutcomeCounts } from './facts/outcome.ts'
 export { checksOf } from './calls/path-checks.ts'
@@ -8,3 +8,4 @@ export { RegisterHistory, type RegisterEnd, type RegisterOperation, type Registe
 export type { InvariantResult } from './checking/tally.ts'
 export { SKIP_REASONS, type SkippedCases, type SkipReason } from './skips/reasons.ts'
 export { INVARIANT_NAMES } from './invariant-names.ts'
+export { decideResult, findWorstVerdict, listFindings, type Finding, type Result, type Verdict } from './result.ts'

@@ -25,17 +25,17 @@ export interface FlexibleScreen extends Omit<Screen, 'results'> {
 }
 
 export function fitScreen({ results, ...fixed }: FlexibleScreen, style: TextStyle): string {
-  const { hints = [], warnings = [], subject, verdict } = fixed
+  const { hints = [], warnings = [], notes = [], subject, verdict } = fixed
   // Count the screen lines that the warnings and hints take, including the extra lines where the terminal wraps a long
   // hint.
   const noteText = formatScreen(
-    { subject: [], results: [], warnings, hints, verdict: [] },
+    { subject: [], results: [], warnings, notes, hints, verdict: [] },
     { ...PLAIN, columns: style.columns },
   )
-  const notes = sumBy(noteText.split('\n'), (line) =>
+  const remarks = sumBy(noteText.split('\n'), (line) =>
     line === '' ? 0 : Math.max(1, Math.ceil(line.length / style.columns)),
   )
-  let left = LINES_MAX - verdict.length - countWithGap(subject.length) - countWithGap(notes)
+  let left = LINES_MAX - verdict.length - countWithGap(subject.length) - countWithGap(remarks)
   const fitted = new Map<FlexibleSection, Section>()
   for (const section of results.toSorted((a, b) => a.rank - b.rank)) {
     const lines = section.format(Math.max(0, left - 1))

@@ -3,11 +3,13 @@
  * must-happen condition is a case. A scenario that could not be run is an error.
  */
 
+import type { Result } from '@fourtwelve/checker'
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import type { ConditionResult } from '@fourtwelve/scenario'
 import { describeRangeFailure, findRangeWarning } from './range-text.ts'
 import { formatCondition, verdictReason } from './verdict-text.ts'
 import { escapeXml } from '../escape.ts'
+import { explainVerdict } from '../result-text.ts'
 import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
 import { findConditionWarning, findRepeatCommand, listIdleFaults, nameUnmet } from './unmet-text.ts'
 import type { RunReport } from './run-report.ts'
@@ -22,7 +24,13 @@ export type JunitSuite =
       readonly seconds: number
     }
   | { readonly kind: 'not-run'; readonly file: string; readonly why: string }
-  | { readonly kind: 'cases'; readonly name: string; readonly cases: readonly Case[]; readonly seconds?: number }
+  | {
+      readonly kind: 'cases'
+      readonly name: string
+      readonly cases: readonly Case[]
+      readonly result?: Result
+      readonly seconds?: number
+    }
 
 export interface Case {
   readonly name: string
@@ -36,16 +44,19 @@ interface Suite {
   readonly seconds: number
   readonly cases: readonly Case[]
   readonly simulatedSeconds?: number
+  readonly result?: Result
   /** A text that is added to every failure of the suite. */
   readonly hint: string
 }
 
 /** `files` has the file of each suite. Suites with the same name get their files added to that name. */
 export function junitXml(suites: readonly JunitSuite[], files: readonly string[] = []): string {
-  const results = suites.map(suiteOf).map((suite, at, others) => {
-    const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
-    return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
-  })
+  const results = suites
+    .map((suite) => addVerdictCase(suiteOf(suite)))
+    .map((suite, at, others) => {
+      const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
+      return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
+    })
   const all = results.flatMap(({ cases }) => cases)
   const seconds = sumBy(results, (suite) => suite.seconds)
   return [
@@ -55,6 +66,15 @@ export function junitXml(suites: readonly JunitSuite[], files: readonly string[]
     '</testsuites>',
     '',
   ].join('\n')
+}
+
+/** Makes a suite fail for every verdict but `pass`, even if none of its own cases has failed. */
+function addVerdictCase(suite: Suite): Suite {
+  const { result, cases } = suite
+  const hasFailure = cases.some(({ outcome }) => outcome === 'failed' || outcome === 'error')
+  if (result === undefined || result.verdict === 'pass' || hasFailure) return suite
+  const name = result.verdict === 'inconclusive' ? 'the result is conclusive' : 'no harm is found'
+  return { ...suite, cases: [...cases, { name, outcome: 'failed', seconds: 0, message: explainVerdict(result) }] }
 }
 
 function suiteOf(suite: JunitSuite): Suite {
@@ -160,9 +180,10 @@ const listUnmetCases = (report: RunReport): Case[] =>
     return condition.outcome === 'harm' ? [] : [{ ...named, outcome: warning === null ? 'passed' : 'skipped' }]
   })
 
-function suiteLines({ name, seconds, simulatedSeconds, cases, hint }: Suite): string[] {
+function suiteLines({ name, seconds, simulatedSeconds, cases, result, hint }: Suite): string[] {
+  const findings = (result?.findings ?? []).map(({ severity, code, text }) => `${severity} (${code}): ${text}`)
   return [
-    `  <testsuite name="${escapeXml(name)}" ${tallies(cases)} time="${secondsText(seconds)}">`,
+    `  <testsuite name="${escapeXml(name)}" ${tallies(cases)} skipped="${countCases(cases, 'skipped')}" time="${secondsText(seconds)}">`,
     ...(simulatedSeconds === undefined
       ? []
       : [
@@ -171,6 +192,7 @@ function suiteLines({ name, seconds, simulatedSeconds, cases, hint }: Suite): st
           '    </properties>',
         ]),
     ...cases.flatMap((item) => caseLines(item, name, hint)),
+    ...(findings.length === 0 ? [] : [`    <system-out>${escapeXml(findings.join('\n'))}</system-out>`]),
     '  </testsuite>',
   ]
 }
@@ -189,9 +211,11 @@ function caseLines({ name, outcome, seconds, message }: Case, suite: string, hin
   return [`${open}>`, `      ${inside}`, '    </testcase>']
 }
 
-function tallies(cases: readonly Case[]): string {
-  const having = (outcome: Case['outcome']): number => cases.filter((item) => item.outcome === outcome).length
-  return `tests="${cases.length}" failures="${having('failed')}" errors="${having('error')}" skipped="${having('skipped')}"`
-}
+const countCases = (cases: readonly Case[], outcome: Case['outcome']): number =>
+  cases.filter((item) => item.outcome === outcome).length
+
+/** `skipped` is left out, because the schema that Jenkins validates against allows it only on a single suite. */
+const tallies = (cases: readonly Case[]): string =>
+  `tests="${cases.length}" failures="${countCases(cases, 'failed')}" errors="${countCases(cases, 'error')}"`
 
 const secondsText = (seconds: number): string => seconds.toFixed(6)
