@@ -46,6 +46,8 @@ const EXERCISED: Readonly<Record<string, 'yes' | 'rarely' | 'no'>> = {
 }
 
 const SEEDS = runs(25)
+/** Few scenarios use a revoked token in a way that a client alone can judge, and this seed draws one. */
+const SEED_OF_REVOCATION = 104
 
 function check(history: readonly HistoryRecord[]): readonly InvariantResult[] {
   const checker = createHistoryChecker()
@@ -60,7 +62,7 @@ const violations = (history: readonly HistoryRecord[]): readonly string[] =>
 describe(`the histories of ${SEEDS} random scenarios, without the state of the servers,`, () => {
   const histories: (readonly HistoryRecord[])[] = []
   beforeAll(() => {
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    for (const seed of [SEED_OF_REVOCATION, ...Array.from({ length: SEEDS }, (_, at) => at + 1)]) {
       histories.push(randomHistory(seed).flatMap((record) => withoutServerState(record) ?? []))
     }
   })
