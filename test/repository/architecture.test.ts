@@ -14,7 +14,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   text: [],
   vault: ['protocol', 'raft', 'sdk', 'plugins', 'node'],
   runtimes: ['contract', 'simulation', 'live', 'http'],
-  checking: ['client', 'checker', 'scenario', 'fuzzer', 'mutants', 'comparison'],
+  checking: ['client', 'checker', 'scenario', 'fuzzer', 'mutants', 'comparison', 'verdict'],
   reporting: ['report', 'page'],
   tools: [
     'benchmark',

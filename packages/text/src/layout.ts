@@ -62,14 +62,21 @@ export function choosePaint(status: Status, style: TextStyle): Paint {
 /** Returns the tick, cross or other mark that begins a row of a list. */
 export const formatMark = (status: Status, style: TextStyle): string => choosePaint(status, style)(MARKS[status])
 
-/** Formats the last lines of a command, such as `FAIL  2 of 20 jobs failed`. */
-export function formatVerdict(status: Status, text: string, style: TextStyle): Section {
-  const paint = choosePaint(status, style)
-  return wrapAfter(status.toUpperCase() + GAP, text, style, (word) => style.bold(paint(word)))
+/** Formats the last lines of a command, such as `FAIL  2 of 20 jobs failed`. Each of several reasons begins a line. */
+export function formatVerdict(status: Status, reasons: string | readonly string[], style: TextStyle): Section {
+  const [paint, prefix] = [choosePaint(status, style), status.toUpperCase() + GAP]
+  return [reasons]
+    .flat()
+    .flatMap((text, at) =>
+      wrapAfter(at === 0 ? prefix : ' '.repeat(prefix.length), text, style, (word) => style.bold(paint(word))),
+    )
 }
 
-export const formatWarning = (text: string, style: TextStyle): Section =>
-  wrapAfter('warning: ', text, style, style.yellow)
+/** The lines after the first are flags to paste, so they are not wrapped. */
+export function formatWarning(text: string, style: TextStyle): Section {
+  const [first = '', ...flags] = text.split('\n')
+  return [...wrapAfter('warning: ', first, style, style.yellow), ...flags]
+}
 
 export const formatNote = (text: string, style: TextStyle): Section => wrapAfter('note: ', text, style, style.dim)
 

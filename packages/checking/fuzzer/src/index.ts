@@ -40,7 +40,6 @@ export {
   addFileTotals,
   findObstacle,
   simulateSeed,
-  prepareFile,
   startFileTotals,
   type FileTotals,
   type Subject,

@@ -2,6 +2,7 @@
 
 export { parseScenario, readScenarioValue, type ParseOptions } from './parse/parse-scenario.ts'
 export { findLinksWithoutLag } from './parse/cluster-links.ts'
+export { findFaultWarnings } from './parse/fault-warnings.ts'
 export { findProgramWarnings } from './parse/program-warnings.ts'
 export { findStorageWarnings, listStorageWarnings } from './parse/storage-warnings.ts'
 export { findIgnoredFeatures } from './parse/version-warnings.ts'
@@ -16,7 +17,7 @@ export { SERVE_CLUSTERS_MAX, serveTopology, type ServeConfig } from './schema/se
 export { LAG_ERRORS_MAX } from './schema/lag-errors.ts'
 export { DEFAULT_DELAYS } from './schema/scenario-file.ts'
 export { STANDBYS_MAX } from './schema/topology.ts'
-export { formatProblem } from './problems/problem.ts'
+export { formatProblem, type Warn } from './problems/problem.ts'
 export {
   type ClientLoad,
   type FaultRow,
@@ -45,7 +46,6 @@ export { fillPlaceholders, fillValue, namesUsedBy, placeholdersIn } from './sche
 export { COUNT_NAMES, isCountName, METRIC_NAMES, METRICS, type CountName, type MetricName } from './model/metrics.ts'
 export {
   formatMeasuredTime,
-  checksNothing,
   isAbsolute,
   isUpperLimit,
   isWithinLimit,
@@ -69,8 +69,14 @@ export { CORES_MAX, keepOpenParts } from './schema/situation.ts'
 export { Latencies } from './evaluate/latencies.ts'
 export type { Measurements } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
-export { findHighestTried, listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
-export { assessRange, isOfJobs, type RangeCheck, type RangeFailure } from './run/range-check.ts'
+export { findHighestTried, listLagTrials, listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
+export {
+  assessRange,
+  findMissedJobLimit,
+  listJobLimits,
+  type RangeCheck,
+  type RangeFailure,
+} from './run/range-check.ts'
 export { listUnmetConditions, nameSpikes, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
 export {
   findUnmetByAny,
@@ -80,12 +86,22 @@ export {
   UNMET_KINDS,
   type Unmet,
 } from './run/unmet-list.ts'
-export { isUncheckedStep, type StepReply, type StepResult } from './run/steps.ts'
+export { type StepReply, type StepResult } from './run/steps.ts'
 export { rejectionReason, joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'
 export type { Rejection } from './evaluate/measurements.ts'
 export { collectSharedValues, initialValues, requestOf, valueAt } from './requests/request.ts'
-export { evaluateRun, type ConditionResult, type RunEvaluation, type Verdict } from './run/verdict.ts'
+export { evaluateRun, listThresholds, type ConditionResult, type RunEvaluation } from './run/evaluate-run.ts'
+export {
+  countByOutcome,
+  describeJobGroups,
+  describeOutcome,
+  IMPLIED_THRESHOLD,
+  isCountedBy,
+  listUncountedJobs,
+  listWrongJobs,
+  type JobGroup,
+} from './evaluate/wrong-jobs.ts'
 export { sumPlannedTime } from './parse/check-references.ts'
 export {
   PARTS,

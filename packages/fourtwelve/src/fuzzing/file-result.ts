@@ -6,8 +6,10 @@
 import { addFileTotals, type FileTotals } from '@fourtwelve/fuzzer'
 import { PLANNED_FAULTS } from '@fourtwelve/scenario'
 import { z } from 'zod'
+import { type Finding, type Result, type Verdict } from '@fourtwelve/checker'
 import { findOldestVersion, PART_FIELDS, UNMET_LIST, type Part, type PartFormat } from '../shards/part.ts'
 import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
+import { judgeSearch } from './judge-search.ts'
 
 /** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
 export const FILE_RESULT_VERSION = 10
@@ -32,10 +34,17 @@ export interface FileResult extends Part, FileTotals {
   /**
    * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. The later formats
    * differ in how their seeds were run, and format 8 also adds `forwarded_reads`. Format 9 adds `kept_lags` and
-   * `unmet_conditions`.
+   * `unmet_conditions`. Format 10 adds `findings` and the fields that they are decided from.
    */
   readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10
-  readonly verdict: 'pass' | 'fail' | 'inconclusive'
+  readonly verdict: Verdict
+  readonly findings?: readonly Finding[] | undefined
+  /** These findings do not depend on the seeds, so all shards have the same. */
+  readonly file_findings?: readonly Finding[] | undefined
+  /** This command shows the harm in `file_findings`, if there is any. */
+  readonly repeat_command?: string | undefined
+  /** This flag is true if the file sends all its jobs to the active node on purpose. */
+  readonly avoids_standbys?: true | undefined
   readonly name: string
   readonly mutant: string | null
   readonly mitigation?: string
@@ -58,28 +67,34 @@ export type SeedCounts = FileTotals & Pick<FileResult, 'seeds_run' | 'seeds_fail
 export function addSeeds(result: FileResult, more: SeedCounts): FileResult {
   const totals = addFileTotals(result, more)
   const failed = result.seeds_failed + more.seeds_failed
-  const isOpen = totals.gaps.length + totals.unsupported.length > 0
-  return {
+  return addVerdict({
     ...result,
     ...totals,
-    verdict: failed > 0 ? 'fail' : isOpen ? 'inconclusive' : 'pass',
     seeds_run: result.seeds_run + more.seeds_run,
     seeds_failed: failed,
     failing_seeds: [...result.failing_seeds, ...more.failing_seeds]
       .toSorted((a, b) => a - b)
       .slice(0, SEEDS_LISTED_MAX),
-  }
+  })
 }
+
+export const addVerdict = (result: FileResult, isStrict?: boolean): FileResult & Result => ({
+  ...result,
+  ...judgeSearch(result, isStrict),
+})
 
 export function joinFileResults([first, ...others]: readonly [FileResult, ...(readonly FileResult[])]): FileResult {
   const findings = [first, ...others].flatMap(({ finding }) => finding ?? [])
   const finding = findings.toSorted((a, b) => a.seed - b.seed)[0] ?? null
   const version = findOldestVersion(first, others)
-  return { ...others.reduce(addSeeds, first), version, shard: null, finding }
+  return addVerdict({ ...others.reduce(addSeeds, first), version, shard: null, finding })
 }
 
 const count = z.int().min(0)
 const texts = z.array(z.string())
+const findingList = z.array(
+  z.object({ code: z.string(), severity: z.enum(['fail', 'inconclusive', 'warning', 'note']), text: z.string() }),
+)
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
@@ -90,6 +105,10 @@ const schema: z.ZodType<FileResult> = z.object({
   shard: PART_FIELDS.shard,
   finished: PART_FIELDS.finished,
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
+  findings: findingList.optional(),
+  file_findings: findingList.optional(),
+  repeat_command: z.string().optional(),
+  avoids_standbys: z.literal(true).optional(),
   // The name is restricted to safe characters, because it becomes part of a file name.
   name: z.string().regex(/^[\w-]+$/),
   mutant: z.string().nullable(),

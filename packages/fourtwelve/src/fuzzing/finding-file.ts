@@ -4,6 +4,7 @@ import type { FuzzFinding } from '@fourtwelve/fuzzer'
 import { shellQuote } from '@fourtwelve/text'
 import { Option } from 'commander'
 import { join } from 'node:path'
+import { judgeHistory } from '@fourtwelve/verdict'
 import { loadRun } from '../inputs/load-run.ts'
 import { simulateScenario } from '../runners/simulate-scenario.ts'
 import { writeFile } from './result-files.ts'
@@ -14,7 +15,7 @@ export interface FindingFile {
   /** Why the file could not be written, or null. */
   readonly problem: string | null
   readonly repro: string
-  /** Verdict of the same scenario without the mutant. Null: there was no mutant. */
+  /** This is the verdict of the invariants for the same scenario without the mutant, or null if there was none. */
   readonly withoutMutant: string | null
 }
 
@@ -61,6 +62,6 @@ export function writeFinding(
   if (mutant === null) return { file, problem, repro, withoutMutant: null }
   const loaded = loadRun(file, { set: [] }, () => ({ text: scenario }))
   if ('problems' in loaded) throw new Error(`${file} was written, but cannot be read: ${loaded.problems.join('\n')}`)
-  const withoutMutant = simulateScenario(loaded.scenario, { realCrypto: null }).evaluation.verdict
-  return { file, problem, repro, withoutMutant }
+  const { invariants } = simulateScenario(loaded.scenario, { realCrypto: null }).evaluation
+  return { file, problem, repro, withoutMutant: judgeHistory({ invariants }).verdict }
 }

@@ -1,7 +1,8 @@
 /** Writes the files of a search, whose result must not be lost to a bad path. */
 
-import { junitXml, type Case } from '@fourtwelve/report'
+import { explainVerdict, junitXml, type Case } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/text'
+import { type Result } from '@fourtwelve/checker'
 import type { Io } from '../terminal/io.ts'
 
 /** Checks a directory for results before minutes of work. Throws UserError. `flag` is the option that named it. */
@@ -23,23 +24,13 @@ export function writeFile(path: string, text: string, ifExists: 'replace' | 'ref
   }
 }
 
-/**
- * Writes a search as one test case, if `--junit` has named a file. `failure` is null for a pass.
- * Each warning is a skipped case, so that CI shows what a pass has not tested.
- */
-export function writeFuzzJunit(
-  path: string | undefined,
-  name: string,
-  failure: string | null,
-  io: Io,
-  warnings: readonly string[] = [],
-): void {
+/** Writes a search as one test case, if `--junit` has named a file. `details` follow the reason of a failure. */
+export function writeFuzzJunit(path: string | undefined, name: string, result: Result, details: string, io: Io): void {
   if (path === undefined) return
-  const outcome = failure === null ? 'passed' : 'failed'
+  const outcome = result.verdict === 'pass' ? 'passed' : 'failed'
   const cases: readonly Case[] = [
-    { name: 'no seed breaks anything', outcome, seconds: 0, message: failure ?? '' },
-    ...warnings.map((message, at): Case => ({ name: `warning ${at + 1}`, outcome: 'skipped', seconds: 0, message })),
+    { name: 'no seed breaks anything', outcome, seconds: 0, message: `${explainVerdict(result)}\n${details}` },
   ]
-  const problem = writeFile(path, junitXml([{ kind: 'cases', name: `fuzz ${name}`, cases }]), 'replace', io)
+  const problem = writeFile(path, junitXml([{ kind: 'cases', name: `fuzz ${name}`, cases, result }]), 'replace', io)
   if (problem !== null) io.stderr.write(`${problem}\n`)
 }

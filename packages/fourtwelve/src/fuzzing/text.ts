@@ -2,10 +2,11 @@
 
 import type { FuzzFinding, FuzzTotals } from '@fourtwelve/fuzzer'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
-import type { Shard } from '@fourtwelve/report'
+import { formatResult, type Shard } from '@fourtwelve/report'
 import { count, formatHint, formatVerdict, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import type { FindingFile } from './finding-file.ts'
 import type { SeedFinding, SeedRangeJson } from './seed-range-json.ts'
+import { judgeRandomScenarios } from './judge-search.ts'
 
 /** The seeds that were run. There can be gaps at the end, because the threads run at different speeds. */
 export interface SeedsRun {
@@ -63,8 +64,8 @@ export function seedRangeText(
 
 const formatPass = (style: TextStyle): readonly string[] => ['', ...formatVerdict('pass', 'all invariants held', style)]
 
-export const describeFinding = ({ seed, invariant, explanation, repro }: SeedFinding & FindingFile): string =>
-  `seed ${seed} violates ${invariant}: ${explanation}\n${repro}`
+export const describeFinding = (finding: (SeedFinding & FindingFile) | null): string =>
+  finding === null ? '' : `${finding.explanation}\n${finding.repro}`
 
 /** The text shows at most this many seeds for each invariant. */
 const SEEDS_SHOWN = 5
@@ -100,20 +101,8 @@ const describeInterrupted = (violated: readonly string[]): string =>
     : `interrupted while shrinking a scenario that violates ${violated.join(', ')}: run the same seeds again`
 
 function findingLines(finding: SeedFinding & FindingFile, style: TextStyle): readonly string[] {
-  const {
-    seed,
-    invariant,
-    violated,
-    explanation,
-    scenario,
-    clients,
-    steps,
-    tries,
-    file,
-    problem,
-    repro,
-    withoutMutant,
-  } = finding
+  const { invariant, violated, explanation, scenario, clients, steps, tries, file, problem, repro, withoutMutant } =
+    finding
   const others = violated.filter((name) => name !== invariant)
   const size = `${clients > 0 ? `${count(clients, 'client')}, ` : ''}${count(steps, 'step')}, shrunk in ${count(tries, 'run')}`
   return [
@@ -127,7 +116,7 @@ function findingLines(finding: SeedFinding & FindingFile, style: TextStyle): rea
     '',
     formatHint(`${problem === null ? 'see its requests' : 'save it, and run'}: ${repro}`, style),
     '',
-    ...formatVerdict('fail', `seed ${seed} violates ${invariant}`, style),
+    ...formatResult(judgeRandomScenarios(finding), '', style).verdict,
   ]
 }
 

@@ -8,6 +8,7 @@ import {
   findStorageWarnings,
   interpretScenario,
   type ReadText,
+  type Warn,
 } from '@fourtwelve/scenario'
 import { loadScenario, type LoadOptions } from './load-scenario.ts'
 import type { RunOptions } from './run-options.ts'
@@ -16,7 +17,7 @@ export function loadRun(
   file: string,
   { set, seed, lag, against }: Pick<RunOptions, 'set' | 'seed' | 'lag' | 'against'>,
   readText: ReadText,
-  warn?: (warning: string) => void,
+  warn?: Warn,
   laterFlags?: LoadOptions['laterFlags'],
 ): ReturnType<typeof loadScenario> {
   // A real cluster has its own version, cores and claims, so the file decides only what the clients send to it.
@@ -30,9 +31,13 @@ export function loadRun(
     laterFlags,
     hasLagFlag: lag !== undefined,
     findWarnings: [
-      findProgramWarnings,
-      findLinksWithoutLag,
-      ...(isReal ? [] : [findIgnoredFeatures, findStorageWarnings]),
+      (scenario, written) =>
+        findProgramWarnings(
+          scenario,
+          written,
+          set.some(([path]) => path === 'client'),
+        ),
+      ...(isReal ? [] : [findLinksWithoutLag, findIgnoredFeatures, findStorageWarnings]),
     ],
   })
   return 'scenario' in loaded ? { scenario: interpret(loaded.scenario) } : loaded

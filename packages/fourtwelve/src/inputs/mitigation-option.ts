@@ -12,6 +12,7 @@ import {
 import { getWrittenName, statesRetry, withRetry, type Scenario } from '@fourtwelve/scenario'
 import { count, joinWords, UserError } from '@fourtwelve/text'
 import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { listFindings, type Finding } from '@fourtwelve/checker'
 
 export function readMitigation(name: string): Mitigation {
   const parsed = parseMitigation(name)
@@ -34,10 +35,13 @@ export function addMitigation(mitigation: Mitigation, scenario: Scenario): Scena
 }
 
 /** Says where the mitigation does less than its name suggests. A warning's further lines are flags to paste. */
-export const listMitigationWarnings = (mitigation: Mitigation, scenario: Scenario): readonly string[] =>
+export const listMitigationFindings = (mitigation: Mitigation, scenario: Scenario): readonly Finding[] =>
   isBaseline(mitigation)
-    ? listKeptRetries(scenario)
-    : [...listUnaffectedClients(mitigation, scenario), ...listReplacedRetries(mitigation, scenario)]
+    ? listFindings('mitigation-without-effect', 'warning', listKeptRetries(scenario))
+    : [
+        ...listFindings('mitigation-without-effect', 'warning', listUnaffectedClients(mitigation, scenario)),
+        ...listFindings('replaced', 'note', listReplacedRetries(mitigation, scenario)),
+      ]
 
 /** Warns if the mitigation gives another preset to a client with its own `retry`, which is then dropped. */
 function listReplacedRetries(mitigation: Mitigation, scenario: Scenario): readonly string[] {

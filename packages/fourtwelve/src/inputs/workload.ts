@@ -15,6 +15,7 @@ import { parseStalls } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import {
   convertFlag,
+  findFaultWarnings,
   findIgnoredFeatures,
   findLinksWithoutLag,
   findProgramWarnings,
@@ -104,7 +105,7 @@ export function loadWorkload(
   if (file !== undefined && options.flow !== undefined)
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
   const hasLagFlag = options.lag !== undefined
-  const findWarnings = [findProgramWarnings, findLinksWithoutLag, findIgnoredFeatures]
+  const findWarnings = [findProgramWarnings, findLinksWithoutLag, findIgnoredFeatures, findFaultWarnings]
   const changes = ({ lag: { default: lag } }: Scenario): boolean =>
     lag.kind === 'sampled' && !isDeepStrictEqual(lag.spikes, stalls)
   const laterFlags =

@@ -2,10 +2,11 @@
 
 import { createRecorder, withOperations, type RunData } from '@fourtwelve/page'
 import { MICROS_PER_MS, type HistoryRecord } from '@fourtwelve/protocol'
-import { checkVerdict, type CheckReport } from '@fourtwelve/report'
+import { describeHeld, type CheckReport } from '@fourtwelve/report'
 import { findTokenJobs } from '@fourtwelve/files/history'
 import { shellQuote } from '@fourtwelve/text'
 import { basename } from 'node:path'
+import { resultData } from './result-data.ts'
 
 /** Keeps what the page of a run shows. */
 export interface RunRecorder {
@@ -34,15 +35,13 @@ export function recordRun(): RunRecorder {
 function historyData(report: CheckReport): Omit<RunData, 'unit' | 'recording'> {
   const { file, run, invariants } = report
   const violated = invariants.find(({ verdict }) => verdict === 'violated')
-  const held = invariants.filter(({ verdict }) => verdict === 'held').length
   return {
     view: 'run',
     title: basename(file),
     question: null,
     answer: null,
     seed: run.seed,
-    verdict: checkVerdict(report),
-    reason: violated === undefined ? `${held} invariants held` : `${violated.name} violated`,
+    ...resultData(report.result, describeHeld(report)),
     scenario: null,
     lag: null,
     zones: {

@@ -3,7 +3,9 @@
 import { medianLag } from '@fourtwelve/runtime-contract'
 import { findCause, findCauseOfSimilarRun, zoneKindsOf, type RunData } from '@fourtwelve/page'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { judgeRun, type RunReport } from '@fourtwelve/report'
+import { describePass } from '@fourtwelve/report'
+import type { RunReport } from '@fourtwelve/verdict'
+import { resultData } from './result-data.ts'
 
 export interface RunSource {
   readonly file: string
@@ -17,17 +19,15 @@ export function runData(report: RunReport, { file, recording, command, isChanged
   const { scenario, seed, runtime, evaluation } = report
   const violated = evaluation.invariants.find(({ verdict }) => verdict === 'violated')
   const lag = medianLag(scenario.lag)
-  const { status, text } = judgeRun(report)
   // The simulations that test the cause use fake cryptography.
   const isRepeatable = runtime === 'simulation' && scenario.crypto === 'fake'
   return {
     view: 'run',
     title: file,
     question: scenario.question,
-    answer: status === 'pass' && !isChanged ? scenario.answer : null,
+    answer: report.result.verdict === 'pass' && !isChanged ? scenario.answer : null,
     seed,
-    verdict: status === 'unchecked' ? status : evaluation.verdict,
-    reason: text,
+    ...resultData(report.result, describePass(report)),
     scenario: runtime === 'live' ? null : scenario,
     lag: lag === null ? null : lag / MICROS_PER_MS,
     ...(runtime === 'live' && { liveLag: scenario.lag }),

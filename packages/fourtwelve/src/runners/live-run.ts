@@ -14,21 +14,21 @@ import {
   type HistoryRecord,
   type Micros,
 } from '@fourtwelve/protocol'
-import type { LiveReport } from '@fourtwelve/report'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
-import type { Listeners } from '@fourtwelve/scenario/simulated'
+import { noteVaultWarning, type Listeners } from '@fourtwelve/scenario/simulated'
 import {
   evaluateRun,
   getWrittenName,
+  listThresholds,
   prepareRun,
   sumPlannedTime,
   type Scenario,
-  type RunEvaluation,
   type ScenarioRun,
   type Threshold,
 } from '@fourtwelve/scenario'
 import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
+import { judgeRun, type LiveReport } from '@fourtwelve/verdict'
 import { checkHeap, createFullHeapError, isHeapNearlyFull } from './check-heap.ts'
 import { delayClients, isAppliedLive, listNotApplied } from './live-delays.ts'
 import { addSchedule, BACKLOG_MAX } from './live-schedule.ts'
@@ -90,7 +90,7 @@ export async function runLive(
   const serving = await startScenarioCluster({ topology, config, lag, given }, addRecords, {
     seed: scenario.seed,
     forwardingDelay: isAppliedLive(network.forwarding) ? network.forwarding : undefined,
-    onWarning: warn,
+    onWarning: (line) => warn(line, noteVaultWarning(line)),
     onNodeExit: (node, why) => ending.abort(explainError(new Error(`${node} exited unexpectedly: ${why}`))),
   }).catch((error: unknown) => Promise.reject(explainError(error)))
   const adapter = adaptLiveCluster(serving, scenario.seed, serving.cluster.clock(), records, { connectionsMax })
@@ -140,23 +140,24 @@ export async function runLive(
       check(record)
       prepared.observe(record)
     }
-    const evaluation = evaluateRun(scenario, run, checks.verdicts(), true)
-    return {
+    return judgeRun({
       scenario,
       seed: scenario.seed,
       runtime: 'live',
       fingerprint: null,
       events: records.length,
       run,
-      evaluation: cluster.isOutOfFiles() ? withdrawFailure(evaluation) : evaluation,
+      evaluation: evaluateRun(scenario, run, checks.verdicts(), true),
       isDisturbed,
       live: {
         overload: loads.some(({ isOverloaded }) => isOverloaded) ? OVERLOAD_WARNING : null,
         isP99Disturbed: isDisturbed({ metric: { name: 'job_time', client: null }, aggregate: P99 }),
         whyStopped: cluster.explainStop(),
+        hasStalled: waits.length > 0,
+        disturbed: listThresholds(scenario, true).flatMap((one) => (isDisturbed(one) ? one.text : [])),
         notApplied: listNotApplied(scenario),
       },
-    }
+    })
   } finally {
     signal?.removeEventListener('abort', interrupt)
     clearInterval(progress)
@@ -173,12 +174,6 @@ function explainError(error: unknown): unknown {
   if (String(error).includes('JS heap out of memory')) return createFullHeapError()
   return error instanceof DataDirError ? new UserError(error.message) : error
 }
-
-/** A run that lacked connections has delayed or lost requests, so only a violated invariant is still a failure. */
-const withdrawFailure = (evaluation: RunEvaluation): RunEvaluation =>
-  evaluation.verdict === 'pass' || evaluation.invariants.some(({ verdict }) => verdict === 'violated')
-    ? evaluation
-    : { ...evaluation, verdict: 'inconclusive' }
 
 /**
  * Sorts the records of all threads by time, and counts the time from the start of the run. Throws UserError if the

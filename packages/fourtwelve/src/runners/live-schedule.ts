@@ -14,7 +14,6 @@ const STARTS_PER_TURN_MAX = 16
 export interface ScheduledCluster extends Cluster {
   readonly schedule: Schedule
   judgeStarts(): MachineLoad
-  isOutOfFiles(): boolean
   /** Says why the arrivals have stopped, or returns null if they have not. */
   explainStop(): string | null
 }
@@ -64,7 +63,6 @@ export function addSchedule(cluster: Cluster, connectionsMax: number): Scheduled
     ...cluster,
     schedule: { isStopped, waitUntil, admit },
     explainStop: () => (isOutOfFiles ? `${OPEN_FILES_WARNING} ${whyStopped}` : whyStopped),
-    isOutOfFiles: () => isOutOfFiles,
     judgeStarts: () => ({ ...delays.judge(jobs), ...(isFlooded && { isOverloaded: true }) }),
     send(node, id, request, onResult) {
       const open = (openRequests.get(node) ?? 0) + 1

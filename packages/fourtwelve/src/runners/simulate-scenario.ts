@@ -3,9 +3,9 @@
 import { INVARIANTS, createHistoryChecker, type InvariantResult } from '@fourtwelve/checker'
 import type { RunOutcome } from '@fourtwelve/fuzzer'
 import { micros } from '@fourtwelve/protocol'
-import type { RunReport } from '@fourtwelve/report'
 import { startRun, type Listeners, type StartedRun } from '@fourtwelve/scenario/simulated'
 import { evaluateRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
+import { judgeRun, type RunReport } from '@fourtwelve/verdict'
 import { checkHeap, checkPlannedFlows } from './check-heap.ts'
 
 /** A run may take at most 10 years of simulated time. */
@@ -38,7 +38,7 @@ export function simulateScenario(scenario: Scenario, listeners: Listeners): RunR
     throw withViolation(error, checks.verdicts())
   }
   if (run === null) throw new Error(`scenario ${scenario.name} did not end within 10 years of simulated time`)
-  return {
+  return judgeRun({
     scenario,
     seed: scenario.seed,
     runtime: 'simulation',
@@ -46,7 +46,7 @@ export function simulateScenario(scenario: Scenario, listeners: Listeners): RunR
     events: simulation.events(),
     run,
     evaluation: evaluateRun(scenario, run, checks.verdicts(), false),
-  }
+  })
 }
 
 /** Runs a scenario of the fuzzer, which may throw or never end. The outcome has the verdicts until then. */

@@ -12,7 +12,7 @@ export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   'fourtwelve exec': ['--lag', '--balancer', '--require-412', '--config', '--setup', '--dialect'],
   'fourtwelve serve': ['--lag', '--standbys', '--balancer', '--config', '--port', '--root-token', '--tls', '--dialect'],
   'fourtwelve ctl': ['status', 'lag', 'hold', 'release', 'step-down', 'kill', 'restart', 'reset'],
-  'fourtwelve run': ['--lag', '--mitigation', '--set', '--strict', '--verbose', '--report', '--junit'],
+  'fourtwelve run': ['--lag', '--mitigation', '--set', '--verbose', '--report', '--junit'],
   'fourtwelve fuzz': ['--lag', '--faults', '--for', '--seeds', '--dialect', '--junit'],
   'fourtwelve bench': ['--mitigation', '--only', '--lags', '--standbys', '--csv', '--check'],
   'fourtwelve mutants': ['--list', '--only', '--seeds', '--json'],

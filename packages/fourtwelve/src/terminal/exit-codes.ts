@@ -1,6 +1,6 @@
 /** The exit codes that the commands share. */
 
-import type { Verdict } from '@fourtwelve/scenario'
+import type { Verdict } from '@fourtwelve/checker'
 
 export const EXIT = {
   pass: 0,
@@ -19,6 +19,8 @@ export const EXIT = {
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 
+export const STRICT_HELP = 'exit with 2 instead of 0 if there is a warning'
+
 /** Errors that make the other results doubtful come first. */
 const WORST_FIRST: readonly ExitCode[] = [
   EXIT.interrupted,
@@ -26,8 +28,8 @@ const WORST_FIRST: readonly ExitCode[] = [
   EXIT.badInput,
   EXIT.notDeterministic,
   EXIT.fail,
-  EXIT.inconclusive,
   EXIT.thresholdMissed,
+  EXIT.inconclusive,
   EXIT.pass,
 ]
 

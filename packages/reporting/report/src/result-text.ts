@@ -13,9 +13,11 @@ export const STATUSES: Readonly<Record<Verdict, Status>> = {
 const isReason = ({ severity }: Finding, verdict: Verdict): boolean =>
   severity !== 'warning' && severity !== 'note' && STATUSES[severity] === STATUSES[verdict]
 
+const listReasons = ({ verdict, findings }: Result): readonly string[] =>
+  findings.flatMap((finding) => (isReason(finding, verdict) ? [finding.text] : []))
+
 /** Returns the sentences of the findings that have caused the verdict. The text is empty for a pass. */
-export const explainVerdict = ({ verdict, findings }: Result): string =>
-  findings.flatMap((finding) => (isReason(finding, verdict) ? [finding.text] : [])).join(' ')
+export const explainVerdict = (result: Result): string => listReasons(result).join(' ')
 
 /** Returns the findings that the verdict does not name. What is unknown beside a failure is shown as a warning. */
 export function listRemarks({ verdict, findings }: Result): { warnings: string[]; notes: string[] } {
@@ -33,5 +35,5 @@ export const formatResult = (
   style: TextStyle,
 ): Required<Pick<Screen, 'warnings' | 'notes' | 'verdict'>> => ({
   ...listRemarks(result),
-  verdict: formatVerdict(STATUSES[result.verdict], result.verdict === 'pass' ? passed : explainVerdict(result), style),
+  verdict: formatVerdict(STATUSES[result.verdict], result.verdict === 'pass' ? [passed] : listReasons(result), style),
 })

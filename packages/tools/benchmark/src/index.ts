@@ -5,14 +5,7 @@
 
 export { findGroup, formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
-export {
-  CHECK_STATUSES,
-  drawFileJobs,
-  explainInvalidFile,
-  summarizeFileJobs,
-  type Check,
-  type FileRow,
-} from './forwarding/file-jobs.ts'
+export { drawFileJobs, explainInvalidFile, summarizeFileJobs, type FileRow } from './forwarding/file-jobs.ts'
 export {
   formatRowsAsCsv,
   listFileRows,

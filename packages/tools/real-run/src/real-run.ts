@@ -5,7 +5,8 @@
 
 import { DIALECTS, type Micros } from '@fourtwelve/protocol'
 import { describeQuotaStop, readCredentials, type Environment } from '@fourtwelve/real-cluster'
-import type { RunReport, WrongJob } from '@fourtwelve/report'
+import { type WrongJob } from '@fourtwelve/report'
+import { type RunReport } from '@fourtwelve/verdict'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkScenario } from './plan/check-scenario.ts'
@@ -25,7 +26,10 @@ import { writeCleanupCommand } from './survey.ts'
 
 export type Progress = 'setting up' | Micros | 'removing'
 
-export interface RealRunOptions extends Pick<Outcome, 'mitigation' | 'notes' | 'repro' | 'lagErrors' | 'openReads'> {
+export interface RealRunOptions extends Pick<
+  Outcome,
+  'mitigation' | 'notes' | 'repro' | 'lagErrors' | 'openReads' | 'findings' | 'isStrict'
+> {
   readonly env: Environment
   /** Ends the run early. The run still tries to remove what it created. */
   readonly signal: AbortSignal

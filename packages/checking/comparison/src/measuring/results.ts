@@ -1,10 +1,17 @@
 /** What the jobs of one or more runs did, and the figures that compare mitigations. */
 
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
-import { findPercentile, isReadMethod, micros, rankPercentile, sumBy, type Micros } from '@fourtwelve/protocol'
+import {
+  findPercentile,
+  isReadMethod,
+  isSuccessStatus,
+  micros,
+  rankPercentile,
+  sumBy,
+  type Micros,
+} from '@fourtwelve/protocol'
 import {
   findUnmetByBoth,
-  isUncheckedStep,
   type ClientLoad,
   type CountName,
   type FlowRequest,
@@ -53,7 +60,7 @@ export interface JobTotals extends Load {
   readonly unsupported: readonly string[]
   /** `unmet` has the conditions of the workload that none of the runs has met. The pages leave it out. */
   readonly unmet?: readonly Unmet[] | undefined
-  /** `uncheckedStep` is the number of the first step that got an error which the file does not check. */
+  /** `uncheckedStep` is the number of the first step that got an error which the file does not expect. */
   readonly uncheckedStep?: number | undefined
   /** Measured replication lags of all standbys, evenly spread over their distribution. */
   readonly lags: readonly Micros[]
@@ -142,7 +149,8 @@ export function totalsOf(run: ScenarioRun & { readonly fingerprint?: string | nu
     rejections,
     lagErrors: countRejections(run, workload),
     unsupported: measurements.unsupported(),
-    uncheckedStep: run.steps.find(isUncheckedStep)?.step,
+    uncheckedStep: run.steps.find(({ verdict, reply }) => verdict === 'fail' && !isSuccessStatus(reply?.status ?? 200))
+      ?.step,
     lags: sorted(
       lags.flatMap((lag) =>
         lag === null ? [] : LAG_PERCENTILES.map((percent) => micros(lag.lags.value({ kind: 'percentile', percent }))),

@@ -3,7 +3,9 @@
 import {
   assessRange,
   evaluateRun,
+  isAbsolute,
   isUpperLimit,
+  listJobLimits,
   type MetricName,
   type Scenario,
   type Threshold,
@@ -56,10 +58,11 @@ export function checkThresholds(mitigation: Mitigation, file: Scenario): Thresho
   const { run } = started.runAtMost(unchecked.length === 0 ? SHORT_RUN_EVENTS_MAX : RUN_EVENTS_MAX, () => false)
   if (run === null) return { missed: [], unchecked }
   const missed = evaluateRun(scenario, run, [], false).thresholds.filter(({ holds }) => !holds)
-  const open = missed.length === 0 ? assessRange(scenario, run, false) : null
+  const open = missed.length === 0 ? assessRange(scenario, run) : null
   if (open === null) return { missed, unchecked: [] }
   const range = checkRange(scenario, started.simulation.events(), open)
-  return range.failure === null
-    ? { missed: [], unchecked: listUnjudged(range.unchecked) }
-    : { missed: range.failure.thresholds.map(({ text }) => ({ text, value: null })), unchecked: [] }
+  const failed = thresholds.filter(({ text }) => range.failure?.thresholds.includes(text))
+  if (failed.length > 0) return { missed: failed.map(({ text }) => ({ text, value: null })), unchecked: [] }
+  const absolute = range.checkedUpTo === null ? thresholds.filter(isAbsolute) : []
+  return { missed: [], unchecked: listUnjudged([...absolute, ...(range.hasMetLimits ? [] : listJobLimits(scenario))]) }
 }

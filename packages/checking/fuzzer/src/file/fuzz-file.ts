@@ -1,21 +1,16 @@
 /** Runs a user's scenario under the conditions of one seed, and tracks what the runs have not yet covered. */
 
-import { formatDuration, isJsonObject, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
+import { formatDuration, micros, MICROS_PER_SECOND, sumBy, type JsonObject } from '@fourtwelve/protocol'
 import {
-  checksContent,
-  checksNothing,
   findJobRate,
   findUnmetByBoth,
   interpretScenario,
   isAbsolute,
-  isUncheckedStep,
   listUnmet,
-  METRICS,
   type Scenario,
   type Unmet,
 } from '@fourtwelve/scenario'
 import { diceOf, type Streams } from '../dice.ts'
-import { without } from '../reductions.ts'
 import { addConditions, findLagMax, listFollowers, type Bounds, type Conditions } from './conditions.ts'
 import { drawFaults, drawLags, drawWorstCases, listBalanced } from './draw.ts'
 import { simulateOnce, type SimulatedRun, type Simulator } from './simulate-once.ts'
@@ -60,8 +55,8 @@ export interface FileTotals {
    */
   readonly gaps: readonly string[]
   /**
-   * No run has met these conditions of the file. Unlike a gap, they leave a pass a pass. The list is absent before the
-   * first seed, and if 1.10.0 or older has run all seeds.
+   * No run has met these conditions of the file. The repeats of `run` decide about them. The list is absent before
+   * the first seed, and if 1.10.0 or older has run all seeds.
    */
   readonly unmet_conditions?: readonly Unmet[] | undefined
 }
@@ -70,20 +65,6 @@ export interface FileSeed {
   readonly totals: FileTotals
   /** The run that broke an expectation, or the seed's last run if none did. */
   readonly last: SimulatedTrial
-}
-
-/**
- * Returns the scenario file in the form in which it is fuzzed. The `crypto` key is removed, so that runs use fake
- * cryptography. A file with clients gets the threshold that no job may fail or read a stale value, if it has no
- * thresholds, or if those on the outcomes of jobs all check nothing.
- */
-export function prepareFile(value: JsonObject, { clients, expect }: Scenario): JsonObject {
-  const file = without(value, 'crypto')
-  const ofJobs = expect.thresholds.filter(({ metric }) => METRICS[metric.name].shareOf === 'jobs')
-  if (clients.length === 0 || !(ofJobs.length > 0 ? ofJobs : expect.thresholds).every(checksNothing)) return file
-  const written = isJsonObject(file['expect']) ? file['expect'] : {}
-  const thresholds = isJsonObject(written['thresholds']) ? written['thresholds'] : {}
-  return { ...file, expect: { ...written, thresholds: { ...thresholds, wrong_jobs: ['count==0'] } } }
 }
 
 /**
@@ -174,11 +155,6 @@ export function findObstacle(scenario: Scenario, { lag, faults }: Bounds): strin
 
 type Goal = readonly [gap: string, isMet: (trial: SimulatedTrial) => boolean]
 
-function hasSucceeded({ result }: SimulatedRun, at: number): boolean {
-  const step = result?.run.steps[at]
-  return step !== undefined && !isUncheckedStep(step)
-}
-
 function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): readonly Goal[] {
   const count = ({ result }: SimulatedRun, name: 'operations' | 'jobs' | 'wrong_jobs', client: string | null): number =>
     result?.run.measurements.value({ name, client }, { kind: 'count' }) ?? 0
@@ -203,19 +179,9 @@ function listGoals({ scenario, bounds }: Pick<Subject, 'scenario' | 'bounds'>): 
       `No job of ${name} succeeded in any run: see \`fourtwelve run\`.`,
       (trial) => count(trial, 'jobs', name) > count(trial, 'wrong_jobs', name),
     ]),
-    ...scenario.steps.flatMap((step, at): Goal[] =>
-      step.kind === 'request' && !checksContent(step.request.expect)
-        ? [
-            [
-              `Step ${at + 1} expects no status, and succeeded in no run: see \`fourtwelve run\`.`,
-              (trial) => hasSucceeded(trial, at),
-            ],
-          ]
-        : [],
-    ),
     ...scenario.expect.thresholds.map(({ text }, at): Goal => [
       `No run had a job or a request to which ${text} applies.`,
-      ({ result }) => [undefined, 'impossible-rate'].includes(result?.evaluation.thresholds[at]?.unchecked),
+      ({ result }) => result?.evaluation.thresholds[at]?.unchecked === undefined,
     ]),
     ...scenario.expect.mustHappen.map(({ text }, at): Goal => [
       `No run has met the must-happen condition ${text}.`,

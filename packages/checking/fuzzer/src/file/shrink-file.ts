@@ -4,7 +4,7 @@
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { isAbsolute } from '@fourtwelve/scenario'
+import { IMPLIED_THRESHOLD, isAbsolute } from '@fourtwelve/scenario'
 import { without } from '../reductions.ts'
 import { addConditions, describeConditions, findHighestLag, listRows, type DrawnFault } from './conditions.ts'
 import type { SimulatedTrial, Subject } from './fuzz-file.ts'
@@ -40,7 +40,9 @@ export function shrinkFile(subject: Subject, first: SimulatedTrial, broken: Brok
   const whole = search.best
   const expectation = search.broken.name
   const threshold = whole.scenario.expect.thresholds.find(({ text }) => text === expectation)
-  const expect = keepExpectation(whole.file['expect'], threshold)
+  // The other conditions decide which jobs the implied threshold counts, so they stay if it is the broken one.
+  const isImplied = threshold === undefined && expectation === IMPLIED_THRESHOLD
+  const expect = isImplied ? (whole.file['expect'] ?? {}) : keepExpectation(whole.file['expect'], threshold)
   search.attempt({
     file: {
       ...whole.file,

@@ -81,20 +81,9 @@ export function limitsShare(threshold: Threshold): boolean {
   return !isAlwaysMet && !isAbsolute(threshold)
 }
 
-/** Returns whether every rate meets a threshold because its limit is outside the range from 0 to 1, as in `rate<5`. */
-export const checksNothing = (threshold: Pick<Threshold, 'aggregate' | 'comparator' | 'limit'>): boolean =>
-  hasImpossibleRate(threshold) && isWithinLimit(0, threshold.comparator, threshold.limit)
-
-export const hasImpossibleRate = ({ aggregate, limit }: Pick<Threshold, 'aggregate' | 'limit'>): boolean =>
-  aggregate.kind === 'rate' && (limit < 0 || limit > 1)
-
-/** Returns whether a threshold only sets a maximum, as `count<5` and `count==0` do, but not `rate<5`. */
-export function isUpperLimit(threshold: Threshold): boolean {
-  const { comparator, limit } = threshold
-  return (
-    !checksNothing(threshold) && (comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0))
-  )
-}
+/** Returns whether a condition only sets a maximum, as `count<5` and `count==0` do. */
+export const isUpperLimit = ({ comparator, limit }: Pick<Threshold, 'comparator' | 'limit'>): boolean =>
+  comparator === '<' || comparator === '<=' || (comparator === '==' && limit === 0)
 
 /** Formats a measured time. The time of failed jobs is infinite. */
 export const formatMeasuredTime = (time: number): string =>
@@ -144,7 +133,18 @@ export function parseThreshold(reference: string, condition: string): Threshold 
   // `1.1%` is parsed as `1.1e-2`, which equals `0.011` exactly. A division by 100 could round differently.
   const limit = limitOf(kind, aggregate.kind === 'rate' ? written.replace(PERCENTAGE, '$1e-2') : written)
   if (typeof limit !== 'number') return limit
+  const mistake = explainWrongScale(aggregate, comparator, limit)
+  if (mistake !== null) return fail(mistake)
   return { text: `${reference.trim()} ${condition.trim()}`, reference, metric, aggregate, comparator, limit }
+}
+
+/** Finds a condition that confuses a percentage with a share from 0 to 1. */
+function explainWrongScale(aggregate: Aggregate, comparator: Comparator, limit: number): string | null {
+  if (aggregate.kind === 'rate' && (limit < 0 || limit > 1))
+    return `${limit} is outside the range of a rate, 0 to 1 or 100%: write rate${comparator}${limit > 1 && limit <= 100 ? limit : 5}%`
+  if (aggregate.kind !== 'percentile' || aggregate.percent >= 1) return null
+  const { percent } = aggregate
+  return `p(${percent}) covers only the fastest ${percent}%: write ${percent === 0 ? 'min' : `p(${Number(`${percent}e2`)})`}`
 }
 
 const COUNT_CONDITION = /^\s*([^<>=!]+?)\s*(<=|>=|==|!=|<|>)\s*(\S+)\s*$/

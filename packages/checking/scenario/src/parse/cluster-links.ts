@@ -4,7 +4,7 @@ import { asObject, clusterLink, clusterOf, type ClusterName, type JsonValue, typ
 import { faultSpec, isDelay, lagOfLink } from '@fourtwelve/runtime-contract'
 import { joinWords } from '@fourtwelve/text'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
-import type { Finding } from '../problems/problem.ts'
+import type { Remark } from '../problems/problem.ts'
 import { clusterLinks } from '../schema/names.ts'
 
 function listUnlistedLinks({ topology }: Scenario, written: JsonValue): readonly LinkId[] {
@@ -23,7 +23,7 @@ export function extendDefaultLag(scenario: Scenario, written: JsonValue): Scenar
 }
 
 /** Finds the secondaries that jobs use, and whose link has no lag although the file does not ask for that. */
-export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly Finding[] {
+export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly Remark[] {
   const { topology, clients, lag, faults, steps } = scenario
   const [primary, ...secondaries] = topology
   const unlisted = listUnlistedLinks(scenario, written)
@@ -32,7 +32,7 @@ export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): rea
     .flatMap((fault) =>
       isDelay(fault) && faultSpec(fault.kind).endedBy !== null && 'link' in fault ? [fault.link] : [],
     )
-  return secondaries.flatMap(({ name }): readonly Finding[] => {
+  return secondaries.flatMap(({ name }): readonly Remark[] => {
     const link = clusterLink(primary.name, name)
     const model = lagOfLink(lag, link)
     const isInstant =
@@ -40,7 +40,9 @@ export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): rea
     const users = clients.filter((client) => listClusters(client).includes(name)).map((client) => client.name)
     if (!isInstant || !unlisted.includes(link) || delayed.includes(link) || users.length === 0) return []
     const message = `jobs of ${joinWords(users)} use the cluster ${name}, but the link ${link} has no lag. List it under \`lag.links\`, as in \`${link}: 500ms\`, or with 0s if that is intended`
-    return [{ path: ['topology', 'clusters', name], at: 'key', message, suggestion: null }]
+    return [
+      { path: ['topology', 'clusters', name], at: 'key', message, code: 'link-without-lag', severity: 'inconclusive' },
+    ]
   })
 }
 

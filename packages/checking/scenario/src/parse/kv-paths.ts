@@ -26,7 +26,7 @@ function listVersionedMounts(writes: readonly Pick<RequestTemplate, 'path' | 'bo
 const expectsRejection = (expect: ReplyExpectation | null): boolean =>
   expect !== null && ((expect.error ?? expect.warning) !== null || !expect.status.every(isSuccessStatus))
 
-export function findKvPathWarnings({ given, steps, clients }: Scenario): readonly Finding[] {
+export function findWrongKvPaths({ given, steps, clients }: Scenario): readonly Finding[] {
   const placed = [
     ...steps.flatMap((step, at) => (step.kind === 'request' ? [{ ...step.request, place: ['steps', at] }] : [])),
     ...clients.flatMap(({ flow }, nth) => flow.map((one, at) => ({ ...one, place: ['clients', nth, 'flow', at] }))),
@@ -37,7 +37,7 @@ export function findKvPathWarnings({ given, steps, clients }: Scenario): readonl
     const key = path.slice(mount?.length)
     if (mount === undefined || VALID_KEY.test(key) || expectsRejection(expect)) return []
     const prefix = method === 'LIST' || query['list'] === 'true' ? 'metadata' : 'data'
-    const message = `${mount} is KV version 2: use the path ${mount}${prefix}/${key}`
+    const message = `${mount} is KV version 2: use the path ${mount}${prefix}/${key}, or \`expect\` the error`
     return [{ path: place, at: 'value', message, suggestion: null }]
   })
 }

@@ -4,17 +4,33 @@ import { asObject, type JsonValue } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { applyStatedSituation, countShare, getWrittenName } from '../model/situation.ts'
-import type { Finding } from '../problems/problem.ts'
+import type { Remark } from '../problems/problem.ts'
 import { listAt } from './unused-tokens.ts'
 
+const REPLACED = { code: 'replaced', severity: 'note' } as const
+const NOT_APPLIED = { code: 'not-applied', severity: 'inconclusive' } as const
+
 /** `written` is the file before defaults were filled in, because only a stated `mitigation` is the client's own. */
-export function findProgramWarnings(scenario: Scenario, written: JsonValue): readonly Finding[] {
+export function findProgramWarnings(
+  scenario: Scenario,
+  written: JsonValue,
+  isFromFlag: boolean = false,
+): readonly Remark[] {
   const simulated = applyStatedSituation(scenario).clients
   return scenario.clients.flatMap((client, at) => {
     const copies = simulated.filter((copy) => getWrittenName(copy) === client.name)
     const hasOwn = asObject(listAt(written, 'clients')[at])['mitigation'] !== undefined
-    const warn = (key: string, message: string | null): readonly Finding[] =>
-      message === null ? [] : [{ path: ['clients', at, key], at: 'value', message, suggestion: null }]
+    const warn = (key: string, message: string | null): readonly Remark[] =>
+      message === null
+        ? []
+        : [
+            {
+              path: ['clients', at, key],
+              at: 'value',
+              message,
+              ...(isFromFlag && key === 'mitigation' ? REPLACED : NOT_APPLIED),
+            },
+          ]
     return [
       ...warn('mitigation', hasOwn ? explainReplacement(client, copies) : null),
       ...warn('arrival', explainIdlePrograms(client, copies)),

@@ -6,16 +6,16 @@ import { joinWords } from '@fourtwelve/text'
 import { statesRetry, withRetry } from '../model/retry-override.ts'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { applyStatedSituation, getWrittenName } from '../model/situation.ts'
-import type { Finding } from '../problems/problem.ts'
+import type { Remark } from '../problems/problem.ts'
 
 /** A client that is split among several programs gets a warning only if its `retry` affects none of them. */
-export function findRetryWarnings(scenario: Scenario): readonly Finding[] {
-  return scenario.clients.flatMap(({ name, retry }, at): readonly Finding[] => {
+export function findRetryWarnings(scenario: Scenario): readonly Remark[] {
+  return scenario.clients.flatMap(({ name, retry }, at): readonly Remark[] => {
     if (!statesRetry(retry)) return []
     const copies = applyStatedSituation(scenario).clients.filter((copy) => getWrittenName(copy) === name)
     const [message = null, ...others] = copies.map((copy) => explainNoEffect(copy, dialectOf(scenario.server)))
     if (message === null || others.includes(null)) return []
-    return [{ path: ['clients', at, 'retry'], at: 'value', message, suggestion: null }]
+    return [{ path: ['clients', at, 'retry'], at: 'value', message, code: 'retry-without-effect', severity: 'warning' }]
   })
 }
 

@@ -1,7 +1,7 @@
 /** Warns that `import` has replaced the user's storage, because the storage can decide a verdict. */
 
 import type { Scenario } from '../model/scenario.ts'
-import type { Finding } from '../problems/problem.ts'
+import type { Remark } from '../problems/problem.ts'
 
 export function listStorageWarnings({ situation, server }: Scenario): readonly string[] {
   if (situation?.guessed?.includes('shared-storage') !== true) return []
@@ -13,5 +13,11 @@ export function listStorageWarnings({ situation, server }: Scenario): readonly s
   ]
 }
 
-export const findStorageWarnings = (scenario: Scenario): readonly Finding[] =>
-  listStorageWarnings(scenario).map((message) => ({ path: ['guessed'], at: 'key', message, suggestion: null }))
+export const findStorageWarnings = (scenario: Scenario): readonly Remark[] =>
+  listStorageWarnings(scenario).map((message) => ({
+    path: ['guessed'],
+    at: 'key',
+    message: `${message} To accept that, remove shared-storage from \`guessed\``,
+    code: 'assumed-storage',
+    severity: 'inconclusive',
+  }))

@@ -5,14 +5,16 @@ import { exactJson } from '@fourtwelve/text'
 import { fitToVersion } from '../interpret/fit-to-version.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { isCommunity, isTooOld, nameServers } from '../model/versions.ts'
-import type { Finding } from '../problems/problem.ts'
+import type { Remark } from '../problems/problem.ts'
 
 const HEADERS = 'X-Vault-Index and the headers that ask for forwarding'
 
 /** Warns if a scenario uses a feature that its version lacks. */
-export function findIgnoredFeatures(scenario: Scenario): readonly Finding[] {
+export function findIgnoredFeatures(scenario: Scenario): readonly Remark[] {
   const message = describeIgnored(scenario)
-  return message === null ? [] : [{ path: ['server', 'version'], at: 'value', message, suggestion: null }]
+  return message === null
+    ? []
+    : [{ path: ['server', 'version'], at: 'value', message, code: 'old-version', severity: 'warning' }]
 }
 
 function describeIgnored(scenario: Scenario): string | null {

@@ -1,5 +1,7 @@
 /** Problems in a scenario file, with their place. */
 
+import type { Finding as ResultFinding } from '@fourtwelve/checker'
+
 export interface Problem {
   /** The file, or `--set a.b=c` if the value comes from there. */
   readonly file: string
@@ -23,6 +25,12 @@ export interface Finding {
   /** Whether the last key of the path is wrong, or its value. */
   readonly at: 'key' | 'value'
 }
+
+/** A remark is about a valid file, and becomes a finding of the command's result. */
+export type Remark = Omit<Finding, 'suggestion'> & Pick<ResultFinding, 'code' | 'severity'>
+
+/** Gets a remark as a line to print, and as a finding for a command that has a result. */
+export type Warn = (line: string, finding: ResultFinding) => void
 
 /** Keys and list positions, from the top of the file. */
 export type Path = readonly (string | number)[]

@@ -1,9 +1,10 @@
-/** Decides whether a passing run has seen enough of its range of lags, and which thresholds depend on the rest. */
+/** Decides whether a run has seen enough of its range of lags, and which thresholds depend on the rest. */
 
 import { micros, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { FinishedJob } from '../evaluate/jobs.ts'
+import type { Measurements } from '../evaluate/measurements.ts'
 import { findJobRate } from '../model/hand-overs.ts'
-import { isAbsolute, limitsShare, type Threshold } from '../model/metric-expression.ts'
+import { isAbsolute, isUpperLimit, isWithinLimit, limitsShare, type Threshold } from '../model/metric-expression.ts'
 import { METRICS } from '../model/metrics.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
@@ -15,21 +16,22 @@ export interface RangeCheck {
   readonly needed: Micros
   /** This flag is true if every client stops after a number of jobs, so that a longer duration alone adds none. */
   readonly mayEndEarly: boolean
-  /** The `unchecked` thresholds have been judged only at the lags of the first run. */
-  readonly unchecked: readonly Threshold[]
   /**
-   * The highest lag at which further runs have confirmed the pass. It is null if there were no such runs, or if one of
-   * them failed or was cut short. With a `doubt`, it covers only the thresholds that a single job can violate.
+   * The highest lag at which repeats have found no job that violates a threshold by itself. It is null if there were
+   * no such repeats, or if one of them failed or was cut short.
    */
   readonly checkedUpTo: Micros | null
   readonly failure: RangeFailure | null
-  /** A doubt is a bad result at a constant lag. Only a longer run can show whether the whole range has it too. */
-  readonly doubt: { readonly trial: LagTrial; readonly text: string } | null
+  /** A doubt is a missed limit at a constant lag. Only a longer run can show whether the whole range misses it too. */
+  readonly doubt: { readonly trial: LagTrial; readonly threshold: Threshold } | null
+  /** This flag is true if the repeats have covered the whole range, and have met the limits on all jobs together. */
+  readonly hasMetLimits: boolean
 }
 
 export interface RangeFailure {
   readonly trial: LagTrial
-  readonly thresholds: readonly Threshold[]
+  /** The missed thresholds are given by their texts, and can include the implied one. */
+  readonly thresholds: readonly string[]
   /** `job` is the first job that failed or missed a write, among those of the clients that violated a threshold. */
   readonly job: Pick<FinishedJob, 'client' | 'outcome'> | null
 }
@@ -37,12 +39,29 @@ export interface RangeFailure {
 export const isOfJobs = ({ metric }: Threshold, { clients }: Scenario): boolean =>
   METRICS[metric.name].perClient && clients.some((client) => [null, getWrittenName(client)].includes(metric.client))
 
-/**
- * Returns what a passing run leaves unchecked before any further run. Returns null if its lag has taken all its values,
- * or if it has no jobs.
- */
-export function assessRange(scenario: Scenario, { measurements }: ScenarioRun, isLive: boolean): RangeCheck | null {
-  const { clients, expect } = scenario
+/** Lists the thresholds that limit all jobs together, such as a share, a percentile or a count above 0. */
+export const listJobLimits = (scenario: Scenario): readonly Threshold[] =>
+  scenario.expect.thresholds.filter(
+    (one) =>
+      isOfJobs(one, scenario) &&
+      !isAbsolute(one) &&
+      (limitsShare(one) || (one.aggregate.kind !== 'rate' && isUpperLimit(one))),
+  )
+
+/** Returns the first limit that a run misses. The run has had `scale` times the file's jobs, which counts allow for. */
+export const findMissedJobLimit = (
+  scenario: Scenario,
+  measurements: Measurements,
+  scale: number,
+): Threshold | undefined =>
+  listJobLimits(scenario).find(({ metric, aggregate, comparator, limit }) => {
+    const value = measurements.valueOfWhole(metric, aggregate)
+    return !isWithinLimit(aggregate.kind === 'count' ? value / scale : value, comparator, limit)
+  })
+
+/** Returns what a run leaves open before any repeat, or null if its lag has taken all its values or it has no jobs. */
+export function assessRange(scenario: Scenario, { measurements }: ScenarioRun): RangeCheck | null {
+  const { clients } = scenario
   // Rare jobs need a longer run, because each job sees only one of the lag's values.
   const rate = sumBy(clients, (client) => (client.arrival.kind === 'closed' ? Infinity : findJobRate(client, clients)))
   const gap = rate === 0 ? 0 : Math.floor(MICROS_PER_SECOND / rate)
@@ -53,10 +72,7 @@ export function assessRange(scenario: Scenario, { measurements }: ScenarioRun, i
     ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
   )
   const time = Math.min(scenario.duration ?? 0, mayEndEarly ? measurements.lastJobEnd() : Infinity)
-  const unchecked = ((isLive ? expect.liveThresholds : null) ?? expect.thresholds).filter(
-    (threshold) => isOfJobs(threshold, scenario) && (isAbsolute(threshold) || limitsShare(threshold)),
-  )
   return time >= needed || clients.length === 0
     ? null
-    : { needed, mayEndEarly, unchecked, checkedUpTo: null, failure: null, doubt: null }
+    : { needed, mayEndEarly, checkedUpTo: null, failure: null, doubt: null, hasMetLimits: false }
 }

@@ -64,11 +64,6 @@ export interface StepResult {
   readonly missedLimit?: MissedLimit | null
 }
 
-/** Returns whether a step got an error or no response, and the file does not check its result. */
-export const isUncheckedStep = (
-  step: Pick<StepResult, 'verdict'> & { readonly reply: Pick<StepReply, 'status'> | null },
-): boolean => step.verdict === 'done' && step.reply !== null && !isSuccessStatus(step.reply.status)
-
 export interface StepReply {
   readonly client: string
   /** The node that the request was sent to first. */
@@ -235,20 +230,21 @@ export function runSteps(
       (attempt) => marks.push(measurements.attempt(client, attempt)),
       (ended) => {
         const missing = ended.last?.kind === 'reply' ? saveFrom(template, ended.last.value.reply, saved) : []
-        const failures = [
+        const reply = stepReply(step, first, ended, marks)
+        const stated = [
           ...(expect === null ? [] : checkReply(expect, ended, cluster)),
           ...missing.map((path) => `cannot save ${path}: not in the response`),
         ]
+        const isAcceptable = stated.length > 0 || isSuccessStatus(reply.status) || acceptsErrors(expect)
+        const failures = isAcceptable ? stated : [describeUnexpectedError(reply)]
         measurements.operation(client, ended, failures.length === 0)
-        const reply = stepReply(step, first, ended, marks)
         // A response about a feature that is not simulated says nothing about Vault, so the step neither passes nor
         // fails.
         if (reply.unsupported !== null) return end(action, { reply, verdict: 'inconclusive' })
         const exchange = ended.last?.kind === 'reply' ? { request, ...ended.last.value } : null
         if (exchange !== null && exchange.served.lastWritten > 0) writes.push(exchange)
-        const isChecked = isSuccessStatus(reply.status) ? expect !== null : acceptsErrors(expect)
         const missedLimit = findMissedLimit(expect, ended, cluster)
-        if (isChecked && failures.length === 0) return end(action, { reply, missedLimit, verdict: 'pass' })
+        if (expect !== null && failures.length === 0) return end(action, { reply, missedLimit, verdict: 'pass' })
         const isOutage = exchange === null || reply.status >= 500
         const cause = isOutage ? explainOutage(node) : explainNewToken(exchange, writes)
         end(action, { reply, failures, cause, missedLimit, verdict: failures.length > 0 ? 'fail' : 'done' })
@@ -289,6 +285,9 @@ function stepReply(
     staleReads: marks.filter((own) => own.includes('stale-read')).length,
   }
 }
+
+const describeUnexpectedError = ({ status }: StepReply): string =>
+  `got ${status || 'no response'}; if that is intended, add \`expect: ${status}\``
 
 const failed = (failure: string, cause: string | null = null): Partial<StepResult> => ({
   verdict: 'fail',

@@ -14,6 +14,7 @@ import {
   type Micros,
 } from '@fourtwelve/protocol'
 import type { PlannedFault, RepeatedFault, Scenario } from '../model/scenario.ts'
+import { sumPlannedTime } from '../parse/check-references.ts'
 import type { Setting } from '../parse/set-value.ts'
 import { valueAt } from '../requests/request.ts'
 import { linksAtStart } from '../schema/names.ts'
@@ -34,7 +35,7 @@ import { countMoments, covers, findMoment, readTimeline, type Timeline } from '.
 import type { ScenarioRun } from './scenario.ts'
 
 export interface UnmetCondition {
-  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace'
+  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault'
   /** The name is the same in every run of the file, for example `its spikes of 2s`. */
   readonly name: string
   /** This flag is true if the run had the condition, but only in part, or maybe not at a moment at which it harms. */
@@ -77,6 +78,7 @@ export function listUnmetConditions(scenario: Scenario, run: ScenarioRun): reado
     ...listFaultRanges(scenario, run, timeline),
     ...listSpikes(scenario, timeline),
     ...listTraces(scenario, timeline),
+    ...listCutFaults(scenario),
     ...scenario.faults.flatMap((row, at) =>
       row.kind === 'once' || endsTooEarly(row)
         ? []
@@ -208,6 +210,19 @@ function listTraces(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
       plan,
     },
   ]
+}
+
+/** All faults end with the run's `duration`, so only a longer run has a late fault at its full length. */
+function listCutFaults(scenario: Scenario): readonly UnmetCondition[] {
+  const end = scenario.duration === null ? Infinity : sumPlannedTime(scenario)
+  return scenario.faults.flatMap((row): readonly UnmetCondition[] => {
+    if (row.kind !== 'once' || row.for === null || row.at + row.for <= end) return []
+    const needed = micros(row.at + row.for)
+    const plan = (nth: number): Repeat | null =>
+      nth > 0 ? null : { trial: findHighest(scenario, 0), settings: [['duration', writeTime(needed)]], until: Infinity }
+    const name = `the whole length of its fault \`${describeFault(row.fault, row.for)}\``
+    return [{ kind: 'fault', name, occurred: true, needed, repeatsMin: 1, plan }]
+  })
 }
 
 function removeSpikes({ lag, ...scenario }: Scenario): Scenario {

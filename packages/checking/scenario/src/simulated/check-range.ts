@@ -1,6 +1,6 @@
 /**
  * Repeats a passing run at constant lags from all over its range, and judges the thresholds that a single job can
- * violate. The caller can also look for doubts in each trial.
+ * violate, including the implied one. A trial that misses a limit on all jobs together only raises a doubt.
  *
  * Invariants:
  * - A trial counts as passed only if its jobs have ended.
@@ -11,25 +11,21 @@
 import { micros, sum } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
 import type { FinishedJob } from '../evaluate/jobs.ts'
-import type { Measurements } from '../evaluate/measurements.ts'
+import { IMPLIED_THRESHOLD, listUncountedJobs } from '../evaluate/wrong-jobs.ts'
 import { isAbsolute, isWithinLimit, type Threshold } from '../model/metric-expression.ts'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import { applyTrial, isRange, listLagTrials, listVaryingLags, type LagTrial } from '../run/lag-trials.ts'
-import type { RangeCheck, RangeFailure } from '../run/range-check.ts'
+import { findMissedJobLimit, isOfJobs, type RangeCheck, type RangeFailure } from '../run/range-check.ts'
 import { startRun } from './start-run.ts'
 
 /**
- * The trial with the highest lag, and all other trials together, may simulate these multiples of the first run's
- * events. Trials record no history and check no invariant, so the whole command takes about twice as long. The limits
- * are not times, so that every machine gets the same verdict.
+ * One trial may simulate `factor` times the first run's events, and `spare` more. The limits are not times, so that
+ * every machine gets the same verdict.
  */
-const EVENTS_FACTORS = { highest: 1.5, others: 0.7 }
-/**
- * Both limits of `EVENTS_FACTORS` are raised by this many events, so that the trials of a small scenario can finish.
- * Simulating these events takes less time than starting the process.
- */
-const SPARE_EVENTS = 20_000
+const TRIAL_EVENTS_MAX = { factor: 6, spare: 200_000 }
+/** The trials after the first are planned for this many events in all, so that the command takes about twice as long. */
+const PLANNED_EVENTS = { factor: 0.7, spare: 20_000 }
 /** The trials after the first share at least this part of each client's jobs. */
 const JOBS_SHARE = 0.3
 /** A trial after the first gives each client at least this many jobs, so that they take several routes. */
@@ -42,21 +38,12 @@ const PLANNED_SHARE = 0.6
 /** A few jobs can miss a share by chance, so up to this many trials with a doubt are repeated with all their jobs. */
 const CONFIRMATIONS_MAX = 3
 
-/** Describes a result of a trial that puts the pass in doubt, or returns null. */
-type FindDoubt = (measurements: Measurements, shareOfJobs: number | null) => string | null
-
-/** `firstEvents` is the number of events of the first run, and `open` is what that run has left unchecked. */
-export function checkRange(
-  scenario: Scenario,
-  firstEvents: number,
-  open: RangeCheck,
-  findDoubt?: FindDoubt,
-): RangeCheck {
-  const thresholds = open.unchecked.filter(isAbsolute)
-  if (thresholds.length === 0 && findDoubt === undefined) return open
-  const subject: Subject = { scenario, thresholds, findDoubt, bootstrapCache: new Map() }
+/** `firstEvents` is the number of events of the first run, and `open` is what that run has left open. */
+export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
+  const thresholds = scenario.expect.thresholds.filter((one) => isOfJobs(one, scenario) && isAbsolute(one))
+  const subject: Subject = { scenario, thresholds, bootstrapCache: new Map() }
   const [highest, ...others] = listLagTrials(scenario)
-  const eventsMax = EVENTS_FACTORS.highest * firstEvents + SPARE_EVENTS
+  const eventsMax = TRIAL_EVENTS_MAX.factor * firstEvents + TRIAL_EVENTS_MAX.spare
   const first = simulateTrial(subject, highest, eventsMax)
   if (first.failure !== null) return { ...open, failure: first.failure }
   let { doubt } = first
@@ -67,15 +54,19 @@ export function checkRange(
     seed: (scenario.seed % (Number.MAX_SAFE_INTEGER - SEEDS_MAX)) + nth + 1,
   }))
   const rest = [...others, ...reseeded]
-  let left = EVENTS_FACTORS.others * firstEvents + SPARE_EVENTS
+  let left = PLANNED_EVENTS.factor * firstEvents + PLANNED_EVENTS.spare
   let confirmations = 0
-  let hasJudgedAll = findDoubt !== undefined
+  let hasJudgedAll = true
   for (const [at, trial] of rest.entries()) {
-    if (doubt !== null && thresholds.length === 0) break
     const affordable = at < others.length ? 0 : (PLANNED_SHARE * left) / (first.events * (rest.length - at))
     const jobsMax = limitJobs(first.jobs, Math.max(affordable, JOBS_SHARE / rest.length))
     const share = Math.min(1, ...[...first.jobs].map(([client, jobs]) => (jobsMax.get(client) ?? jobs) / jobs))
-    const { failure, isComplete, events, doubt: suspected } = simulateTrial(subject, trial, left, jobsMax, share)
+    const {
+      failure,
+      isComplete,
+      events,
+      doubt: suspected,
+    } = simulateTrial(subject, trial, left + eventsMax, jobsMax, share)
     if (failure !== null) return { ...open, doubt, failure: simulateTrial(subject, trial, eventsMax).failure }
     if (doubt === null && suspected !== null) {
       const whole = ++confirmations > CONFIRMATIONS_MAX ? null : simulateTrial(subject, trial, eventsMax)
@@ -86,16 +77,9 @@ export function checkRange(
     if (!isComplete) return { ...open, doubt }
     left -= events
   }
-  const isConfirmed = hasJudgedAll && doubt === null
-  if (!isConfirmed && thresholds.length === 0) return { ...open, doubt }
   // The trials leave out the tails of a distribution, which can decide a share or a percentile.
-  const coversShares = isConfirmed && listVaryingLags(scenario).every(({ model }) => isRange(model))
-  return {
-    ...open,
-    doubt,
-    unchecked: coversShares ? [] : open.unchecked.filter((threshold) => !thresholds.includes(threshold)),
-    checkedUpTo: micros(Math.max(...highest.links.values())),
-  }
+  const hasMetLimits = hasJudgedAll && doubt === null && listVaryingLags(scenario).every(({ model }) => isRange(model))
+  return { ...open, doubt, hasMetLimits, checkedUpTo: micros(Math.max(...highest.links.values())) }
 }
 
 function limitJobs(jobsByClient: ReadonlyMap<string, number>, share: number): ReadonlyMap<string, number> {
@@ -106,7 +90,6 @@ function limitJobs(jobsByClient: ReadonlyMap<string, number>, share: number): Re
 interface Subject {
   readonly scenario: Scenario
   readonly thresholds: readonly Threshold[]
-  readonly findDoubt: FindDoubt | undefined
   readonly bootstrapCache: BootstrapCache
 }
 
@@ -122,7 +105,7 @@ interface TrialResult {
 
 /** With `jobsMax`, each client runs only its first jobs, and the trial stops when they have ended. */
 function simulateTrial(
-  { scenario, thresholds, findDoubt, bootstrapCache }: Subject,
+  { scenario, thresholds, bootstrapCache }: Subject,
   trial: LagTrial,
   events: number,
   jobsMax?: ReadonlyMap<string, number>,
@@ -151,14 +134,19 @@ function simulateTrial(
     [null, getWrittenName(client)].includes(metric.client) &&
     !isWithinLimit(measurements.value({ name: metric.name, client: client.name }, aggregate), comparator, limit)
   const missed = thresholds.filter((threshold) => scenario.clients.some((client) => violates(client, threshold)))
-  const [job = null] = scenario.clients.flatMap((client) =>
-    missed.some((threshold) => violates(client, threshold)) ? (wrongJobs.get(client.name) ?? []) : [],
-  )
+  const uncounted = listUncountedJobs(scenario, measurements)
+  const [job = null] = [
+    ...scenario.clients.flatMap((client) =>
+      missed.some((threshold) => violates(client, threshold)) ? (wrongJobs.get(client.name) ?? []) : [],
+    ),
+    ...uncounted,
+  ]
+  const texts = [...missed.map(({ text }) => text), ...(uncounted.length === 0 ? [] : [IMPLIED_THRESHOLD])]
   const isComplete = isSimulated && (run !== null || hasAllJobs)
-  const text = isSimulated ? findDoubt?.(measurements, isComplete ? shareOfJobs : null) : null
+  const threshold = isComplete ? findMissedJobLimit(scenario, measurements, shareOfJobs) : undefined
   return {
-    doubt: text == null ? null : { trial, text },
-    failure: isSimulated && missed.length > 0 ? { trial, thresholds: missed, job } : null,
+    doubt: threshold === undefined ? null : { trial, threshold },
+    failure: isSimulated && texts.length > 0 ? { trial, thresholds: texts, job } : null,
     isComplete,
     events: started.simulation.events(),
     jobs,

@@ -2,6 +2,6 @@
 
 export { checkGivenReplies, GivenError, givenRequests, type GivenRequest } from './given-requests.ts'
 export { explainJwtDate } from './jwt-date.ts'
-export { runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
+export { noteVaultWarning, runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
 export { checkRange } from './check-range.ts'
 export { tryConditions, type ConditionOutcome, type RepeatResult } from './try-condition.ts'

@@ -17,6 +17,7 @@ import type { Scenario } from '../model/scenario.ts'
 import { prepareRun, type OnExchange, type ScenarioRun } from '../run/scenario.ts'
 import { checkGivenReplies, givenRequests } from './given-requests.ts'
 import { explainJwtDate } from './jwt-date.ts'
+import { type Warn } from '../problems/problem.ts'
 
 export interface Listeners {
   /** Receives each record of the history. */
@@ -26,7 +27,7 @@ export interface Listeners {
   /** Receives each request of a client with its result. */
   readonly onExchange?: OnExchange | undefined
   /** Gets Vault's warnings about the `given` data. */
-  readonly warn?: (warning: string) => void
+  readonly warn?: Warn
   /** Periodically receives the simulated time, even while nothing is recorded. */
   readonly onProgress?: (time: Micros) => void
   /**
@@ -50,6 +51,12 @@ export interface StartedRun {
   ): { readonly measurements: Measurements; readonly run: ScenarioRun | null }
 }
 
+export const noteVaultWarning = (line: string): Parameters<Warn>[1] => ({
+  code: 'vault-warning',
+  severity: 'note',
+  text: line.replace('warning: ', ''),
+})
+
 const PROGRESS_EVENTS = 4_096
 
 /** Throws GivenError if the cluster rejects the `given` data. */
@@ -62,10 +69,12 @@ export function startRun(
     prepared.observe(record)
     observe?.(record)
   })
-  const onUncertainIndex = (): void => warn?.(`warning: ${describeUncertainIndex('--set skip_idle_time=false')}`)
+  const text = describeUncertainIndex('--set skip_idle_time=false')
+  const onUncertainIndex = (): void =>
+    warn?.(`warning: ${text}`, { code: 'skipped-idle-time', severity: 'warning', text })
   const simulation = createSimulation({ ...options, onUncertainIndex }, bootstrapCache)
   for (const warning of checkGivenReplies(givenRequests(scenario.given), simulation.given, explainJwtDate))
-    warn?.(warning)
+    warn?.(warning, noteVaultWarning(warning))
   let ended: ScenarioRun | null = null
   const measurements = prepared.start({ ...simulation, isLean }, (run) => {
     ended = run

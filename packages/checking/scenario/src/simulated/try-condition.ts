@@ -10,6 +10,7 @@ import { micros, type JsonObject } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
 import type { Scenario } from '../model/scenario.ts'
 import { listPlannedFaults } from '../run/describe-fault.ts'
+import { findMissedJobLimit } from '../run/range-check.ts'
 import type { Repeat, UnmetCondition } from '../run/unmet-conditions.ts'
 import { startRun, type StartedRun } from './start-run.ts'
 
@@ -18,7 +19,8 @@ export type RepeatResult = ReturnType<StartedRun['runAtMost']>
 
 export type ConditionOutcome =
   | { readonly outcome: 'harm'; readonly harm: string; readonly repeat: Repeat }
-  | { readonly outcome: 'no-harm' }
+  /** A repeat overstates its condition, so a limit on all jobs together holds for sure only if `hasMetLimits`. */
+  | { readonly outcome: 'no-harm'; readonly hasMetLimits: boolean }
   /** `why` is a sentence that says why the repeats have no result. */
   | { readonly outcome: 'unknown'; readonly why: string }
 
@@ -43,7 +45,7 @@ const FURTHER_MAX = { repeats: 30, events: 100_000 }
 /** Loading this many characters of a scenario's JSON takes about as long as simulating one event. */
 const CHARACTERS_PER_EVENT = 16
 
-const TOO_LONG = 'Its repeats would take too long.'
+const TOO_LONG = 'Its repeats would take too long: send fewer jobs, or let the run itself last until it comes.'
 
 /** The repeats of all conditions spend one budget, which is counted in events. */
 interface Budget {
@@ -84,6 +86,7 @@ function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budge
     return result
   }
   let doubt: string | null = null
+  let hasMetLimits = true
   let whyIdle = row === undefined ? null : 'it would have cost the majority (keep_quorum)'
   for (let nth = 0; nth < repeatsMin || (nth < FURTHER_MAX.repeats && events < furtherMax); nth++) {
     const repeat = condition.plan(nth, deps.written)
@@ -99,6 +102,8 @@ function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budge
     if (unsupported !== undefined)
       return { outcome: 'unknown', why: `A repeat needed ${unsupported}, which is not simulated.` }
     if (result.run === null) doubt ??= TOO_LONG
+    const scale = (duration ?? 1) / (deps.scenario.duration ?? 1)
+    hasMetLimits &&= findMissedJobLimit(scenario, result.measurements, scale) === undefined
     const forced = listPlannedFaults(scenario).find(({ path }) => path === `faults.${row}`)
     const injection = forced && result.measurements.findInjection(forced.fault)
     if (whyIdle !== null && injection != null) whyIdle = injection.idle?.reason ?? null
@@ -116,5 +121,5 @@ function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budge
     doubt ??= `A repeat with seed ${seed} showed harm ${hasOtherCause ? 'that has another cause' : 'whose cause is unknown'}.`
   }
   const why = doubt ?? (whyIdle === null ? null : `The fault had no effect in a repeat, because ${whyIdle}.`)
-  return why === null ? { outcome: 'no-harm' } : { outcome: 'unknown', why }
+  return why === null ? { outcome: 'no-harm', hasMetLimits } : { outcome: 'unknown', why }
 }

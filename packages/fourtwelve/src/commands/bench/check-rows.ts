@@ -1,115 +1,74 @@
-/** Judges the rows of `bench FILE --check` by the file's thresholds. */
+/** Decides the result of `bench FILE`, from the findings of the run behind each row. */
 
-import { CHECK_STATUSES, type Check, type FileRow } from '@fourtwelve/benchmark'
-import {
-  formatCondition,
-  isCountedBy,
-  joinUnmet,
-  listWrongJobs,
-  UNCHECKED_REASONS,
-  type LiveReport,
-  type ReadCount,
-} from '@fourtwelve/report'
-import { isCountName, type Unmet } from '@fourtwelve/scenario'
-import {
-  count,
-  countOutOf,
-  formatMark,
-  formatVerdict,
-  joinWords,
-  textWidth,
-  wrapText,
-  type Section,
-  type TextStyle,
-} from '@fourtwelve/text'
-import type { LiveRun } from '../../runners/live-run.ts'
-import type { TableCheck } from './outcome.ts'
-import { listThresholds } from './plan-rows.ts'
+import type { FileRow } from '@fourtwelve/benchmark'
+import { decideResult, listFindings, type Finding, type Result } from '@fourtwelve/checker'
+import { isSuccessStatus } from '@fourtwelve/protocol'
+import { isCountName, listThresholds, listUnmet, NOTHING_EXPECTED, type Scenario } from '@fourtwelve/scenario'
+import { count } from '@fourtwelve/text'
+import { joinUnmet, listRunFindings, type LiveReport } from '@fourtwelve/verdict'
+import type { RunSource } from '../../inputs/repeated-file.ts'
+import { completeRun } from '../../runners/complete-run.ts'
 
-/** Returns the checks that decide the verdict. A certain miss comes before a doubt. */
-function findWorst(checks: readonly Check[]): readonly Check[] {
-  const missed = checks.filter(({ verdict }) => verdict === 'threshold-missed')
-  return missed.length > 0 ? missed : checks
-}
+/** A step that accepts these statuses cannot fail. The status 0 stands for no response. */
+const ALL_STATUSES: readonly number[] = Array.from({ length: 600 }, (_, status) => status)
 
-const createDoubt = (reason: string): Check => ({ verdict: 'inconclusive', reason })
-
-export function checkRun({ scenario, evaluation, isDisturbed }: LiveRun, whyInvalid: string | undefined): Check {
-  if (whyInvalid !== undefined) return createDoubt(whyInvalid)
-  const disturbed = listThresholds(scenario).map((one, at) => {
-    const { holds = true, value = 0 } = evaluation.thresholds[at] ?? {}
-    // A missed count, or a percentile that falls on a failed job, fails the check even if the machine has stalled.
-    return (holds || (!isCountName(one.metric.name) && Number.isFinite(value))) && isDisturbed(one)
-  })
-  const worst = findWorst(
-    evaluation.thresholds.flatMap((result, at): readonly Check[] => {
-      const { text, holds, unchecked } = result
-      const why = disturbed[at] === true ? 'this machine delayed some jobs' : unchecked && UNCHECKED_REASONS[unchecked]
-      if (why !== undefined) return [createDoubt(`${text} was not checked, because ${why}`)]
-      return holds
-        ? []
-        : [{ verdict: 'threshold-missed', reason: `${text} (got ${formatCondition(scenario, result)})` }]
-    }),
-  )
-  return { verdict: worst[0]?.verdict ?? 'pass', reason: worst.map(({ reason }) => reason).join('; ') }
-}
-
-/** `missing` lists the mitigations that the user has named, but that do not apply. */
-export function checkRows(rows: readonly FileRow[], missing: readonly string[]): TableCheck {
-  const [first] = rows
-  const hasSizes = rows.some(({ standbys }) => standbys !== first?.standbys)
-  // The rows of all clients in a run share one check.
-  const runs = [...new Map(rows.map((row) => [row.check, row])).values()]
-  const problems = [
-    ...runs.flatMap(({ name, lagLabel, standbys, check }) =>
-      check === undefined || check.verdict === 'pass'
-        ? []
-        : {
-            ...check,
-            reason: `${name} at ${lagLabel}${hasSizes ? ` with ${count(standbys, 'standby')}` : ''}: ${check.reason}`,
-          },
-    ),
-    ...missing.map((name) => createDoubt(`${name} does not apply`)),
-  ]
-  const worst = findWorst(problems)
-  const verdict = worst[0]?.verdict ?? 'pass'
-  const total = runs.length + missing.length
-  const finding = {
-    pass: "met the file's thresholds",
-    'threshold-missed': 'missed a threshold',
-    inconclusive: 'could not be checked',
-  }[verdict]
-  return {
-    verdict,
-    reason: `${countOutOf(verdict === 'pass' ? total : worst.length, total, 'run')} ${finding}.`,
-    problems,
-  }
-}
-
-/** Names what a table has not tested. With `--strict`, a condition that never occurred leaves a pass undecided. */
-export function addUnmet(check: TableCheck, unmet: readonly Unmet[], isStrict: boolean): TableCheck {
-  if (unmet.length === 0) return check
-  const isUndecided = isStrict && check.verdict === 'pass' && unmet.some(({ occurred }) => !occurred)
-  const reason = `${check.reason} Not tested: ${joinUnmet(unmet)}.`
-  return { ...check, verdict: isUndecided ? 'inconclusive' : check.verdict, reason }
-}
-
-export const formatCheck = ({ verdict, reason, problems }: TableCheck, style: TextStyle): Section => [
-  ...problems.flatMap((problem) =>
-    wrapText(problem.reason, textWidth(style, 2)).map(
-      (line, at) => `${at === 0 ? formatMark(CHECK_STATUSES[problem.verdict], style) : ' '} ${line}`,
-    ),
+/** A mitigation can rightly change the response that a step expects, so `bench` judges only the jobs. */
+const acceptAllSteps = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  steps: scenario.steps.map((step) =>
+    step.kind === 'request'
+      ? { ...step, request: { ...step.request, expect: { ...NOTHING_EXPECTED, status: ALL_STATUSES } } }
+      : step,
   ),
-  ...formatVerdict(CHECK_STATUSES[verdict], reason, style),
-]
+})
 
-export function warnOfUncheckedJobs(mitigation: string, { scenario, run, evaluation }: LiveReport): readonly string[] {
-  const read: ReadCount = (name, client) => run.measurements.value({ name, client }, { kind: 'count' })
-  const groups = listWrongJobs(scenario, read).filter(
-    (group) => !isCountedBy(evaluation.thresholds, group, scenario, read),
+/** Returns the result of one row with `--check`. */
+export function checkRun(report: LiveReport, source: RunSource): Result {
+  const { scenario, run, live } = report
+  const steps = run.steps.filter(({ verdict }) => verdict !== 'fail')
+  const completed = completeRun(
+    { ...report, scenario: acceptAllSteps(scenario), run: { ...run, steps } },
+    { ...source, mitigate: (varied) => acceptAllSteps(source.mitigate(varied)) },
   )
-  const clients = joinWords([...new Set(groups.map(({ client }) => client))])
-  return groups.length === 0
-    ? []
-    : [`With ${mitigation}, jobs of ${clients} failed or read a stale value, and no threshold checks that.`]
+  // A mitigation can also prevent what the file says must happen.
+  const found = listRunFindings(completed).filter(({ code }) => code !== 'did-not-happen' && code !== 'delayed-jobs')
+  const disturbed = listThresholds(scenario, true).flatMap(({ text, metric }, at) =>
+    live.disturbed.includes(text) && !isCountName(metric.name) && report.evaluation.thresholds[at]?.holds === true
+      ? `${text} was not checked, because this machine delayed some jobs.`
+      : [],
+  )
+  const absent = listUnmet(scenario, run).filter(({ kind, occurred }) => !occurred && kind !== 'fault')
+  const untested = `The live run did not have ${joinUnmet(absent)}. Raise \`duration\`, or use \`fourtwelve run\`.`
+  return decideResult([
+    ...found.filter(({ code }) => absent.length === 0 || code !== 'simulated-instead'),
+    ...listFindings('slow-machine', 'inconclusive', disturbed),
+    ...listFindings('not-tested', 'inconclusive', absent.length === 0 ? null : untested),
+    ...listStepErrors(report, 'inconclusive'),
+  ])
 }
+
+/** A step that has failed with an error may not have prepared what the jobs need. */
+export function listStepErrors({ run }: LiveReport, severity: Finding['severity']): readonly Finding[] {
+  const step = run.steps.find(({ verdict, reply }) => verdict === 'fail' && !isSuccessStatus(reply?.status ?? 0))
+  return listFindings(
+    'step-failed',
+    severity,
+    step === undefined ? null : `Step ${step.step} failed: see \`fourtwelve run\`.`,
+  )
+}
+
+/** Lists the findings of all checked rows. Each begins with the name of its row, unless it is only a note. */
+export function listRowFindings(rows: readonly FileRow[]): readonly Finding[] {
+  const hasSizes = rows.some(({ standbys }) => standbys !== rows[0]?.standbys)
+  return listRuns(rows).flatMap(({ name, lagLabel, standbys, check }) => {
+    const label = `${name} at ${lagLabel}${hasSizes ? ` with ${count(standbys, 'standby')}` : ''}`
+    return (check?.findings ?? []).map((one) =>
+      one.severity === 'note' ? one : { ...one, text: `${label}: ${one.text}` },
+    )
+  })
+}
+
+/** The rows of all clients in a run share one check. */
+export const listRuns = (rows: readonly FileRow[]): readonly FileRow[] => [
+  ...new Map(rows.map((row) => [row.check, row])).values(),
+]

@@ -8,7 +8,7 @@ import { Option, type Command } from 'commander'
 import { readMitigation } from '../../inputs/mitigation-option.ts'
 import { readSeed, readSetting } from '../../inputs/run-options.ts'
 import type { CommandContext } from '../../terminal/command.ts'
-import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
+import { exitCodeOf, STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine } from '../../terminal/output.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
@@ -27,7 +27,7 @@ Examples:
   $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
-With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. --check exits with 3 if a row misses a threshold, or else with 2 if a row cannot be checked.
+With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. It exits with 2 if the figures are not valid. --check exits with 3 if a row misses a threshold, or has failed jobs that the file does not allow for.
 
 It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds.
 `
@@ -78,12 +78,13 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .addOption(new Option('--json', 'print JSON').conflicts(['csv', 'markdown']))
     .addOption(new Option('--csv', 'print CSV').conflicts('markdown'))
     .option('--markdown', 'print Markdown, for a pull request or a CI summary')
-    .option('--strict', 'exit with 2 if the figures are not valid, or if --check has missed a condition or setting')
+    .option('--strict', STRICT_HELP)
     .option('-v, --verbose', 'print all tables in full; with a file, add the log entries of a job')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: BenchFlags) => {
-      const unused = listUnusedFlags(command, file === undefined ? chooseTables(flags.only) : new Set([FILE]))
-      finish(await bench(file, flags, unused, io))
+      const [unused] = listUnusedFlags(command, file === undefined ? chooseTables(flags.only) : new Set([FILE]))
+      if (unused !== undefined) throw new UserError(unused)
+      finish(await bench(file, flags, io))
     })
 }
 
@@ -92,28 +93,20 @@ function readMitigations(list: string, earlier: readonly Mitigation[] = []): rea
   return [...new Map(all.map((one) => [one.name, one])).values()]
 }
 
-/** Returns a warning for each given flag that none of the chosen tables uses. */
+/** Returns an error message for each given flag that none of the chosen tables uses. */
 const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonly string[] =>
   command.options.flatMap((option) => {
     const users = USED_BY[option.name()]
     if (users === undefined || command.getOptionValueSource(option.attributeName()) !== 'cli') return []
     const purpose = chosen.has(FILE) ? 'bench without a file' : joinWords(users)
     const advice = option.name() === 'only' ? ' To choose rows, use --mitigation.' : ''
-    return users.some((user) => chosen.has(user))
-      ? []
-      : `${option.long} has no effect: it is only for ${purpose}.${advice}`
+    return users.some((user) => chosen.has(user)) ? [] : `${option.long} is only for ${purpose}: remove it.${advice}`
   })
 
-async function bench(
-  file: string | undefined,
-  flags: BenchFlags,
-  unused: readonly string[],
-  io: Io,
-): Promise<ExitCode> {
+async function bench(file: string | undefined, flags: BenchFlags, io: Io): Promise<ExitCode> {
   const problem = io.dirError(flags.out)
   if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
-  for (const warning of unused) io.stderr.write(`warning: ${warning}\n`)
-  const call = { file, flags, unused }
+  const call = { file, flags }
   const outcome = await measureWithProgress(call, io)
   printOutcome(outcome, call, io, { isComplete: true })
   for (const [path, text] of Object.entries(outcome.files)) {
@@ -121,8 +114,7 @@ async function bench(
     sink.write(text)
     sink.close()
   }
-  if (outcome.check !== undefined) return exitCodeOf(outcome.check.verdict)
-  return flags.strict === true && outcome.whyInvalid !== undefined ? EXIT.inconclusive : EXIT.pass
+  return exitCodeOf(outcome.result.verdict)
 }
 
 /** Prints the finished rows if a signal or an error ends the measurement. */

@@ -14,10 +14,10 @@ import {
   type ForwardingOptions,
 } from '@fourtwelve/benchmark'
 import { formatResult } from '@fourtwelve/benchmark/measuring/result'
-import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { PLAIN, UserError } from '@fourtwelve/text'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { decideResult, listFindings } from '@fourtwelve/checker'
 import { limitInlining } from '../../runners/v8-settings.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
@@ -25,9 +25,8 @@ import { VERSION } from '../../terminal/version.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
-const EXAMPLE_LAG_MS = 1000
 
-type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'markdown'>
+type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'markdown' | 'strict'>
 
 export async function benchFixedJob(
   { standbys: sizes = [], ...others }: BenchFlags,
@@ -63,12 +62,24 @@ function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
     ...(svg !== null && { [chart]: svg }),
   }
   const showsRivals = result.oneRequest !== undefined && (flags.verbose === true || result.firstRead === undefined)
-  const lag = milliseconds(lagMs > 0 ? lagMs : EXAMPLE_LAG_MS)
-  const hints = [
-    ...(showsRivals ? listMissingRivals() : []),
-    svg === null ? `the tables are in ${tables}` : `open the chart ${chart}; the .txt has all tables`,
-    `to choose a mitigation for your lag: npx fourtwelve compare --lag ${formatDuration(lag)}`,
+  const written =
+    svg === null ? `The tables are in ${tables}.` : `The chart is in ${chart}, and all tables in the .txt.`
+  const whyInvalid = explainInvalid(result)
+  const findings = [
+    ...listFindings('not-valid', 'inconclusive', whyInvalid ?? null),
+    ...listFindings('delayed-jobs', 'warning', screen.warnings ?? []),
   ]
-  const rows = listFixedRows(result)
-  return { screen: { ...screen, hints }, rows, whyInvalid: explainInvalid(result), notApplicable: {}, command, files }
+  return {
+    screen: {
+      ...screen,
+      subject: isMarkdown ? screen.subject : [...screen.subject, written],
+      hints: showsRivals ? listMissingRivals() : [],
+    },
+    result: decideResult(findings, flags.strict),
+    rows: listFixedRows(result),
+    whyInvalid,
+    notApplicable: {},
+    command,
+    files,
+  }
 }

@@ -2,9 +2,10 @@
 
 import type { FileRow } from '@fourtwelve/benchmark'
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
-import { describeLagPlan, describeOverload, judgeRun, type LiveReport } from '@fourtwelve/report'
+import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
+import { describeOverload, type LiveReport } from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
-import { getWrittenName, type CountName } from '@fourtwelve/scenario'
+import { getWrittenName, type CountName, type Warn } from '@fourtwelve/scenario'
 import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
 import { checkRun } from './check-rows.ts'
 import { countTraffic, type Traffic } from './count-traffic.ts'
@@ -13,15 +14,15 @@ import { listLagModels, type PlannedRow } from './plan-rows.ts'
 
 /** Returns one row for all clients, or with `--by-client` a row for each. */
 export async function measureRow(
-  { name, scenario }: PlannedRow,
+  { name, scenario, source }: PlannedRow,
   flags: BenchFlags,
-  warn: (warning: string) => void,
+  warn: Warn,
   signal?: AbortSignal,
 ): Promise<{ readonly report: LiveReport; readonly rows: readonly FileRow[] }> {
   const traffic = countTraffic()
   const report = await runLive(scenario, { ...traffic, warn }, signal)
   const whyInvalid = explainInvalidRun(report)
-  const check = flags.check && checkRun(report, whyInvalid)
+  const check = flags.check && checkRun(report, source)
   const clients = flags.byClient === true ? [...new Set(scenario.clients.map(getWrittenName))] : [null]
   return {
     report,
@@ -89,7 +90,7 @@ function summarizeRun(
 
 /** A failed step leaves the figures valid, because a mitigation can rightly change the response that a step expects. */
 function explainInvalidRun(report: LiveReport): string | undefined {
-  if (report.evaluation.invariants.some(({ verdict }) => verdict === 'violated')) return judgeRun(report).text
+  if (report.evaluation.invariants.some(({ verdict }) => verdict === 'violated')) return explainVerdict(report.result)
   const unsupported = report.run.measurements.unsupported().join(', ')
   if (unsupported === '') return describeOverload(report) ?? undefined
   return `The file needs ${unsupported}, which fourtwelve does not have, so the figures are not valid.`

@@ -1,9 +1,10 @@
 /** Defines what the benchmarks of the fixed job and of a file have in common. */
 
-import type { Check, ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
+import type { ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
 import type { Setting, Unmet } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
+import { type Result } from '@fourtwelve/checker'
 
 export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
   readonly standbys?: readonly number[]
@@ -26,14 +27,13 @@ export interface BenchDeps {
   readonly onRows: (summarize: () => Outcome) => void
 }
 
-export interface TableCheck extends Check {
-  /** Each of these checks has not passed, and its reason begins with the name of its row. */
-  readonly problems: readonly Check[]
-}
-
 export interface Outcome {
-  /** With `--markdown`, the screen has no colors, and its results are in Markdown. */
-  readonly screen: Screen
+  /**
+   * The screen shows no findings. Its verdict says what a pass means. With `--markdown`, it has no colors, and its
+   * results are in Markdown.
+   */
+  readonly screen: Omit<Screen, 'warnings' | 'notes'>
+  readonly result: Result
   readonly rows: readonly JsonRow[]
   readonly whyInvalid: string | undefined
   /** Maps each mitigation that has no row to the reason. */
@@ -44,8 +44,4 @@ export interface Outcome {
   readonly command: string
   /** Maps the path of each file for `--out` to its text. */
   readonly files: Readonly<Record<string, string>>
-  /** `check` is the result of `--check` for all rows together. */
-  readonly check?: TableCheck | undefined
-  /** These hints of the screen are also printed beside CSV and JSON. */
-  readonly mainHints?: readonly string[]
 }

@@ -3,25 +3,27 @@
 import { drawFileJobs, explainInvalidFile, listFileRows, summarizeFileJobs, type FileRow } from '@fourtwelve/benchmark'
 import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
 import {
-  countUnrelatedStaleReads,
-  describeNotApplied,
-  findRangeWarning,
-  judgeRun,
-  suggestHandOver,
-  warnOfUnmet,
-  type LiveReport,
-} from '@fourtwelve/report'
-import { assessRange, findUnmetByAny, listUnmet, sumPlannedTime, type Unmet } from '@fourtwelve/scenario'
-import { count, formatScreen, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
+  assessRange,
+  findUnmetByAny,
+  listThresholds,
+  listUnmet,
+  sumPlannedTime,
+  type Scenario,
+  type Unmet,
+} from '@fourtwelve/scenario'
+import { count, countOutOf, formatVerdict, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
+import { describeNotApplied, warnOfUnmet, type LiveReport } from '@fourtwelve/verdict'
+import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
 import { checkLiveTime } from '../../runners/live-run.ts'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
-import { addUnmet, checkRows, formatCheck, warnOfUncheckedJobs } from './check-rows.ts'
 import { labelLag, measureRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
-import { listSettings, listThresholds, planRows, type Plan } from './plan-rows.ts'
+import { listSettings, planRows, type Plan } from './plan-rows.ts'
+import { listRowFindings, listRuns, listStepErrors } from './check-rows.ts'
+import { formatOutcome } from './print-outcome.ts'
 
 /** The mitigations share this time for the warm-up. */
 const WARM_UP_TIME = seconds(5)
@@ -38,10 +40,9 @@ export async function benchOwnJobs(
   const { scenario } = plan
   checkLiveTime(scenario, 'shorten it, as with --set duration=1m')
   const rows: FileRow[] = []
-  const warnings = [...plan.warnings]
-  let staleReads = 0
-  let { unmet } = plan
-  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, warnings, staleReads, unmet }, rows, io)
+  const findings = [...plan.findings]
+  let unmet: readonly Unmet[] = []
+  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, findings, unmet }, rows, io)
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
   const time = WARM_UP_TIME + plan.rows.length * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
@@ -56,14 +57,11 @@ export async function benchOwnJobs(
 
   for (const [at, row] of plan.rows.entries()) {
     onStage(`${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}`)
-    const { report, rows: measured } = await measureRow(row, flags, (warning) => warnings.push(warning), signal)
+    const { report, rows: measured } = await measureRow(row, flags, (_, finding) => findings.push(finding), signal)
     signal?.throwIfAborted()
     rows.push(...measured)
-    if (at === 0) warnings.push(...describeNotApplied(report.live.notApplied), ...warnOfRange(report))
     unmet = findUnmetByAny([unmet, listUnmetLive(report)])
-    staleReads += countUnrelatedStaleReads(report)
-    if (report.evaluation.verdict === 'fail') warnings.push(`With ${row.name}: ${judgeRun(report).text}`)
-    if (measured[0]?.check?.verdict === 'pass') warnings.push(...warnOfUncheckedJobs(row.name, report))
+    if (flags.check !== true) findings.push(...listRemarks(report))
     onRows(summarize)
   }
   return summarize()
@@ -90,7 +88,7 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
     `--mitigation ${[...names].join(',')}`,
     byClient && '--by-client',
     check && '--check',
-    check && flags.strict && '--strict',
+    flags.strict && '--strict',
   ]
     .filter(Boolean)
     .join(' ')
@@ -99,65 +97,89 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
 function summarizeRows(
   file: string,
   flags: BenchFlags,
-  plan: Plan & { readonly staleReads: number },
+  plan: Plan & { readonly unmet: readonly Unmet[] },
   rows: readonly FileRow[],
   io: Io,
 ): Outcome {
   const { scenario, notApplicable, unmet } = plan
-  const result = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
-  const missing = flags.mitigation === undefined ? [] : Object.keys(notApplicable)
-  const check = flags.check && addUnmet(checkRows(rows, missing), unmet, flags.strict === true)
-  // The warning about untested conditions leaves out settings and lags, because `bench` warns of those separately.
-  const others = unmet.filter(({ kind }) => kind !== 'setting' && kind !== 'lag')
-  const show = (style: TextStyle, isMarkdown = false): Screen => {
-    const screen = summarizeFileJobs(result, style, { isVerbose: flags.verbose === true, isMarkdown })
-    const warnings = [...new Set([...plan.warnings, ...warnOfUnmet('These runs', others), ...(screen.warnings ?? [])])]
-    return { ...screen, warnings, ...(check && { verdict: formatCheck(check, style) }) }
+  const jobs = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
+  const whyInvalid = explainInvalidFile(jobs)
+  const summarize = (style: TextStyle, isMarkdown = false): Screen => {
+    const screen = summarizeFileJobs(jobs, style, { isVerbose: flags.verbose === true, isMarkdown })
+    const runs = listRuns(rows).length
+    const passed = `${countOutOf(runs, runs, 'run')} met the file's thresholds.`
+    return { ...screen, ...(flags.check && { verdict: formatVerdict('pass', passed, style) }) }
   }
+  const plain = summarize(PLAIN)
+  const findings = [
+    ...plan.findings,
+    ...listFindings('delayed-jobs', 'warning', plain.warnings ?? []),
+    ...(flags.check === true ? listRowFindings(rows) : listPlainFindings(scenario, whyInvalid, unmet)),
+  ]
+  const result = decideResult([...new Map(findings.map((one) => [one.text, one])).values()], flags.strict)
   const command = formatCommand(file, flags, plan)
   const chart = join(flags.out, 'jobs.svg')
   const files = {
-    [join(flags.out, 'jobs.txt')]: `${command}\n\n${formatScreen(show(PLAIN), PLAIN)}`,
-    [chart]: drawFileJobs(result),
+    [join(flags.out, 'jobs.txt')]: `${command}\n\n${formatOutcome({ screen: plain, result }, PLAIN)}`,
+    [chart]: drawFileJobs(jobs),
   }
   const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
   const input = formatInput(file, flags, flags.standbys?.at(-1)) + lag
-  const mainHints = [
-    ...(plan.staleReads === 0 ? [] : [suggestHandOver(plan.staleReads)]),
-    ...(check === undefined && listThresholds(scenario).length > 0
-      ? ["to apply the file's thresholds to every row, add --check"]
-      : []),
-  ]
-  const shown = flags.markdown === true ? show(PLAIN, true) : show(textStyle(io.stdout, io.env))
-  const hints = [
-    ...mainHints,
-    `open the chart ${chart}`,
-    rows.every(({ failed }) => failed > 0)
-      ? `to see why jobs fail: npx fourtwelve run ${input}`
-      : `to choose a mitigation: npx fourtwelve compare ${input}`,
-  ]
+  const shown = flags.markdown === true ? summarize(PLAIN, true) : summarize(textStyle(io.stdout, io.env))
+  const hints = rows.every(({ failed }) => failed > 0) ? [`to see why jobs fail: npx fourtwelve run ${input}`] : []
+  const subject = flags.markdown === true ? shown.subject : [...shown.subject, `The chart is in ${chart}.`]
   return {
-    screen: { ...shown, ...(rows.length === 0 ? { subject: [] } : { hints }) },
-    rows: listFileRows(result),
-    whyInvalid: explainInvalidFile(result),
+    screen: {
+      ...shown,
+      ...(rows.length === 0
+        ? { subject: [] }
+        : { subject, hints: flags.check && result.verdict === 'pass' ? [] : hints }),
+    },
+    result,
+    rows: listFileRows(jobs),
+    whyInvalid,
     notApplicable,
     unmet,
     command,
     files: rows.length === 0 ? {} : files,
-    check,
-    mainHints,
   }
 }
+
+/** Without `--check`, `bench` only measures, so only figures that are not valid prevent a pass. */
+function listPlainFindings(
+  scenario: Scenario,
+  whyInvalid: string | undefined,
+  unmet: readonly Unmet[],
+): readonly Finding[] {
+  const keys = unmet.flatMap(({ kind, name }) => (kind === 'setting' ? name : []))
+  return [
+    ...listFindings('not-valid', 'inconclusive', whyInvalid ?? null),
+    ...listFindings(
+      'not-tested',
+      'warning',
+      warnOfUnmet(
+        'These runs',
+        unmet.filter(({ kind }) => kind !== 'setting'),
+      ),
+    ),
+    ...listFindings('not-applied', 'note', describeNotApplied(keys)),
+    ...listFindings(
+      'not-checked',
+      'note',
+      listThresholds(scenario, true).length === 0 ? null : "Only --check applies the file's thresholds.",
+    ),
+  ]
+}
+
+const listRemarks = (report: LiveReport): readonly Finding[] => [
+  ...listStepErrors(report, 'warning'),
+  ...report.result.findings.filter(({ code }) => code === 'stale-reads'),
+]
 
 const listUnmetLive = ({ scenario, run, live }: LiveReport): readonly Unmet[] => [
   ...live.notApplied.map((name): Unmet => ({ kind: 'setting', name, occurred: false })),
   ...listUnmet(scenario, run),
-  ...(assessRange(scenario, run, true) === null ? [] : [UNMET_RANGE]),
+  ...(assessRange(scenario, run) === null ? [] : [UNMET_RANGE]),
 ]
 
 const UNMET_RANGE: Unmet = { kind: 'lag', name: 'the whole range of its lag', occurred: true }
-
-function warnOfRange(report: LiveReport): readonly string[] {
-  const range = assessRange(report.scenario, report.run, true)
-  return [(range && findRangeWarning({ ...report, range: { ...range, unchecked: [], repro: null } })) ?? []].flat()
-}

@@ -1,50 +1,48 @@
 /** Prints the rows of `bench` as text, Markdown, JSON or CSV. */
 
-import { CHECK_STATUSES, chooseTables, formatRowsAsCsv, outlineFileRow, outlineFixedRows } from '@fourtwelve/benchmark'
-import { escapeMarkdown, formatCodeSpan } from '@fourtwelve/report'
-import {
-  formatHint,
-  formatMark,
-  formatScreen,
-  formatVerdict,
-  joinSections,
-  PLAIN,
-  type Section,
-} from '@fourtwelve/text'
+import { chooseTables, formatRowsAsCsv, outlineFileRow, outlineFixedRows } from '@fourtwelve/benchmark'
+import { escapeMarkdown, formatCodeSpan, formatResult } from '@fourtwelve/report'
+import { formatScreen, PLAIN, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
+import { decideResult, type Finding } from '@fourtwelve/checker'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
-import { formatCheck } from './check-rows.ts'
 import type { BenchFlags, Outcome } from './outcome.ts'
 
 export interface BenchCall {
   readonly file: string | undefined
   readonly flags: BenchFlags
-  /** These warnings about flags without effect have already been printed. */
-  readonly unused: readonly string[]
 }
 
-const INCOMPLETE = 'The table is incomplete, because bench ended early.'
+const INCOMPLETE: Finding = {
+  code: 'stopped',
+  severity: 'inconclusive',
+  text: 'The table is incomplete, because bench ended early.',
+}
 
-export const formatBenchCsv = (rows: Outcome['rows'], { file, flags }: Omit<BenchCall, 'unused'>): string =>
+export const formatBenchCsv = (rows: Outcome['rows'], { file, flags }: BenchCall): string =>
   formatRowsAsCsv(rows, file === undefined ? outlineFixedRows(chooseTables(flags.only)) : [outlineFileRow(flags)])
 
+/** A pass keeps the verdict of the screen, which for a plain benchmark is the answer that it has measured. */
+function addResult({ screen, result }: Pick<Outcome, 'screen' | 'result'>, style: TextStyle): Screen {
+  const shown = formatResult(result, '', style)
+  return { ...screen, ...shown, verdict: result.verdict === 'pass' ? screen.verdict : shown.verdict }
+}
+
+export const formatOutcome = (outcome: Pick<Outcome, 'screen' | 'result'>, style: TextStyle): string =>
+  formatScreen(addResult(outcome, style), style)
+
 export function printOutcome(
-  outcome: Outcome,
-  { file, flags, unused }: BenchCall,
+  measured: Outcome,
+  call: BenchCall,
   io: Io,
   { isComplete }: { readonly isComplete: boolean },
 ): void {
-  const { screen, rows, whyInvalid, notApplicable, command, mainHints = [] } = outcome
-  const doubts = [whyInvalid ?? [], isComplete ? [] : INCOMPLETE].flat()
-  if ((flags.json ?? flags.csv ?? flags.markdown) !== true) {
-    const style = textStyle(io.stdout, io.env)
-    const shown = isComplete
-      ? screen
-      : { ...screen, hints: [], verdict: formatVerdict('unknown', doubts.join(' '), style) }
-    return io.stdout.write(formatScreen(shown, style))
-  }
-  const check = isComplete ? outcome.check : undefined
-  const warnings = [...(screen.warnings ?? []), ...doubts]
+  const { file, flags } = call
+  const { rows, whyInvalid, notApplicable, command } = measured
+  const result = isComplete ? measured.result : decideResult([...measured.result.findings, INCOMPLETE])
+  const outcome = { ...measured, result }
+  if ((flags.json ?? flags.csv ?? flags.markdown) !== true)
+    return io.stdout.write(formatOutcome(outcome, textStyle(io.stdout, io.env)))
   const json = {
     workload: file ?? null,
     valid: whyInvalid === undefined,
@@ -52,39 +50,34 @@ export function printOutcome(
     not_applicable: Object.keys(notApplicable),
     not_applicable_reasons: notApplicable,
     unmet_conditions: outcome.unmet ?? [],
-    warnings: [...unused, ...warnings],
+    warnings: result.findings.flatMap(({ severity, text }) =>
+      severity === 'fail' || severity === 'threshold-missed' ? [] : text,
+    ),
     command,
     complete: isComplete,
-    ...(flags.check && { verdict: check?.verdict ?? 'inconclusive' }),
+    ...result,
   }
   if (flags.json === true) io.stdout.write(`${JSON.stringify(json)}\n`)
-  else if (flags.csv === true) io.stdout.write(formatBenchCsv(rows, { file, flags }))
-  else
-    io.stdout.write(
-      formatMarkdown(
-        { ...outcome, check, command: flags.verbose ? `${command} --verbose` : command },
-        isComplete ? null : doubts,
-      ),
-    )
+  else if (flags.csv === true) io.stdout.write(formatBenchCsv(rows, call))
+  else io.stdout.write(formatMarkdown(addResult(outcome, PLAIN), flags.verbose ? `${command} --verbose` : command))
   const style = textStyle(io.stderr, io.env)
-  const notes = [
-    ...warnings.map((warning) => `warning: ${warning}`),
-    ...mainHints.map((hint) => formatHint(hint, style)),
-  ]
-  io.stderr.write(joinSections([notes, check === undefined ? [] : formatCheck(check, style)]))
+  const { verdict, ...shown } = addResult(outcome, style)
+  const hasVerdict = flags.check === true || result.verdict !== 'pass'
+  io.stderr.write(
+    formatScreen({ ...shown, subject: [], results: [], hints: [], verdict: hasVerdict ? verdict : [] }, style),
+  )
 }
 
 const joinLines = (lines: Section): string => escapeMarkdown(lines.join(' ').replaceAll(/ +/g, ' '))
 
-/** The verdict comes first, as in `compare`. If bench has ended early, `doubts` replace it. */
-function formatMarkdown({ screen, check, command }: Outcome, doubts: Section | null): string {
-  const verdict = check === undefined ? screen.verdict : formatCheck({ ...check, problems: [] }, PLAIN)
+/** The verdict comes first, as in `compare`. */
+function formatMarkdown({ verdict, results, subject, warnings = [], notes = [] }: Screen, command: string): string {
   const blocks = [
-    `**${joinLines(doubts === null ? verdict : ['UNKNOWN', ...doubts])}**`,
-    ...(check?.problems ?? []).map((one) => joinLines([formatMark(CHECK_STATUSES[one.verdict], PLAIN), one.reason])),
-    ...screen.results.flat().map((table) => table.trimEnd()),
-    joinLines(screen.subject),
-    ...(screen.warnings ?? []).map((warning) => escapeMarkdown(`Warning: ${warning}`)),
+    `**${joinLines(verdict)}**`,
+    ...results.flat().map((table) => table.trimEnd()),
+    joinLines(subject),
+    ...warnings.map((warning) => escapeMarkdown(`Warning: ${warning}`)),
+    ...notes.map((note) => escapeMarkdown(`Note: ${note}`)),
     `Repeat it: ${formatCodeSpan(`npx ${command}`)}`,
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`

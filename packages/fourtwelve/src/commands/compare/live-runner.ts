@@ -1,7 +1,7 @@
 /** Runs workloads on live clusters: worker threads, HTTP and real time. */
 
 import { listMitigations, totalsOf, type JobTotals, type Mitigation } from '@fourtwelve/comparison'
-import { describeNotApplied, describeOverload, type LiveReport } from '@fourtwelve/report'
+import { describeNotApplied, describeOverload, type LiveReport } from '@fourtwelve/verdict'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { WorkloadRunner } from '../../runners/pool.ts'
 

@@ -7,7 +7,7 @@ import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
-import type { ExitCode } from '../../terminal/exit-codes.ts'
+import { STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
 import { readSeed, readSetting } from '../../inputs/run-options.ts'
 import { saveOption, shardOption, WHOLE } from '../../shards/options.ts'
 import { requireWritableDir } from '../../fuzzing/result-files.ts'
@@ -54,6 +54,7 @@ interface FuzzOptions extends DialectFlag, BoundFlags {
   readonly json?: true
   readonly verbose?: true
   readonly junit?: string
+  readonly strict?: true
 }
 
 const DEFAULT_TIME = '30s'
@@ -94,6 +95,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
     .option('--no-skip-idle-time', 'simulate every heartbeat, even during a long wait')
     .addOption(outOption())
     .option('--verbose', 'with a file: also explain the terms')
+    .option('--strict', STRICT_HELP)
     .option('--junit <file>', 'write JUnit XML')
     .option('--json', 'print one JSON object')
     .addHelpText('after', EXAMPLES)
@@ -114,7 +116,7 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
       throw new UserError('--liveness is for random scenarios: remove it, and give a kill in the file `for: forever`')
     const set = listSettings(options)
     if (set.some(([path]) => path === 'seed'))
-      io.stderr.write('warning: --set seed has no effect on fuzz: use --seed or --seeds\n')
+      throw new UserError('--set seed is not for fuzz, which chooses the seeds: use --seed or --seeds')
     return fuzzFile(file, { ...options, bounds: readBounds(options), set, time, mutant, shard: shard ?? null }, io)
   }
   const lone = (['lag', 'faults', 'outage', 'set', 'mitigation'] as const).find((flag) => options[flag] !== undefined)

@@ -1,20 +1,18 @@
 /** Implements `fourtwelve fuzz FILE`, which simulates a user's scenario under random lags and faults. */
 
-import { strandsClients } from '@fourtwelve/comparison'
 import { findObstacle, listDroppedLags, startFileTotals, widenBounds, type Bounds } from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
-import { describeSkippedChecks, type Shard } from '@fourtwelve/report'
+import type { Shard } from '@fourtwelve/report'
 import {
-  checksNothing,
-  describeFault,
   findJobRate,
+  IMPLIED_THRESHOLD,
   interpretScenario,
   type Scenario,
   type Setting,
   type TimeRange,
 } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
-import { createFileWarner, loadMitigation } from '../../inputs/load-mitigation.ts'
+import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { digestOf, identifyScenario } from '../../shards/digest.ts'
 import { listWordings } from '../../shards/saved-wordings.ts'
 import { listVersionedDigests } from '../../shards/renamed-presets.ts'
@@ -31,6 +29,7 @@ import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
 import { loadFile } from './load-file.ts'
 import {
   addSeeds,
+  addVerdict,
   FILE_RESULT_FORMAT,
   FILE_RESULT_VERSION,
   type FileFinding,
@@ -45,6 +44,8 @@ import {
   type FileTask,
 } from '../../fuzzing/file-thread.ts'
 import { resume } from './resume.ts'
+import { rememberFiles } from '../../inputs/repeated-file.ts'
+import { judgeFile } from './judge-file.ts'
 
 interface FileOptions extends PrintOptions {
   readonly bounds: Bounds
@@ -74,13 +75,15 @@ const QUICK_JOBS_MAX = 20_000
 export async function fuzzFile(path: string, options: FileOptions, io: Io): Promise<ExitCode> {
   const { mutant, mitigation, seeds, shard } = options
   const mitigate = await loadMitigation(mitigation)
-  const { name, file, ownLag, parsed, stated } = loadFile(path, options.set, io)
+  const readText = rememberFiles(io.readText)
+  const { name, file, ownLag, parsed, stated, ...loaded } = loadFile(path, options.set, readText)
+  const findings = [...loaded.findings]
   const bounds = options.lag === undefined ? widenBounds(options.bounds, parsed) : options.bounds
   const kept = listKeptLags(bounds)
   const isWidened = kept.length > 0 || bounds.lag.max > options.bounds.lag.max
   const scenario = parsePrepared(file, createSimulator())
   // A mitigation that does not apply is reported before anything is saved.
-  const mitigated = mitigate(interpretScenario(scenario), createFileWarner(path, io))
+  const mitigated = mitigate(interpretScenario(scenario), findings)
   const identity = identifyScenario(stated, scenario)
   const lagless = {
     digest: digestOf(identity, SALT),
@@ -126,13 +129,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const savedDigests = saved.earlier === null ? [] : listDigests(saved.earlier).filter((one) => one !== start.digest)
   const restart = { ...start, earlier_digests: [...new Set([...head.earlier_digests, ...savedDigests])] }
   let result = resume(saved.earlier, restart, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
-  const warnings = [
-    ...describeSkippedChecks(scenario, false),
-    ...listLagWarnings(scenario),
-    ...listRootWarnings(scenario),
-    ...listPlatformWarnings(mitigated),
-  ]
-  const print = (): ExitCode => printFileResult(result, options, io, result.verdict === 'pass' ? warnings : [])
+  const print = (): ExitCode => printFileResult(result, options, io)
   if (result.finished) return print()
   const task = { file, ownLag, bounds, dropped: listDroppedLags(bounds, parsed), mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
@@ -150,6 +147,9 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   )
   exitAtSignal(io, () => line.end())
   try {
+    const lag = options.lag && formatRange(options.lag)
+    const ofFile = judgeFile({ file: path, readText, mitigate }, { ...options, lag }, mitigated)
+    result = { ...result, ...ofFile, file_findings: [...findings, ...ofFile.file_findings] }
     if (canRun)
       await runInOrder<FileSeedRun>({
         seeds: seeds ?? { from: options.seed, to: Number.MAX_SAFE_INTEGER },
@@ -169,7 +169,11 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     if (canRun && seeds === undefined && result.seeds_run === 0) result = { ...result, gaps: [describeTimeUp(options)] }
     const [seed] = result.failing_seeds
     if (seed !== undefined) describeProgress = () => `shrinking the scenario of seed ${seed}`
-    result = { ...result, finished: true, finding: seed === undefined ? null : await shrinkSeed(seed, task) }
+    result = addVerdict({
+      ...result,
+      finished: true,
+      finding: seed === undefined ? null : await shrinkSeed(seed, task),
+    })
   } finally {
     clearInterval(ticker)
     line.end()
@@ -200,39 +204,6 @@ async function shrinkSeed(
   return finding
 }
 
-/**
- * Returns a warning if the scenario sets a lag in one of its steps or faults. That lag replaces the fuzzer's random
- * lag, so a pass says nothing about other lags from that point on.
- */
-function listLagWarnings({ steps, faults }: Scenario): readonly string[] {
-  const planned = [
-    ...steps.flatMap((step) => (step.kind === 'fault' ? [step.fault] : [])),
-    ...faults.flatMap((row) => (row.kind === 'once' ? [row.fault] : row.faults)),
-  ]
-  const [first] = planned.filter(({ kind }) => kind === 'lag')
-  if (first === undefined) return []
-  return [
-    `The file sets its own lag (${describeFault(first, null)}), which replaces the random one. Remove it to test other lags there.`,
-  ]
-}
-
-/**
- * Returns a warning for each client that uses the root token and never a token that it has saved, because the root
- * token never gets a 412. This mistake is easy to make, because a request without `token` uses the root token.
- */
-const listRootWarnings = ({ clients }: Scenario): readonly string[] =>
-  clients.flatMap(({ name, flow }) => {
-    const kinds = flow.map(({ token }) => token.kind)
-    return kinds.includes('root') && !kinds.includes('saved')
-      ? `${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
-      : []
-  })
-
-const listPlatformWarnings = (scenario: Scenario): readonly string[] =>
-  strandsClients(scenario)
-    ? ['On this platform, open connections stay on a former active node. Only compare simulates that.']
-    : []
-
 const listKeptLags = ({ higherLags = {}, spikes }: Bounds): readonly string[] => [
   ...Object.entries(higherLags).map(([name, lag]) => `up to ${formatDuration(lag)} on ${name}`),
   ...(spikes === undefined ? [] : [`spikes of ${formatDuration(spikes.add)} every ${formatDuration(spikes.every)}`]),
@@ -240,8 +211,9 @@ const listKeptLags = ({ higherLags = {}, spikes }: Bounds): readonly string[] =>
 
 const formatRange = ({ min, max }: TimeRange): string => `${formatDuration(min)}..${formatDuration(max)}`
 
-const listExpectations = ({ expect, steps }: Scenario): readonly string[] => [
-  ...expect.thresholds.flatMap((threshold) => (checksNothing(threshold) ? [] : threshold.text)),
+const listExpectations = ({ expect, steps, clients }: Scenario): readonly string[] => [
+  ...expect.thresholds.map(({ text }) => text),
+  ...(clients.length > 0 && expect.thresholds.length + expect.mustHappen.length === 0 ? [IMPLIED_THRESHOLD] : []),
   ...(steps.some((step) => step.kind === 'request' && step.request.expect !== null) ? ['the steps'] : []),
 ]
 

@@ -1,7 +1,6 @@
 /** Loads the scenario of `fuzz FILE` as plain data, which can be sent to worker threads and modified by the fuzzer. */
 
-import { prepareFile } from '@fourtwelve/fuzzer'
-import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { asObject, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import {
   findIgnoredFeatures,
   findProgramWarnings,
@@ -10,13 +9,14 @@ import {
   type ReadText,
   type Scenario,
   type Setting,
+  type Warn,
 } from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { dirname, resolve } from 'node:path'
+import { type Finding } from '@fourtwelve/checker'
 import { loadScenario } from '../../inputs/load-scenario.ts'
 import { readScenario } from '../../inputs/shipped-scenarios.ts'
-import type { Io } from '../../terminal/io.ts'
 
 interface LoadedFile {
   /** The scenario's name, in a form that is safe in a file name. */
@@ -26,25 +26,31 @@ interface LoadedFile {
   readonly ownLag: JsonValue | undefined
   /** `parsed` is the scenario with the file's own lag. */
   readonly parsed: Scenario
-  /**
-   * The file with the user's own thresholds, even if they check nothing. The digest of a saved part is computed from
-   * it, so that parts from earlier releases still match.
-   */
+  /** The digest of a saved part is computed from this file, which spells out the implied threshold. */
   readonly stated: JsonObject
+  readonly findings: readonly Finding[]
 }
 
 /** Throws UserError if the file cannot be read or is invalid. */
-export function loadFile(path: string, set: readonly Setting[], io: Io): LoadedFile {
-  // Read the file once and reuse its text, because the path may be a pipe.
-  const read = readScenario(path, io.readText)
-  const readText: ReadText = (other, limit) => (other === path ? read : io.readText(other, limit))
-  const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
+export function loadFile(path: string, set: readonly Setting[], readText: ReadText): LoadedFile {
+  const read = readScenario(path, readText)
+  const findings: Finding[] = []
+  const warn: Warn = (_, finding) => void findings.push(finding)
   const loaded = loadScenario(path, {
     set,
     seed: null,
     readText,
     warn,
-    findWarnings: [findProgramWarnings, findIgnoredFeatures, findStorageWarnings],
+    findWarnings: [
+      (one, written) =>
+        findProgramWarnings(
+          one,
+          written,
+          set.some(([key]) => key === 'client'),
+        ),
+      findIgnoredFeatures,
+      findStorageWarnings,
+    ],
   })
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
@@ -56,9 +62,15 @@ export function loadFile(path: string, set: readonly Setting[], io: Io): LoadedF
     throw error instanceof GivenError ? new UserError(error.message) : error
   }
   const value = readScenarioValue('text' in read ? read.text : '', set)
-  const { lag: ownLag, ...file } = resolveTraces(prepareFile(value, scenario), dirname(path))
-  const stated = scenario.expect.thresholds.length === 0 ? file : { ...file, expect: value['expect'] ?? null }
-  return { name: scenario.name.replaceAll(/[^\w-]+/g, '-'), file, ownLag, parsed: scenario, stated }
+  // The runs use fake cryptography.
+  const { lag: ownLag, crypto: _, ...file } = resolveTraces(value, dirname(path))
+  const name = scenario.name.replaceAll(/[^\w-]+/g, '-')
+  return { name, file, ownLag, parsed: scenario, stated: writeImpliedThreshold(file, scenario), findings }
+}
+
+function writeImpliedThreshold(file: JsonObject, { clients, expect }: Scenario): JsonObject {
+  if (clients.length === 0 || expect.thresholds.length > 0) return file
+  return { ...file, expect: { ...asObject(file['expect']), thresholds: { wrong_jobs: ['count==0'] } } }
 }
 
 /**

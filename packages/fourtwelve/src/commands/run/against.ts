@@ -5,7 +5,6 @@ import {
   connect,
   createSuite,
   createTwin,
-  findUnchecked,
   prepareRealRun,
   surveyCluster,
   writeResultText,
@@ -23,27 +22,27 @@ import {
   type Mitigation,
 } from '@fourtwelve/comparison'
 import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
-import {
-  createUncheckedCase,
-  junitXml,
-  needsLagFlag,
-  reproCommand,
-  type JunitSuite,
-  type RunReport,
-} from '@fourtwelve/report'
+import { junitXml, needsLagFlag, reproCommand, type JunitSuite } from '@fourtwelve/report'
+import { type RunReport } from '@fourtwelve/verdict'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
-import { type Scenario, type Setting } from '@fourtwelve/scenario'
-import { shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
+import type { Scenario, Setting, Warn } from '@fourtwelve/scenario'
+import { count, shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
+import { decideResult, type Finding } from '@fourtwelve/checker'
 import { loadRun } from '../../inputs/load-run.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
-import { formatFilesVerdict, type FileEnding } from './files-verdict.ts'
-import { createFileWarner } from '../../inputs/load-mitigation.ts'
-import { listMitigationWarnings, readMitigation } from '../../inputs/mitigation-option.ts'
+import { listMitigationFindings, readMitigation } from '../../inputs/mitigation-option.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { simulateScenario } from '../../runners/simulate-scenario.ts'
+import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
+import { printWarnings } from '../../terminal/print-warnings.ts'
+
+interface LoadedFile extends TwinSource {
+  readonly file: string
+  readonly findings: readonly Finding[]
+}
 
 interface CheckedFile {
   readonly simulated: RunReport
@@ -57,10 +56,10 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
   if (options.against?.join('').replaceAll(/[\s,]/g, '') === '')
     throw new UserError('--against needs addresses, as in https://vault-0:8200,https://vault-1:8200')
   const mitigation = options.mitigation === undefined ? null : readMitigation(options.mitigation)
-  const sources: (TwinSource & { readonly file: string })[] = []
+  const sources: LoadedFile[] = []
   for (const file of files) {
     const source = await inFile(file, io, () => loadFile(file, mitigation, options, io))
-    if (source !== null) sources.push({ ...source, file })
+    if (source !== null) sources.push(source)
   }
   if (sources.length < files.length) return EXIT.badInput
   const junit = options.junit === undefined ? null : io.createFile(options.junit, 'replace')
@@ -84,24 +83,14 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     if (lacksConsent) await requireConsent(io)
     lacksConsent = false
     return await performAll(checked, interruption, io, (result, { simulated, run }, at, seconds) => {
-      const isStrict = options.strict === true
-      const details = { isVerbose: options.verbose === true, isStrict, wrongJobs: run.listWrongJobs() }
+      const details = { isVerbose: options.verbose === true, wrongJobs: run.listWrongJobs() }
       const text =
         options.json === true
           ? `${JSON.stringify(result)}\n`
           : writeResultText(result, simulated, textStyle(io.stdout, io.env), details)
       io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
-      const unchecked = findUnchecked(result, simulated.scenario)
-      suites.set(
-        at,
-        createSuite(
-          result,
-          unchecked.map((one) => createUncheckedCase(one, isStrict)),
-          seconds,
-        ),
-      )
-      const isUnchecked = unchecked.length > 0 && result.verdict === 'pass'
-      return { code: isUnchecked && isStrict ? EXIT.thresholdMissed : exitCodeOf(result.verdict), isUnchecked }
+      suites.set(at, createSuite(result, seconds))
+      return exitCodeOf(result.verdict)
     })
   } finally {
     connection?.close()
@@ -129,26 +118,29 @@ async function inFile<Result>(file: string, io: Io, act: () => Result | Promise<
   }
 }
 
-function loadFile(file: string, mitigation: Mitigation | null, options: RunOptions, io: Io): TwinSource | null {
-  const load = (set: readonly Setting[], warn?: (warning: string) => void): ReturnType<typeof loadRun> =>
+function loadFile(file: string, mitigation: Mitigation | null, options: RunOptions, io: Io): LoadedFile | null {
+  const load = (set: readonly Setting[], warn?: Warn): ReturnType<typeof loadRun> =>
     loadRun(file, { ...options, set }, io.readText, warn)
-  const loaded = load(options.set, (warning) => io.stderr.write(`${warning}\n`))
+  const findings: Finding[] = []
+  const loaded = load(options.set, (_, finding) => findings.push(finding))
   if ('problems' in loaded) {
     io.stderr.write(`${loaded.problems.join('\n')}\n`)
     return null
   }
   checkScenario(loaded.scenario)
-  if (mitigation !== null) listMitigationWarnings(mitigation, loaded.scenario).forEach(createFileWarner(file, io))
+  if (mitigation !== null) findings.push(...listMitigationFindings(mitigation, loaded.scenario))
+  // The user should read these before agreeing to the plan.
+  printWarnings(decideResult(findings), io)
   const loadAgain: TwinSource['load'] = (set) => {
     const again = load(set)
     return 'scenario' in again ? again.scenario : null
   }
-  return { scenario: loaded.scenario, set: options.set, load: loadAgain, mitigation }
+  return { file, findings, scenario: loaded.scenario, set: options.set, load: loadAgain, mitigation }
 }
 
 async function prepareFile(
-  source: TwinSource & { readonly file: string },
-  { lag }: RunOptions,
+  source: LoadedFile,
+  { lag, strict }: RunOptions,
   connection: Connection,
   signal: AbortSignal,
   { env }: Io,
@@ -168,7 +160,16 @@ async function prepareFile(
       ? simulateCommand
       : `${simulateCommand} --against ${shellQuote(addresses)} --mitigation ${mitigation}`
   const lagErrors = checkCoverage(source.scenario)
-  const described = { mitigation, notes, repro, lagErrors, openReads: listReadsWithinLag(source.scenario) }
+  const openReads = listReadsWithinLag(source.scenario)
+  const described = {
+    mitigation,
+    notes,
+    repro,
+    lagErrors,
+    openReads,
+    findings: source.findings,
+    isStrict: strict === true,
+  }
   return { simulated, run: await prepareRealRun(simulated, connection, { env, signal, ...described }) }
 }
 
@@ -190,7 +191,7 @@ async function performAll(
   files: readonly CheckedFile[],
   interruption: AbortController,
   io: Io,
-  deliver: (result: AgainstResult, file: CheckedFile, at: number, seconds: number) => FileEnding,
+  deliver: (result: AgainstResult, file: CheckedFile, at: number, seconds: number) => ExitCode,
 ): Promise<ExitCode> {
   let repeats = 0
   const mayExit = (): boolean => {
@@ -198,7 +199,7 @@ async function performAll(
     return repeats > 1
   }
   void io.untilSignal(mayExit).then(() => interruption.abort())
-  const endings: FileEnding[] = []
+  const codes: ExitCode[] = []
   for (const [at, file] of files.entries()) {
     const { run } = file
     const [began, line] = [io.now(), startProgressLine(io)]
@@ -210,13 +211,13 @@ async function performAll(
         line.update(() => describeProgress(progress))
       })
       line.end()
-      endings.push(result === null ? { code: EXIT.interrupted } : deliver(result, file, at, (io.now() - began) / 1000))
+      codes.push(result === null ? EXIT.interrupted : deliver(result, file, at, (io.now() - began) / 1000))
     } catch (error) {
       if (!(error instanceof UserError || error instanceof GivenError)) throw error
       line.end()
       const removed = run.describeRemains() === null ? '\nAll that the run created is removed.' : ''
       io.stderr.write(`${wrapLines(`fourtwelve: ${error.message}${removed}`, textWidth(io.stderr))}\n`)
-      endings.push({ code: EXIT.badInput })
+      codes.push(EXIT.badInput)
     } finally {
       line.end()
       process.off('exit', printRemains)
@@ -227,8 +228,9 @@ async function performAll(
     io.stderr.write('Interrupted. All that the run created is removed.\n')
     return EXIT.interrupted
   }
-  if (files.length > 1) io.stderr.write(`\n${formatFilesVerdict(endings, '', textStyle(io.stderr, io.env))}`)
-  return worstExitCode(endings.map(({ code }) => code))
+  if (files.length > 1)
+    io.stderr.write(`\n${formatFilesVerdict(codes, `${count(files.length, 'file')}: `, textStyle(io.stderr, io.env))}`)
+  return worstExitCode(codes)
 }
 
 const describeProgress = (progress: Progress): string =>

@@ -4,7 +4,7 @@ import { DEFAULT_RATE } from '@fourtwelve/real-run/load'
 import { junitXml } from '@fourtwelve/report'
 import { convertFlag } from '@fourtwelve/scenario'
 import { openHistory } from '@fourtwelve/files/history'
-import { truncate, UserError } from '@fourtwelve/text'
+import { count, truncate, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import { basename, extname } from 'node:path'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
@@ -12,11 +12,11 @@ import type { CommandContext } from '../../terminal/command.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
-import { formatFilesVerdict } from './files-verdict.ts'
-import { worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
+import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
+import { STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import type { Io, TextSink } from '../../terminal/io.ts'
-import { rememberFiles, runFile, type RunFileResult } from './run-file.ts'
+import { runFile, type RunFileResult } from './run-file.ts'
 import {
   checkRunOptions,
   readAddresses,
@@ -25,13 +25,14 @@ import {
   readSetting,
   type RunOptions,
 } from '../../inputs/run-options.ts'
+import { rememberFiles } from '../../inputs/repeated-file.ts'
 
 const EXAMPLES = `
 Examples:
   $ fourtwelve run scenario.yaml
   $ fourtwelve run "scenarios/01*.yaml"          a bundled scenario, from any directory
   $ fourtwelve run scenario.yaml --lag 5s --mitigation new-token-forwarding
-  $ fourtwelve run *.yaml --strict --junit report.xml
+  $ fourtwelve run *.yaml --junit report.xml
   $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
   $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
 
@@ -39,8 +40,8 @@ Examples:
 
 \`compare --help\` lists the names for --mitigation. The values of a client's \`mitigation\` in a file are in docs/reference/scenario-format.md#client-presets.
 
-Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 threshold missed (with --strict, also UNCHECKED), 4 invalid input, \
-5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 2, 3, 0.
+Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 a threshold was missed, or jobs failed that the file does not allow for, 4 invalid input, \
+5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 3, 2, 0.
 `
 
 type RunFlags = Partial<RunOptions> & DialectFlag & { readonly standbys?: string }
@@ -57,7 +58,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       '--mitigation <name>',
       'apply a mitigation of compare, or its setting: batch+go, allow_forwarding_via_token',
     )
-    .option('--strict', 'exit with 3 if a run is UNCHECKED, as when jobs fail and no threshold counts them')
+    .option('--strict', STRICT_HELP)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--standbys <n>', 'number of standbys that serve reads')
     .addOption(dialectOption())
@@ -130,8 +131,8 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   junit?.close()
   const codes = results.map(({ code }) => code)
   if ((files.length > 1 || isList) && options.json !== true) {
-    const time = ` in ${((io.now() - began) / 1000).toFixed(1)}s`
-    io.stdout.write(`\n${formatFilesVerdict(results, time, textStyle(io.stdout, io.env))}`)
+    const start = `${count(files.length, 'file')} in ${((io.now() - began) / 1000).toFixed(1)}s: `
+    io.stdout.write(`\n${formatFilesVerdict(codes, start, textStyle(io.stdout, io.env))}`)
   }
   return worstExitCode(codes)
 }

@@ -1,7 +1,8 @@
 /** Compares two runs of the same scenario and seed, for `--twice`. */
 
 import { DIGEST_START, mixText, type HistoryRecord } from '@fourtwelve/protocol'
-import { runJsonLine, type RunReport } from '@fourtwelve/report'
+import { type RunReport } from '@fourtwelve/verdict'
+import { runJsonLine } from '@fourtwelve/report'
 import { exactJson } from '@fourtwelve/text'
 
 export interface RecordedRun {

@@ -6,13 +6,6 @@
 import {
   collectWrongJobs,
   compareCommand,
-  findRangeWarning,
-  fuzzCommand,
-  isUnchecked,
-  listConditionWarnings,
-  listLiveWarnings,
-  needsLagFlag,
-  reproCommand,
   runJsonLine,
   runLine,
   runText,
@@ -21,16 +14,14 @@ import {
   type WrongJob,
 } from '@fourtwelve/report'
 import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
-import { getOrCreate, type HistoryRecord, type JsonObject } from '@fourtwelve/protocol'
-import { readScenarioValue, type FinishedJob, type ReadText, type Scenario } from '@fourtwelve/scenario'
+import type { HistoryRecord } from '@fourtwelve/protocol'
+import type { FinishedJob, ReadText, Scenario, Warn } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
-import { createFileWarner, type Mitigate } from '../../inputs/load-mitigation.ts'
+import type { Mitigate } from '../../inputs/load-mitigation.ts'
 import { loadRun } from '../../inputs/load-run.ts'
-import { readScenario } from '../../inputs/shipped-scenarios.ts'
-import { addRepeats, type RunVariant } from './add-repeats.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
@@ -38,13 +29,18 @@ import { showRunProgress } from './run-progress.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
+import { type Finding } from '@fourtwelve/checker'
+import { judgeRun } from '@fourtwelve/verdict'
 import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
 import { showUntilOutput, textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
-import type { FileEnding } from './files-verdict.ts'
 import { expectedFile } from './expected-file.ts'
+import { writeRunCommand } from '../../inputs/repeated-file.ts'
+import { checkLoggedReads, completeRun } from '../../runners/complete-run.ts'
+import { printWarnings } from '../../terminal/print-warnings.ts'
 
-export interface RunFileResult extends FileEnding {
+export interface RunFileResult {
+  readonly code: ExitCode
   readonly suite: JunitSuite
 }
 
@@ -64,40 +60,25 @@ export interface RunDeps {
 export async function runFile(file: string, deps: RunDeps): Promise<RunFileResult> {
   const { io, options, readText } = deps
   const began = io.now()
-  const loaded = loadRun(file, options, readText, (warning) => io.stderr.write(`${warning}\n`))
+  const findings: Finding[] = []
+  const warn: Warn = (_, finding) => void findings.push(finding)
+  const loaded = loadRun(file, options, readText, warn)
   if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
   if (options.live === true && loaded.scenario.runtime === 'simulation') {
     return notRun(file, EXIT.badInput, `${file}: the scenario has \`runtime: simulation\`: remove --live`, io)
   }
-  const isStrict = options.strict === true
-  const usesLagFlag = needsLagFlag(options.lag, loaded.scenario)
-  const writeCommand = ({ set, seed, keepsLagFlag }: RunVariant): string =>
-    [
-      reproCommand({
-        file,
-        seed,
-        set,
-        usesLagFlag: keepsLagFlag && usesLagFlag,
-        mitigation: options.mitigation,
-        live: options.live === true,
-      }),
-      ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
-      ...(isStrict ? ['--strict'] : []),
-    ].join(' ')
-  const repro = writeCommand({ set: options.set, seed: loaded.scenario.seed, keepsLagFlag: true })
-  const load = ({ set, seed, keepsLagFlag }: RunVariant): Scenario | null => {
-    const varied = loadRun(file, { ...(keepsLagFlag ? options : {}), set, seed }, readText)
-    return 'scenario' in varied ? deps.mitigate(varied.scenario) : null
-  }
-  const readWritten = (): JsonObject => {
-    const read = readScenario(file, readText)
-    return 'text' in read ? readScenarioValue(read.text, options.set) : {}
-  }
+  const source = { file, options, readText, mitigate: deps.mitigate }
+  const { seed } = loaded.scenario
+  const repro = writeRunCommand(source, loaded.scenario, { set: options.set, seed, keepsLagFlag: true }, options.live)
   try {
-    const scenario = deps.mitigate(loaded.scenario, createFileWarner(file, io))
+    const scenario = deps.mitigate(loaded.scenario, findings)
     const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
-      const once = await runOnce(scenario, { ...deps, io: shown })
-      return { ...once, report: addRepeats(once.report, { set: options.set, readWritten, load, writeCommand }) }
+      const once = await runOnce(scenario, warn, { ...deps, io: shown })
+      const repeated = judgeRun(completeRun(once.report, source))
+      return {
+        ...once,
+        report: judgeRun(repeated, [...findings, ...checkLoggedReads(repeated, source)], options.strict),
+      }
     })
     const { report } = first
     const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
@@ -118,23 +99,14 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
         }),
       )
     }
-    const code = isStrict && isUnchecked(report) ? EXIT.thresholdMissed : exitCodeOf(report.evaluation.verdict)
     const seconds = (io.now() - began) / 1000
-    return { code, isUnchecked: isUnchecked(report), suite: { kind: 'run', report, repro, isStrict, seconds } }
+    return { code: exitCodeOf(report.result.verdict), suite: { kind: 'run', report, repro, seconds } }
   } catch (error) {
     if (error instanceof InterruptedError) throw error
     if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, io)
     if (error instanceof UserError) return notRun(file, EXIT.badInput, `${file}: ${error.message}`, io)
     if (error instanceof ViolationError) return notRun(file, EXIT.fail, `${file}: ${error.message}\n${repro}`, io)
     return notRun(file, EXIT.internalError, internalError(error, repro, io.env), io)
-  }
-}
-
-/** Remembers each file for the repeats, because a pipe can be read only once, and a file can change. */
-export function rememberFiles(readText: ReadText): ReadText {
-  const texts = new Map<string, ReturnType<ReadText>>()
-  return (path, ...rest) => {
-    return getOrCreate(texts, path, () => readText(path, ...rest))
   }
 }
 
@@ -152,7 +124,7 @@ interface OneRun extends RecordedRun {
 }
 
 /** Runs the scenario, and writes its history and trace meanwhile. */
-async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
+async function runOnce(scenario: Scenario, warn: Warn, deps: RunDeps): Promise<OneRun> {
   const { io, options, history } = deps
   const listeners: { observe(record: HistoryRecord): void; end(fingerprint: string | null): void }[] = []
   const digests = startLineDigests()
@@ -179,7 +151,6 @@ async function runOnce(scenario: Scenario, deps: RunDeps): Promise<OneRun> {
   const observe = (record: HistoryRecord): void => {
     for (const listener of listeners) listener.observe(record)
   }
-  const warn = (warning: string): void => io.stderr.write(`${warning}\n`)
   const signal = options.live === true ? io.watchSignals?.() : undefined
   if (options.live === true) await (await import('../../runners/warm-up.ts')).warmUpForHighRate(scenario, signal)
   const report = await showRunProgress(scenario, io, async (onProgress) => {
@@ -211,7 +182,7 @@ async function runAgain(scenario: Scenario, io: Io): Promise<RecordedRun> {
 /** Only writes the golden file of a run that passed. */
 async function updateExpected(file: string, { report, transcript }: OneRun, io: Io): Promise<void> {
   const path = expectedFile(file)
-  const { verdict } = report.evaluation
+  const { verdict } = report.result
   if (verdict !== 'pass') {
     return io.stderr.write(`${path}: not written, because the verdict is ${verdict}\n`)
   }
@@ -236,12 +207,7 @@ function print(
 ): void {
   const { stdout, env } = io
   if (options.json === true) {
-    for (const warning of [
-      ...listLiveWarnings(report),
-      findRangeWarning(report),
-      ...listConditionWarnings(report, Infinity),
-    ])
-      if (warning !== null) io.stderr.write(`${file}: warning: ${warning}\n`)
+    printWarnings(report.result, io)
     return stdout.write(`${runJsonLine(report, repro)}\n`)
   }
   const { set, mitigation } = options
@@ -253,13 +219,11 @@ function print(
       set,
       usesLagFlag: options.lag !== undefined || report.scenario.topology.length === 1,
     }),
-    fuzz: fuzzCommand({ file, set, mitigation }),
     mitigation,
     wrongJobs,
     isChanged: isChanged(options),
     ranTwice: options.twice === true && isRepeated,
     isVerbose: options.verbose === true,
-    isStrict: options.strict === true,
   }
   stdout.write(
     label === null ? runText(report, text) : runLine(report, { ...text, label, showsSteps: options.steps === true }),

@@ -15,8 +15,10 @@ export interface RunData {
   readonly answer: string | null
   readonly seed: number
   /** The verdict is null for a run that was opened from a comparison, which checks no expectations. */
-  readonly verdict: 'pass' | 'unchecked' | 'fail' | 'inconclusive' | 'threshold-missed' | null
+  readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   readonly reason: string
+  /** The remarks are the findings that `reason` does not name. */
+  readonly remarks?: readonly string[]
   /** The scenario, or null if the page cannot simulate the run again, as with a live run or a history file. */
   readonly scenario: Scenario | null
   /** The mitigation of the original run. One that the user selects on the page replaces it. */

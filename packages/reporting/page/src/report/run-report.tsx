@@ -30,7 +30,7 @@ const PHONE_WIDTH = 620
 /** The grid shows at most this many jobs, because more would not fit the page. */
 const JOBS_MAX = 200
 
-const VERDICTS = { pass: 'ok', unchecked: 'old', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
+const VERDICTS = { pass: 'ok', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
 
 interface RunReportProps {
   readonly state: RunState
@@ -53,7 +53,7 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
 }
 
 export function RunDetails({ state }: RunReportProps): JSX.Element {
-  const { question, answer, violation, command } = state.data
+  const { question, answer, violation, command, remarks = [] } = state.data
   const recording = state.recording.value
   const jobs = clientJobs(recording)
   const part = state.part.value
@@ -73,6 +73,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
           {isJob && !jobs.some(isWrong) && recording.staleReads !== undefined ? (
             <p class="explanation">{describeStaleReads(recording)} No job depended on that.</p>
           ) : null}
+          {remarks.length > 0 && state.isAsItRan.value ? <p class="explanation">{remarks.join(' ')}</p> : null}
           <Handles state={state} />
           {tests.length === 0 ? null : <p class="explanation">{tests.join(' ')}</p>}
           {state.error.value === null ? null : (

@@ -8,7 +8,7 @@ import {
   type Workload,
 } from '@fourtwelve/comparison'
 import { joinWords } from '@fourtwelve/text'
-import { formatCondition } from '../run/verdict-text.ts'
+import { formatCondition } from '@fourtwelve/verdict'
 import type { ComparisonReport } from './comparison-report.ts'
 
 export const listMissedThresholds = ({ thresholds }: ComparedMitigation): readonly string[] =>

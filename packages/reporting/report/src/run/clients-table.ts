@@ -4,7 +4,7 @@ import { dialectOf, formatDuration, micros, type Dialect } from '@fourtwelve/pro
 import { isCountName, type Aggregate, type MetricName } from '@fourtwelve/scenario'
 import type { TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
-import type { RunReport } from './run-report.ts'
+import type { RunReport } from '@fourtwelve/verdict'
 
 interface Figure {
   readonly title: string

@@ -4,7 +4,7 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { describeFaultRow, type CountName, type FaultRow } from '@fourtwelve/scenario'
 import { textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { formatLatency } from './clients-table.ts'
-import type { RunReport } from './run-report.ts'
+import type { RunReport } from '@fourtwelve/verdict'
 import { LABEL_WIDTH, labelled } from './verdict-text.ts'
 
 /** The counters to report, with their singular and plural nouns. */

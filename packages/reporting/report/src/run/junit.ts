@@ -6,20 +6,21 @@
 import type { Result } from '@fourtwelve/checker'
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import type { ConditionResult } from '@fourtwelve/scenario'
-import { describeRangeFailure, findRangeWarning } from './range-text.ts'
-import { formatCondition, verdictReason } from './verdict-text.ts'
 import { escapeXml } from '../escape.ts'
 import { explainVerdict } from '../result-text.ts'
-import { describeMissedLimit, listUnchecked, UNCHECKED_REASONS, type Unchecked } from './unchecked.ts'
-import { findConditionWarning, findRepeatCommand, listIdleFaults, nameUnmet } from './unmet-text.ts'
-import type { RunReport } from './run-report.ts'
+import {
+  describeMissedLimit,
+  findRepeatCommand,
+  formatCondition,
+  UNCHECKED_REASONS,
+  type RunReport,
+} from '@fourtwelve/verdict'
 
 export type JunitSuite =
   | {
       readonly kind: 'run'
       readonly report: RunReport
       readonly repro: string
-      readonly isStrict?: boolean
       /** `seconds` is the real time that the run took. */
       readonly seconds: number
     }
@@ -52,7 +53,7 @@ interface Suite {
 /** `files` has the file of each suite. Suites with the same name get their files added to that name. */
 export function junitXml(suites: readonly JunitSuite[], files: readonly string[] = []): string {
   const results = suites
-    .map((suite) => addVerdictCase(suiteOf(suite)))
+    .map((suite) => applyVerdict(suiteOf(suite)))
     .map((suite, at, others) => {
       const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
       return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
@@ -68,12 +69,17 @@ export function junitXml(suites: readonly JunitSuite[], files: readonly string[]
   ].join('\n')
 }
 
-/** Makes a suite fail for every verdict but `pass`, even if none of its own cases has failed. */
-function addVerdictCase(suite: Suite): Suite {
+/**
+ * Makes a suite fail exactly if its verdict is not `pass`. A case can fail in a passing suite if a longer run has met
+ * its threshold, and is then skipped.
+ */
+function applyVerdict(suite: Suite): Suite {
   const { result, cases } = suite
-  const hasFailure = cases.some(({ outcome }) => outcome === 'failed' || outcome === 'error')
-  if (result === undefined || result.verdict === 'pass' || hasFailure) return suite
-  const name = result.verdict === 'inconclusive' ? 'the result is conclusive' : 'no harm is found'
+  if (result === undefined) return suite
+  if (result.verdict === 'pass')
+    return { ...suite, cases: cases.map((one) => (one.outcome === 'failed' ? { ...one, outcome: 'skipped' } : one)) }
+  if (cases.some(({ outcome }) => outcome === 'failed' || outcome === 'error')) return suite
+  const name = result.verdict === 'inconclusive' ? 'the run is conclusive' : 'no harm is found'
   return { ...suite, cases: [...cases, { name, outcome: 'failed', seconds: 0, message: explainVerdict(result) }] }
 }
 
@@ -85,39 +91,15 @@ function suiteOf(suite: JunitSuite): Suite {
     return { name: suite.file, seconds: 0, cases, hint: '' }
   }
   const { report, repro } = suite
-  const cases = [
-    ...stepCases(report),
-    ...invariantCases(report),
-    ...conditionCases(report),
-    ...rangeCases(report),
-    ...listUnmetCases(report),
-    ...listIdleFaults(report).map((message, at): Case => ({
-      name: `fault without effect ${at + 1}`,
-      outcome: 'skipped',
-      seconds: 0,
-      message,
-    })),
-  ]
-  if (report.evaluation.verdict === 'inconclusive' && cases.every(({ outcome }) => outcome !== 'failed')) {
-    cases.push({ name: 'the run is conclusive', outcome: 'failed', seconds: 0, message: verdictReason(report) })
-  }
-  cases.push(...listUnchecked(report).map((one) => createUncheckedCase(one, suite.isStrict === true)))
   return {
     name: report.scenario.name,
     seconds: suite.seconds,
     ...(report.runtime === 'live' ? {} : { simulatedSeconds: report.run.ended / MICROS_PER_SECOND }),
-    cases,
+    cases: [...stepCases(report), ...invariantCases(report), ...conditionCases(report)],
+    result: report.result,
     hint: `Repeat with: ${findRepeatCommand(report) ?? repro}`,
   }
 }
-
-/** Reports a missing check as a skipped test case, or as a failed one with `--strict`, to match the exit code. */
-export const createUncheckedCase = ({ kind, text }: Unchecked, isStrict: boolean): Case => ({
-  name: `unchecked ${kind}`,
-  outcome: isStrict ? 'failed' : 'skipped',
-  seconds: 0,
-  message: `unchecked: ${text}`,
-})
 
 function stepCases({ run, runtime }: RunReport): Case[] {
   return run.steps
@@ -162,23 +144,6 @@ export const createConditionCase = (
   seconds: 0,
   message: unchecked === undefined ? `measured ${value}` : `not checked, because ${UNCHECKED_REASONS[unchecked]}`,
 })
-
-function rangeCases(report: RunReport): Case[] {
-  const { range } = report
-  if (range === undefined) return []
-  const named = { name: 'the rest of the range of lags', seconds: 0 }
-  if (range.failure !== null) return [{ ...named, outcome: 'failed', message: describeRangeFailure(range.failure) }]
-  const warning = findRangeWarning(report)
-  return [{ ...named, outcome: warning === null ? 'passed' : 'skipped', message: warning ?? '' }]
-}
-
-/** Lists a test case for each unmet condition without harm. `createUncheckedCase` reports a harmful condition. */
-const listUnmetCases = (report: RunReport): Case[] =>
-  (report.unmet ?? []).flatMap((condition) => {
-    const warning = findConditionWarning(report, condition)
-    const named = { name: `repeats of the run with ${nameUnmet(condition)}`, seconds: 0, message: warning ?? '' }
-    return condition.outcome === 'harm' ? [] : [{ ...named, outcome: warning === null ? 'passed' : 'skipped' }]
-  })
 
 function suiteLines({ name, seconds, simulatedSeconds, cases, result, hint }: Suite): string[] {
   const findings = (result?.findings ?? []).map(({ severity, code, text }) => `${severity} (${code}): ${text}`)

@@ -23,7 +23,7 @@ import { type MeasuredLag } from '@fourtwelve/scenario'
 import { textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { formatLatency } from './clients-table.ts'
-import type { RunReport } from './run-report.ts'
+import type { RunReport } from '@fourtwelve/verdict'
 
 export const LAG_PERCENTILES: readonly number[] = [10, 50, 90, 99]
 

@@ -1,9 +1,8 @@
 /** Why requests of clients under load were rejected, as text. Steps have the reason in their row. */
 
 import type { Rejection } from '@fourtwelve/scenario'
-import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, oneLine, textWidth, truncate, wrapText, type TextStyle } from '@fourtwelve/text'
-import type { RunReport } from './run-report.ts'
+import type { RunReport } from '@fourtwelve/verdict'
 import { LABEL_WIDTH, labelled } from './verdict-text.ts'
 
 /** At most this many reasons are printed for each client. */
@@ -32,14 +31,6 @@ export function rejectionLines({ scenario, run }: RunReport, style: TextStyle): 
 export const listRejectionHints = ({ scenario, run }: RunReport): readonly string[] => [
   ...new Set(scenario.clients.flatMap(({ name }) => run.measurements.rejections(name).flatMap(hintsFor))),
 ]
-
-/** Explains JWTs that a simulation has rejected for their times. A step that expects the rejection needs no advice. */
-export function explainRejectedJwts({ scenario, run, runtime }: RunReport): readonly string[] {
-  if (runtime === 'live') return []
-  const ofSteps = run.steps.flatMap(({ verdict, reply }) => (verdict === 'pass' ? [] : (reply ?? [])))
-  const ofClients = scenario.clients.flatMap(({ name }) => run.measurements.rejections(name))
-  return explainJwtDate([...ofSteps, ...ofClients].map(({ reason }) => reason))
-}
 
 const describe = ({ status, reason, count: times }: Rejection): string =>
   `${`${status} ${truncate(oneLine(reason), REASON_MAX)}`.trim()} (${count(times, 'request')})`

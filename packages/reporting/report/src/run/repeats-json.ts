@@ -1,47 +1,75 @@
 /** Formats the results of a run's repeats as JSON. */
 
+import type { Finding } from '@fourtwelve/checker'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { describeTrialLag, findRangeWarning } from './range-text.ts'
-import type { ReportedCondition, ReportedRange, RunReport } from './run-report.ts'
-import { findConditionWarning, nameUnmet } from './unmet-text.ts'
+import {
+  describeTrialLag,
+  judgeCondition,
+  judgeLongerRun,
+  nameUnmet,
+  type MeasuredRun,
+  type ReportedCondition,
+} from '@fourtwelve/verdict'
 
-export interface LagRangeJson {
+export interface RepeatsJson {
+  /** `lag_range` is present if the run has seen only a part of its range of lags, and was repeated at others. */
+  readonly lag_range?: LagRangeJson
+  /** `unmet_conditions` is present if the run was repeated for a spike, a fault or a range of its file. */
+  readonly unmet_conditions?: readonly UnmetJson[]
+}
+
+interface LagRangeJson {
   /** Further runs have confirmed the thresholds that a single job can violate up to this lag, unless it is null. */
   readonly checked_up_to_ms: number | null
-  /** `failure` describes the further run that has missed a threshold, and is null if none has. */
+  /** `failure` describes the further run that has missed such a threshold, and is null if none has. */
   readonly failure: {
     readonly lag: string
     readonly thresholds: readonly string[]
     readonly repro: string | null
   } | null
-  /** `doubt` describes the further run that makes the pass unchecked, and is null if there is none. */
+  /** `doubt` describes the further run that has missed a limit on all jobs together, and is null if none has. */
   readonly doubt: { readonly lag: string; readonly text: string; readonly repro: string | null } | null
-  /** The warning says which lags the run has seen, if its jobs or a threshold were judged at no others. */
+  /** The warning says what no run within the budget could decide. */
   readonly warning: string | null
 }
 
-export const lagRangeJson = (
-  report: RunReport,
-  { checkedUpTo, failure, doubt, repro }: ReportedRange,
-): LagRangeJson => ({
-  checked_up_to_ms: checkedUpTo === null ? null : checkedUpTo / MICROS_PER_MS,
-  failure:
-    failure === null
-      ? null
-      : { lag: describeTrialLag(failure.trial), thresholds: failure.thresholds.map(({ text }) => text), repro },
-  doubt: doubt === null || failure !== null ? null : { lag: describeTrialLag(doubt.trial), text: doubt.text, repro },
-  warning: findRangeWarning(report),
-})
-
-export interface UnmetJson extends Pick<ReportedCondition, 'kind' | 'name' | 'repro'> {
+interface UnmetJson extends Pick<ReportedCondition, 'kind' | 'name' | 'repro'> {
   readonly harm: string | null
   readonly warning: string | null
 }
 
-export const formatUnmetJson = (report: RunReport, condition: ReportedCondition): UnmetJson => ({
-  kind: condition.kind,
-  name: nameUnmet(condition),
-  harm: condition.outcome === 'harm' ? condition.harm : null,
-  repro: condition.repro,
-  warning: findConditionWarning(report, condition),
+const findUndecided = (findings: readonly Finding[]): string | null =>
+  findings.find(({ severity }) => severity === 'inconclusive')?.text ?? null
+
+/** The repeats of a live run are those of its simulation. */
+export function repeatsJson(first: MeasuredRun): RepeatsJson {
+  const report = first.simulated ?? first
+  const { range, unmet, longer } = report
+  const warning = findUndecided(longer === undefined ? [] : judgeLongerRun(report, longer))
+  const conditions = unmet?.map((condition) => ({
+    kind: condition.kind,
+    name: nameUnmet(condition),
+    harm: condition.outcome === 'harm' ? condition.harm : null,
+    repro: condition.repro,
+    warning:
+      condition.outcome === 'no-harm' && !condition.hasMetLimits ? warning : findUndecided(judgeCondition(condition)),
+  }))
+  return {
+    ...(range && { lag_range: { ...describeRange(range), warning } }),
+    ...(conditions && conditions.length > 0 && { unmet_conditions: conditions }),
+  }
+}
+
+const describeRange = ({
+  checkedUpTo,
+  failure,
+  doubt,
+  repro,
+}: NonNullable<MeasuredRun['range']>): Omit<LagRangeJson, 'warning'> => ({
+  checked_up_to_ms: checkedUpTo === null ? null : checkedUpTo / MICROS_PER_MS,
+  failure: failure && { lag: describeTrialLag(failure.trial), thresholds: [...new Set(failure.thresholds)], repro },
+  doubt:
+    doubt === null || failure !== null
+      ? null
+      : { lag: describeTrialLag(doubt.trial), text: `the jobs missed ${doubt.threshold.text}`, repro },
 })

@@ -5,14 +5,25 @@
 
 import { dialectOf, formatDuration, HARM_WORDS, sumBy } from '@fourtwelve/protocol'
 import { describeLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import { findVersion, nameServers, type CountName, type MetricName } from '@fourtwelve/scenario'
+import {
+  countByOutcome,
+  findVersion,
+  listWrongJobs,
+  nameServers,
+  type CountName,
+  type MetricName,
+} from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle, formatNumber } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { formatLatency } from './clients-table.ts'
 import { describeFaultEffects } from './fault-summary.ts'
 import { fitItems } from './fit-screen.ts'
-import type { RunReport } from './run-report.ts'
-import { countByOutcome, createCountReader, listWrongJobs } from './unchecked-jobs.ts'
+import type { RunReport } from '@fourtwelve/verdict'
+
+const createCountReader =
+  ({ run }: RunReport) =>
+  (name: CountName, client: string): number =>
+    run.measurements.value({ name, client }, { kind: 'count' })
 
 /** Returns a text such as `20ms (400ms on n0->n1)`. */
 export function describeLagPlan(lag: LagPlan): string {
@@ -69,7 +80,7 @@ function describeClient(
 ): readonly (readonly [string, string])[] {
   const read = (name: CountName): number => createCountReader(report)(name, client)
   const { status } = dialectOf(report.scenario.server).behind
-  const groups = listWrongJobs(report.scenario, createCountReader(report), report.run.measurements)
+  const groups = listWrongJobs(report.scenario, report.run.measurements)
   const stale = countByOutcome(groups.filter(({ outcome }) => outcome !== 'failed'))
   // A count of 0 would contradict the stale reads that harmed no job, or that made a job fail.
   const shown = read('stale_reads') === 0 && stale.length === 0 ? [[HARM_WORDS['stale-read'].past, 0] as const] : stale

@@ -6,8 +6,8 @@
 import {
   formatHint,
   formatMark,
+  formatNote,
   formatScreen,
-  formatVerdict,
   formatWarning,
   HOLD_TERM,
   JOB_TERMS,
@@ -24,25 +24,19 @@ import { cutLines, fitScreen } from './fit-screen.ts'
 import { lagTable } from './lag-table.ts'
 import { describePace } from './live-text.ts'
 import { listRejectionHints, rejectionLines } from './rejections.ts'
-import type { RunReport } from './run-report.ts'
+import { findRepeatCommand, listDecisiveJobs, type RunReport } from '@fourtwelve/verdict'
 import { describeRun, summarizeClients } from './run-summary.ts'
-import { countExpectations, describeChecks, judgeRun, listRunWarnings, type RunVerdict } from './run-verdict.ts'
-import { countUnrelatedStaleReads, suggestHandOver } from './stale-reads.ts'
 import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
-import { CHECK_ALL_JOBS, listUnchecked, suggestCheck } from './unchecked.ts'
-import { findHarmful, findRepeatCommand } from './unmet-text.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
 import { listTokens } from './step-data.ts'
 import { formatFirstJob, type WrongJob } from './wrong-job.ts'
+import { countExpectations, describeChecks, describePass } from './pass-text.ts'
+import { formatResult, STATUSES } from '../result-text.ts'
 
 export interface RunTextOptions {
   readonly style: TextStyle
-  /** The command that repeats the run. */
-  readonly repro: string
   /** The command that compares mitigations for the same clients. */
   readonly compare?: string
-  /** The command that runs the same clients under other lags. */
-  readonly fuzz?: string | undefined
   /** The name that was given to `--mitigation`. */
   readonly mitigation?: string | undefined
   /**
@@ -54,7 +48,6 @@ export interface RunTextOptions {
   /** Whether the scenario was run a second time with an identical result. */
   readonly ranTwice?: boolean
   readonly isVerbose?: boolean
-  readonly isStrict?: boolean
 }
 
 const QUESTION_LINES_MAX = 2
@@ -74,16 +67,8 @@ const STEP_LINES_MIN = 8
 export function runText(report: RunReport, options: RunTextOptions): string {
   const { style, ranTwice = false } = options
   const { scenario, run } = report
-  const verdict = judgeRun(report)
-  const common = {
-    warnings: listRunWarnings(report),
-    hints: listHints(report, verdict, options),
-    verdict: formatVerdict(
-      options.isStrict === true && verdict.status === 'unchecked' ? 'fail' : verdict.status,
-      `${verdict.text}${ranTwice ? ' A second run was identical.' : ''}`,
-      style,
-    ),
-  }
+  const passed = `${describePass(report)}${ranTwice ? ' A second run was identical.' : ''}`
+  const common = { ...formatResult(report.result, passed, style), hints: listHints(report, options) }
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const pace = report.runtime === 'live' && scenario.clients.length > 0 ? [describePace(run)] : []
   const setup = [describeRun(report, options.mitigation), ...pace].flatMap(wrap).map(style.dim)
@@ -93,17 +78,17 @@ export function runText(report: RunReport, options: RunTextOptions): string {
       ...(scenario.question === null ? [] : wrap(scenario.question)),
       ...setup,
     ]
-    return formatScreen({ ...common, subject, results: listAllResults(report, verdict, options) }, style)
+    return formatScreen({ ...common, subject, results: listAllResults(report, options) }, style)
   }
   const title = wrap(scenario.question ?? scenario.name)
   const shown = title.slice(0, QUESTION_LINES_MAX)
   if (title.length > shown.length) shown.push(truncate(`${shown.pop()} …`, textWidth(style)))
-  const answer = formatAnswer(report, verdict, options, style)
+  const answer = formatAnswer(report, options, style)
   const reserved = Math.min(STEP_LINES_MIN, stepsTable(run.steps, style).length + 1)
   const results = [
     { rank: 3, format: (room: number) => summarizeClients(report, Math.min(room, CLIENT_LINES_MAX), style) },
     { rank: 5, format: (room: number) => fitSteps(run.steps, room, style) },
-    { rank: 2, format: (room: number) => formatJob(report, verdict, options, Math.min(room, JOB_LINES_MAX), style) },
+    { rank: 2, format: (room: number) => formatJob(report, options, Math.min(room, JOB_LINES_MAX), style) },
     { rank: 0, format: (room: number) => cutLines(formatViolations(report, style), room, style) },
     {
       rank: 4,
@@ -113,7 +98,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   return fitScreen({ ...common, subject: [...shown.map(style.bold), ...setup], results }, style)
 }
 
-function listAllResults(report: RunReport, verdict: RunVerdict, options: RunTextOptions): readonly Section[] {
+function listAllResults(report: RunReport, options: RunTextOptions): readonly Section[] {
   const { scenario, run, evaluation } = report
   const { style } = options
   const tables = [
@@ -124,20 +109,17 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
     lagTable(report, style),
     faultSummary(report, style),
   ]
-  const hasOtherAnswer = scenario.answer !== null && evaluation.verdict === 'pass'
-  const answer = formatAnswer(report, verdict, options, style)
+  const hasOtherAnswer = scenario.answer !== null && report.result.verdict === 'pass'
+  const answer = formatAnswer(report, options, style)
   return [
     ...tables,
     explainTerms(tables.flat().join('\n'), style),
     [
-      ...invariantLines(
-        evaluation.invariants.map((invariant) => ({ ...invariant, notes: [] })),
-        style,
-      ),
+      ...invariantLines(evaluation.invariants, style),
       ...conditionLines(scenario, evaluation, style),
       style.dim(runSummary(report)),
     ],
-    formatJob(report, verdict, options, Infinity, style),
+    formatJob(report, options, Infinity, style),
     answer.length === 0 && hasOtherAnswer
       ? wrapText(`The file's answer, which this run does not confirm: ${scenario.answer}`, textWidth(style))
       : answer,
@@ -148,49 +130,40 @@ function listAllResults(report: RunReport, verdict: RunVerdict, options: RunText
  * Formats the `answer` of the scenario file, which is its author's claim about the result. It is shown only if this run
  * supports it, that is, if the unchanged file has expectations and meets them all.
  */
-function formatAnswer(report: RunReport, { status }: RunVerdict, options: RunTextOptions, style: TextStyle): Section {
+function formatAnswer(report: RunReport, options: RunTextOptions, style: TextStyle): Section {
   const { answer } = report.scenario
-  if (answer === null || status !== 'pass' || options.isChanged === true || countExpectations(report) === 0) return []
+  if (
+    answer === null ||
+    report.result.verdict !== 'pass' ||
+    options.isChanged === true ||
+    countExpectations(report) === 0
+  )
+    return []
   return wrapText(`The file's answer: ${answer}`, textWidth(style))
 }
 
-function formatJob(
-  report: RunReport,
-  { jobs }: RunVerdict,
-  { wrongJobs = [] }: RunTextOptions,
-  room: number,
-  style: TextStyle,
-): Section {
+function formatJob(report: RunReport, { wrongJobs = [] }: RunTextOptions, room: number, style: TextStyle): Section {
+  const jobs = report.result.verdict === 'pass' ? [] : listDecisiveJobs(report)
   return formatFirstJob(wrongJobs, jobs, room, style, listTokens(report))
 }
 
 const formatViolations = ({ evaluation }: RunReport, style: TextStyle): Section =>
   evaluation.invariants.flatMap((result) => (result.verdict === 'violated' ? violationLines(result, style) : []))
 
-function listHints(report: RunReport, { status, jobs }: RunVerdict, options: RunTextOptions): readonly string[] {
-  const { repro, compare, fuzz, isVerbose = false } = options
-  const { scenario, run, evaluation } = report
+function listHints(report: RunReport, { compare, isVerbose = false }: RunTextOptions): readonly string[] {
+  const { scenario, run, result } = report
+  if (result.verdict === 'pass') return []
   const counts = run.measurements.counts()
-  const hasClients = scenario.clients.length > 0
+  const repeat = findRepeatCommand(report)
   // For failed or stale jobs, suggest `compare` only if lag or a fault may be the cause, because no mitigation fixes a
   // mistake in the file, such as a wrong password. A 412 that was retried successfully does not count as a cause.
   const hasCause = counts.failed_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
-  const needsFix = evaluation.verdict === 'threshold-missed' || (status === 'unchecked' && jobs.length > 0)
-  const hints: readonly (readonly [applies: boolean, text: string])[] = [
-    ...listRejectionHints(report).map((hint) => [!isVerbose, hint] as const),
-    [status === 'unchecked' && report.range?.repro != null, `see it at that lag: ${report.range?.repro}`],
-    [findHarmful(report) !== undefined, `see the repeat: ${findRepeatCommand(report)}`],
-    [countUnrelatedStaleReads(report) > 0, suggestHandOver(countUnrelatedStaleReads(report))],
-    ...listUnchecked(report).map(
-      (one) => [status === 'unchecked', suggestCheck(one, options.isStrict === true)] as const,
-    ),
-    [status === 'pass' && countExpectations(report) === 0, `to check the jobs, add ${CHECK_ALL_JOBS}`],
-    [status === 'pass' && hasClients && counts.wrong_jobs === 0 && fuzz !== undefined, `try other lags: ${fuzz}`],
-    [needsFix && hasClients && compare !== undefined && (hasCause || jobs.length === 0), `find a fix: ${compare}`],
-    [status === 'fail' || status === 'unknown', `repeat it: ${report.range?.repro ?? repro}`],
-    [true, `--report run.html draws each request${isVerbose ? '' : '; --verbose shows all figures'}`],
+  const needsFix = result.verdict === 'threshold-missed' && scenario.clients.length > 0
+  return [
+    ...(isVerbose ? [] : listRejectionHints(report)),
+    ...(repeat === null ? [] : [`see the repeat: ${repeat}`]),
+    ...(needsFix && compare !== undefined && (hasCause || counts.wrong_jobs === 0) ? [`find a fix: ${compare}`] : []),
   ]
-  return hints.flatMap(([applies, text]) => (applies ? [text] : []))
 }
 
 const TERMS: readonly (readonly [use: RegExp, explanation: string])[] = [
@@ -204,6 +177,8 @@ const explainTerms = (text: string, style: TextStyle): readonly string[] =>
   TERMS.flatMap(([use, explanation]) => (use.test(text) ? wrapText(explanation, textWidth(style)).map(style.dim) : []))
 
 export interface RunLineOptions extends RunTextOptions {
+  /** The command that repeats the run. */
+  readonly repro: string
   /** The label that identifies the scenario at the start of its entry. */
   readonly label: string
   /** Whether the entry shows all steps, instead of only those that failed or have a mark. */
@@ -217,29 +192,24 @@ export interface RunLineOptions extends RunTextOptions {
 export function runLine(report: RunReport, options: RunLineOptions): string {
   const { style, repro, label } = options
   const { scenario, run } = report
-  const verdict = judgeRun(report)
+  const isPass = report.result.verdict === 'pass'
   const indent = ' '.repeat(label.length + 4)
   const title = scenario.question ?? (label.trim() === scenario.name ? '' : scenario.name)
   const [first = '', ...rest] = wrapText(title, textWidth(style, indent.length))
   const inner: TextStyle = { ...style, columns: style.columns - 2 }
   const failed = run.steps.filter(needsAttention)
-  const unrelated = countUnrelatedStaleReads(report)
+  const { warnings, notes, verdict } = formatResult(report.result, '', inner)
   const evidence = [
     ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
-    ...formatJob(report, verdict, options, JOB_LINES_MAX, inner),
-    ...listRunWarnings(report).flatMap((warning) => formatWarning(warning, inner)),
-    ...(unrelated === 0 ? [] : [formatHint(suggestHandOver(unrelated), inner)]),
-    ...(verdict.status === 'pass'
-      ? []
-      : [
-          formatHint(`repeat it: ${findRepeatCommand(report) ?? repro}`, inner),
-          ...formatVerdict(verdict.status, verdict.text, inner),
-        ]),
+    ...formatJob(report, options, JOB_LINES_MAX, inner),
+    ...warnings.flatMap((warning) => formatWarning(warning, inner)),
+    ...notes.flatMap((note) => formatNote(note, inner)),
+    ...(isPass ? [] : [formatHint(`run it alone: ${findRepeatCommand(report) ?? repro}`, inner), ...verdict]),
   ]
-  const checks = verdict.status === 'pass' ? wrapText(describeChecks(report), textWidth(style, indent.length)) : []
+  const checks = isPass ? wrapText(describeChecks(report), textWidth(style, indent.length)) : []
   return [
-    `${formatMark(verdict.status, style)} ${style.dim(label)}  ${style.bold(first)}`.trimEnd(),
+    `${formatMark(STATUSES[report.result.verdict], style)} ${style.dim(label)}  ${style.bold(first)}`.trimEnd(),
     ...rest.map((line) => indent + style.bold(line)),
     ...evidence.map((line) => `  ${line}`),
     ...checks.map((line) => indent + line),

@@ -3,7 +3,7 @@
 import { asObject, formatWithoutTokens, hideTokens } from '@fourtwelve/protocol'
 import type { StepResult } from '@fourtwelve/scenario'
 import { truncate } from '@fourtwelve/text'
-import type { RunReport } from './run-report.ts'
+import type { RunReport } from '@fourtwelve/verdict'
 
 const DATA_LENGTH_MAX = 500
 

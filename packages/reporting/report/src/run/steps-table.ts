@@ -1,12 +1,12 @@
 /** The steps of a run as a table. Notes, warnings and failures of a step are below its row. */
 
 import { describeResponse, formatDuration, isBehind, isSuccessStatus, type Micros } from '@fourtwelve/protocol'
-import { isUncheckedStep, type StepResult } from '@fourtwelve/scenario'
+import type { StepResult } from '@fourtwelve/scenario'
 import { count, truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
+import { describeMissedLimit } from '@fourtwelve/verdict'
 import { fitStepRows } from './fit-screen.ts'
 import { formatData } from './step-data.ts'
-import { describeMissedLimit } from './unchecked.ts'
 
 /** A response is cut to this many characters. */
 const RESPONSE_MAX = 60
@@ -25,7 +25,7 @@ const COLUMNS: readonly Column[] = [
 ]
 const REQUEST_COLUMN = 4
 
-const isInDoubt = (step: StepResult): boolean => isUncheckedStep(step) || step.missedLimit != null
+const isInDoubt = (step: StepResult): boolean => step.missedLimit != null
 
 /** Returns whether a step must never be hidden, because it failed, is in doubt, or has a mark. */
 export const needsAttention = (step: StepResult): boolean =>

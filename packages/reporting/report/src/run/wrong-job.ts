@@ -16,7 +16,7 @@ import {
   type HistoryRecord,
   type ReplyRecord,
 } from '@fourtwelve/protocol'
-import { joinErrors, type FinishedJob } from '@fourtwelve/scenario'
+import { describeOutcome, joinErrors, type FinishedJob, type JobGroup } from '@fourtwelve/scenario'
 import {
   countOutOf,
   showControlCharacters,
@@ -28,7 +28,6 @@ import {
 } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
 import { fitItems } from './fit-screen.ts'
-import { describeOutcome, type JobGroup } from './unchecked-jobs.ts'
 
 interface Attempt {
   readonly call: CallRecord

@@ -1,6 +1,6 @@
 /** Shows what `bench FILE` has measured, in the table and the chart of the fixed job. */
 
-import { escapeXml, formatJobRate } from '@fourtwelve/report'
+import { escapeXml, formatJobRate, STATUSES } from '@fourtwelve/report'
 import {
   count,
   formatMark,
@@ -13,6 +13,7 @@ import {
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
+import { type Result } from '@fourtwelve/checker'
 import { joinParts } from './chart.ts'
 import { formatShare } from './figures.ts'
 import { drawJobs, FILE_PANELS } from './jobs-chart.ts'
@@ -21,14 +22,6 @@ import type { JobsRow } from './result.ts'
 import { MEASURED_COLUMNS, tabulateJobs, type Columns } from './retry-or-forward.ts'
 import type { ChartPart } from './svg.ts'
 import { markHeading, warnOfTail } from './validity.ts'
-
-/** Says whether a run, or all runs together, have met the file's thresholds. */
-export interface Check {
-  readonly verdict: keyof typeof CHECK_STATUSES
-  readonly reason: string
-}
-
-export const CHECK_STATUSES = { pass: 'pass', 'threshold-missed': 'fail', inconclusive: 'unknown' } as const
 
 export interface FileRow extends JobsRow {
   /** `client` is null if the row has the jobs of all clients. */
@@ -47,7 +40,8 @@ export interface FileRow extends JobsRow {
   readonly activeRate: number | null
   /** The requests of a job have written this many log entries on average. */
   readonly walEntries: number
-  readonly check: Check | undefined
+  /** `check` is the result of the row's run with `--check`. */
+  readonly check: Result | undefined
   readonly durationMs: number
   readonly whyInvalid: string | undefined
 }
@@ -87,7 +81,7 @@ function groupRows(rows: readonly FileRow[], keys: readonly ('standbys' | 'lag' 
 }
 
 const markName = ({ name, check }: FileRow): string =>
-  check === undefined ? name : `${formatMark(CHECK_STATUSES[check.verdict], PLAIN)} ${name}`
+  check === undefined ? name : `${formatMark(STATUSES[check.verdict], PLAIN)} ${name}`
 
 function describeSetup(rows: Group): string {
   const [{ standbys }] = rows

@@ -1,7 +1,7 @@
 /** Defines the rows that `bench --json` and `bench --csv` print. Their names follow those of `compare`. */
 
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
-import { formatCsv } from '@fourtwelve/report'
+import { explainVerdict, formatCsv } from '@fourtwelve/report'
 import type { FileJobs, FileRow } from './file-jobs.ts'
 import { nameMitigation } from './mitigations.ts'
 import type { Forwarding, LiveFigures } from './result.ts'
@@ -37,7 +37,7 @@ const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
   ...(row.check && {
     passed: row.check.verdict === 'pass',
     verdict: row.check.verdict,
-    verdict_reason: row.check.reason,
+    verdict_reason: explainVerdict(row.check),
   }),
   wal_entries_per_job: row.walEntries,
 })
@@ -46,7 +46,7 @@ export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] => rows.map
 
 /** Returns a row without figures, which has the fields that a file's rows get with these flags. */
 export const outlineFileRow = ({ byClient, check }: { readonly byClient?: true; readonly check?: true }): JsonRow =>
-  describeFileRow({ client: byClient ? '' : null, check: check && { verdict: 'inconclusive', reason: '' } })
+  describeFileRow({ client: byClient ? '' : null, check: check && { verdict: 'inconclusive', findings: [] } })
 
 const describeLag = (ms: number): JsonRow => ({ lag: formatDuration(milliseconds(ms)), lag_ms: ms })
 

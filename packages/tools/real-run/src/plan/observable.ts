@@ -74,7 +74,6 @@ const keepStep = (step: Step): Step =>
 /** Removes the faults, and the checks that a real run cannot make. Only lag changes may be among the faults. */
 export function keepObservable(scenario: Scenario): Scenario {
   const { expect } = scenario
-  const thresholds = (expect.liveThresholds ?? expect.thresholds).filter(({ metric }) => isSeen(metric.name))
   return {
     ...scenario,
     cooldown: micros(0),
@@ -83,8 +82,8 @@ export function keepObservable(scenario: Scenario): Scenario {
     clients: scenario.clients.map((client) => ({ ...client, flow: client.flow.map(keepSeen) })),
     expect: {
       ...expect,
-      thresholds,
-      liveThresholds: null,
+      thresholds: expect.thresholds.filter(({ metric }) => isSeen(metric.name)),
+      liveThresholds: expect.liveThresholds?.filter(({ metric }) => isSeen(metric.name)) ?? null,
       mustHappen: expect.mustHappen.filter(({ metric }) => isSeen(metric.name)),
     },
   }

@@ -1,8 +1,10 @@
 /** Says what a run on a real cluster does not prove. */
 
 import { describeRead, type LagErrorCheck } from '@fourtwelve/comparison'
-import { describeUnreproduced, type RunReport } from '@fourtwelve/report'
+import { describeUnreproduced } from '@fourtwelve/report'
+import { type RunReport } from '@fourtwelve/verdict'
 import type { CountName, UnsimulatedRead } from '@fourtwelve/scenario'
+import { listFindings, type Finding } from '@fourtwelve/checker'
 
 interface Simulated {
   readonly simulated: RunReport
@@ -19,20 +21,19 @@ interface RealCounts {
 const NOT_COVERED = 'This scenario does not cover them, so a pass does not show that they are cured.'
 const READS_NOT_COVERED = 'A pass does not show that such reads are fresh: see `unsimulated_reads` in the scenario.'
 
-/**
- * Returns a warning about what the run does not prove, or null if none is needed. `real` is null if the run was
- * stopped.
- */
-export function findCaveat(outcome: Simulated, real: RealCounts | null): string | null {
-  const quiet = real === null ? null : describeQuietRun(outcome, real)
+/** Lists what the run does not prove. `real` is null if the run was stopped. */
+export function listCaveats(outcome: Simulated, real: RealCounts | null): readonly Finding[] {
   const unreproduced = describeUnreproduced(outcome.lagErrors)
   const [read] = outcome.openReads
-  const sentences = [
-    ...(unreproduced === '' ? [] : [unreproduced, NOT_COVERED]),
-    ...(read === undefined ? [] : [describeRead(read), READS_NOT_COVERED]),
-    ...(quiet === null ? [] : [quiet]),
+  return [
+    ...listFindings('not-reproduced', 'inconclusive', unreproduced === '' ? null : `${unreproduced} ${NOT_COVERED}`),
+    ...listFindings(
+      'not-reproduced',
+      'inconclusive',
+      read === undefined ? null : `${describeRead(read)} ${READS_NOT_COVERED}`,
+    ),
+    ...listFindings('quiet-cluster', 'warning', real === null ? null : describeQuietRun(outcome, real)),
   ]
-  return sentences.length === 0 ? null : sentences.join(' ')
 }
 
 /**

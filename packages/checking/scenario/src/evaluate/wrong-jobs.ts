@@ -1,21 +1,16 @@
-/**
- * Finds jobs that failed or read a stale value without affecting the verdict, because no threshold or must-happen
- * condition of the scenario counts them.
- */
+/** Groups the jobs that failed or read a stale value, and finds those that no condition of the scenario counts. */
 
 import { HARM_WORDS, sumBy, type Harm } from '@fourtwelve/protocol'
-import {
-  getWrittenName,
-  type ConditionResult,
-  type CountName,
-  type FinishedJob,
-  type JobOutcome,
-  type Measurements,
-  type MetricName,
-  type Scenario,
-} from '@fourtwelve/scenario'
 import { countOutOf, joinWords, formatNumber } from '@fourtwelve/text'
-import type { RunReport } from './run-report.ts'
+import { isUpperLimit, isWithinLimit, type MetricReference, type Threshold } from '../model/metric-expression.ts'
+import type { CountName, MetricName } from '../model/metrics.ts'
+import type { Scenario } from '../model/scenario.ts'
+import { getWrittenName } from '../model/situation.ts'
+import type { FinishedJob, JobOutcome } from './jobs.ts'
+import type { Measurements } from './measurements.ts'
+
+/** Jobs that no threshold or must-happen condition counts are held to this threshold. */
+export const IMPLIED_THRESHOLD = 'wrong_jobs count==0'
 
 type WrongOutcome = Exclude<JobOutcome, 'right'>
 
@@ -26,9 +21,6 @@ export interface JobGroup {
   /** `harms` splits the jobs with the outcome `old-value`, if it is known how they were harmed. */
   readonly harms?: ReadonlyMap<Harm, number> | undefined
 }
-
-/** Returns the value of a counter, such as `failed_jobs`, for one client. */
-export type ReadCount = (name: CountName, client: string) => number
 
 interface OutcomeFacts {
   readonly outcome: WrongOutcome
@@ -76,53 +68,51 @@ export function countByOutcome(groups: readonly JobGroup[]): readonly (readonly 
   return [...counts]
 }
 
-export const createCountReader =
-  ({ run }: Pick<RunReport, 'run'>): ReadCount =>
-  (name, client) =>
-    run.measurements.value({ name, client }, { kind: 'count' })
+const countOf = (measurements: Measurements, name: CountName, client: string): number =>
+  measurements.value({ name, client }, { kind: 'count' })
 
-export const listWrongJobs = (
-  { clients }: Scenario,
-  read: ReadCount,
-  measurements?: Measurements,
-): readonly JobGroup[] =>
+export const listWrongJobs = ({ clients }: Scenario, measurements: Measurements): readonly JobGroup[] =>
   clients.flatMap(({ name: client }) =>
     WRONG_OUTCOMES.map(({ outcome, metric }) => ({
       client,
       outcome,
-      jobs: read(metric, client),
-      harms: outcome === 'old-value' ? measurements?.harms(client) : undefined,
+      jobs: countOf(measurements, metric, client),
+      harms: outcome === 'old-value' ? measurements.harms(client) : undefined,
     })).filter(({ jobs }) => jobs > 0),
   )
 
-/**
- * Returns whether at least one of the given thresholds or must-happen conditions uses a metric that counts all jobs in
- * the group. The conditions are identified by their text.
- */
+/** Returns whether at least one of the conditions uses a metric that counts all jobs in the group. */
 export function isCountedBy(
-  conditions: readonly Pick<ConditionResult, 'text' | 'unchecked'>[],
+  conditions: readonly { readonly metric: MetricReference }[],
   { client, outcome, jobs }: JobGroup,
-  { expect, clients }: Scenario,
-  read: ReadCount,
+  { clients }: Scenario,
+  measurements: Measurements,
 ): boolean {
   const [written = client] = clients.filter(({ name }) => name === client).map(getWrittenName)
   const counting: readonly MetricName[] = WRONG_OUTCOMES.filter((facts) => facts.outcome === outcome)
     .flatMap(({ metric, alsoIn }) => [metric, ...alsoIn])
-    .filter((name) => read(name, client) >= jobs)
-  return [...expect.thresholds, ...(expect.liveThresholds ?? []), ...expect.mustHappen].some(
-    ({ text, metric }) =>
-      conditions.some((condition) => condition.text === text && condition.unchecked === undefined) &&
-      (metric.client ?? written) === written &&
-      counting.includes(metric.name),
-  )
+    .filter((name) => countOf(measurements, name, client) >= jobs)
+  return conditions.some(({ metric }) => (metric.client ?? written) === written && counting.includes(metric.name))
 }
 
-export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
-  const { scenario, evaluation } = report
-  const read = createCountReader(report)
-  const conditions = [...evaluation.thresholds, ...evaluation.mustHappen]
-  return listWrongJobs(scenario, read, report.run.measurements).filter(
-    (group) => !isCountedBy(conditions, group, scenario, read),
+/**
+ * Lists the jobs that miss the implied threshold. `checked` has the thresholds that the run is judged by. The file's
+ * other conditions, such as the thresholds that `expect.live` replaces, allow jobs only up to their limits.
+ */
+export function listUncountedJobs(
+  scenario: Scenario,
+  measurements: Measurements,
+  checked: readonly Threshold[] = scenario.expect.thresholds,
+): readonly JobGroup[] {
+  const { thresholds, mustHappen } = scenario.expect
+  const others = [...thresholds, ...mustHappen.map((one) => ({ ...one, aggregate: { kind: 'count' } as const }))]
+  const allowing = others.filter(
+    (one) =>
+      !isUpperLimit(one) ||
+      isWithinLimit(measurements.valueOfWhole(one.metric, one.aggregate), one.comparator, one.limit),
+  )
+  return listWrongJobs(scenario, measurements).filter(
+    (group) => !isCountedBy([...checked, ...allowing], group, scenario, measurements),
   )
 }
 
@@ -130,9 +120,13 @@ export function listUncheckedJobs(report: RunReport): readonly JobGroup[] {
  * Returns a text such as `2 of 20 jobs failed`. Unless all clients are affected, it names the affected clients, or
  * gives their number if there are more than `NAMES_MAX`.
  */
-export function describeJobGroups(groups: readonly JobGroup[], { clients }: Scenario, read: ReadCount): string {
+export function describeJobGroups(
+  groups: readonly JobGroup[],
+  { clients }: Scenario,
+  measurements: Measurements,
+): string {
   const names = [...new Set(groups.map(({ client }) => client))]
-  const total = sumBy(names, (name) => read('jobs', name))
+  const total = sumBy(names, (name) => countOf(measurements, 'jobs', name))
   const whose =
     names.length === clients.length
       ? ''

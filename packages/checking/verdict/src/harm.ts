@@ -1,0 +1,114 @@
+/** Finds the harm that a run has shown, and that its file does not allow. */
+
+import { listFindings, type Finding, type InvariantResult } from '@fourtwelve/checker'
+import {
+  describeJobGroups,
+  isAbsolute,
+  isCountedBy,
+  isWithinLimit,
+  listJobLimits,
+  listThresholds,
+  listUncountedJobs,
+  listWrongJobs,
+  type ConditionResult,
+  type JobGroup,
+  type Scenario,
+  type Threshold,
+} from '@fourtwelve/scenario'
+import type { RepeatResult } from '@fourtwelve/scenario/simulated'
+import { countOutOf, joinWords } from '@fourtwelve/text'
+import { formatCondition } from './condition-text.ts'
+import type { MeasuredRun } from './run-report.ts'
+
+/** A finding names at most this many thresholds or invariants, and only counts the others. */
+const NAMED_MAX = 2
+
+export const ALLOW_JOBS = 'To allow some, add a threshold such as wrong_jobs: [rate<5%].'
+
+const nameSome = (names: readonly string[]): string =>
+  joinWords([...names.slice(0, NAMED_MAX), ...(names.length > NAMED_MAX ? [`${names.length - NAMED_MAX} more`] : [])])
+
+export const describeMissed = (scenario: Scenario, missed: readonly ConditionResult[]): string =>
+  nameSome(missed.map((condition) => `${condition.text} (got ${formatCondition(scenario, condition)})`))
+
+export function listViolations(invariants: readonly InvariantResult[]): readonly Finding[] {
+  const names = invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : []))
+  return listFindings(
+    'invariant-violated',
+    'fail',
+    names.length === 0 ? null : `The cluster violated ${nameSome(names)}.`,
+  )
+}
+
+/** Lists the thresholds that the first run has missed. */
+export const listMissed = ({ scenario, runtime, evaluation }: MeasuredRun): readonly Threshold[] =>
+  listThresholds(scenario, runtime === 'live').filter((_, at) => evaluation.thresholds[at]?.holds === false)
+
+/** Lists the shares and percentiles of jobs, which a run with only a few lags can miss by chance. */
+export const listChanceLimits = (scenario: Scenario): readonly Threshold[] =>
+  listJobLimits(scenario).filter(({ aggregate }) => aggregate.kind !== 'count')
+
+/** Lists the groups of failed or stale jobs that a report should show an example of. */
+export function listDecisiveJobs(report: MeasuredRun): readonly JobGroup[] {
+  const { scenario, run, evaluation } = report
+  const wrong = listWrongJobs(scenario, run.measurements)
+  const counted = wrong.filter((group) => isCountedBy(listMissed(report), group, scenario, run.measurements))
+  return counted.length + evaluation.uncounted.length === 0 ? wrong : [...counted, ...evaluation.uncounted]
+}
+
+/** Lists the harm of the first run, apart from the missed thresholds in `excused`. */
+export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []): readonly Finding[] {
+  const { scenario, run, evaluation } = report
+  const describe = (groups: readonly JobGroup[]): string => `${describeJobGroups(groups, scenario, run.measurements)}.`
+  const failed = run.steps.filter(({ verdict }) => verdict === 'fail').length
+  const missed = listMissed(report).filter((one) => !excused.includes(one))
+  const results = evaluation.thresholds.filter(({ text }) => missed.some((one) => one.text === text))
+  const jobs = listWrongJobs(scenario, run.measurements).filter((group) =>
+    isCountedBy(missed, group, scenario, run.measurements),
+  )
+  const expected = `${jobs.length === 0 ? '' : `${describe(jobs)} `}The file expects ${describeMissed(scenario, results)}.`
+  const { uncounted } = evaluation
+  return [
+    ...listFindings(
+      'step-failed',
+      'fail',
+      failed === 0 ? null : `${countOutOf(failed, run.steps.length, 'step')} failed.`,
+    ),
+    ...listFindings('threshold-missed', 'threshold-missed', missed.length === 0 ? null : expected),
+    ...listFindings(
+      'wrong-jobs',
+      'threshold-missed',
+      uncounted.length === 0 ? null : `${describe(uncounted)} ${ALLOW_JOBS}`,
+    ),
+  ]
+}
+
+const STEP_HARM = /^step \d+ failed/
+
+/** A failed step gives the verdict `fail`, also in a repeat. */
+export const rateRepeatHarm = (harm: string): Finding['severity'] =>
+  STEP_HARM.test(harm) ? 'fail' : 'threshold-missed'
+
+/**
+ * Returns a clause such as `3 of 20 jobs failed`, or null if the file allows all that a repeat shows. A forced
+ * condition overstates every share, so only what a single job or step can violate is judged.
+ */
+export function findRepeatHarm(
+  scenario: Scenario,
+  { measurements, run }: RepeatResult,
+  judgesJobs: boolean = true,
+): string | null {
+  const step = run?.steps.find(({ verdict }) => verdict === 'fail')
+  if (step !== undefined)
+    return `step ${step.step} failed${step.reply === null ? '' : ` with ${step.reply.status || 'no response'}`}`
+  if (!judgesJobs) return null
+  const missed = scenario.expect.thresholds.filter(
+    (one) =>
+      isAbsolute(one) &&
+      !isWithinLimit(measurements.valueOfWhole(one.metric, one.aggregate), one.comparator, one.limit),
+  )
+  const held = scenario.expect.thresholds.filter((one) => !missed.includes(one))
+  const jobs = listUncountedJobs(scenario, measurements, held)
+  if (jobs.length > 0) return describeJobGroups(jobs, scenario, measurements)
+  return missed[0] === undefined ? null : `the run missed ${missed[0].text}`
+}

@@ -1,0 +1,17 @@
+/** This package decides the verdict and the findings of a run, and repeats the run where that decides more. */
+
+export { addRepeats, type RepeatedFile, type RunVariant } from './add-repeats.ts'
+export { conditionValue, formatCondition, UNCHECKED_REASONS } from './condition-text.ts'
+export { listDecisiveJobs, listHarm } from './harm.ts'
+export { judgeHistory, judgeRun, listRunFindings, listStepDownFindings } from './judge-run.ts'
+export { describeMissedLimit, describeNotApplied, describeOverload, needsSimulation } from './live-findings.ts'
+export {
+  describeRepeats,
+  describeTrialLag,
+  findRepeatCommand,
+  judgeCondition,
+  judgeLongerRun,
+} from './repeat-findings.ts'
+export type { LiveReport, MeasuredRun, ReportedCondition, RunReport } from './run-report.ts'
+export { listSkippedChecks } from './skipped-checks.ts'
+export { joinUnmet, nameUnmet, warnOfUnmet } from './unmet-text.ts'

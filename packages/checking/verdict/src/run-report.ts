@@ -1,0 +1,64 @@
+/** Defines what a run has measured, and its result, from which all its reports are written. */
+
+import type { Result } from '@fourtwelve/checker'
+import type { Micros } from '@fourtwelve/protocol'
+import type { RangeCheck, RunEvaluation, Scenario, ScenarioRun, UnmetCondition } from '@fourtwelve/scenario'
+import type { ConditionOutcome } from '@fourtwelve/scenario/simulated'
+
+export interface MeasuredRun extends Repeats {
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly runtime: 'simulation' | 'live'
+  /** The fingerprint is a digest of all events. It is null for a live run, which is not deterministic. */
+  readonly fingerprint: string | null
+  /** The number of simulated events, or of history records in a live run. */
+  readonly events: number
+  readonly run: ScenarioRun
+  /** `evaluation` covers only the first run. */
+  readonly evaluation: RunEvaluation
+  readonly live?: LiveConditions
+  /** A live run has a simulation of the same scenario if it has left something open. */
+  readonly simulated?: MeasuredRun | undefined
+}
+
+/** Says what further runs have shown. Each `repro` is the command of a run with harm, or null if there is none. */
+export interface Repeats {
+  /** `range` is present if the run has seen only a part of its range of lags. */
+  readonly range?: (RangeCheck & { readonly repro: string | null }) | undefined
+  /** `unmet` has the other conditions that the file states, and that the run has not met. */
+  readonly unmet?: readonly ReportedCondition[] | undefined
+  readonly longer?: LongerRun | undefined
+}
+
+export type ReportedCondition = UnmetCondition & ConditionOutcome & { readonly repro: string | null }
+
+/** A longer run decides the limits on all jobs together, which a few lags or a forced condition cannot. */
+export interface LongerRun {
+  readonly duration: Micros
+  /** This flag is false if the run would exceed the budget, or would have no more jobs than the first one. */
+  readonly hasRun: boolean
+  /** `harm` is a clause such as `3 of 20 jobs failed`, or null if the file allows all that the run has shown. */
+  readonly harm: string | null
+  readonly repro: string | null
+}
+
+export interface RunReport extends MeasuredRun {
+  readonly result: Result
+}
+
+export type LiveReport = RunReport & { readonly live: LiveConditions }
+
+/** Says in which ways a live run has differed from what its scenario states. */
+interface LiveConditions {
+  /** `overload` is the message that the machine did not keep up with the jobs, or null if it did. */
+  readonly overload: string | null
+  /** `whyStopped` is the message that the backlog has reached its limit, or null if all jobs were started. */
+  readonly whyStopped: string | null
+  /** This flag is true if any thread of the run has stood still for a moment. */
+  readonly hasStalled: boolean
+  readonly isP99Disturbed: boolean
+  /** The stalls have distorted the figures of the thresholds with these texts. */
+  readonly disturbed: readonly string[]
+  /** These keys of the scenario differ from their defaults, but had no effect. */
+  readonly notApplied: readonly string[]
+}

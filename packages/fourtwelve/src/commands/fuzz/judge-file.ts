@@ -1,0 +1,103 @@
+/** Finds what `fuzz FILE` can say about a file apart from its seeds, with the same repeats as `run`. */
+
+import { listFindings, type Finding } from '@fourtwelve/checker'
+import type { Bounds } from '@fourtwelve/fuzzer'
+import { sumBy } from '@fourtwelve/protocol'
+import { convertFlag, describeFault, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { findRepeatCommand, listSkippedChecks, listStepDownFindings } from '@fourtwelve/verdict'
+import type { FileResult } from '../../fuzzing/file-result.ts'
+import { loadRun } from '../../inputs/load-run.ts'
+import { writeRunCommand, type RunSource } from '../../inputs/repeated-file.ts'
+import { checkLoggedReads, simulateWithRepeats } from '../../runners/complete-run.ts'
+
+interface Flags {
+  readonly set: readonly Setting[]
+  readonly lag: string | undefined
+  readonly mitigation?: string
+  readonly bounds: Bounds
+}
+
+type FileJudgment = Pick<FileResult, 'repeat_command' | 'avoids_standbys'> & {
+  readonly file_findings: readonly Finding[]
+}
+
+/** The seeds test what these findings of one run are about, so they are left out. */
+const LEFT_TO_SEEDS: ReadonlySet<string> = new Set([
+  'did-not-happen',
+  'empty-condition',
+  'nothing-tested',
+  'not-simulated',
+  'open-connections',
+])
+
+/** `scenario` has the mitigation, but no lag. */
+export function judgeFile(file: Omit<RunSource, 'options'>, flags: Flags, scenario: Scenario): FileJudgment {
+  const { findings, command } = repeatFile(file, flags)
+  const { clients } = scenario
+  return {
+    file_findings: [
+      ...findings,
+      ...listSkippedChecks(scenario, false),
+      ...listOwnLags(scenario),
+      ...listRootWarnings(scenario),
+      ...listStepDownFindings(scenario, flags.bounds.faults.includes('step-down')),
+    ],
+    ...(command !== null && { repeat_command: command }),
+    ...(clients.length > 0 &&
+      clients.every(({ routing }) => routing.kind === 'active-only') && { avoids_standbys: true }),
+  }
+}
+
+/** The seeds draw only lags, so they can miss the file's own faults, spikes and traces, as one run can. */
+function repeatFile(
+  file: Omit<RunSource, 'options'>,
+  { set, lag, mitigation }: Flags,
+): { readonly findings: readonly Finding[]; readonly command: string | null } {
+  const options = { set: [...set, ...convertFlag('lag', lag)], ...(lag && { lag }), ...(mitigation && { mitigation }) }
+  const source = { ...file, options }
+  const loaded = loadRun(file.file, options, file.readText)
+  if (!('scenario' in loaded) || !needsRepeats(loaded.scenario)) return { findings: [], command: null }
+  const report = simulateWithRepeats(file.mitigate(loaded.scenario), source)
+  // `fuzz` exits with 1 for all that it finds.
+  const findings = [...report.result.findings, ...checkLoggedReads(report, source)]
+    .filter(({ code, severity }) => severity !== 'warning' && severity !== 'note' && !LEFT_TO_SEEDS.has(code))
+    .map((one): Finding => (one.severity === 'threshold-missed' ? { ...one, severity: 'fail' } : one))
+  const own = writeRunCommand(source, report.scenario, { set: options.set, seed: report.seed, keepsLagFlag: true })
+  const isHarmful = findings.some(({ severity }) => severity === 'fail')
+  return { findings, command: isHarmful ? (findRepeatCommand(report) ?? own) : null }
+}
+
+const needsRepeats = (scenario: Scenario): boolean =>
+  listPlannedFaults(scenario).length > 0 ||
+  scenario.clients.some(({ observed }) => observed !== undefined && observed.oldReads + observed.missingReads > 0) ||
+  [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)].some(
+    (model) => model.kind === 'sampled' && (model.spikes !== null || model.distribution.dist === 'trace'),
+  )
+
+/** A `lag` fault or step replaces the random lag of its link. If it does so for the whole run, no random lag counts. */
+function listOwnLags(scenario: Scenario): readonly Finding[] {
+  const { steps, topology, clients, duration } = scenario
+  const own = listPlannedFaults(scenario).filter(({ fault }) => fault.kind === 'lag')
+  const [first] = own
+  if (first === undefined) return []
+  const firstUse = steps.findIndex(({ kind }) => kind !== 'fault')
+  const lasting = own.filter(({ row }) =>
+    row.kind === 'fault'
+      ? row.for === null && (firstUse < 0 ? clients.length > 0 : steps.indexOf(row) < firstUse)
+      : row.kind === 'once' && row.at === 0 && (row.for ?? Infinity) >= (duration ?? Infinity),
+  )
+  const targets = new Set(lasting.map(({ fault }) => describeFault(fault, null).split(' ')[1] ?? ''))
+  const coversAll =
+    [...targets].some((one) => /\b(?:all|standbys)$/.test(one)) ||
+    targets.size >= sumBy(topology, ({ standbys }) => standbys)
+  const text = `The file sets its own lag (${describeFault(first.fault, null)}), which replaces the random one. Remove it to test other lags there.`
+  return listFindings('own-lag', lasting.length > 0 && coversAll ? 'inconclusive' : 'note', text)
+}
+
+/** A request without `token` uses the root token, which never gets a 412, so it is easy to use no other by mistake. */
+const listRootWarnings = ({ clients }: Scenario): readonly Finding[] =>
+  clients.flatMap(({ name, flow }) => {
+    const kinds = flow.map(({ token }) => token.kind)
+    const text = `${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
+    return listFindings('only-root-token', 'warning', kinds.includes('root') && !kinds.includes('saved') ? text : null)
+  })

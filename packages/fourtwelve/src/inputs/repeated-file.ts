@@ -1,0 +1,59 @@
+/** Loads the variants of a scenario file that its repeats need, and writes the commands that run them. */
+
+import { getOrCreate, type JsonObject } from '@fourtwelve/protocol'
+import { needsLagFlag, reproCommand } from '@fourtwelve/report'
+import { readScenarioValue, type ReadText, type Scenario } from '@fourtwelve/scenario'
+import type { RepeatedFile, RunVariant } from '@fourtwelve/verdict'
+import type { Mitigate } from './load-mitigation.ts'
+import { loadRun } from './load-run.ts'
+import type { RunOptions } from './run-options.ts'
+import { readScenario } from './shipped-scenarios.ts'
+
+export interface RunSource {
+  readonly file: string
+  readonly options: Pick<RunOptions, 'set' | 'lag' | 'mitigation' | 'mutant' | 'strict'>
+  /** `readText` returns the same text whenever it reads a path. */
+  readonly readText: ReadText
+  readonly mitigate: Mitigate
+}
+
+export const writeRunCommand = (
+  { file, options }: RunSource,
+  scenario: Scenario,
+  { set, seed, keepsLagFlag }: RunVariant,
+  live: boolean = false,
+): string =>
+  [
+    reproCommand({
+      file,
+      seed,
+      set,
+      usesLagFlag: keepsLagFlag && needsLagFlag(options.lag, scenario),
+      mitigation: options.mitigation,
+      live,
+    }),
+    ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
+    ...(options.strict === true ? ['--strict'] : []),
+  ].join(' ')
+
+export function openRepeats(source: RunSource, scenario: Scenario): RepeatedFile {
+  const { file, options, readText, mitigate } = source
+  return {
+    set: options.set,
+    load({ set, seed, keepsLagFlag }) {
+      const varied = loadRun(file, { ...(keepsLagFlag ? options : {}), set, seed }, readText)
+      return 'scenario' in varied ? mitigate(varied.scenario) : null
+    },
+    readWritten(): JsonObject {
+      const read = readScenario(file, readText)
+      return 'text' in read ? readScenarioValue(read.text, options.set) : {}
+    },
+    writeCommand: (variant) => writeRunCommand(source, scenario, variant),
+  }
+}
+
+/** Remembers each file for the repeats, because a pipe can be read only once, and a file can change. */
+export function rememberFiles(readText: ReadText): ReadText {
+  const texts = new Map<string, ReturnType<ReadText>>()
+  return (path, ...rest) => getOrCreate(texts, path, () => readText(path, ...rest))
+}

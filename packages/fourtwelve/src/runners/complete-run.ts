@@ -1,0 +1,57 @@
+/** Adds the further simulations that the result of a first run depends on, for `run`, `fuzz` and `bench`. */
+
+import { listFindings, type Finding } from '@fourtwelve/checker'
+import { sumBy } from '@fourtwelve/protocol'
+import type { Scenario } from '@fourtwelve/scenario'
+import { GivenError } from '@fourtwelve/scenario/simulated'
+import { count } from '@fourtwelve/text'
+import { addRepeats, judgeRun, needsSimulation, type MeasuredRun, type RunReport } from '@fourtwelve/verdict'
+import { loadRun } from '../inputs/load-run.ts'
+import { openRepeats, type RunSource } from '../inputs/repeated-file.ts'
+import { simulateScenario } from './simulate-scenario.ts'
+
+export const simulateWithRepeats = (scenario: Scenario, source: RunSource): RunReport =>
+  judgeRun(
+    addRepeats(simulateScenario({ ...scenario, crypto: 'fake' }, { realCrypto: null }), openRepeats(source, scenario)),
+  )
+
+/** Repeats a simulated run. A live run gets a simulation with repeats, if it has left something open. */
+export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSource): Run {
+  if (report.runtime === 'simulation') return addRepeats(report, openRepeats(source, report.scenario))
+  if (!needsSimulation(report)) return report
+  try {
+    return { ...report, simulated: simulateWithRepeats(report.scenario, source) }
+  } catch (error) {
+    // A simulation has another date, so it can reject a JWT that the live run has accepted.
+    if (error instanceof GivenError) return report
+    throw error
+  }
+}
+
+const hasHarm = ({ run, result }: RunReport): boolean =>
+  run.measurements.counts().wrong_jobs > 0 || result.verdict === 'fail' || result.verdict === 'threshold-missed'
+
+/**
+ * A pass says nothing about the stale reads of an imported audit log, unless the scenario reproduces them without the
+ * flags that are meant to cure them.
+ */
+export function checkLoggedReads(report: RunReport, source: RunSource): readonly Finding[] {
+  const { file, options, readText } = source
+  const logged = sumBy(
+    report.scenario.clients,
+    ({ observed }) => (observed?.oldReads ?? 0) + (observed?.missingReads ?? 0),
+  )
+  if (logged === 0 || hasHarm(report)) return []
+  const { mitigation, ...unmitigated } = options
+  const plainer = [
+    ...(mitigation === undefined ? [] : [unmitigated]),
+    ...(options.set.length === 0 ? [] : [{ set: [] }]),
+  ]
+  const isReproduced = plainer.some((flags) => {
+    const loaded = loadRun(file, flags, readText)
+    const plain: RunSource = { file, options: flags, readText, mitigate: (scenario) => scenario }
+    return 'scenario' in loaded && hasHarm(simulateWithRepeats(loaded.scenario, plain))
+  })
+  const text = `The audit log has ${count(logged, 'stale or missing read')}, but no job of this file has one. Raise \`lag\` until some do, or remove \`observed\` if the file now has your fix.`
+  return listFindings('not-reproduced', 'inconclusive', isReproduced ? null : text)
+}

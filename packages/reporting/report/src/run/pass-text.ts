@@ -1,0 +1,45 @@
+/** Says what a passing run has checked. */
+
+import { describeJobGroups, listWrongJobs, type ConditionResult } from '@fourtwelve/scenario'
+import { count, countOutOf, joinWords } from '@fourtwelve/text'
+import { describeRepeats, type RunReport } from '@fourtwelve/verdict'
+
+const listConditions = ({ evaluation }: RunReport): readonly ConditionResult[] => [
+  ...evaluation.thresholds,
+  ...evaluation.mustHappen,
+]
+
+const countResponses = ({ run }: RunReport): number => run.steps.filter(({ verdict }) => verdict === 'pass').length
+
+/** Counts the steps with an `expect`, the thresholds and the must-happen conditions. */
+export const countExpectations = (report: RunReport): number => countResponses(report) + listConditions(report).length
+
+export function describePass(report: RunReport): string {
+  const expectations = countExpectations(report)
+  const met =
+    expectations === 0
+      ? 'No invariant was violated.'
+      : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
+  return [...describeJobs(report), met, ...describeRepeats(report)].join(' ')
+}
+
+/** Returns a sentence about the jobs, or nothing if the run has no jobs. */
+function describeJobs({ scenario, run: { measurements }, evaluation }: RunReport): readonly string[] {
+  const { jobs } = measurements.counts()
+  const wrong = listWrongJobs(scenario, measurements)
+  const allowed = evaluation.thresholds.every(({ holds }) => holds) ? ', which the file allows' : ''
+  if (wrong.length > 0) return [`${describeJobGroups(wrong, scenario, measurements)}${allowed}.`]
+  return jobs === 0 ? [] : [`${countOutOf(jobs, jobs, 'job')} succeeded.`]
+}
+
+/** Returns a text such as `Checked 3 responses, http_412 == 1 and 12 invariants.` */
+export function describeChecks(report: RunReport): string {
+  const responses = countResponses(report)
+  const invariants = report.evaluation.invariants.filter(({ verdict }) => verdict === 'held').length
+  const checks = [
+    ...(responses === 0 ? [] : [count(responses, 'response')]),
+    ...listConditions(report).map(({ text }) => text),
+    count(invariants, 'invariant'),
+  ]
+  return [...describeJobs(report), `Checked ${joinWords(checks)}.`, ...describeRepeats(report)].join(' ')
+}
