@@ -8,7 +8,7 @@ export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   'fourtwelve sweep': ['--over', '--only', '--lag', '--dialect', '--report', '--json'],
   'fourtwelve probe': ['--duration', '--write', '--save', '--report', '--json'],
   'fourtwelve import': ['--output', '--force', '--dialect', '--verbose', '--json'],
-  'fourtwelve grade': ['--config', '--setup', '--until', '--strict', '--junit'],
+  'fourtwelve grade': ['--config', '--setup', '--until', '--skip', '--junit'],
   'fourtwelve exec': ['--lag', '--balancer', '--require-412', '--config', '--setup', '--dialect'],
   'fourtwelve serve': ['--lag', '--standbys', '--balancer', '--config', '--port', '--root-token', '--tls', '--dialect'],
   'fourtwelve ctl': ['status', 'lag', 'hold', 'release', 'step-down', 'kill', 'restart', 'reset'],

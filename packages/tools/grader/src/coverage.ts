@@ -1,8 +1,7 @@
 /** Works out whether a trial tested a program fully, partly or not at all (docs/guides/grade.md#coverage). */
 
-import { nameRequest, ONLY_QUICK_FAILOVER, type GradedTrial, type TrialName } from '@fourtwelve/report'
+import { nameRequest, type GradedTrial, type TrialName } from '@fourtwelve/report'
 import { showName } from './effects/difference.ts'
-import type { Stage } from './gateway/stage.ts'
 import type { CompletedTrial } from './run-trial-plan.ts'
 import { TOO_FEW_STANDBYS } from './trials/failover.ts'
 import { NO_STANDBY } from './trials/verdicts.ts'
@@ -25,7 +24,6 @@ export const findLeftOut = (outcomes: CompletedTrial['outcomes']): CompletedTria
 export function findCoverage(
   name: TrialName,
   { verdict, outcomes, run, unrepeated, untestable }: CompletedTrial,
-  stage: Stage,
   hasStopped: boolean,
 ): Coverage {
   if (unrepeated !== undefined)
@@ -50,6 +48,5 @@ export function findCoverage(
     return isPrevented ? partly(verdict.reason) : { coverage: 'not-applicable', untested: null }
   }
   if (run?.recording.hasBodies === false) return partly('Its data was too large to compare.')
-  if ((name === 'step-down' || name === 'crash') && !stage.isRealFailover) return partly(ONLY_QUICK_FAILOVER)
   return FULL
 }

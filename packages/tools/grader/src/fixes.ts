@@ -114,7 +114,7 @@ const REMEDIES: Remedies = {
     advice:
       'Repeat a request after a broken connection. The write may have been executed, so it must be safe to repeat.',
     trouble: 'outage',
-    isDoneByProxy: false,
+    isDoneByProxy: true,
   },
   'long-outage': BACK_OFF,
   redirect: {
@@ -149,7 +149,7 @@ const OPENBAO_REMEDIES: Remedies = {
   overload: advise(REMEDIES.overload.advice, 'outage'),
   'stuck-standby': advise('Wait for Retry-After before each retry, and give up in the end.'),
   'bad-login': advise(REMEDIES['bad-login'].advice),
-  'lost-response': REMEDIES['lost-response'],
+  'lost-response': advise(REMEDIES['lost-response'].advice, 'outage'),
   'long-outage': advise(BACK_OFF.advice),
   redirect: REMEDIES.redirect,
 }
@@ -180,9 +180,9 @@ interface Sender {
   readonly isAtDeadAddress: boolean
 }
 
-function explainGoRedirect(client: GradedClient): string {
+function explainGoRedirect(client: GradedClient, hasCode: boolean): string {
   const fault = 'The official Go client takes a second 307 for a success.'
-  if (client === 'go') return fault
+  if (hasCode) return fault
   if (client === 'other')
     return `${fault} If you use it, --client go prints the fix. To accept the risk, add --skip redirect.`
   return `${fault} This tool is built on it, so the fault is not in your code. Use the address of the active node and read back important writes. To accept the risk, add --skip redirect.`
@@ -197,7 +197,7 @@ function findSnippet(trouble: Trouble | null, { client, failed, isGo }: Sender, 
   if (own !== undefined) {
     // The Go client never repeats a rejected login by itself, so no setting can stop a program that does.
     if (isGo && trouble === 'bad-login') return null
-    return client === 'cli' && needsIndex ? CLI_PROXY : own
+    return client === 'cli' && (needsIndex || failed.includes('redirect')) ? CLI_PROXY : own
   }
   if (trouble === null) return null
   const { snippets, best, fixes = [], baoFixes } = PROGRAMS[findProgram(client)]
@@ -218,8 +218,9 @@ export function findFix(trial: TrialName, cause: FailureCause, sender: Sender, d
     return { ...heading, title: ASK_FOR_LEADER, note, advice: `${ASK_FOR_LEADER}. ${note}`, lines: null }
   }
   if (trial === 'redirect' && isGo) {
-    const note = explainGoRedirect(client)
-    return { ...heading, note, advice: note, lines: client === 'go' ? GO_REDIRECTS : null }
+    const lines = findSnippet(trouble, sender, dialect) ?? (client === 'go' ? GO_REDIRECTS : null)
+    const note = explainGoRedirect(client, lines !== null)
+    return { ...heading, note, advice: note, lines, by_proxy: lines === CLI_PROXY }
   }
   // hvac follows redirects unless the program has turned that off, which the snippet does not undo.
   if (trial === 'redirect' && client === 'hvac') return { ...heading, advice, lines: null }

@@ -7,7 +7,7 @@
  * verdict `pass`. The run that gave that verdict must have succeeded, unless the fault never ends (`isHopeless`).
  */
 
-import { nameRequest } from '@fourtwelve/report'
+import { nameRequest, type TrialName } from '@fourtwelve/report'
 import { count } from '@fourtwelve/text'
 import { isAnswered, type Exchange, type Position } from './gateway/exchanges.ts'
 import { choosePositions } from './gateway/positions.ts'
@@ -25,6 +25,8 @@ export interface CompletedTrial {
   /** For `baseline`, a request that only the first run sent, so that no trial can test it. */
   readonly unrepeated?: Exchange | undefined
   readonly untestable?: TrialPlan['untestable']
+  /** The trials that repeat this result, if the trial alone does not. */
+  readonly repeatedBy?: readonly TrialName[]
 }
 
 /**
@@ -68,11 +70,9 @@ type RunOnce = (targets: readonly Position[], plan: TrialPlan) => Promise<Run | 
 
 async function runBatches(plan: TrialPlan, limit: number, runOnce: RunOnce): Promise<CompletedTrial | null> {
   const start = performance.now()
-  const shares = { all: limit, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
-  const unlimited = new Set(plan.unlimited)
-  const limited = plan.exposed.filter((each) => !unlimited.has(each))
-  const ranked = [plan.preferred ?? [], limited].flatMap((each) => choosePositions(each, shares[plan.share]))
-  const chosen: readonly Position[] = [...unlimited, ...[...new Set(ranked)].slice(0, shares[plan.share])]
+  const shares = { all: Infinity, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
+  const ranked = [plan.preferred ?? [], plan.exposed].flatMap((each) => choosePositions(each, shares[plan.share]))
+  const chosen: readonly Position[] = [...new Set(ranked)].slice(0, shares[plan.share])
   // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
   // own, so there are fewer than two runs per request.
   const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [...(plan.divide?.(chosen) ?? [chosen])]

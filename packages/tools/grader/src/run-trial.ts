@@ -37,7 +37,6 @@ export interface RunSetup {
   readonly always: StartCheck | null
   /** Compares the effects of the run with those of the runs without faults. It is null for such a run itself. */
   readonly compare: ((recording: Recording, ending: Ending) => Promise<readonly Difference[]>) | null
-  readonly isStrict: boolean
   readonly timeoutMs: number
   /** How the baseline (the run without faults) ended, or null if this run is a baseline itself. */
   readonly baseline: Ending | null
@@ -84,7 +83,7 @@ const REQUESTS_MAX = 100_000
  * in that time if the client has abandoned the request.
  */
 const GATHER_MS = 250
-/** With `--strict`, how long a run without faults waits for a daemon's first renewal after `--until` has succeeded. */
+/** How long a run without faults waits for a daemon's first renewal after `--until` has succeeded. */
 const RENEWAL_MS_MAX = 5_000
 
 /**
@@ -111,9 +110,9 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const companion: UntilCompanion = {
     interleave: (check) => always?.interleave(check) ?? check(),
     isRequestDue(waitedMs) {
-      if (setup.baseline !== null) return (always !== null || setup.isStrict) && awaited.size > 0
+      if (setup.baseline !== null) return awaited.size > 0
       const mayRenew = log.all.some(({ createsToken }) => createsToken) && !log.all.some(isRenewal)
-      return (always !== null && !hasPolled(log.all)) || (setup.isStrict && mayRenew && waitedMs < RENEWAL_MS_MAX)
+      return (always !== null && !hasPolled(log.all)) || (mayRenew && waitedMs < RENEWAL_MS_MAX)
     },
   }
   const until = setup.until === null ? null : new UntilWatch(setup.until, ended, companion)

@@ -1,7 +1,7 @@
 /**
  * The code and configuration snippets that only `grade` prints. Those for retries also repeat a write after a 5xx,
  * because no program passes a failover otherwise. They retry for 20 to 32 s, and then end in an error.
- * test/clients/fixes.slow.test.ts and strict.slow.test.ts run them.
+ * test/clients/fixes.slow.test.ts and redirects.slow.test.ts run them.
  */
 
 import { ONE_PROCESS, ONE_SIDECAR, type Snippet } from '@fourtwelve/client'
@@ -87,9 +87,26 @@ async function vaultFetch(url, options = {}, retry = 0) {
   tested: 'with Node.js 20',
 })
 
+/**
+ * The fix for a Go client that fails the `redirect` trial. It makes Go's HTTP client follow all redirects, because
+ * Vault's Go client follows only the first and treats a second 307 as a success.
+ */
+export const GO_REDIRECTS: Snippet = {
+  where: GO_PLACE,
+  text: `// import "errors" and "net/http"
+cfg.HttpClient.CheckRedirect = func(r *http.Request,
+    via []*http.Request) error {
+    if len(via) >= 10 || r.URL.Scheme != via[0].URL.Scheme {
+        return errors.New("too many redirects, or another scheme")
+    }
+    return nil
+}`,
+  tested: 'with the Go client 1.23',
+}
+
 const GO: Snippet = {
   where: GO_PLACE,
-  text: `// ${MAY_RUN_TWICE}\ncfg.MaxRetries = 6\n// ${ONE_PROCESS}\ncfg.ReadYourWrites = true`,
+  text: `// ${MAY_RUN_TWICE}\ncfg.MaxRetries = 6\n// ${ONE_PROCESS}\ncfg.ReadYourWrites = true\n${GO_REDIRECTS.text}`,
   tested: 'with the Go client 1.23',
 }
 
@@ -106,12 +123,13 @@ export const RETRY_SNIPPETS: Readonly<Record<DialectName, Partial<Record<GradedC
 }
 
 /**
- * The remedy for the stale reads of the CLI, which cannot pass an index from one command to the next. The Proxy takes
- * Vault's address and the TLS settings from the environment, and listens on a socket that only the user can reach.
+ * The remedy for the CLI, which cannot pass an index from one command to the next, and follows only one redirect. The
+ * Proxy takes Vault's address and the TLS settings from the environment, and listens on a socket that only the user
+ * can reach.
  */
 export const CLI_PROXY: Snippet = {
   where:
-    'with-proxy.sh, and run "sh with-proxy.sh YOUR_COMMAND", because the CLI needs a Vault Proxy to send the index',
+    'with-proxy.sh, and run "sh with-proxy.sh YOUR_COMMAND", because the CLI needs a Vault Proxy for an index or a second redirect',
   text: `# ${MAY_RUN_TWICE}
 # Set VAULT_ADDR and TLS first: vault ignores what YOUR_COMMAND sets for them.
 d=$(mktemp -d) || exit
@@ -126,23 +144,6 @@ for _ in $(seq 300); do [ -S "$d/socket" ] || sleep 0.1; done
 [ -S "$d/socket" ] || { cat "$d/log" >&2; exit 1; }
 VAULT_AGENT_ADDR="unix://$d/socket" VAULT_MAX_RETRIES=0 "$@"`,
   tested: 'with Vault 1.19',
-}
-
-/**
- * The fix for a Go client that fails the `redirect` trial. It makes Go's HTTP client follow all redirects, because
- * Vault's Go client follows only the first and treats a second 307 as a success.
- */
-export const GO_REDIRECTS: Snippet = {
-  where: GO_PLACE,
-  text: `// import "errors" and "net/http"
-cfg.HttpClient.CheckRedirect = func(r *http.Request,
-    via []*http.Request) error {
-    if len(via) >= 10 || r.URL.Scheme != via[0].URL.Scheme {
-        return errors.New("too many redirects, or another scheme")
-    }
-    return nil
-}`,
-  tested: 'with the Go client 1.23',
 }
 
 const writeProxy = (tlsSettings: string): Snippet => ({

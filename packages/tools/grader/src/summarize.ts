@@ -1,8 +1,10 @@
 /** Builds the report of `grade` from the results of the trials. */
 
+import { decideResult, type Finding } from '@fourtwelve/checker'
 import type { GradedClient, GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
 import type { Words } from './client-process.ts'
 import { findCoverage, findLeftOut } from './coverage.ts'
+import { listTrialFindings } from './findings.ts'
 import { findCause, findFix } from './fixes.ts'
 import type { Stage } from './gateway/stage.ts'
 import { listPositionResults, listRequests, listWaits, measureLag } from './measure.ts'
@@ -13,21 +15,24 @@ export interface SummaryOptions {
   readonly stage: Stage
   readonly words: Words
   readonly isStrict: boolean
+  /** The trials to run in addition to `baseline`, which always runs. */
+  readonly only: readonly TrialName[]
   /** The client that `--client` names, or null if the grader should recognize the client from its requests. */
   readonly client: GradedClient | null
-  /** Returns the command line with which the user can run one trial again. */
-  readonly repeat: (trial: TrialName) => string
+  /** Returns the command line with which the user can run these trials again. */
+  readonly repeat: (trials: readonly TrialName[]) => string
 }
 
 export type Grades = Omit<GradeReport, 'version' | 'command'>
 
 /**
- * Builds the report from the results of the trials. `stoppedAt` is the trial at which grading had to stop, which makes
- * the report inconclusive, or null if all trials ran.
+ * Builds the report from the results of the trials. `stoppedAt` is the trial at which grading had to stop, or null.
+ * `blindSpots` are the findings about what the trials could not observe.
  */
 export function summarize(
   completed: ReadonlyMap<TrialName, CompletedTrial>,
   stoppedAt: TrialName | null,
+  blindSpots: readonly Finding[],
   options: SummaryOptions,
 ): Grades {
   const { stage } = options
@@ -58,7 +63,7 @@ export function summarize(
     return findFix(name, findCause(name, verdict, stage.dialect.name), sender, stage.dialect.name)
   }
   const trials = Array.from(completed, ([name, one]): GradedTrial => {
-    const { verdict } = one
+    const { verdict, repeatedBy = [name] } = one
     // A trial without a run of its own shows the baseline's run.
     const run = one.run ?? baseline
     const waits = listWaits(one)
@@ -66,7 +71,7 @@ export function summarize(
       name,
       result: verdict.result,
       reason: verdict.reason,
-      ...findCoverage(name, one, stage, name === stoppedAt),
+      ...findCoverage(name, one, name === stoppedAt),
       has_doubtful_waits: one.outcomes.some(({ obstacle }) => obstacle === 'delay'),
       differences: (verdict.result === 'fail' ? (run?.ending.differences ?? []) : []).map(({ text, ignore }) => ({
         text,
@@ -83,10 +88,11 @@ export function summarize(
       output: run?.output ?? '',
       error_line: verdict.result === 'fail' && run?.ending.code !== 0 ? (run?.errorLine ?? null) : null,
       fix: verdict.result === 'fail' && verdict.met.length > 0 ? fixFailure(name, one) : null,
-      repeat: options.repeat(name),
+      repeat: options.repeat(repeatedBy),
+      repeated_trials: repeatedBy,
     }
   })
-  const needsAllRequests = options.isStrict && stoppedAt === null && failed.length === 0
+  const needsAllRequests = stoppedAt === null && failed.length === 0
   const incomplete = [...completed].flatMap(([name, { outcomes, run, unrepeated }]) =>
     needsAllRequests && ((unrepeated ?? findLeftOut(outcomes)) !== undefined || (run?.breakdown ?? null) !== null)
       ? [name]
@@ -95,16 +101,18 @@ export function summarize(
   const tokens = new Set(
     requests.flatMap(({ token, kind }) => (token === null || kind === 'status' || kind === 'login' ? [] : [token])),
   )
-  return {
+  const graded = {
     dialect: stage.dialect.name,
-    failover: stage.isRealFailover ? 'real' : 'quick',
+    failover: stage.isRealFailover ? ('real' as const) : ('quick' as const),
     strict: options.isStrict,
     incomplete,
-    result: stoppedAt !== null || incomplete.length > 0 ? 'inconclusive' : failed.length > 0 ? 'fail' : 'pass',
     client: findProgram(findSender(failed[0] ?? 'baseline')),
     only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),
     trials,
     longest_lag: measureLag(completed),
-    warnings: [],
+    warnings: blindSpots.map(({ text }) => text),
   }
+  const found = [...listTrialFindings(graded, options.only, stoppedAt !== null), ...blindSpots]
+  const decided = decideResult(found, options.isStrict)
+  return { ...decided, result: decided.verdict, ...graded }
 }

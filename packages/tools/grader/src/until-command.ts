@@ -27,12 +27,12 @@ const LINGER_MS = 500
  */
 const LINGER_MS_MAX = 20_000
 /**
- * With `--always` or `--strict`, the longest time that the grader waits for a daemon's next poll or renewal. Each new
+ * The longest time that the grader waits for a daemon's next poll or renewal. Each new
  * fault restarts this time.
  */
 const AWAITED_MS_MAX = 12_000
 
-/** The hooks with which `--always` and `--strict` change how `UntilWatch` watches a daemon. */
+/** The hooks with which a run changes how `UntilWatch` watches a daemon. */
 export interface UntilCompanion {
   /** Runs a check of `--until`, and makes sure that no check of `--always` runs at the same time. */
   readonly interleave: (check: () => Promise<boolean>) => Promise<boolean>

@@ -5,7 +5,7 @@ import { PROGRAM_NAMES } from '@fourtwelve/client'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
 import { MICROS_PER_MS, parseDuration } from '@fourtwelve/protocol'
-import { listTrials, TRIAL_NAMES, TRIALS, type TrialName } from '@fourtwelve/report'
+import { TRIAL_NAMES, TRIALS, type TrialName } from '@fourtwelve/report'
 import { closestMatch } from '@fourtwelve/scenario'
 import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
@@ -29,8 +29,7 @@ Examples:
 A client passes a trial if it:
 ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
-lost-response, redirect and long-outage run only with --strict or --only. long-outage waits up to --timeout for the client to give up.
-own-write sends every request after a write to a standby that lacks the write. It goes beyond --positions for requests without that write's X-Vault-Index, until five of them get a wrong response.
+The trials from long-lag on are slow. After a failure, they run only if --only names them. long-outage waits up to --timeout for the client to give up.
 With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
 A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN. The same result replaces a pass if slow commands or a lack of CPU time explain the client's waits.
 To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same secrets as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
@@ -42,9 +41,9 @@ Create the command's users, roles and secrets with --setup, or under \`given\` i
     secrets: { secret/data/app: { color: blue } }
 
 What your commands write to ~/.vault-token and to local Terraform state is undone afterwards, and every run starts from the state that --setup left. See docs/guides/your-files.md.
---markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output and --json are not redacted.
+--json, --markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output is not redacted.
 
-Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request or a wait that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
+Exit codes: 0 pass, 1 a trial fails, 2 the client fails without faults, is not repeatable, got no fault, or left out a request or a wait that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `
 
 const CLIENTS = ['node', ...PROGRAM_NAMES]
@@ -73,12 +72,12 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     .option('--port <port>', 'port of VAULT_ADDR (default: a free one)', readPort)
     .option(
       '--positions <n>',
-      `maximum number of requests into which each trial injects its fault (default: ${POSITIONS_DEFAULT})`,
+      `long-lag, bad-login and long-outage test a quarter of this number of requests (default: ${POSITIONS_DEFAULT})`,
       readPositions,
     )
     .option(
       '--strict',
-      'also run lost-response, redirect and long-outage, and test every request except in the slow trials',
+      'exit with 2 instead of 0 if there is a warning',
     )
     .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
     .option('--skip <trials>', 'leave out these trials (repeatable, or with commas)', readSkipped)
@@ -89,7 +88,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     )
     .option(
       '--failover <timing>',
-      'quick: a failover fails a request once; real: it takes as long as in Vault (default: quick)',
+      'quick: requests fail for a fixed time; real: they fail until a node has won the election (default: quick)',
       oneOf(['quick', 'real']),
     )
     .option(
@@ -115,9 +114,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       )
       const [plan, withServer] = await planServer(flags, io)
       const { runGrade } = await import('./run-grade.ts')
-      const trials = flags.only ?? listTrials(plan.served.config.dialect, flags.strict)
-      const only = trials.filter((name) => !flags.skip?.includes(name))
-      finish(await runGrade(words, { ...flags, only }, plan, withServer, protection, io))
+      finish(await runGrade(words, flags, plan, withServer, protection, io))
     })
   // `--lag` and `--balancer` have no effect, but are accepted so that `grade` can replace `exec` in a command line.
   for (const option of command.options) if (option.long === '--lag' || option.long === '--balancer') option.hideHelp()

@@ -57,17 +57,14 @@ interface SecretSources {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
-/**
- * Returns the report with its secrets masked. The terminal and the JSON get the unmasked report instead, because their
- * commands must run as they are.
- */
+/** Returns the report with its secrets masked. Only the terminal gets the unmasked report, whose commands run as they are. */
 export function maskReport(
   report: GradeReport,
   words: readonly string[],
   flags: GradeFlags,
   { given, variables, env }: SecretSources,
 ): GradeReport {
-  const command = listRepeatWords(words, flags, 'baseline')
+  const command = listRepeatWords(words, flags, ['baseline'])
   // The shell's variable PWD is a directory, although its name looks like that of a password.
   const named = [given, variables, { ...env, PWD: undefined }]
   const { maskWords, maskText } = createMask(command, named)
@@ -81,11 +78,14 @@ export function maskReport(
   const outputs = report.trials.map(({ output }) => output)
   const stored = shown.flatMap((literal) => listWholeValues(unquote(literal), outputs)).map((secret) => ({ secret }))
   const outputMask = createMask(command, [named, unnamed, stored])
+  // The outputs are masked first, so that the mask knows their secrets when it gets a single line of one of them.
+  const maskedOutputs = outputs.map(outputMask.maskText)
   return {
     ...report,
+    findings: report.findings.map((finding) => ({ ...finding, text: maskText(finding.text) })),
     command: joinWords(maskWords(words)),
     warnings: report.warnings.map(maskText),
-    trials: report.trials.map((trial) => ({
+    trials: report.trials.map((trial, at) => ({
       ...trial,
       reason: maskText(trial.reason),
       untested: trial.untested === null ? null : maskText(trial.untested),
@@ -95,12 +95,16 @@ export function maskReport(
       })),
       positions: trial.positions.map((one) => ({ ...one, path: maskText(one.path), reason: maskText(one.reason) })),
       requests: trial.requests.map((one) => ({ ...one, path: maskText(one.path), error: maskText(one.error) })),
-      // Drop the output of a trial that did not fail. The HTML page does not show it, but embeds the whole report in
-      // its source.
-      output: trial.result === 'fail' ? outputMask.maskText(trial.output) : '',
-      // A single line cannot be masked reliably, because it can be a part of a longer secret.
-      error_line: null,
-      repeat: joinWords(maskWords(listRepeatWords(words, flags, trial.name))),
+      output: maskedOutputs[at] ?? '',
+      // A word that was cut off may be the beginning of a secret, which the mask would not recognize.
+      error_line: trial.error_line === null ? null : outputMask.maskText(trial.error_line.replace(/\S*…$/, '…')),
+      repeat: joinWords(maskWords(listRepeatWords(words, flags, trial.repeated_trials))),
     })),
   }
 }
+
+/** Drops the output of the trials that did not fail. The HTML page does not show it, but embeds the whole report. */
+export const dropUnshownOutput = (report: GradeReport): GradeReport => ({
+  ...report,
+  trials: report.trials.map((trial) => (trial.result === 'fail' ? trial : { ...trial, output: '' })),
+})

@@ -86,7 +86,7 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
 
 export const joinWords = (words: readonly string[]): string => words.map(shellQuote).join(' ')
 
-export function listRepeatWords(words: readonly string[], flags: GradeFlags, trial: TrialName): readonly string[] {
+export function listRepeatWords(words: readonly string[], flags: GradeFlags, trials: readonly TrialName[]): readonly string[] {
   const { dialect, config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
   const time = timeout === undefined ? undefined : formatDuration(milliseconds(timeout))
   const valued = Object.entries({
@@ -116,5 +116,5 @@ export function listRepeatWords(words: readonly string[], flags: GradeFlags, tri
     ...(flags.allowOutsideSystems === true ? ['--allow-outside-systems'] : []),
     ...(flags.allowRemoteState === true ? ['--allow-remote-state'] : []),
   ]
-  return ['npx', 'fourtwelve', 'grade', '--only', trial, ...options, '--', ...words]
+  return ['npx', 'fourtwelve', 'grade', '--only', trials.join(','), ...options, '--', ...words]
 }

@@ -4,7 +4,7 @@ import { protectFiles } from '@fourtwelve/protection'
 import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
-import { gradeJunit, gradeMarkdown, gradeText, listTrials, type GradeReport } from '@fourtwelve/report'
+import { gradeJunit, gradeMarkdown, gradeText, listTrials, SLOW_TRIALS, type GradeReport } from '@fourtwelve/report'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
@@ -12,7 +12,7 @@ import type { Io, TextSink } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
 import { say } from '../../terminal/say.ts'
 import type { WithServer } from './grade-server.ts'
-import { maskReport } from './mask-report.ts'
+import { dropUnshownOutput, maskReport } from './mask-report.ts'
 import { POSITIONS_DEFAULT, TIMEOUT_MS_DEFAULT, joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
 type Words = readonly [file: string, ...rest: string[]]
@@ -49,15 +49,16 @@ export async function runGrade(
   const real = flags.realServer === undefined ? {} : { real_server: flags.realServer }
   const report: GradeReport = { version: 1, command: joinWords(words), ...real, ...grades }
   const masked = maskReport(report, words, flags, { given: plan.served.given, variables, env: io.env })
-  if (flags.json === true) io.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
+  const shown = dropUnshownOutput(masked)
+  if (flags.json === true) io.stdout.write(`${JSON.stringify(masked, null, 2)}\n`)
   else
     io.stdout.write(
-      flags.markdown === true ? gradeMarkdown(masked) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),
+      flags.markdown === true ? gradeMarkdown(shown) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),
     )
-  junit?.write(gradeJunit(masked))
+  junit?.write(gradeJunit(shown))
   junit?.close()
-  writeReport(page, () => ({ view: 'grade', report: masked }))
-  return exitCodeOf(report.result)
+  writeReport(page, () => ({ view: 'grade', report: shown }))
+  return exitCodeOf(report.verdict)
 }
 
 async function gradeOnCluster(
@@ -103,15 +104,18 @@ async function gradeOnCluster(
         ...variables,
         ...files.wrapperVariables,
       }),
-      only: flags.only ?? listTrials(plan.served.config.dialect, flags.strict),
+      only: (flags.only ?? listTrials(plan.served.config.dialect)).filter((name) => !flags.skip?.includes(name)),
+      runsAfterFailure: flags.only !== undefined,
       isStrict: flags.strict === true,
       timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
       client: flags.client ?? null,
-      repeat: (trial) => joinWords(listRepeatWords(words, flags, trial)),
+      repeat: (trials) => joinWords(listRepeatWords(words, flags, trials)),
       onTrial(trial, done, all) {
         // Ending the line resets its throttle. Otherwise, a trial that begins soon after another would never be shown.
         progress.end()
-        progress.update(() => `${progressBar(done / all)} ${trial}`)
+        const text = `${trial}: waiting for ${SLOW_TRIALS[trial] ?? 'the client to finish'}`
+        progress.update(() => `${progressBar(done / all)} ${text}`)
+        if (!progress.isVisible && trial in SLOW_TRIALS) io.stderr.write(`${text}\n`)
       },
       interrupted,
     }),

@@ -7,8 +7,8 @@ import {
   describeResult,
   listBaselineHints,
   GRID_MARKS,
-  listGradeCaveats,
-  listGradeNotes,
+  listGradeRemarks,
+  listLagNotes,
   listRequestCells,
   REQUEST_TITLES,
   describeTrial,
@@ -55,7 +55,7 @@ function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
         <p class="explanation">
           <code>{report.command}</code>
         </p>
-        {[...listGradeCaveats(report), ...listGradeNotes(report), ...hints].map((note) => (
+        {[...listGradeRemarks(report), ...listLagNotes(report), ...hints].map((note) => (
           <p key={note}>{note}</p>
         ))}
         {grid === null ? null : <Grid grid={grid} />}

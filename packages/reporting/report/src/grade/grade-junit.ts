@@ -10,11 +10,8 @@ import type { GradedTrial, GradeReport } from './grade-report.ts'
 import { describeResult, listFailures } from './grade-sentences.ts'
 
 export function gradeJunit(report: GradeReport): string {
-  const cases = [
-    ...report.trials.flatMap((trial) => listCases(report, trial)),
-    ...report.warnings.map((warning, at) => createSkippedCase(`warning ${at + 1}`, warning)),
-  ]
-  return junitXml([{ kind: 'cases', name: `grade ${report.command}`, cases }])
+  const cases = report.trials.flatMap((trial) => listCases(report, trial))
+  return junitXml([{ kind: 'cases', name: `grade ${report.command}`, cases, result: report }])
 }
 
 function listCases(report: GradeReport, trial: GradedTrial): readonly Case[] {
@@ -29,7 +26,5 @@ function listCases(report: GradeReport, trial: GradedTrial): readonly Case[] {
   if (report.incomplete.includes(name)) return [{ name, outcome: 'error', seconds, message }]
   if (result === 'not-exercised') return [{ name, outcome: 'skipped', seconds, message }]
   const passed: Case = { name, outcome: 'passed', seconds, message: reason }
-  return untested === null ? [passed] : [passed, createSkippedCase(`${name}, in full`, message)]
+  return untested === null ? [passed] : [passed, { name: `${name}, in full`, outcome: 'skipped', seconds: 0, message }]
 }
-
-const createSkippedCase = (name: string, message: string): Case => ({ name, outcome: 'skipped', seconds: 0, message })

@@ -2,6 +2,7 @@
 
 import { showControlCharacters } from '@fourtwelve/text'
 import { escapeMarkdown, formatCodeSpan } from '../escape.ts'
+import { STATUSES } from '../result-text.ts'
 import { buildGradeGrid, GRID_MARKS } from './grade-grid.ts'
 import type { GradedTrial, GradeReport } from './grade-report.ts'
 import {
@@ -11,8 +12,8 @@ import {
   listBaselineHints,
   findSameFix,
   listFailures,
-  listGradeCaveats,
-  listGradeNotes,
+  listGradeRemarks,
+  listLagNotes,
   listRequestCells,
   REQUEST_TITLES,
   selectRequests,
@@ -22,14 +23,14 @@ import {
 export function gradeMarkdown(report: GradeReport): string {
   const paragraphs = [
     `## Grade of ${formatCodeSpan(report.command)}`,
-    `**${escapeMarkdown(writeGradeHeadline(report))}**`,
-    ...listGradeCaveats(report).map(escapeMarkdown),
+    `**${STATUSES[report.verdict].toUpperCase()}: ${escapeMarkdown(writeGradeHeadline(report))}**`,
+    ...listGradeRemarks(report).map(escapeMarkdown),
     writeTable(
       ['Trial', 'Result', 'What the client did'],
       report.trials.map((trial) => [trial.name, describeResult(trial), trial.reason]),
     ),
     ...writeGrid(report),
-    ...listGradeNotes(report).map(escapeMarkdown),
+    ...listLagNotes(report).map(escapeMarkdown),
     ...listBaselineHints(report).map((hint) => escapeMarkdown(`Hint: ${hint}.`)),
     ...listFailures(report).flatMap((trial) => explainFailure(report, trial)),
   ]

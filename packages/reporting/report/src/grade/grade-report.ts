@@ -3,6 +3,7 @@
  * (docs/reference/json.md#grade).
  */
 
+import type { Result } from '@fourtwelve/checker'
 import type { ProgramName } from '@fourtwelve/client'
 import type { Snippet } from '@fourtwelve/comparison'
 import type { DialectName } from '@fourtwelve/protocol'
@@ -11,16 +12,16 @@ import type { DialectName } from '@fourtwelve/protocol'
 export const TRIALS = {
   baseline: 'works without faults',
   'new-token': 'survives 412s for its new token',
-  'long-lag': 'survives a standby that stays behind for 2.5 s after its first 412',
   'own-write': 'survives a standby that lacks its earlier writes',
   'step-down': 'survives a step-down of the active node',
-  crash: 'survives a crash of the active node',
   'rate-limit': 'waits after a 429, and then succeeds',
   overload: 'waits after a 503, and then succeeds',
+  'lost-response': 'survives a request that is executed, but whose connection breaks',
+  redirect: 'survives two redirects in a row during a failover',
+  'long-lag': 'survives a standby that stays behind for 2.5 s after its first 412',
+  crash: 'survives a crash of the active node, which causes errors for 12 s',
   'stuck-standby': 'backs off from a standby that never catches up',
   'bad-login': 'does not repeat a rejected login until it is locked out',
-  'lost-response': 'survives a write that is executed, but whose connection breaks',
-  redirect: 'survives two redirects in a row during a failover',
   'long-outage': 'damages no data and exits with an error when it gives up',
 } as const
 
@@ -38,17 +39,18 @@ const OPENBAO_TRIALS: Readonly<Record<TrialName, string>> = {
 export const describeTrial = (name: TrialName, dialect: DialectName): string =>
   (dialect === 'openbao' ? OPENBAO_TRIALS : TRIALS)[name]
 
-/** These trials run only with `--strict` or `--only`, so that existing pipelines keep their result. */
-const STRICT_TRIALS: readonly TrialName[] = ['lost-response', 'redirect', 'long-outage']
+/** Maps each slow trial to what it waits for. After a failure, a slow trial runs only if `--only` names it. */
+export const SLOW_TRIALS: Readonly<Partial<Record<TrialName, string>>> = {
+  'long-lag': '2.5 s of retries per request',
+  crash: 'retries that outlast a failover',
+  'stuck-standby': 'up to 10 s of retries',
+  'bad-login': 'repeated logins, up to 30 s',
+  'long-outage': 'the client to give up',
+}
 
-/**
- * Lists the trials that run when `--only` is not given. The trial `overload` is skipped for OpenBao, which has no
- * overload protection.
- */
-export const listTrials = (dialect: DialectName, isStrict: boolean = false): readonly TrialName[] =>
-  TRIAL_NAMES.filter(
-    (name) => (dialect === 'vault' || name !== 'overload') && (isStrict || !STRICT_TRIALS.includes(name)),
-  )
+/** Lists the trials of a whole grade. OpenBao has no overload protection, so it has no trial `overload`. */
+export const listTrials = (dialect: DialectName): readonly TrialName[] =>
+  TRIAL_NAMES.filter((name) => dialect === 'vault' || name !== 'overload')
 
 export type TrialResult = 'pass' | 'fail' | 'not-exercised'
 
@@ -58,9 +60,6 @@ export type TrialResult = 'pass' | 'fail' | 'not-exercised'
  * testing could not change its result.
  */
 export type TrialCoverage = 'full' | 'partial' | 'not-applicable'
-
-/** The text of `untested` for a client that passes a failover trial without `--failover real`. */
-export const ONLY_QUICK_FAILOVER = 'Only a quick failover was tested: see --failover real.'
 
 /** The title of the fix for a client that stays at a crashed node's address. No client has code for this fix. */
 export const ASK_FOR_LEADER = 'Ask VAULT_ADDR for the leader again before each retry'
@@ -84,14 +83,10 @@ export type FailureCause =
 /** A name that `grade --client` accepts. `node` stands for the `fetch` of Node.js. */
 export type GradedClient = ProgramName | 'node'
 
-export interface GradeReport {
+export interface GradeReport extends Result {
   readonly version: 1
-  /**
-   * The overall result. It is `inconclusive` in two cases. If `incomplete` is empty, the client's run in the last entry
-   * of `trials` could not be judged, so the remaining trials were skipped. Otherwise, no trial failed, but the trials
-   * in `incomplete` could not test everything that `--strict` requires.
-   */
-  readonly result: 'pass' | 'fail' | 'inconclusive'
+  /** This key repeats `verdict`. */
+  readonly result: Result['verdict']
   /** The command that was graded, quoted for a shell. */
   readonly command: string
   readonly dialect: DialectName
@@ -100,7 +95,7 @@ export interface GradeReport {
   readonly real_server?: string
   readonly failover: 'quick' | 'real'
   readonly strict: boolean
-  /** The trials that make a `--strict` grade inconclusive, because they could not test a request. Usually empty. */
+  /** The trials that make the grade inconclusive, because they could not test a request. Usually empty. */
   readonly incomplete: readonly TrialName[]
   /** Whether the client used only the root token in the run without faults, apart from logins and status requests. */
   readonly only_root_token: boolean
@@ -110,7 +105,7 @@ export interface GradeReport {
    * not measure it.
    */
   readonly longest_lag: LagSurvived | null
-  /** Warnings about behavior of the program that the trials could not observe. */
+  /** The texts of the findings about behavior of the program that the trials could not observe. */
   readonly warnings: readonly string[]
 }
 
@@ -161,6 +156,8 @@ export interface GradedTrial {
   readonly fix: GradeFix | null
   /** The command that runs this trial again. */
   readonly repeat: string
+  /** The trials that the command in `repeat` names. */
+  readonly repeated_trials: readonly TrialName[]
 }
 
 export interface GradedDifference {

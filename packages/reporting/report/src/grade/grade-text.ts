@@ -7,7 +7,6 @@ import {
   count,
   formatMark,
   formatScreen,
-  formatVerdict,
   joinWords,
   oneLine,
   textWidth,
@@ -16,19 +15,17 @@ import {
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
+import { formatResult } from '../result-text.ts'
 import { drawGrid, explainFailure, quoteLine } from './grade-details.ts'
 import { ASK_FOR_LEADER, type FailureCause, type GradedTrial, type GradeReport } from './grade-report.ts'
 import {
   describeDifference,
-  findGradeStatus,
   findLastAttempt,
   findSameFix,
   groupByCause,
   isStopped,
   listBaselineHints,
   listFailures,
-  listGradeCaveats,
-  listGradeNotes,
   listLagNotes,
   listRequestCells,
   writeGradeHeadline,
@@ -58,15 +55,14 @@ export function gradeText(report: GradeReport, style: TextStyle, isVerbose: bool
   // then.
   const isDetailed = isVerbose || report.trials.length <= 2 || isStopped(report)
   const wrap = (note: string): Section => wrapText(note, textWidth(style))
-  const notes = (isVerbose ? listGradeNotes(report) : listLagNotes(report).slice(1)).flatMap(wrap)
+  const notes = listLagNotes(report).slice(isVerbose ? 0 : 1).flatMap(wrap)
   const failures = isDetailed ? explainEachFailure(report, style, isVerbose) : explainCauses(report, style)
   return formatScreen(
     {
       subject: [style.bold(truncate(`Grade of ${oneLine(report.command)}`, textWidth(style)))],
       results: [listTrials(report, isDetailed, style), isVerbose ? drawGrid(report, style) : [], notes, ...failures],
-      warnings: listGradeCaveats(report),
       hints: isDetailed ? listBaselineHints(report) : listHints(report),
-      verdict: formatVerdict(findGradeStatus(report), writeGradeHeadline(report), style),
+      ...formatResult(report, writeGradeHeadline(report), style),
     },
     style,
   )
@@ -153,19 +149,15 @@ function listSnippets(report: GradeReport, style: TextStyle): readonly Section[]
 
 function listHints(report: GradeReport): readonly string[] {
   const failures = listFailures(report)
-  const [first] = failures
-  if (first === undefined)
-    return report.strict ? [] : ['--strict also tests lost responses, redirects, giving up and every request']
-  const hasProxyFix = failures.some(({ fix }) => isOnlyHinted(fix, report))
+  const proxied = failures.find(({ fix }) => isOnlyHinted(fix, report))
   const lacksCode = failures.some(
     ({ fix }) =>
       (fix?.cause === 'no-retry' || fix?.cause === 'no-index') && fix.lines === null && fix.title !== ASK_FOR_LEADER,
   )
   return [
-    ...(hasProxyFix ? ['a Vault Proxy can retry for you: --verbose prints its configuration'] : []),
-    ...(hasProxyFix || (lacksCode && report.client === 'other')
+    ...(proxied === undefined ? [] : [`a Vault Proxy can do this: --only ${proxied.name} prints its configuration`]),
+    ...(proxied !== undefined || (lacksCode && report.client === 'other')
       ? ['--client hvac (or go, curl, node, ...) prints code to paste']
       : []),
-    `--only ${first.name} shows one trial in full; --verbose shows all`,
   ]
 }

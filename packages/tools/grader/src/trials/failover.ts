@@ -3,12 +3,11 @@
  * that failover.
  */
 
-import { LONG_LAG_MS } from '@fourtwelve/report'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { WAIT_MS_MIN, type Exchange } from '../gateway/exchanges.ts'
+import type { Exchange, Position } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 import { WAITED_MS } from './pushback.ts'
-import { createSurvivalRun, type Hit } from './survival.ts'
+import { createSurvivalRun } from './survival.ts'
 import type { RequestVerdict, Send, Trial } from './trial.ts'
 import { ONLY_STATUS } from './verdicts.ts'
 
@@ -16,10 +15,10 @@ import { ONLY_STATUS } from './verdicts.ts'
 const ELECTION_MS_MAX = 30_000
 const POLL_INTERVAL_MS = 5
 /**
- * With `--strict`, how long the client must wait in total before the first request in `crash` gets through. A real
- * crash causes errors for 5 s or more, but the trial only demands about as much patience as `long-lag` does.
+ * How long the client must wait in total before the first request in `crash` gets through. Three of four crashes of a
+ * real Vault stopped writes for less than this (bench/src/accuracy/README.md#failover).
  */
-const CRASH_WAIT_MS = LONG_LAG_MS - 50
+const CRASH_WAIT_MS = 11_950
 
 export const TOO_FEW_STANDBYS = 'No other node can become active'
 
@@ -30,16 +29,6 @@ async function waitForSuccessor(stage: Stage): Promise<void> {
 }
 
 /**
- * Adds a note to a passed request that the client retried once without waiting. A single error cannot show whether the
- * client would wait before further retries, so the note points to `--strict`.
- */
-function noteMissingWait(outcome: RequestVerdict, { attempts: [, retry, further] }: Hit): RequestVerdict {
-  if (outcome.result !== 'pass' || further !== undefined || retry === undefined || retry.waitMs >= WAIT_MS_MIN)
-    return outcome
-  return { ...outcome, reason: 'One retry was enough. --strict tests more.' }
-}
-
-/**
  * Creates a failover trial. The active node really changes only once per run, at the first targeted request. Later
  * targeted requests just get the error that a failover would cause.
  */
@@ -47,7 +36,7 @@ const createTrial =
   (
     standbysNeeded: number,
     firstWaitMs: number,
-    failOver: (stage: Stage, send: Send, isFirst: boolean, isStrict: boolean) => Promise<Exchange>,
+    failOver: (stage: Stage, send: Send, isFirst: boolean) => Promise<Exchange>,
   ): Trial =>
   (context) => {
     const { stage, positions } = context
@@ -61,13 +50,11 @@ const createTrial =
         let injected = 0
         return Promise.resolve(
           createSurvivalRun(context, run, {
-            inject: (send) => failOver(stage, send, injected++ === 0, context.isStrict),
-            // With `--strict`, retries keep failing in a quick failover until the client has waited long enough, so a
-            // client that retries without waiting fails the trial.
+            inject: (send) => failOver(stage, send, injected++ === 0),
+            // In a quick failover, retries keep failing until the client has waited as long as a real one would take.
             isLasting: ({ waitedMs }, { isFirst }) =>
-              context.isStrict && !stage.isRealFailover && waitedMs < (isFirst ? firstWaitMs : WAITED_MS),
+              !stage.isRealFailover && waitedMs < (isFirst ? firstWaitMs : WAITED_MS),
             lastsByItself: stage.isRealFailover,
-            amend: noteMissingWait,
           }),
         )
       },
@@ -92,12 +79,19 @@ export const stepDown: Trial = createTrial(1, WAITED_MS, async (stage, send, isF
  * The trial `crash`, which kills the active node. In a quick failover, the node steps down before it is killed, because
  * waiting for an election timeout would race with the client's own timeouts.
  */
-export const crash: Trial = createTrial(2, CRASH_WAIT_MS, async (stage, send, isFirst, isStrict) => {
+export const crash: Trial = createTrial(2, CRASH_WAIT_MS, async (stage, send, isFirst) => {
   const { first } = stage
   if (isFirst && !stage.isRealFailover) {
     await stage.stepDown(first)
     await waitForSuccessor(stage)
   }
   if (isFirst) await stage.kill(first)
-  return send(isStrict ? { node: first, fault: 'bad-gateway' } : { node: first })
+  return send({ node: first, fault: 'bad-gateway' })
 })
+
+/**
+ * Lists the requests that the client gave up on in `long-outage` sooner than a failover ends. `crash` gives only its
+ * first request the whole outage, to save time, so it has to test each of these again.
+ */
+export const listImpatient = (outages: readonly RequestVerdict[]): readonly Position[] =>
+  outages.flatMap(({ position, met }) => ((met.at(-1)?.waitedMs ?? Infinity) < CRASH_WAIT_MS ? [position] : []))

@@ -124,13 +124,11 @@ export const longLag: Trial = (context) =>
   createTrial({
     ...describeNeed(context),
     share: 'few',
-    start: context.isStrict
-      ? startLag(isLaggingSteadily, (outcome, hit) => requireOneIndex(requireOneToken(outcome, hit), hit))
-      : startLag(({ at }, { attempts: [first] }) => at - first.answeredAt < LONG_LAG_MS, requireOneToken),
+    start: startLag(isLaggingSteadily, (outcome, hit) => requireOneIndex(requireOneToken(outcome, hit), hit)),
   })(context)
 
 /**
- * With `--strict`, the longest total time for which `long-lag` rejects one request. A limit is needed because the lag
+ * The longest total time for which `long-lag` rejects one request. A limit is needed because the lag
  * starts over each time a retry carries a new index.
  */
 const STEADY_LAG_MS_MAX = 4 * LONG_LAG_MS

@@ -3,7 +3,6 @@
  * response.
  */
 
-import type { Exchange } from '../gateway/exchanges.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
 import type { RequestVerdict, Trial } from './trial.ts'
 
@@ -26,13 +25,11 @@ function excuseUsedCredential(
 }
 
 export const lostResponse: Trial = (context) => {
-  const canHit = ({ served, createsToken, path }: Exchange): boolean =>
-    (context.isStrict || served.lastWritten > 0 || createsToken) && !SINGLE_USE.test(path)
   const inject: Fault['inject'] = (send) => send({ fault: 'lose' })
   return {
-    exposed: context.positions.filter(({ usual }) => canHit(usual)),
+    exposed: context.positions.filter(({ usual }) => !SINGLE_USE.test(usual.path)),
     share: 'all',
-    whyUnmet: 'It sent no write that can be repeated.',
+    whyUnmet: 'It sent no request that can be repeated.',
     start: (run) => Promise.resolve(createSurvivalRun(context, run, { inject, amend: excuseUsedCredential })),
   }
 }

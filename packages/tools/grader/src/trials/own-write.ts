@@ -6,12 +6,11 @@
 import type { NodeId } from '@fourtwelve/protocol'
 import { nameRequest } from '@fourtwelve/report'
 import { hasWritten, type Exchange, type Position } from '../gateway/exchanges.ts'
-import { choosePositions } from '../gateway/positions.ts'
 import { isForwarded } from './lagging-standby.ts'
 import { divideIntoRuns, listExposures, type Exposure } from './standby-states.ts'
 import { createSurvivalRun, type Hit } from './survival.ts'
 import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
-import { BEYOND_LIMIT, NO_STANDBY } from './verdicts.ts'
+import { NO_STANDBY } from './verdicts.ts'
 import { describeWrongAnswer, findMissedRevocation, isReading } from './wrong-answers.ts'
 
 /**
@@ -19,17 +18,6 @@ import { describeWrongAnswer, findMissedRevocation, isReading } from './wrong-an
  * it sees its write gets the current value.
  */
 const STALE_MS = 1_000
-/**
- * The limits on the requests that are tested beyond `--positions`, and on the runs that they take. These are the
- * requests without an up-to-date index, which the standby answers or forwards at once.
- */
-const UNGUARDED_MAX = 1_000
-const UNGUARDED_RUNS_MAX = 4
-/**
- * After this many wrong responses to the requests beyond `--positions`, a run leaves out the rest of them. A client
- * that polls until it sees its write needs `STALE_MS` for each.
- */
-const EXTRA_WRONG_MAX = 5
 
 interface Problem {
   /** Says what was wrong with a response, such as `returned a stale value`. */
@@ -51,17 +39,12 @@ function createPlan(context: TrialContext, standby: NodeId, all: readonly Exposu
   const exposures = new Map(all.map((each) => [each.position, each]))
   const select = (positions: Iterable<Position>): readonly Exposure[] =>
     [...positions].flatMap((position) => exposures.get(position) ?? [])
-  const unguarded = all.filter(({ isGuarded }) => !isGuarded).slice(0, UNGUARDED_MAX)
-  const unlimited = divideIntoRuns(unguarded).slice(0, UNGUARDED_RUNS_MAX).flat()
-  const withinLimit = context.isStrict ? unlimited : choosePositions(unlimited, context.positionsMax)
-  const extra = new Set(unlimited.filter((each) => !withinLimit.includes(each)))
   return {
     exposed: [...exposures.keys()],
-    unlimited,
     share: 'all',
     divide: (chosen) => divideIntoRuns(select(chosen)),
     whyUnmet: UNMET,
-    start: (run) => context.stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets), extra)),
+    start: (run) => context.stage.hold(standby).then(() => startRun(context, run, standby, select(run.targets))),
   }
 }
 
@@ -70,7 +53,6 @@ function startRun(
   run: RunContext,
   standby: NodeId,
   exposures: readonly Exposure[],
-  extra: ReadonlySet<Position | null>,
 ): TrialRun {
   const { stage } = context
   const { testsWrites } = stage
@@ -79,21 +61,12 @@ function startRun(
   let lacked: Exchange[] = []
   /** Maps the position of each request that got a wrong response to what was wrong with it. */
   const problems = new Map<Position | null, Problem>()
-  const leftOut = new Set<Position | null>()
-  const isLeftOut = (position: Position | null): boolean =>
-    extra.has(position) &&
-    !problems.has(position) &&
-    [...problems.keys()].filter((each) => extra.has(each)).length >= EXTRA_WRONG_MAX
   const catchUp = async (): Promise<void> => {
     await stage.hold(standby)
     lacked = []
   }
   return createSurvivalRun(context, run, {
     async inject(send, { at, kind, token, hasNewToken, position }) {
-      if (isLeftOut(position)) {
-        leftOut.add(position)
-        return send()
-      }
       // The client may use a token that it does not create without faults. Other trials test new tokens.
       if (hasNewToken && kind !== 'login' && lacked.some(({ grant }) => grant?.token === token)) await catchUp()
       // A request cannot depend on a write that was acknowledged only after the request began.
@@ -113,7 +86,6 @@ function startRun(
       if (exchange.position !== null && catchUpPoints.has(exchange.position)) await catchUp()
     },
     amend(outcome, hit) {
-      if (leftOut.has(hit.position)) return { ...outcome, ...BEYOND_LIMIT, isUnaffected: false }
       const problem = problems.get(hit.position)
       if (problem !== undefined) return judgeWrongAnswer(outcome, hit, problem)
       return hit.met.length === 0 && isForwarded(hit.attempts[0]) ? judgeForwarded(hit, testsWrites) : outcome

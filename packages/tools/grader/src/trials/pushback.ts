@@ -18,23 +18,21 @@ export const WAITED_MS = 950
 
 interface Pushback {
   readonly status: number
-  readonly whyUnmet: string
   readonly canHit: (usual: Exchange) => boolean
   readonly impose: (stage: Stage, isOn: boolean) => Promise<void>
 }
 
 const createTrial =
-  ({ status, whyUnmet, canHit, impose }: Pushback): Trial =>
+  ({ status, canHit, impose }: Pushback): Trial =>
   (context) => ({
-    exposed: context.positions.filter(({ usual }) => context.isStrict || canHit(usual)),
+    exposed: context.positions,
     share: 'all',
-    whyUnmet,
+    whyUnmet: ONLY_STATUS,
     start: (run) =>
       Promise.resolve(
         createSurvivalRun(context, run, {
           async inject(send, { position }) {
-            // An overloaded Vault still serves reads. With `--strict`, they get the 503 of a load balancer that has no
-            // healthy node.
+            // An overloaded Vault still serves reads. They get the 503 of a load balancer that has no healthy node.
             if (position !== null && !canHit(position.usual)) return send({ fault: 'unavailable' })
             await impose(context.stage, true)
             const exchange = await send()
@@ -49,14 +47,12 @@ const createTrial =
 
 export const rateLimit: Trial = createTrial({
   status: 429,
-  whyUnmet: ONLY_STATUS,
   canHit: () => true,
   impose: (stage, isOn) => stage.setRateLimit(isOn),
 })
 
 export const overload: Trial = createTrial({
   status: 503,
-  whyUnmet: 'It stored nothing, so it got no 503.',
   canHit: ({ served }) => served.lastWritten > 0,
   impose: (stage, isOn) => stage.setCondition(stage.first, isOn ? 'overloaded' : 'normal'),
 })

@@ -14,8 +14,6 @@ export interface Exposure {
   readonly position: Position
   /** The last request whose write the standby has applied, or null if it has applied none of the client's writes. */
   readonly applied: Position | null
-  /** Whether the request's X-Vault-Index requires a write that the standby lacks. */
-  readonly isGuarded: boolean
 }
 
 export interface Exposures {
@@ -62,9 +60,9 @@ export function listExposures(context: TrialContext): Exposures {
     const last = findWrite(({ returnsIndex }) => returnsIndex || !usual.hasIndex)
     const isGuarded = last !== null && isInIndex(last.usual)
     const applied = isGuarded || !usual.hasIndex ? ofToken : pickLater(ofToken, findWrite(isInIndex))
-    if (numberOf(last) > numberOf(applied)) all.push({ position, applied, isGuarded })
+    if (numberOf(last) > numberOf(applied)) all.push({ position, applied })
     const overwritten = isGuarded || last === null ? null : overwrites.find(usual, last)
-    if (numberOf(overwritten) > numberOf(applied)) midway.push({ position, applied: overwritten, isGuarded })
+    if (numberOf(overwritten) > numberOf(applied)) midway.push({ position, applied: overwritten })
     const unindexed = usual.hasIndex && showsRevocation(usual) ? findWrite(() => true) : last
     if (unindexed !== null && unindexed !== last) untestable ??= describeUnindexed(unindexed.usual)
     if (!usual.hasIndex && hasBatchToken(usual) && firstStored < numberOf(ofToken)) untestable ??= NEW_ENTITY

@@ -22,9 +22,6 @@ export interface TrialContext {
   /** The requests of the first run without faults. The baseline is a later such run. */
   readonly firstRun: readonly Exchange[]
   readonly baselineMs: number
-  readonly isStrict: boolean
-  /** The value of `--positions`. */
-  readonly positionsMax: number
 }
 
 export interface TrialPlan {
@@ -33,13 +30,10 @@ export interface TrialPlan {
   /** The `exposed` requests that are chosen and tested before the others. */
   readonly preferred?: readonly Position[]
   /**
-   * How many of the `exposed` requests get the fault. `all` means up to the limit of `--positions`, or every request
-   * with `--strict`. `few` means a quarter of that limit, rounded up, for faults that take seconds each. `first` means
-   * only the first request.
+   * How many of the `exposed` requests get the fault. `few` means a quarter of `--positions`, rounded up, for faults
+   * that take seconds each. `first` means only the first request.
    */
   readonly share: 'all' | 'few' | 'first'
-  /** The `exposed` requests that get the fault in addition to that share. */
-  readonly unlimited?: readonly Position[]
   /** Divides the chosen requests into groups that each need a run of their own. By default, one run tests them all. */
   divide?(chosen: readonly Position[]): readonly (readonly Position[])[]
   /** Whether the client must be run separately for each request that gets the fault. */

@@ -1,6 +1,6 @@
 /** Writes the runs and the report of a case as the text that its file expects. A baseline that passes is left out. */
 
-import { gradeMarkdown, gradeText, ONLY_QUICK_FAILOVER, type GradedTrial, type GradeReport } from '@fourtwelve/report'
+import { gradeMarkdown, gradeText, type GradedTrial, type GradeReport } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import type { GradedCase } from './grade-case.ts'
 import type { RecordedRun } from './program.ts'
@@ -53,7 +53,7 @@ function describeTrial(trial: GradedTrial, show: string | undefined): readonly s
     ...(waits.length === 0 ? [] : [`waits ${countRepeats(waits.map(String)).join(' ')}`]),
     ...(fix === null ? [] : [`cause ${fix.cause}`]),
   ]
-  const isImplied = [null, reason, ONLY_QUICK_FAILOVER].includes(untested)
+  const isImplied = [null, reason].includes(untested)
   const details = [
     facts.join('; '),
     ...(isImplied ? [] : [`untested: ${untested}`]),

@@ -68,7 +68,7 @@ export async function gradeCase(
       words: command,
       isStrict,
       client: flags.client ?? null,
-      repeat: (trial) => `grade --only ${trial}`,
+      repeat: (trials) => `grade --only ${trials.join()}`,
       tls: undefined,
       port: 0,
       nodePorts: {
@@ -86,7 +86,8 @@ export async function gradeCase(
       onSetup: () => undefined,
       warn: () => undefined,
       saveLocalState: () => () => undefined,
-      only: flags.only?.split(',') ?? listTrials(dialect, isStrict),
+      only: flags.only?.split(',') ?? listTrials(dialect),
+      runsAfterFailure: flags.only !== undefined,
       timeoutMs: Number(flags.timeout) * 1_000,
       positionsMax: Number(flags.positions),
       onTrial: () => undefined,
