@@ -8,7 +8,17 @@ import { writeFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { shouldSkip } from '../kit/skip.ts'
 import { build, CLIENTS, PROXY, whyNot } from './clients.ts'
-import { gradeRow, GRADES_FILE, measuredOf, nameRow, readGrades, ROWS, summarize, type Measured } from './graded.ts'
+import {
+  gradeRow,
+  GRADES_FILE,
+  measuredOf,
+  nameRow,
+  readGrades,
+  ROWS,
+  summarize,
+  TRIALS,
+  type Measured,
+} from './graded.ts'
 
 const reasons = new Map(await Promise.all(CLIENTS.map(async (client) => [client, await whyNot(client)] as const)))
 
@@ -26,7 +36,7 @@ describe.concurrent.each(CLIENTS)('$name', (client) => {
 
   for (const row of ROWS.filter((each) => each.client === client))
     test.skipIf(shouldSkip(reason ?? (row.isProxied ? (reasons.get(PROXY) ?? null) : null)))(row.setting, async () => {
-      const report = await gradeRow(row)
+      const report = await gradeRow(row, TRIALS)
       expect(report.result, JSON.stringify(report.trials[0])).not.toBe('inconclusive')
       if (process.env['UPDATE'] === '1') store(nameRow(row), summarize(report))
       expect(summarize(report).results).toEqual(measuredOf(row).results)

@@ -92,6 +92,11 @@ describe.concurrent('with the printed fix,', () => {
     )
 
   for (const program of sampleRows(5, programs))
+    test.skipIf(shouldSkip(program.skipped))(`${program.name} passes all but the slowest trial`, () =>
+      expectPass(program, ['--skip', 'long-outage']),
+    )
+
+  for (const program of leaveRowsToLong(programs))
     test.skipIf(shouldSkip(program.skipped))(`${program.name} passes`, () => expectPass(program, []))
 
   for (const program of leaveRowsToLong(select('hvac', 'curl', 'node')))
@@ -100,8 +105,8 @@ describe.concurrent('with the printed fix,', () => {
     )
 
   for (const program of leaveRowsToLong(select('cli')))
-    test.skipIf(shouldSkip(program.skipped))('cli passes all but own-write without a Proxy', () =>
-      expectPass(program, ['--skip', 'own-write']),
+    test.skipIf(shouldSkip(program.skipped))('cli passes all but own-write and redirect without a Proxy', () =>
+      expectPass(program, ['--skip', 'own-write,redirect']),
     )
 
   for (const program of leaveRowsToLong(programs))

@@ -5,7 +5,7 @@
 
 import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import { SNIPPETS, writeSidecarSnippet } from '@fourtwelve/comparison'
-import type { GradeReport, TrialName, TrialResult } from '@fourtwelve/report'
+import { listTrials, type GradeReport, type TrialName, type TrialResult } from '@fourtwelve/report'
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -105,6 +105,9 @@ export const ROWS: readonly Row[] = [
   ...[VAULTRS, ...NPM_CLIENTS].flatMap((client) => [plain(client), proxied(client)]),
   ...NPM_CLIENTS.slice(-1).map((client) => withSetting(client, 'own login, five retries', 'automatic-login')),
 ]
+
+/** `long-outage` is left out, because it tests what a program does with an error, which no library decides. */
+export const TRIALS = listTrials('vault').filter((name) => name !== 'baseline' && name !== 'long-outage')
 
 export const nameRow = ({ client, setting }: Row): string => `${client.name} ${versionOf(client)}, ${setting}`
 

@@ -29,7 +29,7 @@ const CASES: readonly Case[] = [
     fix: RETRY_SNIPPETS.vault.go?.text,
   },
   { client: GO, setting: '`ReadYourWrites`', results: { 'own-write': 'pass' } },
-  { client: VAULT, setting: 'as it', results: { crash: 'fail' }, fix: RETRY_SNIPPETS.vault.cli?.text },
+  { client: VAULT, setting: 'as it', results: { 'step-down': 'fail' }, fix: RETRY_SNIPPETS.vault.cli?.text },
   { client: VAULT, setting: '`VAULT_MAX', results: { crash: 'pass' } },
   { client: PROXY, setting: 'as it', results: { 'own-write': 'fail' }, fix: PROXY_SNIPPET.text },
   { client: PROXY, setting: '`enforce', results: { 'own-write': 'pass' } },

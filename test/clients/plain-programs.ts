@@ -99,7 +99,7 @@ ${writeMore('cli', job)}
 vault kv get -field=color secret/app`
 
 const writeGo = (code = '', job?: Job): string => `package main
-import ("fmt"; "github.com/${job?.dialect === 'openbao' ? 'openbao/openbao/api/v2' : 'hashicorp/vault/api'}")
+import (${code.includes('"net/http"') ? '"errors"; "net/http"; ' : ''}"fmt"; "github.com/${job?.dialect === 'openbao' ? 'openbao/openbao/api/v2' : 'hashicorp/vault/api'}")
 func must[T any](value T, err error) T { if err != nil { panic(err) }; return value }
 func main() {
   cfg := api.DefaultConfig()

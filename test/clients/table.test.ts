@@ -4,15 +4,13 @@
  * `npx vitest run test/clients/table -u`
  */
 
-import { listTrials } from '@fourtwelve/report'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { versionOf } from './clients.ts'
-import { AS_IT_COMES, measuredOf, nameRow, readGrades, ROWS } from './graded.ts'
+import { AS_IT_COMES, measuredOf, nameRow, readGrades, ROWS, TRIALS } from './graded.ts'
 
 const PAGE = fileURLToPath(new URL('../../docs/reference/clients.md', import.meta.url))
-const TRIALS = listTrials('vault').filter((name) => name !== 'baseline')
 
 function describeFailures(row) {
   const { results } = measuredOf(row)

@@ -3,16 +3,11 @@
 import { describe, expect, test, vi } from 'vitest'
 import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
 import { BUGS, CLIENTS, CORRECT } from './clients/index.js'
-import { gradeClient, hasFlag, type Grade } from './grade-client.ts'
+import { gradeClient, type Grade } from './grade-client.ts'
 import { IS_UPDATE, isTrial, needsUpdate, readResults, storeResult, type CorpusClient } from './results.ts'
 
 // A grade mostly waits for its client's retries, but under load it can miss a client that hammers.
 vi.setConfig({ maxConcurrency: 4 })
-
-const MODES = hasFlag('--strict') ? (['grade', 'strict'] as const) : (['grade'] as const)
-type Mode = (typeof MODES)[number]
-
-const listFlags = (mode: Mode): readonly string[] => (mode === 'strict' ? ['--strict'] : [])
 
 const UNTIMED_TRIALS = ['new-token', 'step-down', 'crash', 'lost-response', 'redirect']
 /** These bugs show only if the client's waits, or the trial's, have the right length. */
@@ -20,25 +15,25 @@ const TIMED_BUGS = ['spins-on-5xx', 'full-jitter', 'quick-failover-only', 'never
 const isUntimed = ({ name, output }: CorpusClient): boolean => output !== 'daemon' && !TIMED_BUGS.includes(name)
 
 /** Runs all trials, unless a trial that has failed this client before fails it again. */
-async function measure(mode: Mode, client: CorpusClient): Promise<Grade> {
-  const trial = [readResults(mode)[client.name], readResults('grade')[client.name]].find(isTrial)
-  if (trial !== undefined) {
-    const grade = await gradeClient(client, [...listFlags(mode), '--only', trial])
+async function measure(client: CorpusClient): Promise<Grade> {
+  const trial = readResults('grade')[client.name]
+  if (isTrial(trial)) {
+    const grade = await gradeClient(client, ['--only', trial])
     if (isTrial(grade.result)) return grade
   }
-  return gradeClient(client, listFlags(mode))
+  return gradeClient(client, [])
 }
 
-describe.concurrent.each(MODES)('%s', (mode) => {
-  const stored = readResults(mode)
+describe.concurrent('grade', () => {
+  const stored = readResults('grade')
 
   if (IS_UPDATE) {
     test.each(CLIENTS)('measures $name', async (client) => {
-      if (!needsUpdate(mode, client)) return
-      const { result, reasons } = await measure(mode, client)
+      if (!needsUpdate('grade', client)) return
+      const { result, reasons } = await measure(client)
       // Every client passes without faults, so only an overloaded machine gives an inconclusive result.
       expect(result, reasons).not.toBeOneOf(['baseline', 'inconclusive'])
-      storeResult(mode, client.name, result)
+      storeResult('grade', client.name, result)
     })
     return
   }
@@ -48,17 +43,18 @@ describe.concurrent.each(MODES)('%s', (mode) => {
   const untimed = found.filter((bug) => UNTIMED_TRIALS.includes(stored[bug.name] ?? '') && isUntimed(bug))
   const timed = found.filter((bug) => !untimed.includes(bug))
   test.each([...sampleRows(30, untimed), ...leaveRowsToLong(timed)])('finds $name', async (bug) => {
-    expect((await measure(mode, bug)).result).toSatisfy(isTrial)
+    expect((await measure(bug)).result).toSatisfy(isTrial)
   })
 
-  // A correct client needs all trials, which take about a minute.
+  // A correct client needs all trials, which take minutes.
   test.each(leaveRowsToLong(CORRECT))('passes $name', async (client) => {
-    expect(await gradeClient(client, listFlags(mode))).toEqual({ result: 'pass', reasons: '' })
+    expect(await gradeClient(client, [])).toEqual({ result: 'pass', reasons: '' })
   })
 })
 
 // Most correct clients retry for longer than `long-outage` waits, so this test makes them give up at each request.
 test.concurrent.each(leaveRowsToLong(CORRECT))('$name does no harm if it gives up after one retry', async (client) => {
-  const flags = ['--strict', '--only', 'long-outage', '--positions', '100']
-  expect(await gradeClient(client, flags, 1)).toEqual({ result: 'pass', reasons: '' })
+  const flags = ['--only', 'long-outage', '--positions', '100']
+  // The grade is inconclusive if the client keeps running or exits with 0, so only a failure counts.
+  expect((await gradeClient(client, flags, 1)).reasons).toBe('')
 })

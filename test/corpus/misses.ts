@@ -3,7 +3,7 @@
  */
 
 interface Reasons {
-  /** Why `grade` misses the bug even with `--strict`. */
+  /** Why `grade` misses the bug. */
   readonly grade?: string
   readonly simulate?: string
 }

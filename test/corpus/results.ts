@@ -8,17 +8,16 @@ import { CLIENTS } from './clients/index.js'
 
 export type CorpusClient = (typeof CLIENTS)[number]
 
-/** `grade` and `strict` store "pass", "untested" or a trial that failed. */
+/** `grade` stores "pass", "untested" or a trial that failed. */
 interface Results {
   readonly grade: string
-  readonly strict: string
   readonly simulate: 'pass' | 'fail'
 }
 
 const UPDATE = process.env['UPDATE']
 export const IS_UPDATE: boolean = UPDATE === '1' || UPDATE === 'missing'
 
-/** The result if `--strict` exits with 2, because only the client's first run has sent one of its requests. */
+/** The result if `grade` exits with 2, because only the client's first run has sent one of its requests. */
 export const UNTESTED = 'untested'
 
 export const isTrial = (result: string | undefined): result is string =>

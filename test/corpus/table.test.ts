@@ -11,13 +11,12 @@ import { MISSES } from './misses.ts'
 import { isTrial, readResults, UNTESTED, type CorpusClient } from './results.ts'
 
 const PAGE = fileURLToPath(new URL('../../docs/reference/accuracy.md', import.meta.url))
-const TITLES = { grade: '`grade`', strict: '`grade --strict`', simulate: '`simulate`' }
+const TITLES = { grade: '`grade`', simulate: '`simulate`' }
 type Tool = keyof typeof TITLES
 type Bug = (typeof BUGS)[number]
 
-const RESULTS = { grade: readResults('grade'), strict: readResults('strict'), simulate: readResults('simulate') }
-const TOOLS: readonly Tool[] = ['grade', 'strict', 'simulate']
-const THOROUGH_TOOLS: readonly Tool[] = ['strict', 'simulate']
+const RESULTS = { grade: readResults('grade'), simulate: readResults('simulate') }
+const TOOLS: readonly Tool[] = ['grade', 'simulate']
 const HEADINGS = TOOLS.map((tool) => TITLES[tool])
 
 const isFound = (tool: Tool, { name }: Bug): boolean => isTrial(RESULTS[tool][name])
@@ -57,15 +56,15 @@ function formatTotals(): string {
   )
 }
 
-/** A bug that `--strict` does not find needs a reason, and so does one that `simulate` misses. */
+/** A bug that `grade` does not find needs a reason, and so does one that `simulate` misses. */
 function listReasons(bug: Bug): readonly (string | undefined)[] {
   const reasons = MISSES[bug.name]
-  const isMissedByGrade = !isFound('strict', bug) && (isMissed('strict', bug) || isMissed('grade', bug))
+  const isMissedByGrade = !isFound('grade', bug) && bug.name in RESULTS.grade
   return [...(isMissedByGrade ? [reasons?.grade] : []), ...(isMissed('simulate', bug) ? [reasons?.simulate] : [])]
 }
 
 function formatMiss(bug: Bug): readonly string[] {
-  const cells = THOROUGH_TOOLS.map((tool) => {
+  const cells = TOOLS.map((tool) => {
     if (RESULTS[tool][bug.name] === UNTESTED) return 'exits with 2'
     if (isFound(tool, bug)) return 'found'
     return isMissed(tool, bug) ? '**missed**' : NOT_MEASURED
@@ -76,8 +75,8 @@ function formatMiss(bug: Bug): readonly string[] {
 const TABLES: Readonly<Record<string, string>> = {
   totals: formatTotals(),
   misses: formatTable(
-    ['What the client does', ...THOROUGH_TOOLS.map((tool) => TITLES[tool]), 'Why it is missed'],
-    BUGS.filter((bug) => THOROUGH_TOOLS.some((tool) => !isFound(tool, bug))).map(formatMiss),
+    ['What the client does', ...HEADINGS, 'Why it is missed'],
+    BUGS.filter((bug) => TOOLS.some((tool) => !isFound(tool, bug))).map(formatMiss),
   ),
 }
 

@@ -68,5 +68,5 @@ test('grade neither sees nor blocks a check that follows the addresses', async (
     `const ask = () => fetch(process.env.VAULT_ADDR + '/v1/sys/leader'); ask().then(ask)`,
   ]
   const { report, trials } = await grade(['--only', 'baseline', '--always', check], client)
-  expect([report.result, report.warnings, trials['baseline'].request_count]).toEqual(['pass', [], 2])
+  expect([trials['baseline'].result, report.warnings, trials['baseline'].request_count]).toEqual(['pass', [], 2])
 })

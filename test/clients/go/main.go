@@ -35,7 +35,7 @@ func configure() *api.Config {
 	switch os.Getenv("CLIENT_SETTING") {
 	case "bare-config":
 		return &api.Config{Address: os.Getenv("VAULT_ADDR")}
-	case "strict":
+	case "follows-redirects":
 		cfg.HttpClient.CheckRedirect = func(r *http.Request,
 			via []*http.Request) error {
 			if len(via) >= 10 || r.URL.Scheme != via[0].URL.Scheme {

@@ -2,12 +2,13 @@
  * Starts the graded command or a shell command as a child process, collects its output, and stops it.
  *
  * Invariant: when `stop` has resolved, or this process has exited, the command has ended, and so have its process group
- * and the descendants that it still had. On Linux, every daemon that inherited this run's marker (an environment
- * variable) has ended too. Windows has no process groups, so a process that outlives the command keeps running there.
+ * and the descendants that it still had. On Linux, every daemon that inherited this run's marker (a variable and
+ * an open file) has ended too. Windows has no process groups, so a process that outlives the command keeps running.
  */
 
 import { systemError, UserError } from '@fourtwelve/text'
 import spawn from 'cross-spawn'
+import { closeSync } from 'node:fs'
 import { constants } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
@@ -15,7 +16,7 @@ import { CpuQueueWatch } from './cpu-queue.ts'
 import { findErrorLine } from './error-line.ts'
 import type { Sender } from './gateway/exchanges.ts'
 import { hasSocket } from './process-state.ts'
-import { createMarker, readProcess, trackProcessTree } from './process-tree.ts'
+import { createMarker, MARKER_DESCRIPTOR, openMarkerFile, readProcess, trackProcessTree } from './process-tree.ts'
 import { SenderWatch } from './senders.ts'
 import { killIfOrphaned } from './watchdog.ts'
 
@@ -69,13 +70,16 @@ export const startShell = (command: string, env: NodeJS.ProcessEnv): ClientProce
 
 function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boolean): ClientProcess {
   const marker = createMarker()
+  const markerFile = openMarkerFile(marker)
+  const unused = Array.from({ length: MARKER_DESCRIPTOR - 3 }, () => 'ignore' as const)
   // The command gets a process group of its own, so that one signal reaches its children too.
   const child = spawn(file, rest, {
     env: { ...env, [marker]: '1' },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe', ...(markerFile === null ? [] : [...unused, markerFile])],
     detached: !IS_WINDOWS,
     shell,
   })
+  if (markerFile !== null) closeSync(markerFile)
   let output = ''
   const streams = [child.stdout, child.stderr]
   // stdout and stderr are collected separately, so that output on one cannot land in the middle of a secret on the

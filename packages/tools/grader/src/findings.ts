@@ -9,13 +9,20 @@ type Graded = Pick<GradeReport, 'trials' | 'incomplete' | 'dialect' | 'only_root
 const TOKEN_TRIALS: readonly TrialName[] = ['new-token', 'long-lag', 'stuck-standby', 'bad-login']
 
 /** `chosen` has the trials that the flags ask for. `hasStopped` says that the last trial's run could not be judged. */
-export function listTrialFindings(graded: Graded, chosen: readonly TrialName[], hasStopped: boolean): readonly Finding[] {
+export function listTrialFindings(
+  graded: Graded,
+  chosen: readonly TrialName[],
+  hasStopped: boolean,
+): readonly Finding[] {
   const { trials, incomplete } = graded
   const failure = listFindings('trial-failed', 'fail', describeFailures(trials.slice(1)))
   if (hasStopped) return [...failure, ...listFindings('not-gradable', 'inconclusive', explainStop(trials))]
   const isDecided = incomplete.length > 0 || trials.slice(1).some(({ result }) => result !== 'not-exercised')
   const selectGaps = (isIncomplete: boolean): readonly string[] =>
-    listGaps(trials.filter(({ name }) => incomplete.includes(name) === isIncomplete), isIncomplete)
+    listGaps(
+      trials.filter(({ name }) => incomplete.includes(name) === isIncomplete),
+      isIncomplete,
+    )
   const leftOut = listTrials(graded.dialect).filter((name) => name !== 'baseline' && !chosen.includes(name))
   const waiting = chosen.filter((name) => !trials.some((trial) => trial.name === name))
   const nameAll = (start: string, names: readonly TrialName[]): string | null =>
@@ -58,6 +65,8 @@ function listGaps(trials: readonly GradedTrial[], isIncomplete: boolean): readon
 }
 
 function describeRootToken(trials: readonly GradedTrial[]): string {
-  const names = trials.flatMap(({ name, result }) => (result === 'not-exercised' && TOKEN_TRIALS.includes(name) ? [name] : []))
+  const names = trials.flatMap(({ name, result }) =>
+    result === 'not-exercised' && TOKEN_TRIALS.includes(name) ? [name] : [],
+  )
   return `It only used the root token, which left untested: ${['its policies', ...names].join(', ')}. If it can log in, add --no-token.`
 }

@@ -7,7 +7,9 @@
 import { tryOr } from '@fourtwelve/text'
 import { spawnSync, type ChildProcess } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, openSync, readdirSync, readFileSync, readlinkSync, unlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 
 export interface ProcessTree {
   /**
@@ -28,6 +30,22 @@ export interface ProcessTree {
  * than the value, so that a nested run does not overwrite the marker of the outer run.
  */
 export const createMarker = (): string => `FOURTWELVE_TRIAL_${randomUUID().replaceAll('-', '')}`
+
+/** A command inherits its marker file as this descriptor, which is above those that shell scripts use. */
+export const MARKER_DESCRIPTOR = 19
+
+/**
+ * Opens a deleted file that is named after the marker, on Linux only. A daemon that changes its title overwrites its
+ * environment, but usually keeps an inherited descriptor.
+ */
+export function openMarkerFile(marker: string): number | null {
+  if (process.platform !== 'linux') return null
+  return tryOr(null, () => {
+    const descriptor = openSync(join(tmpdir(), marker), 'wx', 0o600)
+    unlinkSync(join(tmpdir(), marker))
+    return descriptor
+  })
+}
 
 /**
  * Tracks the processes that `child` starts. `child` must have been started with the environment variable named
@@ -86,11 +104,15 @@ function listFamilies(isRoot: (each: Relatives) => boolean): readonly number[] {
 }
 
 /**
- * Lists the processes that have the environment variable `marker`, on Linux only. This finds daemons, which are neither
+ * Lists the processes that have the variable or the file `marker`, on Linux only. This finds daemons, which are neither
  * in the command's process group nor among its descendants.
  */
 function listMarked(marker: string): readonly number[] {
-  return readProcesses('environ').flatMap(([pid, text]) => (`\0${text}`.includes(`\0${marker}=`) ? [pid] : []))
+  // Most processes lack the descriptor, and `existsSync` says so without the cost of an exception.
+  const hasFile = (path: string): boolean => existsSync(path) && tryOr('', () => readlinkSync(path)).includes(marker)
+  return readProcesses('environ').flatMap(([pid, text]) =>
+    `\0${text}`.includes(`\0${marker}=`) || hasFile(`/proc/${pid}/fd/${MARKER_DESCRIPTOR}`) ? [pid] : [],
+  )
 }
 
 interface Relatives {

@@ -40,9 +40,17 @@ export function listBlindSpots(
     ...listFindings('data-too-large', 'inconclusive', isCompared ? null : TOO_LARGE),
     ...listFindings('always-unmet', 'inconclusive', always === 'unmet' ? NEVER_SATISFIED : null),
     ...listFindings('no-effect', 'warning', !isDaemon && hasNoEffect ? NO_EFFECT : null),
-    ...listFindings('poll-or-retry', 'warning', isDaemon && always === null ? warnOfLaterPoll(passed, exchanges) : null),
+    ...listFindings(
+      'poll-or-retry',
+      'warning',
+      isDaemon && always === null ? warnOfLaterPoll(passed, exchanges) : null,
+    ),
     ...listFindings('no-poll', 'warning', isDaemon && always === 'held' && !hasPolled(exchanges) ? NO_POLL : null),
-    ...listFindings('no-renewal', 'warning', isDaemon && passed.length > 0 && !exchanges.some(isRenewal) ? NO_RENEWAL : null),
+    ...listFindings(
+      'no-renewal',
+      'warning',
+      isDaemon && passed.length > 0 && !exchanges.some(isRenewal) ? NO_RENEWAL : null,
+    ),
   ]
 }
 

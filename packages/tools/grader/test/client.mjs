@@ -13,7 +13,8 @@ const {
   jobRetries = 0,
   waitMs = 100,
   growth = 2,
-  retried = [412, 429, 500, 502, 503],
+  // The status 0 stands for a broken connection.
+  retried = [0, 412, 429, 500, 502, 503],
   sendsIndex = false,
   inconsistent,
   readers = 1,
@@ -39,7 +40,7 @@ async function send(method, path, body) {
       method,
       headers,
       ...(body && { body: JSON.stringify(body) }),
-    })
+    }).catch(() => Response.error())
     const text = await response.text()
     index = response.headers.get('X-Vault-Index') ?? index
     if (refusesWarnings && text.includes('"warnings":[')) throw new Error(text)

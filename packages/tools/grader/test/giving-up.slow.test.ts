@@ -144,9 +144,9 @@ describe.concurrent('grade', () => {
     })
   })
 
-  test.for(sampleRows(QUIET.length, QUIET))('leaves %s undecided, and exits with 0 with --strict', async (code) => {
-    const { code: exitCode, report, trials } = await grade([...OUTAGE, '--strict'], program(code))
-    expect([exitCode, report.result, report.incomplete]).toEqual([0, 'pass', []])
+  test.for(sampleRows(QUIET.length, QUIET))('leaves %s undecided, which alone is no pass', async (code) => {
+    const { code: exitCode, report, trials } = await grade(OUTAGE, program(code))
+    expect([exitCode, report.result, report.incomplete]).toEqual([2, 'inconclusive', []])
     expect(trials['long-outage']).toMatchObject(EXITED_WITH_0)
   })
 
@@ -186,10 +186,10 @@ describe.concurrent('grade', () => {
     })
   })
 
-  test('has not fully tested a program that is still retrying, and exits with 0', async () => {
+  test('has not fully tested a program that is still retrying', async () => {
     const words = program(`for (const name of ['db', 'app']) while (!await get(name)) await sleep(500)`)
-    const { code, trials } = await grade([...OUTAGE, '--strict', '--timeout', '8s'], words)
-    expect([code, trials['long-outage']]).toMatchObject([0, { result: 'not-exercised', coverage: 'partial' }])
+    const { code, trials } = await grade([...OUTAGE, '--timeout', '8s'], words)
+    expect([code, trials['long-outage']]).toMatchObject([2, { result: 'not-exercised', coverage: 'partial' }])
     expect(trials['long-outage']?.reason).toMatch(/^It was still retrying GET secret\/data\/db .*--timeout/)
   })
 
@@ -200,19 +200,21 @@ describe.concurrent('grade', () => {
   })
 
   test('names the status of a rejected retry, and leaves out a trial with --skip', async () => {
-    const words = program(`if (!(await put('a', {})).ok && !(await put('a')).ok) process.exit(1)`)
+    const words = program(
+      `if (!(await put('a', {})).ok && !(await sleep(1000).then(() => put('a'))).ok) process.exit(1)`,
+    )
     const { report } = await grade(['--only', 'step-down,crash', '--skip', 'crash'], words)
     expect(report.trials.slice(1)).toMatchObject([
       { reason: 'Its retry of POST secret/data/a got a 400.', fix: { cause: 'rejected-retry' } },
     ])
   })
 
-  test('--strict exits with 2 if only the first run sends a request', async ({ onTestFinished }) => {
+  test('exits with 2 if only the first run sends a request', async ({ onTestFinished }) => {
     const folder = createFolder('fourtwelve-grade-', onTestFinished)
     const words = program(`const fs = await import('node:fs'), cache = ${JSON.stringify(join(folder, 'cache'))}
       await logIn()
       if (!fs.existsSync(cache)) fs.writeFileSync(cache, (await get('app')).color)`)
-    const { code, report, trials } = await grade(['--strict', '--standbys', '0', '--only', 'new-token'], words)
+    const { code, report, trials } = await grade(['--standbys', '0', '--only', 'new-token'], words)
     expect([code, report.incomplete, report.only_root_token]).toEqual([2, ['baseline'], false])
     expect(trials['baseline']?.untested).toContain('Only its first run sent GET secret/data/app')
   })

@@ -10,5 +10,5 @@ test('the grade of an unknown client without retries fits into 30 lines, and end
   expect(code).toBe(1)
   expect(lines.length, out).toBeLessThanOrEqual(30)
   expect(lines.filter(({ length }) => length > 80)).toEqual([])
-  expect(lines.at(-1)).toMatch(/^FAIL {2}The client fails \d of 9 trials/)
+  expect(lines.at(-1)).toMatch(/^FAIL {2}The client fails \d of 7 trials/)
 })

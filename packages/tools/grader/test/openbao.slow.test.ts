@@ -9,7 +9,10 @@ const LAG_TRIALS = [...OPENBAO, '--only', 'new-token,long-lag,own-write']
 
 describe.concurrent('on OpenBao, a client', () => {
   test('that sends the index and retries a 429 passes every trial', async () => {
-    const { code, results, trials } = await grade(OPENBAO, client({ retries: 4, waitMs: 200, sendsIndex: true }))
+    const { code, results, trials } = await grade(
+      [...OPENBAO, '--positions', '4'],
+      client({ retries: 6, waitMs: 200, sendsIndex: true }),
+    )
     expect([code, new Set(Object.values(results)), 'overload' in results]).toEqual([0, new Set(['pass']), false])
     expect(trials['own-write']?.requests.map(({ status }) => status)).toEqual([200, 200, 429, 200])
   })
@@ -25,9 +28,12 @@ describe.concurrent('on OpenBao, a client', () => {
       if (!(await fetch(url + 'secret/data/app', { headers })).ok) process.exit(1)
       ${login}`
     const words = [process.execPath, '--input-type=module', '-e', script]
-    const { code, trials } = await grade([...OPENBAO, '--strict', '--only', 'bad-login'], words)
+    const { code, trials } = await grade([...OPENBAO, '--only', 'bad-login'], words)
     const untested = 'Its inline logins are not tested, and can cause a lockout.'
-    expect([code, trials['bad-login']]).toMatchObject([0, { result, coverage: 'partial', untested }])
+    expect([code, trials['bad-login']]).toMatchObject([
+      result === 'pass' ? 0 : 2,
+      { result, coverage: 'partial', untested },
+    ])
   })
 
   test('that lets standbys forward needs no retry', async () => {

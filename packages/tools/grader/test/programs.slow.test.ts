@@ -23,9 +23,9 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
       VAULT_TOKEN=$(curl -fsS --retry 3 -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci" | sed 's/.*"client_token":"//; s/".*//')
       ${CURL} --retry 3 ${READ}
       ${CURL} ${READ}`
-    const { code, trials } = await grade(['--only', 'crash'], ['sh', '-c', script])
-    expect([code, trials['crash']?.reason]).toEqual([1, 'It did not retry the 502 of GET secret/data/app #2.'])
-    expect(trials['crash']?.positions.map(({ result }) => result)).toEqual(['pass', 'pass', 'fail'])
+    const { code, trials } = await grade(['--only', 'step-down'], ['sh', '-c', script])
+    expect([code, trials['step-down']?.reason]).toEqual([1, 'It did not retry the 500 of GET secret/data/app #2.'])
+    expect(trials['step-down']?.positions.map(({ result }) => result)).toEqual(['pass', 'pass', 'fail'])
   })
 
   leaveToLong(() =>
@@ -37,7 +37,7 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
 
   leaveToLong(() =>
     test('that overwrites a secret after an error, and then reads it, fails', async () => {
-      const script = `${CURL} ${READ} || { ${CURL} -d '{"data":{}}' ${READ}; ${CURL} ${READ}; }`
+      const script = `${CURL} ${READ} || { sleep 1; ${CURL} -d '{"data":{}}' ${READ}; ${CURL} ${READ}; }`
       const { trials } = await grade(['--only', 'step-down'], ['sh', '-c', script])
       expect(trials['step-down']?.differences[0]?.text).toContain('It wrote secret/data/app, which it does not')
     }),
@@ -45,7 +45,7 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
 
   leaveToLong(() =>
     test('whose retry has lost its token fails, unless it sends the request once more', async () => {
-      const script = `${CURL} ${READ} || curl --fail ${READ}`
+      const script = `${CURL} ${READ} || { sleep 1; curl --fail ${READ}; }`
       const gradeWith = (last: string) => grade(['--only', 'step-down'], ['sh', '-c', `${script} || ${last}`])
       const [ignoring, mending] = await Promise.all([gradeWith('true'), gradeWith(`${CURL} ${READ}`)])
       expect([ignoring.results['step-down'], mending.results['step-down']]).toEqual(['fail', 'pass'])
@@ -65,11 +65,11 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
         ${CURL} -d '{"policy":"path \\"transit/*\\" { capabilities = [\\"update\\"] }"}' "$VAULT_ADDR/v1/sys/policy/t"
         echo "VAULT_TOKEN=$(${CURL} -d '{"policies":["t"]}' "$VAULT_ADDR/v1/auth/token/create" | pick client_token)"
       } >> "$FOURTWELVE_ENV"`
-      const script = `[ $VAULT_ADDR = http://127.0.0.1:${port} ] && ${CURL} --retry 3 -d "{\\"ciphertext\\":\\"$SEALED\\"}" $URL`
+      const script = `[ $VAULT_ADDR = http://127.0.0.1:${port} ] && ${CURL} --retry 4 -d "{\\"ciphertext\\":\\"$SEALED\\"}" $URL`
       const flags = ['--setup', setup, '--port', String(port), '--only', 'step-down,crash']
       const { code, trials, report } = await grade(flags, ['sh', '-c', script])
       expect([code, report.only_root_token, trials['baseline']?.request_count]).toEqual([0, false, 1])
-      expect(trials['crash']).toMatchObject({ result: 'pass', output: expect.stringContaining('aGk=') as string })
+      expect(trials['crash']).toMatchObject({ result: 'pass', output: expect.stringContaining('plaintext') as string })
       expect(trials['crash']?.positions).toMatchObject([{ method: 'POST', path: 'transit/decrypt/k', result: 'pass' }])
     }),
   )
@@ -82,10 +82,13 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
   })
 
   leaveToLong(() =>
-    test('is told what the root token and the quick failover have left untested', async () => {
-      const { report, trials } = await grade(['--only', 'new-token,crash'], ['sh', '-c', `${CURL} --retry 1 ${READ}`])
+    test('is told what the root token has left untested', async () => {
+      const { report, trials } = await grade(
+        ['--only', 'new-token,step-down'],
+        ['sh', '-c', `${CURL} --retry 1 ${READ}`],
+      )
       expect([report.only_root_token, trials['new-token']?.coverage]).toEqual([true, 'not-applicable'])
-      expect(trials['crash']?.untested).toContain('Only a quick failover')
+      expect(report.findings).toContainEqual(expect.objectContaining({ code: 'only-root-token', severity: 'warning' }))
     }),
   )
 })
@@ -95,12 +98,12 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('the effects', () => {
 
   test('of a script that drops the result of its retry differ, and reports hide the secret', async () => {
     const junit = join(folder, 'effects.xml')
-    const script = `if ${CURL} ${READ}; then v=hunter2-stored; else ${CURL} ${READ} > /dev/null; fi
+    const script = `if ${CURL} ${READ}; then v=hunter2-stored; else sleep 1; ${CURL} ${READ} > /dev/null; fi
       ${CURL} --retry 1 -d "{\\"data\\":{\\"copy\\":\\"$v\\"}}" "$VAULT_ADDR/v1/secret/data/copy"`
     writeFileSync(join(folder, 'drop.sh'), script)
     const { trials } = await grade([...flags, '--junit', junit], ['sh', join(folder, 'drop.sh')])
     expect(trials['step-down']?.differences).toEqual([
-      { text: 'In secret/data/copy, copy is "" instead of "hunter2-stored".', ignore: '--ignore-field copy' },
+      { text: 'In secret/data/copy, copy is "" instead of REDACTED.', ignore: '--ignore-field copy' },
       {
         text: 'It did not print the color of secret/data/app, as it does without faults.',
         ignore: '--ignore-field color',
@@ -131,7 +134,7 @@ describe.concurrent('a daemon', () => {
     '-c',
     `${before} [ -z "$VAULT_TOKEN" ] && "$@" && touch ${file} && exec sleep 600`,
     'sh',
-    ...client({ steps: ['login'], retries: 1 }),
+    ...client({ steps: ['login'], retries: 7 }),
   ]
   const flagsFor = (file: string) => ['--no-token', '--until', `test -e ${file}`, '--only', 'crash,bad-login']
 

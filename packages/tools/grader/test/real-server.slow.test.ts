@@ -36,7 +36,7 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
     const careless = ['never retries', { steps }, IS_LONG ? [] : ['--positions', '1']] as const
     const careful = [
       'retries and sends the index',
-      { retries: 3, waitMs: 400, sendsIndex: true },
+      { retries: 5, waitMs: 400, sendsIndex: true },
       ['--only', 'new-token,own-write,crash'],
     ] as const
     const others = [
@@ -70,7 +70,7 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
         ]
         expect(summarize(real)).toEqual(summarize(simulated))
         expect(real.results['baseline']).toBe('pass')
-        expect(real.trials['crash']?.repeat).toContain(REAL.join(' '))
+        expect(real.trials['own-write']?.repeat).toContain(REAL.join(' '))
       },
     )
 
@@ -164,7 +164,7 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
         api auth/cert/certs/web "{\\"certificate\\":\\"$(api pki/root/generate/internal '{"common_name":"ca","key_type":"ec"}' | pick issuing_ca)\\"}"
         api pki/roles/web '{"allow_any_name":true,"key_type":"ec","ttl":3600}'
         printf '%b' "$(api pki/issue/web '{"common_name":"web","format":"pem_bundle"}' | pick certificate)" >web.pem`
-        const script = `${enter}; curl -fsS --retry 2 --cacert "$VAULT_CACERT" --cert web.pem -X POST "$VAULT_ADDR/v1/auth/cert/login"`
+        const script = `${enter}; curl -fsS --retry 4 --cacert "$VAULT_CACERT" --cert web.pem -X POST "$VAULT_ADDR/v1/auth/cert/login"`
         // A server that took this variable would store its data elsewhere.
         const env = { ...cleanEnvironment(), TMPDIR: temporary, VAULT_RAFT_PATH: join(temporary, 'other') }
         const { results } = await grade(
@@ -197,13 +197,13 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
       }),
     )
 
-    test('`vault write ssh/sign` with retries survives a step-down, and stores nothing', async () => {
+    test('`vault write ssh/sign` with retries survives a step-down and a 503', async () => {
       const { results, trials } = await gradeProgram(
         'sh ssh-setup.sh',
         ['--only', 'step-down,overload'],
         'VAULT_MAX_RETRIES=2 vault write ssh/sign/ci public_key=@id.pub',
       )
-      expect(results).toEqual({ baseline: 'pass', 'step-down': 'pass', overload: 'not-exercised' })
+      expect(results).toEqual({ baseline: 'pass', 'step-down': 'pass', overload: 'pass' })
       expect(trials['step-down']?.output).toContain('ssh-ed25519-cert-v01')
     })
 

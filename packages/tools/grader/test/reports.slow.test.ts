@@ -38,7 +38,7 @@ test('shows the requests, the fix and the command of a failure in every form, an
   for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
 })
 
-test('keeps secrets out of Markdown, JUnit and the page, and a path in raw UTF-8 readable', async () => {
+test('keeps secrets out of Markdown, JSON, JUnit and the page, and a path in raw UTF-8 readable', async () => {
   const folder = createFolder('fourtwelve-grade-')
   const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
   const script = `console.log(process.argv[1], 'cache:' + process.env.NODE_COMPILE_CACHE); process.exitCode = 1
@@ -46,10 +46,12 @@ test('keeps secrets out of Markdown, JUnit and the page, and a path in raw UTF-8
     net.connect(new URL(process.env.VAULT_ADDR).port, '127.0.0.1').resume()
       .write('GET /v1/secret/caf' + String.fromCodePoint(0xe9) + ' HTTP/1.1\\r\\nHost: a\\r\\nConnection: close\\r\\n\\r\\n')`
   const setup = `node -e "fs.appendFileSync(process.env.FOURTWELVE_ENV, 'TLS_KEY=' + process.env.GENERATED)"`
-  const flags = ['--standbys', '0', '--setup', setup, '--markdown', '--junit', junit, '--report', page]
+  const flags = ['--standbys', '0', '--setup', setup]
   const env = { ...process.env, NODE_COMPILE_CACHE: undefined, GENERATED: 'hunter2-of-the-setup' }
-  const { out } = await startGrade(flags, [process.execPath, '-e', script, 'password=hunter2'], env).ended
-  for (const text of [out, readFileSync(junit, 'utf8'), readFileSync(page, 'utf8')]) {
+  const words = [process.execPath, '-e', script, 'password=hunter2']
+  const { out } = await startGrade([...flags, '--markdown', '--junit', junit, '--report', page], words, env).ended
+  const json = (await startGrade([...flags, '--json'], words, env).ended).out
+  for (const text of [out, json, readFileSync(junit, 'utf8'), readFileSync(page, 'utf8')]) {
     expect(text).not.toMatch(/hunter2|of-the-setup/)
     expect(text).toContain('password=REDACTED cache:undefined')
     expect(text).toContain('secret/café')

@@ -67,5 +67,5 @@ describe.skipIf(lacks('cat', '/proc/self/schedstat'))('a loop of slow commands',
   })
 })
 
-const gradeLoop = (script: string, flags = ['--strict', '--only', 'rate-limit']) =>
+const gradeLoop = (script: string, flags = ['--only', 'rate-limit']) =>
   grade(flags, ['sh', '-c', script, 'sh', process.execPath, '-e', READ])

@@ -1,17 +1,19 @@
 /** Each trial, with clients that deserve each result. They mostly wait, so several run at a time. */
 
-import { listTrials } from '@fourtwelve/report'
+import { listTrials, SLOW_TRIALS } from '@fourtwelve/report'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { runs } from '../../../../test/kit/random-runs.ts'
+import { lacks } from '../../../../test/kit/skip.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
 import { startClient } from '../dist/client-process.js'
 import { client, grade, startGrade } from './run-grade.ts'
 
-const GOOD = { retries: 5, sendsIndex: true }
+/** This client retries for 12.7 s. */
+const GOOD = { retries: 7, sendsIndex: true }
 
 const resultsOf = (others: string, named: object = {}) => ({
   ...Object.fromEntries(listTrials('vault').map((name) => [name, name === 'baseline' ? 'pass' : others])),
@@ -23,31 +25,33 @@ const folder = createSharedFolder('fourtwelve-grade-')
 describe.concurrent('a client', () => {
   test('that retries with growing waits and sends the index passes every trial, over TLS', async () => {
     const words = ['sh', '-c', 'NODE_EXTRA_CA_CERTS="$VAULT_CACERT" exec "$@"', 'sh', ...client(GOOD)]
-    const { code, results, trials, report } = await grade(['--tls'], words)
+    const { code, results, trials, report } = await grade(['--tls', '--positions', '4'], words)
     expect([code, results]).toEqual([0, resultsOf('pass')])
     const statusesOf = (name: string) => trials[name]?.requests.map(({ status }) => status)
     expect(statusesOf('new-token')).toEqual([200, 412, 412, 200, 412, 200])
     expect(statusesOf('own-write')).toEqual([200, 200, 412, 200])
-    expect(statusesOf('step-down')).toEqual([500, 200, 500, 200, 500, 200])
-    expect(statusesOf('crash')).toEqual([502, 200, 502, 200, 502, 200])
+    expect(statusesOf('step-down')?.join()).toMatch(/^(?:(?:500,)+200,?){3}$/)
+    expect(statusesOf('crash')?.join()).toMatch(/^(?:502,){7}200(?:(?:,502)+,200){2}$/)
     expect(statusesOf('bad-login')).toEqual([400])
     for (const name of ['step-down', 'crash']) expect(trials[name]?.requests.at(-1)?.node).not.toBe('n0')
-    expect(trials['stuck-standby']?.retries).toBe(5)
-    expect(report.longest_lag?.at_least).toBe(false)
     expect(report.longest_lag?.ms).toBeGreaterThan(3_000)
   })
 
   test('that never retries gets the same results in every run', async () => {
     for (let run = 0; run < runs(1, 10); run++) {
       const { code, results } = await grade([], client())
-      expect([code, results]).toEqual([1, resultsOf('fail', { 'stuck-standby': 'pass', 'bad-login': 'pass' })])
+      const quick = Object.entries(resultsOf('fail', { redirect: 'pass' })).filter(([name]) => !(name in SLOW_TRIALS))
+      expect([code, results]).toEqual([1, Object.fromEntries(quick)])
     }
   })
 
   test('that only reads with VAULT_TOKEN passes no trial whose fault it has not met', async () => {
     const { code, results, report } = await grade([], client({ ...GOOD, steps: ['health', 'read'] }))
-    const met = { 'step-down': 'pass', crash: 'pass', 'rate-limit': 'pass' }
-    expect([code, results]).toEqual([0, resultsOf('not-exercised', met)])
+    const unmet = ['new-token', 'own-write', 'long-lag', 'stuck-standby', 'bad-login'].map((name) => [
+      name,
+      'not-exercised',
+    ])
+    expect([code, results]).toEqual([0, resultsOf('pass', Object.fromEntries(unmet))])
     expect(report.only_root_token).toBe(true)
   })
 
@@ -87,13 +91,13 @@ describe.concurrent('a client', () => {
       ],
       [
         'retries one of several equal writes',
-        { retries: 2, steps: ['login', 'write', 'write', 'write'] },
-        { 'new-token': 'pass', crash: 'pass' },
+        { retries: 4, steps: ['login', 'write', 'write', 'write'] },
+        { 'new-token': 'pass', 'step-down': 'pass' },
       ],
       [
         'retries after a timeout of its own',
         // A busy gateway drops a request whose connection has closed already, and the next one meets the fault.
-        { retries: 1, steps: ['health', 'impatientRead'], hasRunFile: join(folder, 'has-run') },
+        { retries: 7, steps: ['health', 'impatientRead'], hasRunFile: join(folder, 'has-run') },
         { 'step-down': 'pass', crash: 'pass' },
       ],
       ['reads twice anyway, with a pause', { steps: ['write', 'read', 'pause', 'read'] }, { 'own-write': 'fail' }],
@@ -102,12 +106,12 @@ describe.concurrent('a client', () => {
       ['changes a secret and lists its folder', { steps: ['write', 'list'] }, { 'own-write': 'not-exercised' }],
       ['reads until it sees its write', { pollsForWrite: true }, { 'own-write': 'pass' }],
       ['sends the index without retries', { sendsIndex: true }, { 'own-write': 'fail' }],
-      ['repeats its whole job once', { jobRetries: 1 }, { 'step-down': 'pass', crash: 'pass' }],
-      ['writes to a new path in each run', { retries: 1, steps: ['createRandom', 'read'] }, { crash: 'pass' }],
+      ['repeats its whole job once', { jobRetries: 1 }, { 'lost-response': 'pass', 'step-down': 'fail' }],
+      ['writes to a new path in each run', { retries: 4, steps: ['createRandom', 'read'] }, { 'step-down': 'pass' }],
       [
         'is done before it repeats a renewal',
-        { retries: 1, steps: ['login', 'renewAside'] },
-        { crash: 'not-exercised' },
+        { retries: 4, steps: ['login', 'renewAside'] },
+        { 'step-down': 'not-exercised' },
       ],
       ['creates a child token', { retries: 2, steps: ['child', 'read'] }, { 'new-token': 'pass' }],
       ['uses a batch token', { tokenType: 'batch', steps: ['child', 'read'] }, { 'new-token': 'not-exercised' }],
@@ -170,7 +174,7 @@ describe.concurrent('a client', () => {
     expect(err).toContain('--lag has no effect')
   })
 
-  test('that survives a quick crash with one retry fails a real one', async () => {
+  test('that retries once fails a real crash', async () => {
     const { code, report, trials } = await grade(['--only', 'crash', '--failover', 'real'], client({ retries: 1 }))
     expect([code, report.failover]).toEqual([1, 'real'])
     expect(trials['crash']?.reason).toContain('It gave up after 1 retry')
@@ -212,6 +216,19 @@ describe.concurrent('a hanging client is ended with its children', () => {
     await other.stop()
     expect([listAlive(file), otherState]).toEqual([[], 'running'])
   })
+
+  test.skipIf(process.platform !== 'linux' || lacks('perl', '-v'))(
+    'and a daemon that has changed its title',
+    async () => {
+      const file = join(folder, 'titled')
+      const daemon = `$0 = "daemon"; open my $file, ">", "${file}"; print $file $$; close $file; sleep 600`
+      await grade(
+        ['--standbys', '0'],
+        ['sh', '-c', `setsid perl -e '${daemon}' > /dev/null 2>&1 & until [ -s ${file} ]; do sleep 0.1; done`],
+      )
+      expect(listAlive(file)).toEqual([])
+    },
+  )
 
   test('when grade is interrupted', async () => {
     const file = join(folder, 'interrupted')

@@ -75,10 +75,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       `long-lag, bad-login and long-outage test a quarter of this number of requests (default: ${POSITIONS_DEFAULT})`,
       readPositions,
     )
-    .option(
-      '--strict',
-      'exit with 2 instead of 0 if there is a warning',
-    )
+    .option('--strict', 'exit with 2 instead of 0 if there is a warning')
     .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
     .option('--skip <trials>', 'leave out these trials (repeatable, or with commas)', readSkipped)
     .option(

@@ -86,7 +86,11 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
 
 export const joinWords = (words: readonly string[]): string => words.map(shellQuote).join(' ')
 
-export function listRepeatWords(words: readonly string[], flags: GradeFlags, trials: readonly TrialName[]): readonly string[] {
+export function listRepeatWords(
+  words: readonly string[],
+  flags: GradeFlags,
+  trials: readonly TrialName[],
+): readonly string[] {
   const { dialect, config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
   const time = timeout === undefined ? undefined : formatDuration(milliseconds(timeout))
   const valued = Object.entries({

@@ -91,7 +91,9 @@ export function listBaselineHints(report: GradeReport): readonly string[] {
   if (!isStopped(report) || baseline === undefined || others.length > 0) return []
   return [
     ...(baseline.request_count === 0 ? ['the command must send its requests to VAULT_ADDR, in each of its runs'] : []),
-    ...(baseline.requests.some(({ status }) => status >= 400) ? ['create the users, roles and secrets that it needs with --config or --setup'] : []),
+    ...(baseline.requests.some(({ status }) => status >= 400)
+      ? ['create the users, roles and secrets that it needs with --config or --setup']
+      : []),
     ...(baseline.timed_out && !baseline.repeat.includes(' --until ') ? ['for a daemon, add --until'] : []),
   ]
 }

@@ -55,7 +55,9 @@ export function gradeText(report: GradeReport, style: TextStyle, isVerbose: bool
   // then.
   const isDetailed = isVerbose || report.trials.length <= 2 || isStopped(report)
   const wrap = (note: string): Section => wrapText(note, textWidth(style))
-  const notes = listLagNotes(report).slice(isVerbose ? 0 : 1).flatMap(wrap)
+  const notes = listLagNotes(report)
+    .slice(isVerbose ? 0 : 1)
+    .flatMap(wrap)
   const failures = isDetailed ? explainEachFailure(report, style, isVerbose) : explainCauses(report, style)
   return formatScreen(
     {

@@ -48,12 +48,7 @@ function createPlan(context: TrialContext, standby: NodeId, all: readonly Exposu
   }
 }
 
-function startRun(
-  context: TrialContext,
-  run: RunContext,
-  standby: NodeId,
-  exposures: readonly Exposure[],
-): TrialRun {
+function startRun(context: TrialContext, run: RunContext, standby: NodeId, exposures: readonly Exposure[]): TrialRun {
   const { stage } = context
   const { testsWrites } = stage
   const catchUpPoints = new Set(exposures.flatMap(({ applied }) => applied ?? []))

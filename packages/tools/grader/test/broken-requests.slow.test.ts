@@ -1,4 +1,4 @@
-/** `grade --strict`, its two trials, and the coverage of a pass. */
+/** Tests redirects, broken connections and the coverage of a pass with real processes. */
 
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -25,23 +25,15 @@ describe.concurrent('grade', () => {
     expect(trials['redirect']).toMatchObject({ result: 'fail', fix: { cause: 'redirect-not-followed' } })
   })
 
-  test('--strict fails a client that spins on a 500', async () => {
+  test('fails a client that spins on a 500', async () => {
     const spinning = program(`while ((await send('app')).status !== 200);`)
-    const { trials } = await grade(['--strict', '--only', 'step-down'], spinning)
+    const { trials } = await grade(['--only', 'step-down'], spinning)
     expect(trials['step-down']).toMatchObject({ result: 'fail', fix: { cause: 'no-wait' } })
   })
 
-  test('--strict reaches a request that a partial trial leaves out', async () => {
-    const words = program(`await retry('a'); if ((await send('b')).status !== 404) process.exit(1); await retry('c')`)
-    const flags = ['--only', 'step-down', '--positions', '2']
-    const untested = '1 of 3 requests were not tested: raise --positions.'
-    expect((await grade(flags, words)).trials['step-down']).toMatchObject({ result: 'pass', untested })
-    expect((await grade(['--strict', ...flags], words)).code).toBe(1)
-  })
-
-  test('--strict also gives a read a 503 and a broken connection', async () => {
+  test('gives a read a 503 and a broken connection', async () => {
     const words = program(`if ((await send('app')).status !== 200) process.exit(1)`)
-    const { results } = await grade(['--strict', '--only', 'overload,lost-response'], words)
+    const { results } = await grade(['--only', 'overload,lost-response'], words)
     expect(results).toEqual({ baseline: 'pass', overload: 'fail', 'lost-response': 'fail' })
   })
 
@@ -50,7 +42,7 @@ describe.concurrent('grade', () => {
       const create = () => fetch(process.env.VAULT_ADDR + '/v1/auth/token/create', { headers, method: 'POST', body })
       headers['X-Vault-Token'] = (await (await create().catch(create)).json()).auth.client_token
       if (!(await send('app').catch(() => send('app'))).ok) process.exit(1)`)
-    const { code, trials } = await grade(['--strict', '--only', 'lost-response'], words)
+    const { code, trials } = await grade(['--only', 'lost-response'], words)
     expect([code, trials['lost-response']?.positions]).toMatchObject([
       0,
       [{ path: 'auth/token/create', result: 'pass' }],
@@ -69,9 +61,9 @@ describe.concurrent('grade', () => {
     expect(trials['step-down']?.reason).toBe('--always failed after an error of GET secret/data/app.')
   })
 
-  test('--strict exits with 2 if a request could not be tested', async () => {
+  test('exits with 2 if a request could not be tested', async () => {
     const words = client({ steps: ['login', 'renewAside'], retries: 5 })
-    const { code, report, trials } = await grade(['--strict', '--only', 'step-down,own-write'], words)
+    const { code, report, trials } = await grade(['--only', 'step-down,own-write'], words)
     expect([code, report.result, report.incomplete]).toEqual([2, 'inconclusive', ['step-down']])
     expect([trials['step-down']?.coverage, trials['own-write']?.coverage]).toEqual(['partial', 'not-applicable'])
   })

@@ -1,9 +1,14 @@
-/** `grade --strict` with real clients, and the code and configuration that only `grade` prints. */
+/** Tests redirects and broken connections with real clients, and the code and configuration that only `grade` prints. */
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { CERTIFICATE_PROXY, GO_REDIRECTS, RETRY_SNIPPETS } from '../../packages/tools/grader/dist/snippets.js'
+import {
+  CERTIFICATE_PROXY,
+  CLI_PROXY,
+  GO_REDIRECTS,
+  RETRY_SNIPPETS,
+} from '../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { createFolder } from '../kit/folders.ts'
 import { leaveToLong } from '../kit/long-tests.ts'
@@ -15,10 +20,10 @@ const [lacksGo, lacksHvac, lacksProxy] = await Promise.all([whyNot(GO), whyNot(H
 
 const CORRECT_HVAC = RETRY_SNIPPETS.vault.hvac?.text
 
-async function gradeStrictly(client: Client, variables: NodeJS.ProcessEnv, flags: readonly string[] = []) {
+async function gradeJob(client: Client, variables: NodeJS.ProcessEnv, flags: readonly string[] = []) {
   await build(client)
   const env = { ...cleanEnvironment(), CLIENT_TASK: 'job', ...variables }
-  return grade(['--strict', '--config', CONFIG, ...flags], client.run, env)
+  return grade(['--config', CONFIG, ...flags], client.run, env)
 }
 
 const PASSED = { 'lost-response': 'pass', redirect: 'pass' }
@@ -28,35 +33,32 @@ test('the Go program has the code that follows redirects', () => {
   expect(compact(readFileSync(new URL('go/main.go', import.meta.url), 'utf8'))).toContain(compact(GO_REDIRECTS.text))
 })
 
-describe.concurrent('grade --strict', () => {
+describe.concurrent('grade', () => {
   test.skipIf(shouldSkip(lacksGo))('the Go client needs the printed code to pass redirect', async () => {
     const flags = ['--only', 'redirect', '--client', 'go']
-    const { trials } = await gradeStrictly(GO, {}, flags)
-    expect(trials['redirect']).toMatchObject({ result: 'fail', fix: { lines: GO_REDIRECTS } })
-    expect((await gradeStrictly(GO, { CLIENT_SETTING: 'strict' }, flags)).results['redirect']).toBe('pass')
+    const { trials } = await gradeJob(GO, {}, flags)
+    expect(trials['redirect']).toMatchObject({ result: 'fail', fix: { lines: RETRY_SNIPPETS.vault.go } })
+    expect((await gradeJob(GO, { CLIENT_SETTING: 'follows-redirects' }, flags)).results['redirect']).toBe('pass')
   })
 
-  test.skipIf(shouldSkip(lacksHvac))('a correct hvac program passes the two new trials', async () => {
+  test.skipIf(shouldSkip(lacksHvac))('a correct hvac program passes lost-response and redirect', async () => {
     const flags = ['--only', 'lost-response,redirect']
-    expect(await gradeStrictly(HVAC, { CLIENT_LINES: CORRECT_HVAC }, flags)).toMatchObject({ code: 0, results: PASSED })
+    expect(await gradeJob(HVAC, { CLIENT_LINES: CORRECT_HVAC }, flags)).toMatchObject({ code: 0, results: PASSED })
   })
 
   leaveToLong(() => {
     test.skipIf(shouldSkip(lacksGo))('a correct Go program passes all trials', async () => {
-      expect(await gradeStrictly(GO, { CLIENT_SETTING: 'strict' })).toMatchObject({ code: 0, results: PASSED })
+      expect(await gradeJob(GO, { CLIENT_SETTING: 'follows-redirects' })).toMatchObject({ code: 0, results: PASSED })
     })
 
     test.skipIf(shouldSkip(lacksHvac))('a correct hvac program passes all trials', async () => {
-      expect(await gradeStrictly(HVAC, { CLIENT_LINES: CORRECT_HVAC })).toMatchObject({ code: 0, results: PASSED })
+      expect(await gradeJob(HVAC, { CLIENT_LINES: CORRECT_HVAC })).toMatchObject({ code: 0, results: PASSED })
     })
 
-    test.skipIf(shouldSkip(lacksProxy))(
-      'a CLI script is told that its failure in redirect is not its own',
-      async () => {
-        const { trials } = await gradeStrictly(VAULT, {}, ['--only', 'redirect'])
-        expect(trials['redirect']?.fix?.note).toMatch(/official Go client.*not in your code.*--skip redirect/)
-      },
-    )
+    test.skipIf(shouldSkip(lacksProxy))('a CLI script gets the Proxy for its failure in redirect', async () => {
+      const { trials } = await gradeJob(VAULT, {}, ['--only', 'redirect'])
+      expect(trials['redirect']?.fix?.lines).toEqual(CLI_PROXY)
+    })
 
     test.skipIf(shouldSkip(lacksProxy))('node-vault passes with the printed Proxy', async () => {
       const [nodeVault] = NPM_CLIENTS
