@@ -9,12 +9,6 @@ import { JOB } from './clients/client.js'
 import type { CorpusClient } from './results.ts'
 
 type Options = Parameters<typeof simulate>[0]
-type Bounds = NonNullable<Parameters<typeof anyConditions>[0]>
-/** Faults reach either a fixed number of requests, or all of them. */
-type Reach = 'numbered' | 'all'
-
-export const withEachReach = (clients: readonly CorpusClient[]) =>
-  (['numbered', 'all'] as const).flatMap((reach) => clients.map((client) => ({ ...client, reach })))
 
 /** The number of runs of a property that docs/guides/property-tests.md advises. */
 const RUNS = 300
@@ -23,7 +17,6 @@ export const SEEDS = Array.from({ length: 10 }, (_, at) => 7919 * (at + 1))
 export const MISSES_MAX = 1
 const PASSWORD = 'new-db-password'
 const DAEMON_POLLS = 10
-const DEFAULT_REQUESTS = 10
 const CONFIG = parse(readFileSync(new URL('vault.yaml', import.meta.url), 'utf8')) as Options
 export const FAULTS = [
   'step-down',
@@ -63,20 +56,9 @@ async function runJob({ Client }: CorpusClient, url: string): Promise<readonly s
   return [...passwords]
 }
 
-/** A number of requests is raised for a program that sends more requests than faults reach by default. */
-async function findBounds(client: CorpusClient, reach: Reach): Promise<Bounds> {
-  const faults = listFaults(client)
-  if (reach === 'all') return { faults, requests: 'all' }
-  const count = await simulate({ ...configure(client), lag: '0s', route: ['active'] }, async ({ url, requests }) => {
-    await runJob(client, url)
-    return requests().length
-  })
-  return { faults, ...(count > DEFAULT_REQUESTS ? { requests: count } : {}) }
-}
-
 /** Returns why the property fails with this seed of fast-check, or null if it holds. */
-async function findFailure(client: CorpusClient, seed: number, reach: Reach): Promise<string | null> {
-  const property = fc.asyncProperty(anyConditions(await findBounds(client, reach)), (conditions) =>
+async function findFailure(client: CorpusClient, seed: number): Promise<string | null> {
+  const property = fc.asyncProperty(anyConditions({ faults: listFaults(client) }), (conditions) =>
     simulate({ ...configure(client), ...conditions }, async (cluster) => {
       assert.deepEqual(await runJob(client, cluster.url), [PASSWORD])
       checkData(cluster)
@@ -87,11 +69,11 @@ async function findFailure(client: CorpusClient, seed: number, reach: Reach): Pr
 }
 
 /** Stops as soon as the remaining seeds cannot change the result. */
-export async function findsBug(bug: CorpusClient, reach: Reach): Promise<boolean> {
+export async function findsBug(bug: CorpusClient): Promise<boolean> {
   let finds = 0
   let misses = 0
   for (const seed of SEEDS) {
-    if ((await findFailure(bug, seed, reach)) === null) misses++
+    if ((await findFailure(bug, seed)) === null) misses++
     else finds++
     if (misses > MISSES_MAX || finds >= SEEDS.length - MISSES_MAX) break
   }
@@ -99,9 +81,9 @@ export async function findsBug(bug: CorpusClient, reach: Reach): Promise<boolean
 }
 
 /** Returns the first failure of a correct client with that many seeds, or null. */
-export async function findFalseFailure(client: CorpusClient, seeds: number, reach: Reach): Promise<string | null> {
+export async function findFalseFailure(client: CorpusClient, seeds: number): Promise<string | null> {
   for (const seed of SEEDS.slice(0, seeds)) {
-    const failure = await findFailure(client, seed, reach)
+    const failure = await findFailure(client, seed)
     if (failure !== null) return failure
   }
   return null

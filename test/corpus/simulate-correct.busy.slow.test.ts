@@ -1,11 +1,11 @@
 /** Checks that `simulate` passes the correct clients. They have a file of their own, to run beside the broken ones. */
 
 import { expect, test } from 'vitest'
-import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
+import { sampleRows } from '../kit/long-tests.ts'
 import { runs } from '../kit/random-runs.ts'
 import { CORRECT } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, storeResult } from './results.ts'
-import { findFalseFailure, withEachReach } from './simulate-client.ts'
+import { findFalseFailure } from './simulate-client.ts'
 
 /**
  * The number of seeds for each correct client. It is low, because a property that holds makes all 300 runs for each
@@ -13,13 +13,9 @@ import { findFalseFailure, withEachReach } from './simulate-client.ts'
  */
 const SEEDS = runs(IS_UPDATE ? 2 : 1, 2)
 
-const ROWS = withEachReach(CORRECT)
-const listRows = (wanted: string) => ROWS.filter(({ reach }) => reach === wanted)
-const TESTED = IS_UPDATE ? ROWS : [...sampleRows(16, listRows('numbered')), ...leaveRowsToLong(listRows('all'))]
-
-test.each(TESTED)('passes $name in $reach requests', async (client) => {
+test.each(IS_UPDATE ? CORRECT : sampleRows(16, CORRECT))('passes $name', async (client) => {
   if (!needsUpdate('simulate', client)) return
-  const failure = await findFalseFailure(client, SEEDS, client.reach)
-  if (IS_UPDATE && client.reach === 'numbered') storeResult('simulate', client.name, failure === null ? 'pass' : 'fail')
+  const failure = await findFalseFailure(client, SEEDS)
+  if (IS_UPDATE) storeResult('simulate', client.name, failure === null ? 'pass' : 'fail')
   expect(failure).toBeNull()
 })

@@ -1,4 +1,4 @@
-/** Checks that `requests: 'all'` injects faults into a call that comes after a month of routine. */
+/** Checks that `anyConditions` injects faults into a call that comes after a month of routine. */
 
 import * as fc from 'fast-check'
 import { anyConditions, simulate } from 'fourtwelve'
@@ -9,7 +9,7 @@ import { LATE_BUGS, Service, SERVICE_OPTIONS } from './clients/late-calls.js'
 import { FAULTS, MISSES_MAX, SEEDS } from './simulate-client.ts'
 
 const createProperty = (Client: typeof Service) =>
-  fc.asyncProperty(anyConditions({ faults: FAULTS, requests: 'all' }), (conditions) =>
+  fc.asyncProperty(anyConditions({ faults: FAULTS }), (conditions) =>
     simulate({ ...SERVICE_OPTIONS, ...conditions }, ({ url }) => new Client({ url }).run()),
   )
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { leaveRowsToLong, sampleRows } from '../kit/long-tests.ts'
 import { BUGS } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, readResults, storeResult } from './results.ts'
-import { findsBug, withEachReach } from './simulate-client.ts'
+import { findsBug } from './simulate-client.ts'
 
 /** These bugs take thousands of requests for each seed. */
 const SLOW_BUGS = [
@@ -18,15 +18,15 @@ const SLOW_BUGS = [
 if (IS_UPDATE) {
   test.each(BUGS)('measures the bug $name', async (bug) => {
     if (!needsUpdate('simulate', bug)) return
-    storeResult('simulate', bug.name, (await findsBug(bug, 'numbered')) ? 'fail' : 'pass')
+    storeResult('simulate', bug.name, (await findsBug(bug)) ? 'fail' : 'pass')
   })
 } else {
   const stored = readResults('simulate')
-  const found = withEachReach(BUGS).filter(({ name }) => stored[name] === 'fail')
+  const found = BUGS.filter(({ name }) => stored[name] === 'fail')
   const quick = found.filter(({ name }) => !SLOW_BUGS.includes(name))
   const slow = found.filter(({ name }) => SLOW_BUGS.includes(name))
 
-  test.each([...sampleRows(40, quick), ...leaveRowsToLong(slow)])('finds $name in $reach requests', async (bug) => {
-    expect(await findsBug(bug, bug.reach)).toBe(true)
+  test.each([...sampleRows(40, quick), ...leaveRowsToLong(slow)])('finds $name', async (bug) => {
+    expect(await findsBug(bug)).toBe(true)
   })
 }

@@ -1,9 +1,8 @@
-import { anyConditions, simulate, type SimulateOptions } from '@fourtwelve/test-cluster/fixture'
-import fc from 'fast-check'
+import { simulate, type SimulateOptions } from '@fourtwelve/test-cluster/fixture'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { createClient, given, readAsNewUser } from './simulated-client.ts'
 
 const post = (url: string, token: string, path: string, data: object): Promise<Response> =>
@@ -111,15 +110,6 @@ test('a service can be tested through its own port', async () => {
     app.close().closeAllConnections()
     expect(process.uptime() - uptime).toBeCloseTo(1.75, 1)
   })
-})
-
-test('a property warns once about requests that no fault reaches', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined)
-  onTestFinished(() => warn.mockRestore())
-  const drawn = fc.sample(anyConditions({ faults: ['crash'], requests: 1 }), { seed: 1, numRuns: 50 })
-  for (const conditions of drawn.filter(({ faults }) => faults.length === 0).slice(0, 2))
-    await simulate({ ...conditions, given }, ({ url }) => readAsNewUser(url, 9))
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("Pass requests: 'all' to anyConditions")]])
 })
 
 test.each([

@@ -84,7 +84,7 @@ test('an invalid kind or bound is an error', async () => {
 })
 
 test('a login after 1,500 renewals gets about as many faults as the first, and late renewals get some', () => {
-  const drawn = fc.sample(anyConditions({ faults: ['crash'], requests: 'all' }), { seed: 1, numRuns: 2_000 })
+  const drawn = fc.sample(anyConditions({ faults: ['crash'] }), { seed: 1, numRuns: 2_000 })
   const count = (kind: number, from: number, to: number): number =>
     drawn.filter(({ faults }) =>
       faults.some(({ request, requestKind }) => requestKind === kind && request >= from && request <= to),
@@ -100,7 +100,7 @@ test('a fault in a late request shrinks, and replays from JSON', async () => {
     expect((await get(cluster, 'secret/data/a')).status).toBe(404)
   }
   const run = (conditions: object) => simulate({ ...conditions, allow: ['failed-requests'] }, program)
-  const conditions = anyConditions({ lag: '0s..0s', outage: '0s..0s', faults: ['rate-limit'], requests: 'all' })
+  const conditions = anyConditions({ lag: '0s..0s', outage: '0s..0s', faults: ['rate-limit'] })
   const { counterexample } = await fc.check(fc.asyncProperty(conditions, run), { seed: 1 })
   const [replayed] = JSON.parse(JSON.stringify(counterexample))
   expect(replayed).toEqual({

@@ -13,7 +13,6 @@ import { createCommittedReaders } from './cluster/committed-data.ts'
 import { findAbandoned, findUnanswered, publishRequests } from './cluster/request-log.ts'
 import { createServers, type Servers } from './cluster/servers.ts'
 import { createCluster, type ClusterOfRun } from './cluster/simulated-cluster.ts'
-import { warnBeyondReach } from './conditions/reach.ts'
 import {
   createRunError,
   describeError,
@@ -34,7 +33,6 @@ import {
   isInRunningProgram,
   keepOutputOutside,
   runInScope,
-  runOutside,
   type Undo,
 } from './process/scope.ts'
 import { interceptSockets, waitForClosingSockets } from './process/sockets.ts'
@@ -118,7 +116,6 @@ async function runProgram<Result>(
     throwIfAborted('simulate', options.signal)
     const failure = judge(cluster, run, settings, failures[0] ?? (endless === null ? null : { problem: endless }))
     if (failure === null) {
-      runOutside(() => warnBeyondReach(options.faults, publishRequests(run.servers.log)))
       if (hasOverflowed()) warnOfOverflow(program, now())
       return await result
     }

@@ -8,7 +8,6 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { Bounds, Conditions } from './conditions.ts'
 import { draw, writeConditions } from './draw.ts'
-import { REACHES, type Reach } from './reach.ts'
 import { readBounds } from './read-bounds.ts'
 import { shrink, type Shrunk } from './shrink.ts'
 
@@ -21,12 +20,8 @@ import { shrink, type Shrunk } from './shrink.ts'
 export function anyConditions(bounds: Bounds = {}): FastCheck.Arbitrary<Conditions> {
   const space = readBounds(bounds)
   const fc = loadFastCheck()
-  const reach: Reach = { requests: space.requests, hasWarned: false }
-  const toValue = (shrunk: Shrunk): FastCheck.Value<Conditions> => {
-    const conditions = writeConditions(space, shrunk.drawn)
-    if (space.faults.length > 0 && !space.reachesAll) REACHES.set(conditions.faults, reach)
-    return new fc.Value(conditions, shrunk)
-  }
+  const toValue = (shrunk: Shrunk): FastCheck.Value<Conditions> =>
+    new fc.Value(writeConditions(space, shrunk.drawn), shrunk)
 
   function* listSimpler(context: unknown): Generator<FastCheck.Value<Conditions>> {
     if (context !== undefined) for (const shrunk of shrink(space, context as Shrunk)) yield toValue(shrunk)

@@ -84,7 +84,7 @@ export interface Bounds {
   /** The range of each standby's lag. Default: `0s..5s`. */
   readonly lag?: string
   /**
-   * Each run gets up to three faults of these kinds, or up to six with `requests: 'all'`. `kill` is another name for
+   * Each run gets up to six faults of these kinds, or up to three if `requests` is a number. `kill` is another name for
    * `crash`. Default: none.
    */
   readonly faults?: readonly (PlannedFaultName | 'kill')[]
@@ -93,8 +93,8 @@ export interface Bounds {
   /** The range of the time until the load balancer notices a crash. Default: `0s..2s`. */
   readonly healthCheck?: string
   /**
-   * How many of the program's first requests can trigger a fault, including retries. With `all`, the faults are spread
-   * over the kinds of requests, however long the program runs. Default: 10.
+   * With `all`, the faults are spread over the kinds of requests, however long the program runs. A number limits them
+   * to that many of the program's first requests, including retries. Default: `all`.
    */
   readonly requests?: number | 'all'
   /** The number of performance standbys in each cluster. Default: 2. */

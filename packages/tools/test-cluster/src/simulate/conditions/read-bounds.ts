@@ -41,7 +41,8 @@ export interface Space {
 
 const KEYS: readonly (keyof Bounds)[] = ['lag', 'faults', 'outage', 'healthCheck', 'requests', 'standbys', 'clusters']
 const DEFAULT_HEALTH_CHECK = '0s..2s'
-const DEFAULT_REQUESTS = 10
+/** With `requests: 'all'`, this many of the first requests also get faults by their number. */
+const EARLY_REQUESTS = 10
 export const REQUESTS_MAX = 1_000_000
 
 /** Validates the bounds and fills in the defaults. Throws an Error with one line for each invalid bound. */
@@ -63,8 +64,8 @@ export function readBounds(bounds: Bounds): Space {
   }
   const [lag, outage] = [readRange('lag'), readRange('outage')]
   const healthCheck = readRange('healthCheck', DEFAULT_HEALTH_CHECK)
-  const reachesAll = bounds.requests === 'all'
-  const requests = reachesAll ? DEFAULT_REQUESTS : readCount('requests', DEFAULT_REQUESTS, REQUESTS_MAX)
+  const reachesAll = (bounds.requests ?? 'all') === 'all'
+  const requests = reachesAll ? EARLY_REQUESTS : readCount('requests', EARLY_REQUESTS, REQUESTS_MAX)
   const standbys = readCount('standbys', 2, STANDBYS_MAX)
   const clusters = readCount('clusters', 1, SERVE_CLUSTERS_MAX)
   const faults = bounds.faults ?? []
