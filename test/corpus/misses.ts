@@ -28,7 +28,6 @@ export const MISSES: Readonly<Partial<Record<string, Reasons>>> = {
   'cache-hides-read': { grade: 'Only the first run sends the read. `grade` names it as untested.' },
   'cleans-up-on-a-standby': {
     grade: 'No trial of `grade` combines a lost response with a lagging standby.',
-    simulate: 'Few runs lose the response to that write, and then send the deletion to a standby that lacks it.',
   },
   'replaces-unread-password': NEVER_GIVES_UP,
   'deletes-unread-secret': NEVER_GIVES_UP,
