@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 
 const limits = { time: '10000d', requests: 1e9, timers: 1e9 }
@@ -34,6 +34,16 @@ describe('the signal of Vitest', () => {
       return cluster.requests()
     })
     expect(requests).toHaveLength(1)
+  })
+
+  let attempts = 0
+  test('can be replaced by a controller of the test, which also works with retry', { retry: 1 }, async () => {
+    const controller = new AbortController()
+    onTestFinished(() => controller.abort())
+    const { signal } = controller
+    if (attempts++ > 0) return expect(await simulate({ signal }, checkHealth)).toHaveProperty('initialized', true)
+    void simulate({ limits, signal }, pollForever).catch(String)
+    throw new Error('the first attempt fails while its simulation runs')
   })
 })
 

@@ -4,15 +4,14 @@
  * Invariant: simulated time stands still while the program has work to do, or is waiting for real I/O.
  */
 
-import { performance } from 'node:perf_hooks'
 import { formatDuration, micros, seconds } from '@fourtwelve/protocol'
 import type { Simulation } from '@fourtwelve/simulation'
 import { findUnanswered } from './cluster/request-log.ts'
 import type { Servers } from './cluster/servers.ts'
 import { describeRequest } from './describe-run.ts'
-import { waitInRealTime, type EventLoop } from './process/event-loop.ts'
+import { readRealTime, waitInRealTime, type EventLoop } from './process/event-loop.ts'
+import type { OwnServers } from './process/own-servers.ts'
 import type { RealIo } from './process/real-io.ts'
-import { abandonProgram, runOutside } from './process/scope.ts'
 import type { Sockets } from './process/sockets.ts'
 import type { Timers } from './process/timers.ts'
 import type { Settings } from './options/read-options.ts'
@@ -23,6 +22,7 @@ export interface Run {
   readonly sockets: Sockets
   readonly timers: Timers
   readonly io: RealIo
+  readonly ownServers: OwnServers
   readonly loop: EventLoop
   readonly limits: Settings['limits']
   readonly status: RunStatus
@@ -32,8 +32,11 @@ export interface RunStatus {
   /** Whether a timer has fired or a response has arrived, so that the simulation must pause and let the program run. */
   isAwake: boolean
   hasReturned: boolean
+  /** Whether the program has returned or thrown. */
+  hasSettled: boolean
   hasFailed: boolean
-  hasEnded: boolean
+  /** `ending` means that the result is decided, and that the program is being unwound. */
+  phase: 'running' | 'ending' | 'ended'
 }
 
 /**
@@ -53,15 +56,8 @@ const RESPONSE_WAIT_MAX = seconds(600)
 const BUSY_ROUNDS_MAX = 1_000
 /** The number of requests at the same simulated instant that shows that a program retries without waiting. */
 const INSTANT_REQUESTS = 100
-/**
- * The most times that the program's connections are closed at the end of a run. Once may not be enough, because a
- * client can reconnect.
- */
-const CLOSE_ROUNDS_MAX = 10
-/** The longest real time that the end of a run waits for I/O that a failed program has left pending. */
-const LAST_WAIT_MAX_MS = 1_000
-
-const readRealTime = (): number => runOutside(() => performance.now())
+/** A long wait is interrupted after this many events of the cluster, so that real timers can fire and abort the run. */
+const EVENTS_AT_ONCE_MAX = 5_000
 
 /**
  * Advances the simulation until the program returns, fails or is aborted, and then returns null. If the program is
@@ -99,23 +95,6 @@ export async function drive(run: Run, signal: AbortSignal | undefined): Promise<
   }
 }
 
-/**
- * Cleans up after a run: waits for pending I/O, closes the program's connections, and then releases its timers. In this
- * order, the errors from the closed connections are still caught, and any retry timers that they cause never become
- * real timers.
- */
-export async function endRun({ sockets, io, loop, timers, status }: Run): Promise<void> {
-  const end = readRealTime() + LAST_WAIT_MAX_MS
-  for (let round = 0; round < CLOSE_ROUNDS_MAX; round++) {
-    // Wait for pending I/O. Otherwise the program could resume later, and send its requests to the next run's cluster.
-    while (io.findOperation() !== null && readRealTime() < end) await waitInRealTime().then(() => loop.settle())
-    if (!sockets.closeAll()) break
-    await loop.settle()
-  }
-  timers.release()
-  if (!status.hasReturned && (!status.hasFailed || (io.findOperation() ?? io.findPeer()) !== null)) abandonProgram()
-}
-
 const explainEndless = (what: string, limit: string): string =>
   `the program does not end: ${what}. Limit its retries, or raise limits.${limit}.`
 
@@ -144,8 +123,8 @@ const explainRealWait = (real: string | null): string =>
   }`
 
 /**
- * Advances the simulation until a timer fires or a response arrives, and then returns null. If neither happens within
- * the time limits, returns a message that explains why the program does not end.
+ * Advances the simulation until a timer fires, a response arrives or EVENTS_AT_ONCE_MAX events have run, and then
+ * returns null. If a time limit comes first, returns a message that explains why the program does not end.
  */
 function advance({ simulation, servers, timers, limits, status }: Run): string | null {
   const due = timers.nextDue() ?? Infinity
@@ -155,8 +134,9 @@ function advance({ simulation, servers, timers, limits, status }: Run): string |
   if (request === undefined && due > limits.time) return tooLong
   const patience = request === undefined || due <= limits.time ? Infinity : request.sentAt + RESPONSE_WAIT_MAX
   status.isAwake = false
-  simulation.run(micros(Math.min(limits.time, patience)), () => status.isAwake)
-  if (status.isAwake) return null
+  let events = 0
+  simulation.run(micros(Math.min(limits.time, patience)), () => status.isAwake || ++events === EVENTS_AT_ONCE_MAX)
+  if (status.isAwake || events === EVENTS_AT_ONCE_MAX) return null
   if (request === undefined || patience > limits.time) return tooLong
   return `the program does not end: ${describeRequest(request)} gets no response. Give the client a timeout.`
 }

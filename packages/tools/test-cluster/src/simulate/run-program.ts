@@ -21,20 +21,16 @@ import {
   type ClusterEvent,
   type Failure,
 } from './describe-run.ts'
-import { drive, endRun, type Run, type RunStatus } from './drive.ts'
+import { drive, type Run, type RunStatus } from './drive.ts'
+import { endRun } from './end-run.ts'
 import type { Program, SimulatedCluster, SimulateOptions } from './options/options.ts'
 import { replaceClocks } from './process/clocks.ts'
 import { watchEventLoop } from './process/event-loop.ts'
 import { sleep, warnOfOverflow, watchOverflow } from './process/long-waits.ts'
+import { watchOwnServers } from './process/own-servers.ts'
 import { bypassProxies } from './process/proxies.ts'
 import { watchRealIo } from './process/real-io.ts'
-import {
-  catchUncaught,
-  isInRunningProgram,
-  keepOutputOutside,
-  runInScope,
-  type Undo,
-} from './process/scope.ts'
+import { catchUncaught, isInRunningProgram, keepOutputOutside, runInScope, type Undo } from './process/scope.ts'
 import { interceptSockets, waitForClosingSockets } from './process/sockets.ts'
 import { createTimers } from './process/timers.ts'
 import { isObject, readOptions, type Settings } from './options/read-options.ts'
@@ -67,7 +63,13 @@ async function runProgram<Result>(
   program: Program<Result>,
   onFailure: (history: readonly HistoryRecord[]) => void,
 ): Promise<Result> {
-  const status: RunStatus = { isAwake: false, hasReturned: false, hasFailed: false, hasEnded: false }
+  const status: RunStatus = {
+    isAwake: false,
+    hasReturned: false,
+    hasSettled: false,
+    hasFailed: false,
+    phase: 'running',
+  }
   const wake = (): void => void (status.isAwake = true)
   const failures: Failure[] = []
   const fail = (what: string, cause: unknown): void => {
@@ -90,23 +92,31 @@ async function runProgram<Result>(
   const { simulation } = cluster
   const { now, after } = simulation
   const random = simulation.random('program')
-  const io = watchRealIo(undo)
+  const ownServers = watchOwnServers(undo)
+  const io = watchRealIo(undo, ownServers)
   const timers = createTimers(undo, { now, after, onFire: wake, onError: (error) => fail('a timer threw', error) })
-  const sockets = interceptSockets(undo, { accept: servers.accept, onRealConnection: io.connect })
+  // Once the run is ending, a new connection gets no response, so that a client that retries at once comes to rest.
+  const { accept } = servers
+  const sockets = interceptSockets(undo, {
+    accept: (...given) => status.phase !== 'running' || accept(...given),
+    onRealConnection: io.connect,
+  })
   bypassProxies(undo)
   const loop = watchEventLoop(undo, timers, io)
   if (!timers.isConnected())
     throw new Error(
       'simulate: fake timers are installed, but simulate has its own clock: first call vi.useRealTimers(), jest.useRealTimers() or mock.timers.reset()',
     )
-  replaceClocks(undo, { now, random: () => random.unit() })
+  replaceClocks(undo, { now: timers.now, random: () => random.unit() })
   catchUncaught(undo, (what, error) => fail(`the program caused ${what}`, error))
   keepOutputOutside(undo)
   timers.takeOverFetchTimers()
   const hasOverflowed = watchOverflow(undo)
 
-  const run: Run = { simulation, servers, sockets, timers, io, loop, limits: settings.limits, status }
-  const result = new Promise<Result>((resolve) => resolve(program(exposeCluster(cluster, run))))
+  const run: Run = { simulation, servers, sockets, timers, io, ownServers, loop, limits: settings.limits, status }
+  const result = new Promise<Result>((resolve) =>
+    resolve(program(exposeCluster(cluster, run, options.signal))),
+  ).finally(() => (status.hasSettled = true))
   result.then(
     () => (status.hasReturned = true),
     (error: unknown) => fail('the program failed', error),
@@ -130,8 +140,7 @@ async function runProgram<Result>(
       endedAt: now(),
     })
   } finally {
-    status.hasEnded = true
-    await endRun(run)
+    await endRun(run, options.signal?.aborted === true)
   }
 }
 
@@ -139,28 +148,31 @@ async function runProgram<Result>(
 const isSkip = (error: unknown): boolean =>
   (Object(error) as { footprint?: unknown }).footprint === Symbol.for('fast-check/PreconditionFailure')
 
-/** Inside a program, these globals follow the simulated clock. */
-const PROGRAM_TIME = {
-  now: () => performance.now(),
-  sleep: (ms: number) => new Promise<void>((done) => setTimeout(done, ms)),
-}
-
 function exposeCluster(
   { url, addresses, control, simulation }: ClusterOfRun,
   { servers, status, timers }: Run,
+  signal: AbortSignal | undefined,
 ): SimulatedCluster {
-  const checkRunning = (): void => {
-    if (status.hasEnded) throw new Error('simulate: this run has ended: use its cluster only inside the program')
+  const requirePhase = (...phases: readonly RunStatus['phase'][]): void => {
+    if (phases.includes(status.phase)) return
+    throwIfAborted('simulate', signal)
+    throw new Error('simulate: this run has ended: use its cluster only inside the program')
   }
+  // While the run is ending, a wait rejects only when its timer fires. Otherwise, a loop that catches the error and
+  // waits again would block the thread forever.
+  const wait = async (start: () => Promise<void>): Promise<void> => {
+    requirePhase('running', 'ending')
+    await start()
+    requirePhase('running')
+  }
+  const state: typeof control.state = (done) => {
+    requirePhase('running', 'ending')
+    control.state(done)
+  }
+  // Inside a program, these globals follow the simulated clock.
   const { reset: _, ...methods } = testControl(
-    {
-      ...control,
-      state(done) {
-        checkRunning()
-        control.state(done)
-      },
-    },
-    PROGRAM_TIME,
+    { ...control, state },
+    { now: () => performance.now(), sleep: (ms) => wait(() => new Promise((done) => setTimeout(done, ms))) },
   )
   return {
     ...methods,
@@ -172,10 +184,7 @@ function exposeCluster(
     token: simulation.rootToken,
     addresses: Object.values(addresses),
     address: (node) => findAddress(addresses, node),
-    async sleep(duration) {
-      checkRunning()
-      await sleep(timers, duration)
-    },
+    sleep: (duration) => wait(() => sleep(timers, duration)),
     requests: () => publishRequests(servers.log),
     staleReads: () => publishRequests(servers.log).filter(({ stale }) => stale),
   }

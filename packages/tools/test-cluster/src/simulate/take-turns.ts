@@ -14,6 +14,7 @@ const calls = new Set<() => void>()
 let hasWarned = false
 
 export async function runInTurn<Result>(signal: AbortSignal | undefined, run: () => Promise<Result>): Promise<Result> {
+  throwIfAborted('simulate', signal)
   let start = (): void => undefined
   const turn = new Promise<void>((resolve) => (start = resolve))
   try {

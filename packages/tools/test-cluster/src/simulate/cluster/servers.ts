@@ -48,7 +48,7 @@ export interface Servers {
   readonly open: ReadonlySet<LoggedRequest>
   readonly listFaults: FaultPlacement['list']
   /** Hands a new connection to the server at `host`. Returns false if the host is unknown or its node is down. */
-  accept(host: string, socket: Duplex): boolean
+  accept(this: void, host: string, socket: Duplex): boolean
   observe(record: HistoryRecord): void
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { createHook } from 'node:async_hooks'
+import { performance } from 'node:perf_hooks'
 import { setImmediate, setTimeout } from 'node:timers'
 import type { RealIo } from './real-io.ts'
 import { isInProgram, runOutside, type Undo } from './scope.ts'
@@ -47,4 +48,5 @@ export function watchEventLoop(undo: Undo, timers: Timers, io: RealIo): EventLoo
   }
 }
 
+export const readRealTime = (): number => runOutside(() => performance.now())
 export const waitInRealTime = (): Promise<void> => new Promise((done) => runOutside(() => setTimeout(done, 1)))

@@ -21,19 +21,27 @@ const readHandle = (socket: Socket): Handle | undefined => {
 
 const hasUnread = (from: Handle, to: Handle): boolean => to.reading !== false && from.bytesWritten > to.bytesRead
 
-/**
- * Starts tracking the servers that the program starts. Returns a function that checks whether a client socket is
- * connected to one of them and has no bytes in transit.
- */
-export function watchOwnServers(undo: Undo): (client: Socket) => boolean {
+export interface OwnServers {
+  /** Returns whether a client socket is connected to one of these servers, and has no bytes in transit. */
+  isIdle(client: Socket): boolean
+  /** Closes the servers that still listen, and all connections that any of the servers has accepted. */
+  closeAll(): void
+}
+
+export function watchOwnServers(undo: Undo): OwnServers {
+  const servers = new Set<Server>()
+  const open = new Set<Socket>()
   const accepted = new Map<string, Socket>()
-  const accept = (socket: Socket): void => void accepted.set(`${socket.remotePort} ${socket.localPort}`, socket)
+  const accept = (socket: Socket): void => {
+    open.add(socket.once('close', () => open.delete(socket)))
+    accepted.set(`${socket.remotePort} ${socket.localPort}`, socket)
+  }
   intercept(undo, Server.prototype, 'listen', (server, _, proceed) => {
-    server.prependListener('connection', accept)
+    servers.add(server.prependListener('connection', accept))
     undo.push(() => server.off('connection', accept))
     return proceed()
   })
-  return (client) => {
+  const isIdle = (client: Socket): boolean => {
     const peer = client.connecting ? undefined : accepted.get(`${client.localPort} ${client.remotePort}`)
     const [near, far] = [readHandle(client), peer && readHandle(peer)]
     if (near === undefined || far === undefined) return false
@@ -41,5 +49,12 @@ export function watchOwnServers(undo: Undo): (client: Socket) => boolean {
     // in real time.
     const isStarting = near.bytesWritten === 0 && client.listenerCount('data') + client.listenerCount('readable') === 0
     return !isStarting && !hasUnread(near, far) && !hasUnread(far, near)
+  }
+  return {
+    isIdle,
+    closeAll() {
+      for (const server of servers) if (server.listening) server.close()
+      for (const socket of open) socket.destroy()
+    },
   }
 }

@@ -5,7 +5,7 @@
 import { ChildProcess } from 'node:child_process'
 import { webcrypto } from 'node:crypto'
 import { Socket } from 'node:net'
-import { watchOwnServers } from './own-servers.ts'
+import type { OwnServers } from './own-servers.ts'
 import { intercept, type Undo } from './scope.ts'
 
 export interface RealIo {
@@ -38,7 +38,7 @@ interface Resource {
 const FILE_OR_NAME = /^(?:FSREQ|FILEHANDLECLOSEREQ|GETADDRINFOREQ|GETNAMEINFOREQ|QUERYWRAP)/
 const CRYPTOGRAPHY = /(?<!^HTTPCLIENT)REQUEST$/
 
-export function watchRealIo(undo: Undo): RealIo {
+export function watchRealIo(undo: Undo, ownServers: OwnServers): RealIo {
   const operations = new Map<number, string>()
   const jobs = new Map<number, Resource>()
   const compressions = new Set<Resource>()
@@ -50,8 +50,7 @@ export function watchRealIo(undo: Undo): RealIo {
    */
   const used = new Map<Socket, number>()
   const addresses = new Set<string>()
-  const isIdleAndOwn = watchOwnServers(undo)
-  const isAwaited = (socket: Socket): boolean => isHeld(socket) && !isIdleAndOwn(socket)
+  const isAwaited = (socket: Socket): boolean => isHeld(socket) && !ownServers.isIdle(socket)
   let promised = 0
 
   intercept(undo, Socket.prototype, 'write', (socket, _, proceed) => {

@@ -4,7 +4,8 @@
  * Invariant: a global that is replaced for the program still behaves normally for other code, such as the test runner.
  */
 
-import { AsyncLocalStorage } from 'node:async_hooks'
+import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks'
+import { isPromise } from 'node:util/types'
 import { runInThisContext } from 'node:vm'
 
 /**
@@ -16,10 +17,33 @@ export type Undo = (() => void)[]
 const context = new AsyncLocalStorage<object | null>()
 let running: object | null = null
 let abandoned: WeakSet<object> | null = null
+/** Whether the current callback of the event loop is one that the running program has caused. */
+let isOwnTurn = false
 
-/** Keeps the current program out of all later runs. The program is unfinished, and real I/O may resume it. */
+/**
+ * Keeps the current program out of later runs, because it is unfinished and real I/O may resume it. Its code still
+ * joins a run whose own program resumes it, as a module's request loop must.
+ */
 export const abandonProgram = (): void => void (abandoned ??= new WeakSet()).add(running ?? {})
-export const isInAbandonedProgram = (): boolean => abandoned?.has(context.getStore() ?? {}) === true
+export const isInAbandonedProgram = (): boolean =>
+  !(running !== null && isOwnTurn) && abandoned?.has(context.getStore() ?? {}) === true
+
+/** Keeps `isOwnTurn` up to date. Promises, ticks and microtasks belong to the callback after which they run. */
+function watchTurns(undo: Undo): void {
+  const [own, inner] = [new WeakSet<object>(), new WeakSet<object>()]
+  const hook = createHook({
+    init(_, type, __, resource) {
+      if (type === 'TickObject' || type === 'Microtask') inner.add(resource)
+      else if (type !== 'PROMISE' && isInProgram()) own.add(resource)
+    },
+    before() {
+      const resource = executionAsyncResource()
+      if (!isPromise(resource) && !inner.has(resource)) isOwnTurn = own.has(resource)
+    },
+  }).enable()
+  undo.push(() => hook.disable())
+  isOwnTurn = true
+}
 
 /**
  * Returns whether the calling code belongs to a simulated program. During a run, work that an earlier run's program
@@ -37,6 +61,7 @@ export const runOutside = <T>(run: () => T): T => context.run(null, run)
 export async function runInScope<T>(body: (undo: Undo) => Promise<T>): Promise<T> {
   const undo: Undo = []
   running = {}
+  if (abandoned !== null) watchTurns(undo)
   try {
     return await context.run(running, body, undo)
   } finally {

@@ -32,6 +32,8 @@ export interface Sockets {
   isStarting(): boolean
   /** Closes all connections, and returns whether there were any. */
   closeAll(): boolean
+  /** Keeps the open connections from ever closing, so that no timeout resumes the code that waits for them. */
+  freezeAll(): void
 }
 
 interface Target {
@@ -96,6 +98,9 @@ export function interceptSockets(undo: Undo, { accept, onRealConnection }: Socke
       const hasAny = open.size > 0
       for (const socket of open) socket.destroy()
       return hasAny
+    },
+    freezeAll() {
+      for (const socket of open) socket.destroy = () => socket
     },
   }
 }

@@ -65,6 +65,10 @@ export interface Timers {
   isConnected(): boolean
   /** Returns the due time of the next timer that the program may be waiting for, or null if there is none. */
   nextDue(): Micros | null
+  /** Returns the time of the program's clocks, which `fireAwaited` moves ahead of the cluster's. */
+  now(this: void): Micros
+  /** Fires every timer that the program may be waiting for, without running the cluster, and returns their number. */
+  fireAwaited(): number
   fired(): number
   /** Describes each of the program's pending timers that would keep a real process from exiting. */
   listLeft(): readonly string[]
@@ -94,9 +98,12 @@ const FETCH_CALLBACKS = new WeakSet<object>()
 /** A timer is no longer parked once it is cleared, even if code outside the program has reused it since. */
 const isParked = (timeout: NodeTimeout): boolean => !timeout._destroyed && timeout._idleTimeout === PARKED_MS
 
-export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerOptions): Timers {
+export function createTimers(undo: Undo, options: TimerOptions): Timers {
+  const { after, onFire, onError } = options
   const pending = new Map<NodeTimeout, Timer>()
   let fired = 0
+  let skippedTo = 0
+  const now = (): Micros => micros(Math.max(options.now(), skippedTo))
 
   const schedule = (timeout: NodeTimeout, timer: Timer): void => {
     const due = micros(now() + timer.delay)
@@ -147,6 +154,10 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     for (const timeout of pending.keys()) if (!isParked(timeout)) pending.delete(timeout)
     return [...pending]
   }
+
+  /** Timers of up to 1 ms count even if they are unref'ed, because `fetch` waits for one before it reuses a connection. */
+  const listAwaited = (): ReturnType<typeof listPending> =>
+    listPending().filter(([timeout, { owner, delayMs }]) => owner === 'program' || delayMs <= 1 || timeout.hasRef())
 
   /** Fires the timer that all `fetch` requests share, so that it finds that they have ended and stops itself. */
   const fireFetchTimers = (): void => {
@@ -200,11 +211,19 @@ export function createTimers(undo: Undo, { now, after, onFire, onError }: TimerO
     },
     nextDue() {
       let next: Micros | null = null
-      // Timers of up to 1 ms count even if they are unref'ed, because `fetch` waits for such a timer before it reuses a
-      // connection.
-      for (const [timeout, { owner, delayMs, due }] of listPending())
-        if ((owner === 'program' || delayMs <= 1 || timeout.hasRef()) && due < (next ?? Infinity)) next = due
+      for (const [, { due }] of listAwaited()) if (due < (next ?? Infinity)) next = due
       return next
+    },
+    now,
+    fireAwaited() {
+      const awaited = listAwaited().toSorted(([, a], [, b]) => a.due - b.due)
+      for (const [timeout, timer] of awaited) {
+        // The callback of an earlier timer may have cleared this one.
+        if (!isParked(timeout)) continue
+        skippedTo = Math.max(skippedTo, timer.due)
+        fire(timeout, timer)
+      }
+      return awaited.length
     },
     listLeft: () =>
       listPending().flatMap(([timeout, timer]) =>
