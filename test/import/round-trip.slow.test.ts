@@ -101,7 +101,7 @@ test.each(['vault', 'openbao'] as const)('jobs on %s come back from the audit lo
   onTestFinished(() => cluster.stop())
   const file = saveFile('audit.log', '')
   const body = { type: 'file', options: { file_path: file } }
-  await sendUntilServed(cluster.url, cluster.token, { method: 'PUT', path: 'sys/audit/file', body })
+  await sendUntilServed(cluster.address('n0'), cluster.token, { method: 'PUT', path: 'sys/audit/file', body })
   // Only a node that has the device logs.
   for (const address of cluster.addresses)
     await expect

@@ -1,5 +1,5 @@
 // Install fourtwelve in this folder first: npm pack /path/to/clone && npm install ./fourtwelve-*.tgz
-// Run it with: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- mvn test
+// Run it with: npx fourtwelve exec --lag 1s --require-412 -- mvn test
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

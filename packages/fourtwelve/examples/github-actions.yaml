@@ -18,4 +18,4 @@ jobs:
       - run: npm install --global ./fourtwelve-*.tgz
       # Replace this with what your tests need.
       - run: pip install hvac pytest
-      - run: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest
+      - run: npx fourtwelve exec --lag 1s --require-412 -- pytest

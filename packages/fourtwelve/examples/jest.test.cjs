@@ -3,7 +3,7 @@ const { startCluster } = require('fourtwelve')
 /** @type {import('fourtwelve').TestCluster} */
 let cluster
 beforeAll(async () => {
-  cluster = await startCluster({ lag: '1s', balancer: 'worst-case' })
+  cluster = await startCluster({ lag: '1s' })
 }, 30_000)
 beforeEach(() => cluster.reset())
 afterAll(() => cluster.stop())

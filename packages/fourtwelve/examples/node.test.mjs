@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, beforeEach, test } from 'node:test'
 import { startCluster } from 'fourtwelve'
 
-const cluster = await startCluster({ lag: '1s', balancer: 'worst-case' })
+const cluster = await startCluster({ lag: '1s' })
 beforeEach(() => cluster.reset())
 after(() => cluster.stop())
 

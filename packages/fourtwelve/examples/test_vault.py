@@ -1,5 +1,5 @@
 """Needs hvac, pytest, and in this folder: npm pack /path/to/clone && npm install ./fourtwelve-*.tgz
-Run it with: npx fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest"""
+Run it with: npx fourtwelve exec --lag 1s --require-412 -- pytest"""
 
 import os
 import time

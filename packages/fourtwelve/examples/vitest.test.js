@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 /** @type {import('fourtwelve').TestCluster} */
 let cluster
 beforeAll(async () => {
-  cluster = await startCluster({ lag: '1s', balancer: 'worst-case' })
+  cluster = await startCluster({ lag: '1s' })
 }, 30_000)
 beforeEach(() => cluster.reset())
 afterAll(() => cluster.stop())

@@ -14,7 +14,7 @@ test('bench suggests comparing at the highest given lag', () => {
 })
 
 test.each([
-  ['--lag 5s', 'add --balancer worst-case, or'],
+  ['--lag 5s --balancer plain', 'add --balancer worst-case, or'],
   ['--balancer worst-case', 'add --lag 1s, or'],
 ])('exec %s suggests only the flag that is missing', (flags, hint) => {
   const program = [process.execPath, '-e', "fetch(process.env.VAULT_ADDR + '/v1/sys/seal-status')"]

@@ -69,7 +69,9 @@ describe.concurrent('probe', () => {
     const after = active.requests.slice(active.requests.findLastIndex(({ method }) => method === 'POST') + 1)
     expect([writes, after.filter(({ method }) => method !== 'DELETE').length <= 1]).toEqual([4, true])
     await eventually(async () =>
-      expect((await send(cluster.url, 'secret/metadata/canary?list=true', { token: cluster.token })).status).toBe(404),
+      expect(
+        (await send(cluster.address('n0'), 'secret/metadata/canary?list=true', { token: cluster.token })).status,
+      ).toBe(404),
     )
   })
 

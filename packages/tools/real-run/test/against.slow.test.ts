@@ -356,7 +356,7 @@ expect: { thresholds: { failed_jobs: [count==0] } }`
 // This test runs after the others, because their simulations can block this process for longer than the lag of 1 s.
 test('agrees with the simulation on a live cluster that has the lag of the file', async () => {
   await using cluster = await startCluster({ standbys: 1, lag: '1s' })
-  const addresses = `${cluster.address('n1')},${cluster.url}`
+  const addresses = `${cluster.address('n1')},${cluster.address('n0')}`
   const names = ['36-terraform-reads-back-too-early', '41-stop-a-leaked-batch-token']
   for (const name of names) {
     const { json, text } = await against(read(`scenarios/${name}.yaml`), [addresses, ...FAST, '--json'], {

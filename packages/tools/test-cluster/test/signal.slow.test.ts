@@ -1,7 +1,9 @@
 import { realTime } from '@fourtwelve/live/real-time'
-import { simulate, startCluster } from '@fourtwelve/test-cluster/fixture'
+import { simulate, startCluster, type TestCluster } from '@fourtwelve/test-cluster/fixture'
 import { getEventListeners, once } from 'node:events'
-import { readdirSync } from 'node:fs'
+import { readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { launchForTest } from '../../../../test/kit/programs.ts'
@@ -34,6 +36,52 @@ test('an abort before or during the start rejects, and leaves no temporary files
   await expect(starting).rejects.toHaveProperty('name', 'AbortError')
   await expect(startCluster({ signal: controller.signal })).rejects.toHaveProperty('name', 'AbortError')
   expect(readdirSync(folder)).toEqual([])
+})
+
+test.each<[string, (cluster: TestCluster) => Promise<unknown>]>([
+  ['restart', (cluster) => cluster.restart('n1')],
+  ['reset', (cluster) => cluster.reset()],
+  ['stepDown', (cluster) => cluster.stepDown()],
+])('an abort during %s rejects with an AbortError', async (_, call) => {
+  const controller = new AbortController()
+  await using cluster = await startCluster({ signal: controller.signal })
+  await cluster.kill('n1')
+  const pending = call(cluster)
+  // The call has reached the cluster when the state that was read after it has arrived.
+  await cluster.status()
+  controller.abort('enough')
+  await expect(pending).rejects.toMatchObject({ name: 'AbortError', cause: 'enough' })
+})
+
+/** The first test times out while its service listens, and the second needs the same port. */
+const SERVICE_TESTS = `
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { simulate } from 'fourtwelve'
+let port = 0
+const serve = (signal, rounds) =>
+  simulate({ signal, limits: { time: '10000d', requests: 1e9, timers: 1e9 } }, async ({ url, sleep }) => {
+    const service = createServer((_, reply) => fetch(url + '/v1/sys/health').then(() => reply.end(), () => reply.end()))
+    await once(service.listen(port, '127.0.0.1'), 'listening')
+    port = service.address().port
+    for (let round = 0; round < rounds; round++) await fetch('http://127.0.0.1:' + port).then(() => sleep('1s'))
+    service.close().closeAllConnections()
+  })
+test('warms up', { timeout: 600_000 }, ({ signal }) => serve(signal, 1))
+test('times out', { timeout: 500 }, ({ signal }) => serve(signal, Infinity))
+test('next', { timeout: 600_000 }, ({ signal }) => serve(signal, 1))
+`
+const ROOT = fileURLToPath(new URL('../../../../', import.meta.url))
+
+test.each([
+  ['node:test', ['--test-reporter=tap', 'service.test.mjs']],
+  ['vitest', ['node_modules/vitest/vitest.mjs', 'run', '--reporter=tap-flat', '--no-cache']],
+])('%s exits after a test with a service has timed out, and the next test gets the port', async (runner, words) => {
+  const cwd = createFolder('fourtwelve-signal-')
+  symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'), 'junction')
+  writeFileSync(join(cwd, 'service.test.mjs'), `import { test } from '${runner}'${SERVICE_TESTS}`)
+  const { out } = await launchForTest([process.execPath, ...words], { cwd }).ended
+  expect(out.match(/^(?:not )?ok \d/gm)).toEqual(['ok 1', 'not ok 2', 'ok 3'])
 })
 
 const NODE_TESTS = `

@@ -295,6 +295,12 @@ describe('the test fixture', () => {
 })
 
 describe('startCluster', () => {
+  test('with a lag, url leads to a standby that is behind, and the address of n0 does not', async () => {
+    await using lagging = await startCluster({ standbys: 1, lag: '1h', storage: 'memory' })
+    const token = await createToken(lagging.url, lagging.token)
+    expect([await tokenStatus(lagging.url, token), await tokenStatus(lagging.address('n0'), token)]).toEqual([412, 200])
+  })
+
   test('rejects invalid options', async () => {
     await expect(startCluster({ standbys: 99, lag: '5' })).rejects.toThrow(
       'startCluster: standbys: must be at most 15, not 99',

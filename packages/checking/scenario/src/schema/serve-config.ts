@@ -19,6 +19,8 @@ export interface ServeConfig {
   readonly topology: Topology
   readonly config: ServerConfig
   readonly lag: LagPlan
+  /** Whether `lag` comes from the user, and is not just the default. */
+  readonly isLagStated?: boolean
   readonly given: Given
 }
 
@@ -84,6 +86,7 @@ export function serveConfigSchema(context: SchemaContext, isForTests = false): z
         replication: { ...(server.dialect === 'openbao' ? {} : WITH_CANARY), ...server.replication },
       }),
       lag: lag ?? raftLag(context.topology),
+      isLagStated: lag !== undefined,
       given: data ?? NOTHING_GIVEN,
     }
   })

@@ -3,7 +3,7 @@
 import { planProtection } from '@fourtwelve/protection/plan'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
-import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
+import { chooseDefaultBalancer, WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
 import type { Command } from 'commander'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,15 +14,15 @@ import { planServe } from '../../cluster/plan.ts'
 
 const HELP = `
 Examples:
-  $ fourtwelve exec --lag 1s --balancer worst-case --require-412 -- pytest
-  $ fourtwelve exec --lag 1s --balancer worst-case -- go test ./...
+  $ fourtwelve exec --lag 1s --require-412 -- pytest
+  $ fourtwelve exec --lag 1s -- go test ./...
 
-Without --balancer, the command reaches only the active node, which never lags. Afterwards, exec prints how many requests arrived, how many got a 412, how many reads were stale, and how many got a 403 that the active node would not have returned. It also counts the other requests that reached a standby that was behind. If the command fails, exec lists the first requests.
+With a lag above 0, from --lag or the configuration, --balancer defaults to worst-case. With neither a lag nor --balancer, the command reaches only the active node. Afterwards, exec prints how many requests arrived, how many got a 412, how many reads were stale, and how many got a 403 that the active node would not have returned. It also counts the other requests that reached a standby that was behind. If the command fails, exec lists the first requests.
 
 A lagging standby can also refuse or ignore a write, which counts as a stale read. --balancer worst-case sends every write to the active node, so send writes to an address in FOURTWELVE_STANDBYS to test that.
 
 The command gets these environment variables:
-  VAULT_ADDR             the address of n0, the active node; with --balancer, the load balancer's address
+  VAULT_ADDR             the address of the load balancer if there is one, and otherwise of n0
   VAULT_TOKEN            the root token
   VAULT_CACERT           with --tls: the file with the CA certificate
   FOURTWELVE_ACTIVE      the address of n0, which is the active node until a failover
@@ -83,7 +83,9 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
           debugHeaders: true,
           history: true,
         }
-        const plan = await planServe(flags, io)
+        const asked = await planServe(flags, io)
+        const balancer = asked.listening.balancer ?? chooseDefaultBalancer(asked.served)
+        const plan = { ...asked, listening: { ...asked.listening, balancer } }
         const protection = planProtection({ setup, main: [words] }, allowRemoteState === true, io.env)
         prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
         const { runWithCluster } = await import('./run-with-cluster.ts')

@@ -4,6 +4,7 @@ import { protectFiles } from '@fourtwelve/protection'
 import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { dialectOf } from '@fourtwelve/protocol'
 import { createRequestTally } from '@fourtwelve/test-cluster'
+import { chooseDefaultBalancer } from '@fourtwelve/test-cluster/preflight'
 import { textWidth, wrapText } from '@fourtwelve/text'
 import { listClientVariables } from '../../cluster/client-variables.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
@@ -76,8 +77,8 @@ export function runWithCluster(
       await running.cluster.collectRecords()
       const counts = tally.count()
       const missingFlags = [
-        ...(plan.flags.lag === undefined ? ['--lag 1s'] : []),
-        ...(plan.flags.balancer === 'worst-case' ? [] : ['--balancer worst-case']),
+        ...(chooseDefaultBalancer(plan.served) === null ? ['--lag 1s'] : []),
+        ...((plan.flags.balancer ?? 'worst-case') === 'worst-case' ? [] : ['--balancer worst-case']),
       ]
       const width = textWidth(io.stderr)
       const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), tally.listUnchecked(), width)

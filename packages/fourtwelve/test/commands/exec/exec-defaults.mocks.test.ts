@@ -20,3 +20,15 @@ test.each([
     config: { election_timeout, switches: { failover } },
   })
 })
+
+test.each([
+  ['{}', ['--lag', '5s'], 'worst-case'],
+  ['{}', ['--set', 'lag=5s'], 'worst-case'],
+  ['lag: 5s', [], 'worst-case'],
+  ['lag: 5s', ['--balancer', 'plain'], 'plain'],
+  ['lag: 5s', ['--lag', '0s'], undefined],
+  ['{}', [], undefined],
+])('with %s and %j, the load balancer is %s', async (config, flags, mode) => {
+  await command(['exec', '--config', 'cluster.yaml', ...flags, '--', 'true'], { files: { 'cluster.yaml': config } })
+  expect(vi.mocked(runWithCluster).mock.lastCall?.[1].listening.balancer?.mode).toBe(mode)
+})

@@ -17,12 +17,12 @@ test('runs a command with the address and token of a cluster, and ends with its 
     '--lag',
     '1m',
     ...script(`
-      const { VAULT_ADDR, VAULT_TOKEN, FOURTWELVE_STANDBYS, FOURTWELVE_CONTROL, FOURTWELVE_READY_FILE } = process.env
+      const { VAULT_ADDR, VAULT_TOKEN, FOURTWELVE_ACTIVE, FOURTWELVE_STANDBYS, FOURTWELVE_CONTROL, FOURTWELVE_READY_FILE } = process.env
       const created = await fetch(VAULT_ADDR + '/v1/auth/token/create', {
         method: 'POST', headers: { 'X-Vault-Token': VAULT_TOKEN }, body: '{"policies":["default"]}',
       })
       const token = (await created.json()).auth.client_token
-      for (const address of [VAULT_ADDR, ...FOURTWELVE_STANDBYS.split(',')])
+      for (const address of [FOURTWELVE_ACTIVE, ...FOURTWELVE_STANDBYS.split(',')])
         console.log((await fetch(address + '/v1/auth/token/lookup-self', { headers: { 'X-Vault-Token': token } })).status)
       console.log((await fetch(FOURTWELVE_CONTROL + '/status')).status)
       console.log(FOURTWELVE_READY_FILE)
@@ -79,7 +79,7 @@ test('passes on neither the namespace of another Vault nor our compile cache', (
 
 const SEND = `const send = (address, path, body, token = process.env.VAULT_TOKEN) =>
   fetch(address + '/v1/' + path, { method: body ? 'POST' : 'GET', body: JSON.stringify(body), headers: { 'X-Vault-Token': token } })
-  const { VAULT_ADDR: active, FOURTWELVE_STANDBYS: standby, FOURTWELVE_CONTROL: control } = process.env;`
+  const { FOURTWELVE_ACTIVE: active, FOURTWELVE_STANDBYS: standby, FOURTWELVE_CONTROL: control } = process.env;`
 
 test('warns if lag affected no request, and fails for that with --require-412', () => {
   const read = script(`${SEND} await send(active, 'sys/mounts')`)
@@ -146,12 +146,12 @@ test('runs --setup on the active node, does not count it, and starts the command
   const read = script(`
     const { VAULT_ADDR, VAULT_TOKEN, STATUS } = process.env
     console.log(STATUS, (await fetch(VAULT_ADDR + '/v1/secret/data/app', { headers: { 'X-Vault-Token': VAULT_TOKEN } })).status)`)
-  const { code, out, err } = exec('--lag', '1s', '--balancer', 'worst-case', '--setup', setup, ...read)
+  const { code, out, err } = exec('--lag', '1s', '--setup', setup, ...read)
   expect([code, out, err]).toEqual([0, '200 200\n', expect.stringContaining('1 request, 0 got a 412, 0 stale reads')])
   expect(exec('--standbys', '0', '--setup', 'exit 3', ...read)).toMatchObject({ code: 4, out: '' })
 })
 
-const LAGGING = ['--standbys', '1', '--lag', '1m', '--balancer', 'worst-case']
+const LAGGING = ['--standbys', '1', '--lag', '1m']
 
 test('lists the stale read of a fixture that has the root token, and names two ways out', () => {
   const text = `${SEND}
