@@ -8,6 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { launchForTest } from '../../../../test/kit/programs.ts'
 import { send } from '../../../../test/kit/requests.ts'
+import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
 
 test('an abort stops a cluster, rejects its waits, and frees its data directory for the next cluster', async () => {
   const options = { standbys: 1, rootToken: 'root', dataDir: createFolder('fourtwelve-signal-') }
@@ -67,9 +68,9 @@ const serve = (signal, rounds) =>
     for (let round = 0; round < rounds; round++) await fetch('http://127.0.0.1:' + port).then(() => sleep('1s'))
     service.close().closeAllConnections()
   })
-test('warms up', { timeout: 600_000 }, ({ signal }) => serve(signal, 1))
+test('warms up', { timeout: ${WAIT_TIMEOUT_MS} }, ({ signal }) => serve(signal, 1))
 test('times out', { timeout: 500 }, ({ signal }) => serve(signal, Infinity))
-test('next', { timeout: 600_000 }, ({ signal }) => serve(signal, 1))
+test('next', { timeout: ${WAIT_TIMEOUT_MS} }, ({ signal }) => serve(signal, 1))
 `
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url))
 

@@ -155,7 +155,7 @@ export function createTimers(undo: Undo, options: TimerOptions): Timers {
     return [...pending]
   }
 
-  /** Timers of up to 1 ms count even if they are unref'ed, because `fetch` waits for one before it reuses a connection. */
+  /** An unref'ed timer of up to 1 ms counts too, because `fetch` waits for one before it reuses a connection. */
   const listAwaited = (): ReturnType<typeof listPending> =>
     listPending().filter(([timeout, { owner, delayMs }]) => owner === 'program' || delayMs <= 1 || timeout.hasRef())
 
