@@ -17,6 +17,17 @@ import { BIN } from '../start-process.ts'
 const BAO = process.env['BAO'] ?? 'bao'
 const MAIN =
   'variable "value" {}\nresource "terraform_data" "x" { input = var.value }\noutput "value" { value = var.value }\n'
+const VAULT_MAIN = `terraform {
+  required_providers {
+    vault = { source = "registry.terraform.io/hashicorp/vault" }
+  }
+}
+resource "vault_kv_secret_v2" "app" {
+  mount     = "secret"
+  name      = "app"
+  data_json = jsonencode({ color = "green" })
+}
+`
 const APPLY = 'apply -auto-approve -var'
 const READ = 'curl -sf --retry 2 -o /dev/null -H "X-Vault-Token: $VAULT_TOKEN" "$VAULT_ADDR/v1/sys/mounts"'
 const ONE_NODE = ['--standbys', '0']
@@ -91,16 +102,14 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
       .toBe('terraform_data.x\n')
   })
 
-  test('exec restores the state after a setup that fails, and keeps a copy without a setup', async (context) => {
-    const { shell, run, read, digest } = createProject(context, { 'main.tf': MAIN })
+  test('exec restores the state after a setup that fails, and without a setup', async (context) => {
+    const { shell, run, digest } = createProject(context, { 'main.tf': MAIN })
     await shell(`tofu ${APPLY} value=mine`)
-    const [before, mine] = [await digest(), read('terraform.tfstate')]
+    const before = await digest()
     const failed = await run(['exec', ...ONE_NODE, '--setup', `tofu ${APPLY} value=setup; exit 1`, '--', 'true'])
     context.expect([failed.code, await digest()]).toEqual([4, before])
-    const { err } = await run(['exec', ...ONE_NODE, '--', 'tofu', ...APPLY.split(' '), 'value=new'])
-    context.expect(await shell('tofu output -raw value')).toBe('new')
-    await shell(findPrintedCommands(err))
-    context.expect(read('terraform.tfstate')).toBe(mine)
+    const { code, err } = await run(['exec', ...ONE_NODE, '--', 'tofu', ...APPLY.split(' '), 'value=new'])
+    context.expect([code, err, await digest()]).toEqual([0, context.expect.stringContaining('restored your'), before])
   })
 
   test('a state survives a setup that calls Terraform by a path, from a script or from make', async (context) => {
@@ -165,7 +174,7 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     context.expect(await shell('tofu state list')).toContain('terraform_data.slow')
   })
 
-  test('a state in an HTTP backend changes only with the flag or by a script, which gets a warning', async (context) => {
+  test('a state in an HTTP backend changes only with the flag, whichever script makes the call', async (context) => {
     let stored = ''
     const address = await listen(context, async (request, response) => {
       if (request.method === 'POST') stored = await text(request)
@@ -173,21 +182,47 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     })
     const { shell, run } = createProject(context, {
       'main.tf': `${MAIN}terraform {\n  backend "http" { address = "${address}" }\n}\n`,
-      'setup.sh': 'echo started >&2',
+      Makefile: 'clean:\n\ttofu destroy -auto-approve -var value=x\nread:\n\ttofu init && tofu output\n',
     })
     await shell(`tofu init; tofu ${APPLY} value=mine`)
-    const apply = ['--', 'tofu', ...APPLY.split(' '), 'value=test']
+    const mine = stored
     for (const words of [
-      ['exec', ...apply],
-      ['grade', '--setup', `tofu ${APPLY} value=test`, '--', 'true'],
-    ])
-      context.expect(await run(words)).toEqual({ code: 4, err: context.expect.stringContaining('backend "http"') })
+      ['exec', ...ONE_NODE, '--', 'make', 'clean'],
+      ['exec', ...ONE_NODE, '--', 'make', '--ignore-errors', 'clean'],
+      ['exec', ...ONE_NODE, '--setup', 'make clean', '--', 'true'],
+      ['exec', ...ONE_NODE, '--', (await shell('command -v tofu')).trim(), ...APPLY.split(' '), 'value=test'],
+      [...BASELINE, '--', 'make', 'clean'],
+      [...BASELINE, '--', 'sh', '-c', `make clean; ${READ}`],
+      [...BASELINE, '--setup', 'make clean || true', '--', 'sh', '-c', READ],
+    ]) {
+      const { code, err } = await run(words)
+      context.expect([code, err, stored]).toEqual([4, context.expect.stringMatching(/backend\s+"http"/), mine])
+    }
+    context.expect((await run(['exec', ...ONE_NODE, '--', 'make', 'read'])).code).toBe(0)
+    context.expect((await run(['exec', ...ONE_NODE, '--allow-remote-state', '--', 'make', 'clean'])).code).toBe(0)
+    context.expect([mine, stored].map((state) => state.includes('terraform_data'))).toEqual([true, false])
+  })
+
+  test("a setup applies Vault's resources, and needs -target if the state has others", async (context) => {
+    const { shell, run, read } = createProject(context, { 'main.tf': VAULT_MAIN })
+    const installed = dirname(dirname(fs.realpathSync((await shell('command -v tofu')).trim())))
+    await shell(`tofu init -plugin-dir=${installed}/plugins`)
+    const readSecret = ['--', 'sh', '-c', READ.replace('sys/mounts', 'secret/data/app')]
+    for (const words of [['exec', ...ONE_NODE], BASELINE]) {
+      const { code, err } = await run([...words, '--setup', 'tofu apply -auto-approve', ...readSecret])
+      context.expect([code, await shell('ls')], err).toEqual([0, 'main.tf\n'])
+    }
+    // The database names Vault's provider, because no other provider is installed.
+    const provider = 'provider["registry.terraform.io/hashicorp/vault"]'
+    const resources = [{ mode: 'managed', type: 'aws_db_instance', name: 'main', provider, instances: [] }]
+    const mine = JSON.stringify({ version: 4, serial: 1, lineage: 'mine', resources })
+    await shell(`printf %s '${mine}' > terraform.tfstate`)
+    const runWith = (setup: string) => run(['exec', ...ONE_NODE, '--setup', setup, ...readSecret])
     context
-      .expect((await run(['exec', ...ONE_NODE, '--', 'sh', 'setup.sh'])).err)
-      .toMatch(/^fourtwelve: warning: .*"http".* started/)
-    context.expect(stored).toContain('mine')
-    await run(['exec', ...ONE_NODE, '--allow-remote-state', ...apply])
-    context.expect(stored).not.toContain('mine')
+      .expect(await runWith('tofu apply -auto-approve'))
+      .toEqual({ code: 4, err: context.expect.stringContaining('aws_db_instance.main') })
+    const { code, err } = await runWith('tofu apply -auto-approve -target=vault_kv_secret_v2.app')
+    context.expect([code, read('terraform.tfstate')], err).toEqual([0, mine])
   })
 })
 
@@ -269,6 +304,18 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     const { code } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program])
     context.expect([code, read('../home/.vault-token')]).toEqual([0, 'mine'])
     await shell('test -L ~/.vault-token; test ! -e ~/helper.log')
+  })
+
+  test("the user's token and headers reach no command, but its own login does", async (context) => {
+    const mine = 'hvs.TheUsersOwnTokenForTests'
+    const { run, read } = createProject(context, { '../home/.vault-token': mine })
+    const printTokens = 'echo "[$(vault print token)$("$BAO" print token)]" >> seen'
+    const program = `env > env; ${printTokens}; vault login root; ${printTokens}; ${READ.replace('$VAULT_TOKEN', 'root')}`
+    const variables = { VAULT_MFA: 'totp:my-code', VAULT_HEADERS: '{"Cookie":"my-cookie"}', TF_VAR_token: mine }
+    const { code } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program], variables)
+    context.expect([code, read('../home/.vault-token')]).toEqual([0, mine])
+    context.expect(read('seen')).toMatch(/^\[\]\n\[rootroot\]\n/)
+    context.expect(read('env')).not.toMatch(/my-code|my-cookie|TheUsersOwnToken/)
   })
 
   test.for([

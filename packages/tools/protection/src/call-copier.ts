@@ -35,22 +35,20 @@ export class CallCopier {
   }
 
   /**
-   * Makes the first copy of each path that is not protected yet, and returns those paths. `returned` has files that
-   * were missing at an earlier call. If copying fails, this method throws UserError and adds no path, so that the next
-   * call tries again.
+   * Makes the first copy of each path that is not protected yet, and returns those paths. If copying fails, this method
+   * throws UserError and adds no path, so that the next call tries again.
    */
-  addPaths(paths: readonly string[], returned: readonly string[], files: TrackedFiles): readonly string[] {
+  addPaths(paths: readonly string[], files: TrackedFiles): readonly string[] {
     const unreached = paths.filter((path) => !this.#reached.has(path))
-    const uncopied = returned.filter((path) => this.#reached.has(path) && !this.#aliases.has(path))
-    if (unreached.length === 0 && uncopied.length === 0) return []
+    if (unreached.length === 0) return []
     const known = new Set([...this.listPaths(), ...files.original.keys(), ...files.current.keys()])
     const targets = new Set([...known].map(resolveLinks))
     const unknown = [...new Set(unreached.flatMap(listWithBackups))].filter((path) => !known.has(path))
-    const added = [...uncopied, ...unknown.filter((path) => !targets.has(resolveLinks(path)))]
+    const added = unknown.filter((path) => !targets.has(resolveLinks(path)))
     files.track(added)
     for (const path of unreached) this.#reached.add(path)
     for (const path of unknown) if (!added.includes(path)) this.#aliases.add(path)
-    for (const path of added) if (files.original.has(path) && this.#isNew(dirname(path))) this.#temporary.add(path)
+    for (const path of added) if (files.original.has(path) && this.isNew(dirname(path))) this.#temporary.add(path)
     return added
   }
 
@@ -87,7 +85,7 @@ export class CallCopier {
   }
 
   /** Returns whether a directory is newer than this run. A file system without times of creation reports 0. */
-  #isNew(directory: string): boolean {
+  isNew(directory: string): boolean {
     const [created = 0, started = 0] = [directory, this.#copies.directory].map(
       (path) => statSync(path, { throwIfNoEntry: false })?.birthtimeMs,
     )

@@ -1,6 +1,6 @@
 /**
- * Remembers what wrapped calls of Terraform have left in the files that were first copied at a call. Such a late copy
- * may already be a test's fixture, so it must not be restored over the state that the test has put back afterwards.
+ * Remembers what wrapped calls of Terraform have left in the files that were first copied at a call. A test may have
+ * moved the user's state aside by then, and the state that it puts back afterwards must not be taken for Terraform's.
  */
 
 import { statSync } from 'node:fs'
@@ -22,71 +22,45 @@ export const identifyContent = (path: string, entry: Content): string =>
 export class CallResults {
   readonly #started = new Date()
   readonly #late = new Set<string>()
-  /** These files were written or moved during this run before their late copy, which may therefore be a fixture. */
-  readonly #doubtful = new Set<string>()
-  /** Maps each content that calls have left to its origin, which is what the file held before those calls. */
-  readonly #origins = new Map<string, Content>()
-  /** Holds the origins, by path, for each call that has not reported its end because it still runs or was killed. */
-  readonly #unfinished = new Set<ReadonlyMap<string, Content>>()
+  /** The ID of each content that calls have left. */
+  readonly #left = new Set<string>()
+  /** Holds the paths of each call that has not reported its end, because it still runs or was killed. */
+  readonly #unfinished = new Set<readonly string[]>()
 
-  /** Notes a copy that was made at a call. `isFromFile` is false if its content comes from another run's copies. */
-  addLateCopy(path: string, isFromFile: boolean): void {
+  /** Notes a copy that was made at a call. */
+  addLateCopy(path: string): void {
     this.#late.add(path).add(resolveLinks(path))
-    if (isFromFile && this.#wasTouched(path)) this.#doubtful.add(path)
   }
 
   hasLateCopy(path: string): boolean {
     return this.#late.has(path) || this.#late.has(resolveLinks(path))
   }
 
-  /** Returns the paths whose late copy may be a fixture, and forgets them. */
-  takeDoubtful(): readonly string[] {
-    const paths = [...this.#doubtful]
-    this.#doubtful.clear()
-    return paths
-  }
-
   /** Notes the start of a call. Returns a function that notes its end, and lists the paths that have changed. */
   watch(paths: readonly string[]): () => readonly string[] {
     const read = (): FileSnapshot => takeSnapshot(paths.flatMap(listWithBackups))
     const before = read()
-    const origins = new Map(
-      paths.flatMap(listWithBackups).map((path) => [resolveLinks(path), this.findOrigin(path, before.get(path))]),
-    )
-    this.#unfinished.add(origins)
+    const targets = paths.flatMap(listWithBackups).map(resolveLinks)
+    this.#unfinished.add(targets)
     return () => {
       const after = read()
       const changed = listChanges(before, after)
-      for (const path of changed)
-        this.#origins.set(identifyContent(path, after.get(path)), origins.get(resolveLinks(path)))
-      this.#unfinished.delete(origins)
+      for (const path of changed) this.#left.add(identifyContent(path, after.get(path)))
+      this.#unfinished.delete(targets)
       return changed
     }
-  }
-
-  /** Returns what a file held before the calls that led to its content, or that content if no call has left it. */
-  findOrigin(path: string, entry: Content): Content {
-    const id = identifyContent(path, entry)
-    if (this.#origins.has(id)) return this.#origins.get(id)
-    // An unfinished call may have written anything, except a file that is older than this run.
-    if (this.predatesRun(entry)) return entry
-    const target = resolveLinks(path)
-    const call = [...this.#unfinished].findLast((origins) => origins.has(target))
-    return call === undefined ? entry : call.get(target)
   }
 
   /** Returns whether a file with a late copy has content that no call has left in it. */
   isReplaced(path: string, entry: Content): boolean {
     if (typeof entry !== 'object' || entry.bytes.length === 0 || !this.hasLateCopy(path)) return false
-    return this.findOrigin(path, entry) === entry
+    if (this.#left.has(identifyContent(path, entry))) return false
+    // An unfinished call may have written anything, except a file that is older than this run.
+    return entry.modified < this.#started || ![...this.#unfinished].flat().includes(resolveLinks(path))
   }
 
-  predatesRun(entry: Content): boolean {
-    return typeof entry === 'object' && entry.modified < this.#started
-  }
-
-  /** Unlike the time of the last write, a file's `ctime` also shows that it was moved or copied with its times. */
-  #wasTouched(path: string): boolean {
+  /** Returns whether a file was written during this run. Its `ctime` also shows a move, or a copy with old times. */
+  wasTouched(path: string): boolean {
     return findKind(path) === 'file' && Math.floor(statSync(path).ctimeMs) > this.#started.getTime()
   }
 }

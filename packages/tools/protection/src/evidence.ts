@@ -64,7 +64,7 @@ export class Evidence {
     return (path, entry) =>
       isAssumed(path, entry) ||
       (isReported(path, entry) && !this.isReplaced(path, entry)) ||
-      (isPathHandedOver(path, entry) && (entry === undefined || this.isContentHandedOver(path, entry)))
+      (isPathHandedOver(path, entry) && (entry === undefined || this.#isContentHandedOver(path, entry)))
   }
 
   /**
@@ -72,11 +72,11 @@ export class Evidence {
    * calls have written, or that another run has handed over, does not count.
    */
   isReplaced(path: string, entry: SavedEntry | undefined): boolean {
-    return this.results.isReplaced(path, entry) && !this.isContentHandedOver(path, entry)
+    return this.results.isReplaced(path, entry) && !this.#isContentHandedOver(path, entry)
   }
 
   /** Returns whether an overlapping run left exactly this content in the file, and asked this run to undo that. */
-  isContentHandedOver(path: string, entry: SavedEntry | undefined): boolean {
+  #isContentHandedOver(path: string, entry: SavedEntry | undefined): boolean {
     const id = identifyContent(path, entry)
     return readHandOvers(this.#directory).some(({ contentId }) => contentId === id)
   }

@@ -1,15 +1,16 @@
 /** Adjusts the user's environment variables for a command that `exec` or `grade` runs. */
 
 import type { Environment } from './user-commands.ts'
-import { disableTokenHelpers } from './vault-files.ts'
+import { listOwnTokens, replaceTokenHelpers } from './vault-files.ts'
 
 const LOOPBACK_HOSTS = ['127.0.0.1', 'localhost']
 
-export const inheritEnvironment = (env: Environment): Environment => ({
-  ...env,
-  ...bypassProxies(env),
-  ...disableTokenHelpers(env),
-})
+/** The token helper for the command is written to `helperFolder`. */
+export function inheritEnvironment(env: Environment, helperFolder: string): Environment {
+  const tokens = listOwnTokens(env)
+  const withoutTokens = Object.entries(env).filter(([, value]) => !tokens.some((token) => value?.includes(token)))
+  return { ...Object.fromEntries(withoutTokens), ...bypassProxies(env), ...replaceTokenHelpers(env, helperFolder) }
+}
 
 /**
  * If the user has set a proxy variable, returns `no_proxy` and `NO_PROXY` with the loopback hosts added, so that

@@ -2,11 +2,10 @@
 
 import { count, joinWords, shellQuote, showControlCharacters, systemError, UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, isAbsolute, join, relative } from 'node:path'
 import { hasSameContent, readEntry, type FileSnapshot } from './file-snapshot.ts'
-import { showPath } from './plan-protection.ts'
 import { locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
-import { listOutsideResources } from './state-resources.ts'
+import { DIRECTORIES_MAX } from './state-files.ts'
 
 /** Prints a message. Paths and commands that the user may copy come separately, so that they are not wrapped. */
 export type Say = (message: string, ...verbatim: readonly string[]) => void
@@ -74,23 +73,8 @@ export function warnOfTemporaryState(written: readonly string[], original: FileS
   )
 }
 
-/**
- * Warns if the Terraform state has resources outside Vault, such as a database or a cloud resource. Restoring the state
- * file cannot undo changes to such resources.
- */
-export function warnOfOutsideResources(files: FileSnapshot, directories: readonly string[], say: Say): void {
-  for (const directory of directories) {
-    const selection = files.get(join(directory, '.terraform', 'environment'))
-    const workspace = typeof selection === 'object' ? selection.bytes.toString().trim() : 'default'
-    const folder = workspace === 'default' ? directory : join(directory, 'terraform.tfstate.d', workspace)
-    const path = join(folder, 'terraform.tfstate')
-    const resources = listOutsideResources(files.get(path))
-    if (resources.length === 0) continue
-    say(
-      `warning: ${showPath(path)} has ${count(resources.length, 'resource')} outside Vault, such as ${resources[0]}. Terraform can change such a resource for real, with values from the temporary cluster.`,
-    )
-  }
-}
+export const describeShallowSearch = (levels: number): string =>
+  `warning: there are more than ${DIRECTORIES_MAX.toLocaleString('en-US')} directories below this one, so Terraform state is protected only to a depth of ${levels}. Run the command in a subdirectory.`
 
 /**
  * Warns about files that an earlier fourtwelve process did not restore because it was killed. The files are not
@@ -107,6 +91,12 @@ export function reportKilledRun(directory: string, say: Say): void {
     `warning: an earlier run was killed before it restored ${nameFiles(changed)}, and this run will not do so. Copy what you need from ${ORIGINALS}/ in this directory, and then delete the directory:`,
     directory,
   )
+}
+
+/** Formats a path for a message: relative if it is inside the working directory, and unchanged otherwise. */
+export function showPath(path: string): string {
+  const below = relative(process.cwd(), path)
+  return below.startsWith('..') || isAbsolute(below) ? path : below || '.'
 }
 
 function nameFiles(paths: readonly string[]): string {

@@ -4,13 +4,15 @@
  * - A file is restored or deleted only with evidence that our commands wrote it, and only while it is not locked.
  * - A file is copied to the disk before any command starts, or else before the first wrapped call that can write it.
  * - A copy that was made at a call replaces only content that our calls of Terraform have left.
+ * - A wrapped call whose changes could not be undone does not run.
  * - No content is replaced without a copy and a message.
  */
 
-import { UserError } from '@fourtwelve/text'
+import { showControlCharacters, UserError, wrapText } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { CallCopier } from './call-copier.ts'
+import { CallGuard } from './call-guard.ts'
 import { Evidence } from './evidence.ts'
 import {
   hasSameContent,
@@ -24,18 +26,18 @@ import {
 import { inheritEnvironment } from './inherited-environment.ts'
 import {
   describeError,
+  describeShallowSearch,
   reportKilledRun,
   reportOutcome,
-  warnOfOutsideResources,
+  showPath,
   warnOfTemporaryState,
   type LeftFile,
   type Say,
 } from './messages.ts'
 import { listOtherRuns, type OtherRun } from './other-runs.ts'
-import { showPath, type ProtectionPlan } from './plan-protection.ts'
+import type { ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
 import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
-import { readPlannedBackend } from './saved-plan.ts'
 import { listWithBackups } from './state-files.ts'
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
@@ -46,24 +48,22 @@ import { listTokenFiles } from './vault-files.ts'
 import { listWritablePaths, listWrittenPaths, locateBackendRecord, predictWorkspaces } from './written-paths.ts'
 
 interface ProtectionOptions {
-  /**
-   * Whether the original Terraform state is restored at the end. It is false for `exec` without `--setup`, which leaves
-   * the new state in place.
-   */
-  readonly restoresState: boolean
   readonly env: Environment
   readonly say: Say
 }
 
+/** The width to which an error message is wrapped, so that it fits into 80 columns after the prefix `fourtwelve: `. */
+const MESSAGE_COLUMNS = 68
+
 /**
  * Saves copies of the token file and the local Terraform state, and returns the object that restores them. Throws
- * UserError if the files cannot be copied.
+ * UserError if the files cannot be copied, or if the text of the setup shows a harmful call that no wrapper would see.
  */
 export function protectFiles(plan: ProtectionPlan, options: ProtectionOptions): Protection {
   let copies: SavedCopies | undefined
   try {
     copies = new SavedCopies(options.env)
-    for (const warning of plan.warnings) options.say(warning)
+    if (plan.search.levels !== null) options.say(describeShallowSearch(plan.search.levels))
     for (const other of copies.listOtherDirectories())
       if (readPhase(other) === 'killed') reportKilledRun(other, options.say)
     return new Protection(plan, options, copies)
@@ -91,7 +91,9 @@ class Protection {
   readonly #replacer: Replacer
   readonly #copier: CallCopier
   readonly #wrappers: TerraformWrappers
-  readonly #said = new Set<string>()
+  readonly #guard: CallGuard
+  /** The error for the first call of Terraform that was refused. */
+  #refusal: UserError | undefined
   /** The content that every run of the main command starts from. */
   #afterSetup = new Map<string, SavedEntry>()
 
@@ -113,10 +115,13 @@ class Protection {
     })
     this.#files.track(listPaths())
     this.#replacer = new Replacer(this.#files.current, copies)
-    warnOfOutsideResources(this.#files.original, plan.changedDirectories, this.#sayOnce)
+    this.#guard = new CallGuard(plan.allowsRemoteState)
 
     this.#wrappers = new TerraformWrappers(join(directory, RUN_FILES.wrappers), (call) => this.#prepareCall(call))
-    this.env = { ...inheritEnvironment(env), ...this.#wrappers.activate(env['PATH']) }
+    this.env = {
+      ...inheritEnvironment(env, join(directory, RUN_FILES.tokenHelper)),
+      ...this.#wrappers.activate(env['PATH']),
+    }
     this.#expect(plan.parsedCalls.setup, {})
     this.tokenLog = join(directory, RUN_FILES.tokens)
     process.on('exit', this.end)
@@ -129,7 +134,8 @@ class Protection {
   endSetup(variables: Environment = {}): () => void {
     const { current, users, ours } = this.#files
     const isOurState = (path: string): boolean => ours.has(path) && !this.#tokenFiles.includes(path)
-    if (this.#options.restoresState) this.#examine()
+    this.throwIfRefused()
+    this.#examine()
     // The setup's state is copied now, because it may be the only record of resources outside Vault.
     const written = [...ours].filter(isOurState)
     this.#replacer.copy(written)
@@ -139,6 +145,7 @@ class Protection {
     const afterSetup = new Map(current)
     this.#afterSetup = afterSetup
     return () => {
+      this.throwIfRefused()
       const earlier = new Map(users)
       for (const path of this.#examine())
         if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
@@ -148,6 +155,11 @@ class Protection {
         throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
       this.#expect(this.#plan.parsedCalls.main, variables)
     }
+  }
+
+  /** Throws UserError if a wrapper has refused a call, because the script that made the call may have ignored that. */
+  throwIfRefused(): void {
+    if (this.#refusal !== undefined) throw this.#refusal
   }
 
   /** Restores the user's files, and prints what has happened to them. It also runs when the process exits. */
@@ -167,47 +179,68 @@ class Protection {
 
   #saveOriginals(paths: readonly string[], originals: FileSnapshot): void {
     const { directory } = this.#copies
-    const restorable = paths.filter((path) => this.#mayRestore(path))
     this.#copies.write(ORIGINALS, originals, originals.keys())
     appendPaths(directory, RUN_FILES.saved, [...originals.keys()])
-    appendPaths(directory, RUN_FILES.protected, restorable)
+    appendPaths(directory, RUN_FILES.protected, paths)
   }
 
   #expect(calls: readonly TerraformCall[], variables: Environment): void {
     const searchPath = this.wrapperVariables['PATH'] ?? variables['PATH'] ?? this.env['PATH'] ?? ''
-    this.#evidence.expect(calls, (call) => this.#wrappers.intercepts(call, searchPath))
+    const isIntercepted = (call: TerraformCall): boolean => this.#wrappers.intercepts(call, searchPath)
+    for (const call of predictWorkspaces(calls).filter((each) => !isIntercepted(each))) {
+      // A directory without Terraform files was probably parsed wrongly from a command such as `cd "$(pwd)/infra"`.
+      const guesses = readBackend(call.directory) === null ? this.#plan.search.configurations : []
+      for (const directory of [call.directory, ...guesses]) {
+        const objection = this.#guard.findObjection({ ...call, directory }, (path) => this.#files.users.get(path))
+        const doubt =
+          directory === call.directory ? '' : 'it bypasses the wrapper, and its directory is unknown. For example, '
+        if (objection !== null) throw createRefusal(call, `${doubt}${objection}`)
+      }
+    }
+    this.#evidence.expect(calls, isIntercepted)
   }
 
-  /** Copies what a call that waits in its wrapper can write. */
+  /** Decides whether a call that waits in its wrapper may run, and copies what it can write. */
   #prepareCall(reported: TerraformCall): Preparation {
     const [call = reported] = predictWorkspaces([reported])
     const written = listWrittenPaths(call)
     try {
-      this.#makeFirstCopies(listWritablePaths(call))
+      const objection = this.#guard.findObjection(call, readEntry)
+      if (objection !== null) throw new UserError(objection)
+      this.#makeFirstCopies(call, written)
       if (call.changesState) this.#copier.copyChanges(written)
-      const onEnd = this.#watchCall(call, written)
-      if (call.changesState) this.#warnOfChange(call)
+      const listeners = [this.#watchCall(call, written), this.#guard.watch(call, readEntry)].filter(
+        (each) => each !== null,
+      )
       this.#evidence.report(written)
-      return { onEnd }
+      return { onEnd: listeners.length === 0 ? null : () => listeners.forEach((listener) => listener()) }
     } catch (error) {
-      const reason = describeError(error)
-      // The wrapper prints the reason too, but a test or `grade` may hide its output.
-      this.#sayOnce(`error: Terraform is not allowed to change a state that has no copy: ${reason}`)
+      const failure = describeError(error)
       // A call that changes no state still runs.
-      if (!call.changesState) this.#evidence.report(written)
-      return { failure: reason }
+      if (call.changesState) this.#refusal ??= createRefusal(call, failure)
+      else this.#evidence.report(written)
+      return { failure }
     }
   }
 
-  #makeFirstCopies(paths: readonly string[]): void {
+  /** Throws UserError if the call would change a file whose first copy could be a test's fixture. */
+  #makeFirstCopies(call: TerraformCall, written: readonly string[]): void {
     const { results } = this.#evidence
     const { original, users, ours, current } = this.#files
-    // A state that a test had moved aside during the earlier calls has no first copy yet.
-    const returned = paths
-      .filter((path) => ![original, users, ours].some((files) => files.has(path)))
-      .filter((path) => this.#evidence.isReplaced(path, readEntry(path)))
-    for (const path of this.#copier.addPaths(paths, returned, this.#files)) {
-      results.addLateCopy(path, isSame(users.get(path), current.get(path)))
+    const known = new Set(this.#copier.listPaths().map(resolveLinks))
+    const isDoubtful = (path: string): boolean =>
+      ![original, users, ours].some((files) => files.has(path)) &&
+      (known.has(resolveLinks(path)) ? this.#evidence.isReplaced(path, readEntry(path)) : results.wasTouched(path)) &&
+      !this.#copier.isNew(dirname(path)) &&
+      !this.#listOtherRuns().some((run) => run.uses(path, readEntry(path)))
+    const doubtful = call.changesState ? written.find(isDoubtful) : undefined
+    if (doubtful !== undefined)
+      throw new UserError(
+        `${showPath(doubtful)} was written or moved during this run, before fourtwelve had a copy of it. Start fourtwelve in a directory above that file, or work in a new directory.`,
+      )
+    const paths = listWritablePaths(call).filter((path) => !isDoubtful(path))
+    for (const path of this.#copier.addPaths(paths, this.#files)) {
+      results.addLateCopy(path)
       setEntry(this.#afterSetup, path, current.get(path))
     }
   }
@@ -220,36 +253,21 @@ class Protection {
     const finish = results.watch(listWritablePaths(call))
     return () => {
       const changed = finish()
-      // An `init` that has changed the backend may have migrated states after a question.
+      // An `init` that has changed the backend may have emptied the states that the new backend already has.
       if (changed.includes(locateBackendRecord(call))) this.#evidence.report(changed)
     }
-  }
-
-  #warnOfChange(call: TerraformCall): void {
-    const directory = resolveLinks(call.directory)
-    const backend = readPlannedBackend(call) ?? readBackend(directory)
-    const warning = this.#plan.describeRemoteChange(directory, backend?.type ?? 'local')
-    if (warning !== null) this.#sayOnce(warning)
-    warnOfOutsideResources(this.#files.original, [directory], this.#sayOnce)
-  }
-
-  readonly #sayOnce = (message: string): void => {
-    if (!this.#said.has(message)) this.#options.say(message)
-    this.#said.add(message)
   }
 
   /**
    * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
    */
   #restore(): readonly LeftFile[] {
-    const { users, current, ours, swapped } = this.#files
+    const { users, current, ours } = this.#files
     const { directory } = this.#copies
     appendPaths(directory, RUN_FILES.ending, [])
     this.#copier.releaseTemporary(this.#files)
     this.#files.examine()
-    const changed = listChanges(users, current).filter((path) => ours.has(path))
-    const restorable = changed.filter((path) => this.#mayRestore(path))
-    const kept = changed.filter((path) => !this.#mayRestore(path) && users.has(path))
+    const restorable = listChanges(users, current).filter((path) => ours.has(path))
     const { handedOver, disputed } = this.#handOver(restorable)
     const failures = this.#replacer.replace(
       restorable.filter((path) => !handedOver.includes(path)),
@@ -260,12 +278,11 @@ class Protection {
       ...listChanges(this.#files.original, users).flatMap((path) =>
         this.#leave(path, this.#files.original, this.#files.explainKeptChange(path)),
       ),
-      ...kept.flatMap((path) => this.#leave(path, users, 'exec keeps the new state if there is no --setup')),
       ...disputed.flatMap((path) => this.#leave(path, users, 'another run of fourtwelve still uses it')),
       ...[...failures].flatMap(([path, reason]) => this.#leave(path, users, reason)),
     ]
     const undone = [...this.#replacer.replaced].filter(
-      (path) => ours.has(path) && !swapped.has(path) && isSame(users.get(path), current.get(path)),
+      (path) => ours.has(path) && isSame(users.get(path), current.get(path)),
     )
     const outcome = {
       restored: undone.filter((path) => users.has(path)),
@@ -318,11 +335,12 @@ class Protection {
     return updated
   }
 
-  #mayRestore(path: string): boolean {
-    return this.#options.restoresState || this.#tokenFiles.includes(path)
-  }
-
   #listOtherRuns(): readonly OtherRun[] {
     return listOtherRuns(this.#copies, this.#tokenFiles)
   }
+}
+
+function createRefusal({ words }: TerraformCall, reason: string): UserError {
+  const message = showControlCharacters(`Terraform's "${words[0]}" is refused: ${reason}`)
+  return new UserError(wrapText(message, MESSAGE_COLUMNS).join('\n'))
 }

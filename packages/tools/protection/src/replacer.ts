@@ -7,7 +7,7 @@ import { isSame, readEntry, restoreEntry, type FileSnapshot, type SavedEntry } f
 import { describeError } from './messages.ts'
 import type { SavedCopies } from './saved-copies.ts'
 import { isLocked, waitForLocks } from './state-locks.ts'
-import { listOutsideResources } from './state-resources.ts'
+import { isOutside, readState } from './state-resources.ts'
 import { setEntry } from './tracked-files.ts'
 
 export class Replacer {
@@ -69,6 +69,8 @@ export class Replacer {
     if (typeof entry !== 'object' || isSame(entry, this.#copied.get(path))) return
     this.#copies.write(`discarded-${this.#folders}`, this.#current, [path])
     this.#copied.set(path, entry)
-    this.outsideResource ??= listOutsideResources(entry)[0]
+    this.outsideResource ??= readState(entry)
+      .resources?.map(({ address }) => address)
+      .find(isOutside)
   }
 }

@@ -36,6 +36,7 @@ export const RUN_FILES = {
   calls: 'terraform-calls',
   tokens: 'token-digests',
   wrappers: 'wrappers',
+  tokenHelper: 'token-helper',
   format: 'format',
   lock: 'lock',
   ending: 'ending',

@@ -1,34 +1,55 @@
-/** Reads the backend from a file of `terraform plan -out`. Applying the plan uses that backend, not the current one. */
+/** Reads a file of `terraform plan -out`. Applying the plan uses its backend and its targets, not the current ones. */
 
-import { bytesField, readFields } from '@fourtwelve/protocol/protobuf'
+import { bytesField, numberField, readFields } from '@fourtwelve/protocol/protobuf'
 import { unpack } from 'msgpackr'
 import { readFileSync, statSync } from 'node:fs'
 import { inflateRawSync } from 'node:zlib'
 import { resolvePath } from './file-snapshot.ts'
+import { removeKeys } from './state-resources.ts'
 import { toBackend, type Backend } from './terraform-backend.ts'
 import { listOperands, type TerraformCall } from './terraform-calls.ts'
+import { findKind } from './user-commands.ts'
+
+interface SavedPlan {
+  readonly backend: Backend
+  /** The addresses, as the state has them, of the existing resources that the plan changes. */
+  readonly changed: readonly string[]
+}
 
 const PLAN_BYTES_MAX = 256 * 2 ** 20
-/** The numbers of the Protocol Buffers fields that lead from a plan to the type and the settings of its backend. */
-const FIELDS = { type: [13, 1], settings: [13, 2, 1] }
+/** The numbers of the Protocol Buffers fields that lead from a plan to its backend, and to its resources. */
+const FIELDS = { type: [13, 1], settings: [13, 2, 1], resource: 3 }
+const RESOURCE_FIELDS = { address: 13, addressBeforeMove: 14, change: 9, actionOfChange: 1 }
+/** The actions with lower numbers leave, create or read a resource. */
+const UPDATE_ACTION = 3
 /** The layout of the header that precedes each file in a ZIP archive. */
 const ZIP_HEADER = { signature: 'PK\x03\x04', nameLengthAt: 26, extraLengthAt: 28, bytes: 30 }
 
-/** Returns the backend of the plan that a call applies, or null if the call names no readable plan. */
-export function readPlannedBackend(call: TerraformCall): Backend | null {
+/** Returns the plan that a call applies, or null if the call names no existing file. */
+export function readSavedPlan(call: TerraformCall): SavedPlan | 'unreadable' | null {
   const [subcommand, name] = listOperands(call)
-  if (subcommand !== 'apply' || name === undefined) return null
+  const path = resolvePath(call.directory, name ?? '')
+  if (subcommand !== 'apply' || findKind(path) !== 'file') return null
   try {
-    const path = resolvePath(call.directory, name)
-    const file = statSync(path)
-    const plan = file.isFile() && file.size <= PLAN_BYTES_MAX ? unzip(readFileSync(path), 'tfplan') : null
-    if (plan === null) return null
+    const plan = statSync(path).size <= PLAN_BYTES_MAX ? unzip(readFileSync(path), 'tfplan') : null
+    const fields = plan && readFields(plan)
+    if (plan === null || fields === null) return 'unreadable'
     const type = Buffer.from(readNestedField(plan, FIELDS.type)).toString()
-    return toBackend(type, type === 'local' ? unpack(readNestedField(plan, FIELDS.settings)) : null, call.directory)
+    const settings = type === 'local' ? unpack(readNestedField(plan, FIELDS.settings)) : null
+    const changed = fields.flatMap((each) =>
+      each.field === FIELDS.resource && each.kind === 'bytes' ? listChangedAddress(each.value) : [],
+    )
+    return { backend: toBackend(type, settings, call.directory), changed }
   } catch {
-    // Terraform refuses a plan that is missing or damaged.
-    return null
+    return 'unreadable'
   }
+}
+
+function listChangedAddress(resource: Uint8Array): readonly string[] {
+  const { address, addressBeforeMove, change, actionOfChange } = RESOURCE_FIELDS
+  const read = (field: number): Buffer => Buffer.from(readNestedField(resource, [field]))
+  if (numberField(readFields(read(change)) ?? [], actionOfChange) < UPDATE_ACTION) return []
+  return [removeKeys(read(addressBeforeMove).toString() || read(address).toString())]
 }
 
 const readNestedField = (message: Uint8Array, fields: readonly number[]): Uint8Array =>

@@ -1,4 +1,4 @@
-/** Reads from a Terraform configuration where it keeps its state. */
+/** Reads from a Terraform configuration where it keeps its state, and other literal settings. */
 
 import { INPUT_BYTES_MAX, readTextFile } from '@fourtwelve/files'
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -37,7 +37,7 @@ const STRING_OR_COMMENT = /("(?:\\.|[^"\\\n])*")|<<-?(\w+)\r?\n[^]*?^\s*\2\b|\/\
  * files.
  */
 export function readBackend(directory: string): Backend | null {
-  const names = listNames(directory).filter((name) => CONFIGURATION_FILE.test(name))
+  const names = listConfigurationFiles(directory)
   if (names.length === 0) return null
   // Terraform reads override files last, in the order of their names, and the last backend wins.
   const ordered = names.toSorted().toSorted((a, b) => Number(OVERRIDE_FILE.test(a)) - Number(OVERRIDE_FILE.test(b)))
@@ -49,22 +49,39 @@ export function readBackend(directory: string): Backend | null {
   return { type, paths: type === 'local' ? paths.map((each) => makeAbsolute(directory, each)) : [] }
 }
 
+const listConfigurationFiles = (directory: string): readonly string[] =>
+  listNames(directory).filter((name) => CONFIGURATION_FILE.test(name))
+
+/** Lists the values of a setting in the blocks with this type and label. A string is returned without its quotes. */
+export function listSettings(directory: string, block: readonly string[], setting: string): readonly string[] {
+  const header = new RegExp(`^\\s*${block.join('\\s*"?')}"?\\s*\\{`, 'gm')
+  const assignment = new RegExp(`\\b${setting}\\s*=\\s*(?:"([^"]*)"|([^\\s}]+))`)
+  return listConfigurationFiles(directory).flatMap((name) => {
+    const text = readText(join(directory, name))
+    if (name.endsWith('.json'))
+      return block
+        .reduce((values, field) => values.flatMap((value) => listFields(value, field)), [tryJson(text) ?? null])
+        .flatMap((value) => listStrings(value, setting))
+    const code = removeComments(text)
+    return [...code.matchAll(header)].flatMap(({ index }) => {
+      const [, quoted, expression] = assignment.exec(cutBlock(code.slice(index))) ?? []
+      return quoted ?? expression ?? []
+    })
+  })
+}
+
 /** Lists the locations of a local backend. The locations that `terraform init` has recorded apply, and come first. */
 export const listBackendPaths = (directory: string, dataDirectory: string): readonly BackendPath[] => [
-  ...readInitializedPaths(directory, resolve(directory, dataDirectory)),
+  ...(readInitializedBackend(directory, dataDirectory)?.paths ?? []),
   ...(readBackend(directory)?.paths ?? []),
 ]
 
-/**
- * Returns the state paths of a local backend as `terraform init` has recorded them, including paths that were passed
- * with `-backend-config`.
- */
-function readInitializedPaths(directory: string, dataDirectory: string): readonly BackendPath[] {
-  const recorded = listFields(tryJson(readText(join(dataDirectory, 'terraform.tfstate'))), 'backend')
-  return recorded
-    .filter((backend) => listFields(backend, 'type').includes('local'))
-    .flatMap((backend) => listFields(backend, 'config').flatMap(listJsonPaths))
-    .map((each) => makeAbsolute(directory, each))
+/** Returns the backend that `terraform init` has recorded, with the paths of `-backend-config`, or null. */
+export function readInitializedBackend(directory: string, dataDirectory: string): Backend | null {
+  const [recorded] = listFields(tryJson(readText(resolve(directory, dataDirectory, 'terraform.tfstate'))), 'backend')
+  const [type] = listStrings(recorded, 'type')
+  if (!type) return null
+  return toBackend(type, type === 'local' ? (listFields(recorded, 'config')[0] ?? null) : null, directory)
 }
 
 const makeAbsolute = (directory: string, { setting, path }: BackendPath): BackendPath => ({
@@ -125,18 +142,19 @@ const findJsonBackends = (text: string): readonly Backend[] =>
   ])
 
 const listJsonPaths = (settings: JsonValue): readonly BackendPath[] =>
-  ['path', 'workspace_dir'].flatMap((setting) =>
-    listFields(settings, setting).flatMap((path) => (typeof path === 'string' ? [{ setting, path }] : [])),
-  )
+  ['path', 'workspace_dir'].flatMap((setting) => listStrings(settings, setting).map((path) => ({ setting, path })))
 
 /**
  * Returns the field `name` of an object as a list, because Terraform's JSON syntax allows an array of objects wherever
  * it allows one object.
  */
-function listFields(value: JsonValue | undefined, name: string): readonly JsonValue[] {
+export function listFields(value: JsonValue | undefined, name: string): readonly JsonValue[] {
   const field = value !== undefined && isJsonObject(value) ? value[name] : undefined
   return field === undefined ? [] : Array.isArray(field) ? field : [field]
 }
+
+export const listStrings = (value: JsonValue | undefined, name: string): readonly string[] =>
+  listFields(value, name).filter((field) => typeof field === 'string')
 
 export function readText(path: string): string {
   const read = findKind(path) === 'file' ? readTextFile(path, INPUT_BYTES_MAX, 'replace') : { text: '' }

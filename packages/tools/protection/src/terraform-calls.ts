@@ -1,12 +1,9 @@
 /** Recognizes a call of Terraform or OpenTofu, and whether it changes the state. */
 
 import { resolvePath } from './file-snapshot.ts'
-import { readBackendConfig, type BackendPath } from './terraform-backend.ts'
 import { keepsPath, nameProgram, type Environment, type ProgramCall } from './user-commands.ts'
 
 export interface TerraformCall {
-  /** The program and its subcommand, such as `tofu apply`. */
-  readonly name: string
   /** The directory that Terraform works in, taking `-chdir` into account. */
   readonly directory: string
   readonly changesState: boolean
@@ -36,11 +33,12 @@ export const STATE_CHANGES: readonly string[] = [
 const STATE_CHANGE = new RegExp(`^(?:${STATE_CHANGES.join('|').replaceAll('*', '.*')})`, 's')
 const STATE_FLAGS = ['state', 'state-out', 'backup', 'backup-out']
 /** Matches the flags of `apply` and `workspace` whose value is the next word. */
-const FLAG_BEFORE_VALUE = /^--?(?:state|state-out|backup|var|var-file|lock-timeout|parallelism|target|exclude|replace)$/
+const FLAG_BEFORE_VALUE =
+  /^--?(?:state|state-out|backup|var|var-file|lock-timeout|parallelism|(?:target|exclude)(?:-file)?|replace)$/
 const SUBCOMMAND =
   /^(?:init|validate|plan|apply|destroy|console|fmt|force-unlock|get|graph|import|output|providers|refresh|show|state|taint|test|untaint|version|workspace)$/
 
-export const isTerraform = (program: string): boolean => PROGRAM.test(nameProgram(program))
+const isTerraform = (program: string): boolean => PROGRAM.test(nameProgram(program))
 
 /**
  * Finds a call of Terraform or OpenTofu with a known subcommand, or returns null. The program may follow a wrapper, as
@@ -59,7 +57,6 @@ export function findTerraformCall({ words, directory, env, followsPath }: Progra
     const allWords = rest.slice(subcommandAt).toSpliced(hasAction ? 2 : 1, 0, ...extraWords)
     const asksForHelp = rest.some((each) => /^--?h(?:elp)?$/.test(each))
     return {
-      name: `${nameProgram(word)} ${subcommand}`,
       directory: resolvePath(directory, chdir?.slice('-chdir='.length) ?? ''),
       changesState: !asksForHelp && STATE_CHANGE.test(`${allWords.join(' ')} `),
       program: word,
@@ -94,12 +91,10 @@ export const listFlagValues = (words: readonly string[], flag: string): readonly
     return name === flag && value ? [value] : []
   })
 
+/** Returns whether the last occurrence of a Boolean flag turns it on. */
+export const hasFlag = (words: readonly string[], flag: string): boolean =>
+  /^[^=]+(?:=(?:1|t|true))?$/i.test(words.findLast((word) => /^--?([\w-]+)/.exec(word)?.[1] === flag) ?? '')
+
 /** Lists the files that flags such as `-state=FILE` tell Terraform to write. The last value of each flag applies. */
 export const listStateFlagFiles = (words: readonly string[], directory: string): readonly string[] =>
   STATE_FLAGS.flatMap((flag) => listFlagValues(words, flag).slice(-1)).map((path) => resolvePath(directory, path))
-
-/** Lists the locations that `-backend-config` sets. The last one applies, so it comes first. */
-export const listBackendFlagPaths = (words: readonly string[], directory: string): readonly BackendPath[] =>
-  listFlagValues(words, 'backend-config')
-    .flatMap((value) => readBackendConfig(value, directory))
-    .toReversed()

@@ -6,10 +6,10 @@ import { delimiter, isAbsolute, join, resolve } from 'node:path'
 import { listNames } from './file-snapshot.ts'
 import { readRunFile } from './saved-copies.ts'
 import type { TerraformCall } from './terraform-calls.ts'
-import { findKind, INHERITED_PATH, type Environment } from './user-commands.ts'
+import { findKind, INHERITED_PATH, isExecutable, type Environment } from './user-commands.ts'
 import { COPIED, ENDED, formatWrapper, parseReportedCalls, REPORT_END } from './wrapper-script.ts'
 
-/** Why the files of a call were not copied, or else the function to run after the call, if there is one. */
+/** Why a call must not change state, or else the function to run after the call, if there is one. */
 export type Preparation = { readonly failure: string } | { readonly onEnd: (() => void) | null }
 
 /** Copies the files that a call can write. */
@@ -135,12 +135,3 @@ const findProgram = (name: string, searchPath: string): string | undefined =>
     .split(delimiter)
     .map((directory) => resolve(directory, name))
     .find(isExecutable)
-
-function isExecutable(path: string): boolean {
-  try {
-    fs.accessSync(path, fs.constants.X_OK)
-    return findKind(path) === 'file'
-  } catch {
-    return false
-  }
-}

@@ -28,8 +28,6 @@ export class TrackedFiles {
   readonly ours: Set<string> = new Set()
   /** The paths that somebody else has changed while they held what our commands had written. */
   readonly mixed: Set<string> = new Set()
-  /** The paths whose first copy is not restored, because it seems to be a test's fixture. */
-  readonly swapped: Set<string> = new Set()
   readonly #sources: Sources
   /** The states that the user's Terraform had locked at the start of the interval, and may therefore have written. */
   #locked: ReadonlySet<string> = new Set()
@@ -87,7 +85,7 @@ export class TrackedFiles {
     // exiting.
     const candidates = paths.filter((path) => this.#locked.has(path) || !hasWritten(path, undefined))
     this.#locked = listLocked(candidates, runs)
-    return [...changedByOthers, ...this.#dropFixtures(runs)]
+    return changedByOthers
   }
 
   /** Returns why a file keeps content that counts as the user's, or null if our commands have not written the file. */
@@ -95,37 +93,10 @@ export class TrackedFiles {
     if (this.mixed.has(path)) return 'another process changed the file afterwards, so compare it with the copy'
     const { evidence } = this.#sources
     const entry = this.users.get(path)
-    if (this.swapped.has(path))
-      return "the earlier content may have been a fixture, so fourtwelve has removed only Terraform's writes"
     const isReplaced = evidence.isReplaced(path, entry) && evidence.readAll()(path, entry)
     return isReplaced
       ? 'the file was replaced after Terraform had run, so it may already be your own state again'
       : null
-  }
-
-  /**
-   * Decides what to restore where the first copy may be a test's fixture, and returns the paths where that is not the
-   * copy. Only the writes of Terraform are undone there, so a state that the test has put back or removed stays so.
-   */
-  #dropFixtures(runs: readonly OtherRun[]): readonly string[] {
-    const { evidence } = this.#sources
-    const { results } = evidence
-    const dropped: string[] = []
-    for (const path of results.takeDoubtful()) {
-      const entry = this.current.get(path)
-      if (!this.ours.has(path) || runs.some(({ uses }) => uses(path, entry))) continue
-      const origin = results.findOrigin(path, entry)
-      const isUnexplained = entry !== undefined && origin === entry
-      const copy = this.users.get(path)
-      if (isUnexplained || isSame(origin, copy) || evidence.isContentHandedOver(path, origin)) continue
-      // Keep a copy that is older than the run if the origin is missing or was written during the run, because the
-      // older content is more likely the user's.
-      if (results.predatesRun(copy) && !results.predatesRun(origin)) continue
-      this.swapped.add(path)
-      setEntry(this.users, path, origin)
-      dropped.push(path)
-    }
-    return dropped
   }
 
   /** If another run has written the path, takes the user's content from that run's copies, and returns true. */

@@ -1,7 +1,7 @@
 /** Reads the user's commands without running them, to find the programs and the paths that they name. */
 
 import { readTextFile } from '@fourtwelve/files'
-import { statSync } from 'node:fs'
+import { accessSync, constants, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parse } from 'shell-quote'
 
@@ -200,5 +200,14 @@ export function findKind(path: string): 'file' | 'directory' | null {
     return found?.isFile() === true ? 'file' : found?.isDirectory() === true ? 'directory' : null
   } catch {
     return null
+  }
+}
+
+export function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK)
+    return findKind(path) === 'file'
+  } catch {
+    return false
   }
 }

@@ -2,8 +2,8 @@
  * Defines the shell script that wraps `terraform` or `tofu`, and the format in which the script reports a call.
  *
  * Before a call that can write files, the script creates an empty file in `answers`, and writes the call to a file of
- * the same name in `requests`. It then waits for a line in the first file: `COPIED`, `REPORT_END`, or the reason of a
- * failure. After `REPORT_END`, it sends a second request when the program has ended, with `ENDED` in the name.
+ * the same name in `requests`. It then waits for a line in the first file: `COPIED`, `REPORT_END`, or the reason for a
+ * refusal. After `REPORT_END`, it sends a second request when the program has ended, with `ENDED` in the name.
  */
 
 import { shellQuote } from '@fourtwelve/text'
@@ -35,8 +35,6 @@ const VARIABLES = [
   'TF_CLI_ARGS',
   ...['apply', 'destroy', 'import', 'init', 'refresh', 'taint', 'untaint'].map((name) => `TF_CLI_ARGS_${name}`),
 ]
-/** `prepare_call` returns this status for an `init` that may run, but must not migrate a state. */
-const MUST_NOT_MIGRATE = 3
 /** `prepare_call` returns this status after the answer `REPORT_END`. */
 const MUST_REPORT_END = 4
 /** How long a signal to a group or a tree of processes may take to end the guard, which also polls at this interval. */
@@ -53,11 +51,11 @@ fourtwelve_run=exec
 (prepare_call "$@") </dev/null
 case $? in
   0) ;;
-  # A plain "init" migrates a state only after a question, and fails if it cannot ask.
-  ${MUST_NOT_MIGRATE}) export TF_INPUT=0 ;;
   ${MUST_REPORT_END}) fourtwelve_run=run_and_report ;;
   *) exit 1 ;;
 esac
+# A plain "init" migrates a state only after a question, and fails if it cannot ask.
+for fourtwelve_word in "$@" $TF_CLI_ARGS; do case $fourtwelve_word in -*) ;; init) export TF_INPUT=0; break ;; *) break ;; esac; done
 ${formatRunProgram(settings)}
 `
 
@@ -116,14 +114,9 @@ const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call()
     ${STATE_CHANGES.map((pattern) => pattern.replaceAll(' ', '\\ ')).join(' | ')})
       request_copies "$@" 2>/dev/null
       ${RETURN_IF_COPIED}
-      printf 'fourtwelve: "%s" was not run, because its state was not copied:\\n  %s\\n' "${name} $1" "$answer" >&2
+      printf 'fourtwelve: "%s" was not run:\\n  %s\\n' "${name} $1" "$answer" >&2
       return 1 ;;
-    'init '*)
-      request_copies "$@" 2>/dev/null
-      ${RETURN_IF_COPIED}
-      printf 'fourtwelve: "${name} init" runs without input, because its state was not copied:\\n  %s\\n' "$answer" >&2
-      return ${MUST_NOT_MIGRATE} ;;
-    'workspace select '*)
+    'init '* | 'workspace select '*)
       request_copies "$@" 2>/dev/null
       ${RETURN_IF_COPIED} ;;
   esac

@@ -2,16 +2,10 @@
 
 import { basename, dirname, join } from 'node:path'
 import { listNames, resolveLinks, resolvePath } from './file-snapshot.ts'
-import { readPlannedBackend } from './saved-plan.ts'
+import { readSavedPlan } from './saved-plan.ts'
 import { WORKSPACES } from './state-files.ts'
-import { listBackendPaths, readBackend, readText, type BackendPath } from './terraform-backend.ts'
-import {
-  listBackendFlagPaths,
-  listFlagValues,
-  listOperands,
-  listStateFlagFiles,
-  type TerraformCall,
-} from './terraform-calls.ts'
+import { listBackendPaths, readText, type BackendPath } from './terraform-backend.ts'
+import { listFlagValues, listOperands, listStateFlagFiles, type TerraformCall } from './terraform-calls.ts'
 import { findKind } from './user-commands.ts'
 
 /** Where a local backend keeps the state of the default workspace, and the directories of the other workspaces. */
@@ -52,8 +46,8 @@ export function listWrittenPaths(call: TerraformCall): readonly string[] {
 }
 
 /**
- * Lists what a call writes, and what it may write besides: any `init` can migrate states after a question, and a
- * concurrent call can select another workspace.
+ * Lists what a call writes, and what it may write besides: an `init` empties a state that its new backend already has,
+ * and a concurrent call can select another workspace.
  */
 export function listWritablePaths(call: TerraformCall): readonly string[] {
   const possible = [...listAllWorkspaces(call), locateSelection(call), join(call.directory, EMERGENCY_STATE)]
@@ -66,22 +60,15 @@ const resolveParent = (path: string): string => join(resolveLinks(dirname(path))
 function listStatePaths(call: TerraformCall): readonly string[] {
   const { words, directory, env } = call
   const [subcommand] = words
-  if (subcommand === 'init') return listAllWorkspaces(call)
   if (subcommand === 'workspace') return listWorkspacePaths(locateCurrent(call), findWorkspaceArgument(call))
   const named = listStateFlagFiles(words, directory)
   if (listFlagValues(words, 'state').length > 0) return named
   return [...named, ...listWorkspacePaths(locateCurrent(call), env['TF_WORKSPACE'] || DEFAULT_WORKSPACE)]
 }
 
-/** Lists the paths of every workspace. For `init`, that includes both ends of a migration. */
+/** Lists the paths of every workspace. For `init`, that includes those at the default location. */
 function listAllWorkspaces(call: TerraformCall): readonly string[] {
-  const { words, directory } = call
-  const locations = [locateCurrent(call)]
-  if (words[0] === 'init') {
-    const next = [...listBackendFlagPaths(words, directory), ...(readBackend(directory)?.paths ?? [])]
-    // A migration also empties the states at the default location.
-    locations.push(locate(next, directory), locate([], directory))
-  }
+  const locations = [locateCurrent(call), ...(call.words[0] === 'init' ? [locate([], call.directory)] : [])]
   const names = locations.flatMap(({ workspaces }) =>
     listNames(workspaces).filter((name) => findKind(join(workspaces, name)) === 'directory'),
   )
@@ -93,7 +80,9 @@ function listAllWorkspaces(call: TerraformCall): readonly string[] {
 
 function locateCurrent(call: TerraformCall): Location {
   const { directory } = call
-  return locate(readPlannedBackend(call)?.paths ?? listBackendPaths(directory, locateDataDirectory(call)), directory)
+  const plan = readSavedPlan(call)
+  const planned = plan === 'unreadable' ? undefined : plan?.backend.paths
+  return locate(planned ?? listBackendPaths(directory, locateDataDirectory(call)), directory)
 }
 
 function locate(configured: readonly BackendPath[], directory: string): Location {
@@ -110,7 +99,7 @@ const selectsWorkspace = ({ words: [subcommand, action] }: TerraformCall): boole
 
 const findWorkspaceArgument = (call: TerraformCall): string => listOperands(call)[2] ?? ''
 
-const locateDataDirectory = ({ directory, env }: TerraformCall): string =>
+export const locateDataDirectory = ({ directory, env }: TerraformCall): string =>
   resolvePath(directory, env['TF_DATA_DIR'] || '.terraform')
 
 /** Returns the file in which `init` records the backend. */

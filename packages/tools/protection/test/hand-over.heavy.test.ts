@@ -2,7 +2,6 @@
 
 import { appendFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
 import { checkInterleaving } from './interleaving.ts'
@@ -37,21 +36,6 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after a hand-over', () => {
     const steps = [write('second', file), NEXT_TRIAL, write('first', file), FIRST_ENDS]
     expect((await checkInterleaving([file], steps)).read(file)).toBe(`original ${file}`)
     expect((await checkInterleaving([file], [...steps, write('user', file)])).read(file)).toBe('user 4')
-  })
-
-  test('a state that the user wrote during the run is not taken for a fixture', async () => {
-    const project = createOutsideProject({})
-    const second = project.protect('make')
-    // File timestamps are coarse, so this pause ensures that the state's timestamp is after the start of the run.
-    await sleep(30)
-    project.write(OUTSIDE, 'user')
-    await project.apply(second, 'second')
-    const first = project.protect('make')
-    await project.apply(first, 'first')
-    first.end()
-    await project.apply(second, 'again')
-    second.end()
-    expect(project.read(OUTSIDE)).toBe('user')
   })
 
   test('in format 3, which names only the path, the state is restored', async () => {

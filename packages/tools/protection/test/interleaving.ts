@@ -54,13 +54,19 @@ export async function checkInterleaving(existing, steps) {
     }
   }
 
-  /** Writes a state through the wrapper, and checks that the user's content in it has a copy by then. */
-  async function apply({ env }, file, text) {
+  /**
+   * Writes a state through the wrapper, and checks that the user's content in it has a copy by then. Returns false if
+   * the call is refused, which needs a state that was not found at the start, and has been written since.
+   */
+  async function apply({ env }, file, text, wasWritten) {
     const before = read(file)
-    const { code } = await project.shell({ env: { ...env, TEXT: text, STATE: at(file) } }, COMMANDS[file])
-    expect([code, read(file)]).toEqual([0, text])
+    const { code, err } = await project.shell({ env: { ...env, TEXT: text, STATE: at(file) } }, COMMANDS[file])
+    const isRefused = wasWritten && file !== FILES[0] && err.includes('before fourtwelve had a copy')
+    expect([code, read(file)]).toEqual(isRefused ? [1, before] : [0, text])
+    if (isRefused) return false
     const copies = project.readCopies().map((copy) => copy.text)
     if (/^(?:user|original)/.test(before)) expect(copies).toContain(before)
+    return true
   }
 
   try {
@@ -74,12 +80,14 @@ export async function checkInterleaving(existing, steps) {
       if (!running.has(who)) watch(() => running.set(who, { protection: project.protect('make') }))
       const run = running.get(who)
       if (does === 'write') {
-        writtenByRuns.add(file)
+        const wasWritten = writtenByUser.has(file) || writtenByRuns.has(file)
         if (file === TOKEN_FILE) project.logIn(run.protection, text)
-        else await apply(run.protection, file, text)
+        else if (!(await apply(run.protection, file, text, wasWritten))) run.isRefused = true
+        if (!run.isRefused) writtenByRuns.add(file)
       }
       if (does === 'next-trial') watch(() => (run.reset ??= run.protection.endSetup())())
-      if (does === 'end') {
+      // A refusal ends a run of `grade`.
+      if (does === 'end' || run.isRefused) {
         watch(run.protection.end)
         running.delete(who)
       }

@@ -1,10 +1,11 @@
 /** The real OpenTofu writes states outside the working directory, in calls that only the wrapper sees. */
 
-import { rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import * as fs from 'node:fs'
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
+import { readSavedPlan } from '../dist/saved-plan.js'
 import { createProject } from './project.ts'
 
 const FILES = {
@@ -17,23 +18,62 @@ const DEV = 'tofu init -reconfigure -backend-config=dev.hcl'
 const PROD = 'tofu init -reconfigure -backend-config path=../prod.json'
 const LIST = 'cd ../real; find . -type f -exec cksum {} + -o -type l -print | sort'
 
-test.skipIf(lacks('tofu', 'version'))('a plain init migrates a state only if it has a copy', async () => {
-  const variables = { PATH: process.env['PATH'], CHECKPOINT_DISABLE: '1' }
-  const { env, shell, protect, read } = createProject(FILES, variables)
+test.skipIf(lacks('tofu', 'version'))('init migrates no state, even if its question is answered', async () => {
+  const { env, shell, protect, read } = createProject(FILES, { PATH: process.env['PATH'], CHECKPOINT_DISABLE: '1' })
   await shell({ env }, `cd ../real/infra; ${APPLY} -state=../dev.json; ${APPLY}; ${BACKEND}`)
   const mine = read('../real/dev.json')
   const before = await shell({ env }, LIST)
   const protection = protect('make')
-  const migrate = () => shell(protection, 'cd ../real/infra; echo yes | tofu init -input=true -backend-config=dev.hcl')
-  const obstacle = join(protection.tokenLog, '..', 'original')
-  writeFileSync(obstacle, '')
-  expect(await migrate()).toMatchObject({ code: 1, err: expect.stringContaining('state was not copied') })
-  expect(read('../real/dev.json')).toBe(mine)
-  rmSync(obstacle)
-  expect(await migrate()).toMatchObject({ code: 0 })
+  for (const call of [
+    'tofu init -input=true',
+    'TF_CLI_ARGS=init tofu',
+    'tofu -chdir=. init',
+    'tofu init -force-copy',
+  ]) {
+    const command = `cd ../real/infra; export TF_CLI_ARGS_init=-backend-config=dev.hcl; echo yes | ${call}`
+    const { code, err } = await shell(protection, command)
+    expect([code, err, read('../real/dev.json')]).toEqual([1, expect.stringMatching(/migrat/), mine])
+  }
   protection.end()
   expect(await shell({ env }, LIST)).toEqual(before)
 })
+
+test.skipIf(lacks('tofu', 'version'))(
+  'a saved plan is refused only if it changes a resource outside Vault',
+  async () => {
+    const main = `resource "terraform_data" "database" { input = uuid() }
+    resource "terraform_data" "role" { input = terraform_data.database.output }
+    resource "terraform_data" "policy" { input = uuid() }`
+    const variables = { PATH: process.env['PATH'], CHECKPOINT_DISABLE: '1' }
+    const { env, shell, protect, read, write, at } = createProject({ 'main.tf': main }, variables)
+    const plan = (name) => `tofu plan -target=terraform_data.${name} -out ${name}`
+    expect(await shell({ env }, `${APPLY}; ${plan('role')}; ${plan('policy')}`)).toMatchObject({ code: 0 })
+    const readChanges = (name) => readSavedPlan({ words: ['apply', name], directory: at('.') }).changed.toSorted()
+    // The plan for a target also changes what the target depends on.
+    expect(['role', 'policy'].map(readChanges)).toEqual([
+      ['terraform_data.database', 'terraform_data.role'],
+      ['terraform_data.policy'],
+    ])
+    // No provider for a real database is installed, so the type is replaced by another of the same length.
+    const archive = fs.readFileSync(at('role'))
+    const [start, end] = [archive.indexOf('tfplan') - 30, archive.indexOf('tfplan') + 'tfplan'.length]
+    const dataAt = end + archive.readUInt16LE(start + 28)
+    const rename = (text: string) => text.replaceAll('terraform_data.database', 'postgresql_sql.database')
+    const content = Buffer.from(rename(inflateRawSync(archive.subarray(dataAt)).toString('latin1')), 'latin1')
+    write('role', Buffer.concat([archive.subarray(0, dataAt), deflateRawSync(content)]))
+    const state = JSON.parse(read('terraform.tfstate'))
+    state.resources.push({ ...state.resources[0], type: 'postgresql_sql', name: 'database' })
+    write('terraform.tfstate', JSON.stringify(state))
+    const protection = protect('make')
+    const [refused, allowed] = [
+      await shell(protection, 'tofu apply role'),
+      await shell(protection, 'tofu apply policy'),
+    ]
+    protection.end()
+    expect([refused.code, refused.err]).toEqual([1, expect.stringContaining('could change postgresql_sql.database')])
+    expect(allowed).toMatchObject({ code: 0 })
+  },
+)
 
 describe.skipIf(lacks('tofu', 'version'))('all files are restored after', () => {
   test.each(
@@ -45,12 +85,6 @@ describe.skipIf(lacks('tofu', 'version'))('all files are restored after', () => 
         `${APPLY}; cp *.tfstate ../a; echo mine > ../b`,
         `${APPLY} -state-out=../a -backup=../b`,
       ],
-      [
-        'a migration of workspaces',
-        `${BACKEND}; ${DEV}; ${APPLY}; ${PROD}; ${APPLY}; tofu workspace new w; ${APPLY}`,
-        'tofu init -force-copy -backend-config=dev.hcl',
-      ],
-      ['a first migration', `${APPLY}; ${BACKEND}`, 'tofu init -force-copy -backend-config=dev.hcl'],
       [
         'two backends in turn',
         `${BACKEND}; ${DEV}; ${APPLY}; ${PROD}; ${APPLY}`,

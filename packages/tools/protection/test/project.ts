@@ -26,8 +26,10 @@ export function createProject(files: Record<string, string | Buffer>, variables:
   const said: string[] = []
   const say = (...lines) => said.push(lines.join('\n'))
   const plan = (setup, allows = false, main = setup) => planProtection({ setup, main: [main] }, allows, env, at('.'))
-  const protect = (setup = 'tofu apply', { restoresState = true, main = setup, allows = false } = {}) =>
-    protectFiles(plan(setup, allows, main), { restoresState, env, say })
+  const protect = (setup = 'tofu apply', { main = setup, allows = false } = {}) =>
+    protectFiles(plan(setup, allows, main), { env, say })
+  /** Starts and ends a run, in which only the text of the command is checked. */
+  const check = (command, allows = false) => protect(command, { allows }).end()
   const logIn = ({ tokenLog }, token: string) => {
     openTokenLog(tokenLog)({ path: 'auth/token/lookup-self', token, status: 200, responseBody: {} })
     write(TOKEN_FILE, token)
@@ -59,5 +61,5 @@ export function createProject(files: Record<string, string | Buffer>, variables:
         resolve({ code: error?.code ?? 0, out, err }),
       ),
     )
-  return { installTofu, shell, at, env, write, read, plan, protect, logIn, said, store, readCopies, listCopies }
+  return { installTofu, shell, at, env, write, read, check, protect, logIn, said, store, readCopies, listCopies }
 }

@@ -12,9 +12,10 @@ import { DIALECTS } from '@fourtwelve/protocol'
 import { createProject, TOKEN_FILE } from './project.ts'
 
 const S3 = 'terraform {\n  backend "s3" {}\n}\n'
-const state = (name: string) => `{"lineage":"x","resources": [{"name":"${name}"}]}`
+const REAL_TOKEN = 'hvs.TheUsersOwnTokenForTests'
+const state = (name: string) => `{"lineage":"x","resources": [{"type":"vault_mount","name":"${name}"}]}`
 
-describe('a remote state', () => {
+describe('a remote state, in a call that no wrapper sees', () => {
   test.each(
     [
       'tofu apply -auto-approve',
@@ -23,7 +24,7 @@ describe('a remote state', () => {
       '"$TF" state rm a.b > log 2>&1',
       'T=terraform; $T refresh',
       `sh -ec 'tofu workspace select -or-create b'`,
-      '(cd local && tofu apply); tofu init -migrate-state',
+      '(cd local && tofu apply); tofu untaint a.b',
       'cd local; DIR=; cd ${DIR:-..} && tofu apply',
       'pushd local > /dev/null; popd > /dev/null; tofu apply',
       'cd ..; if true; then cd -P work 2> /dev/null; tofu apply; fi',
@@ -31,11 +32,9 @@ describe('a remote state', () => {
       ['env', 'A=b', 'tofu', 'apply'],
     ].map((command) => [command]),
   )('refuses %j, except with the flag', (command) => {
-    const { plan } = createProject({ 'main.tf': S3, 'local/main.tf': '' }, { TF: '/opt/bin/tofu' })
-    expect(() => plan(command)).toThrow(
-      /this directory keeps its Terraform state in the backend "s3".*--allow-remote-state/s,
-    )
-    expect(plan(command, true).warnings).toEqual([])
+    const { check } = createProject({ 'main.tf': S3, 'local/main.tf': '' }, { TF: '/opt/bin/tofu' })
+    expect(() => check(command)).toThrow(/backend\s"s3".*--allow-remote-state/s)
+    expect(() => check(command, true)).not.toThrow()
   })
 
   test.each([
@@ -47,7 +46,7 @@ describe('a remote state', () => {
     'cd local && tofu apply',
     'cd local; DIR=; tofu -chdir=./${DIR-..} apply',
   ])('accepts %j', (command) => {
-    expect(createProject({ 'main.tf': S3, 'local/main.tf': '' }).plan(command).warnings).toEqual([])
+    expect(() => createProject({ 'main.tf': S3, 'local/main.tf': '' }).check(command)).not.toThrow()
   })
 
   test.each([
@@ -56,25 +55,20 @@ describe('a remote state', () => {
     [{ 'a.tf': Buffer.from(`# café\n${S3}`, 'latin1') }, 's3'],
     [{ 'a.tf.json': '{"terraform": [{"backend": {"gcs": {}}}]}' }, 'gcs'],
     [{ 'z.tf': 'terraform {\n backend "local" {}\n}', 'override.tf': S3 }, 's3'],
+    [{ 'a.tf': '', '.terraform/terraform.tfstate': '{"backend":{"type":"pg","config":{}}}' }, 'pg'],
     [{ 'z.tf': S3, 'a_override.tf': 'terraform {\n backend "local" {}\n}' }, null],
     [{ 'a.tf': 'terraform {\n  # backend "s3" {}\n  /* cloud {\n} */\n}\nresource "a" "b" {\n  cloud {}\n}' }, null],
     [{ 'a.tf': `locals {\n  text = <<-END\n${S3}  END\n}` }, null],
     [{ 'a.tf.json': '{"resource": {"a": {"b": {"backend": [{"group": "c"}]}}}}' }, null],
   ])('finds the backend of %j', (files, type) => {
-    const apply = () => createProject(files).plan('tofu apply')
+    const apply = () => createProject(files).check('tofu apply')
     if (type === null) expect(apply).not.toThrow()
-    else expect(apply).toThrow(`backend "${type}"`)
+    else expect(apply).toThrow(new RegExp(`backend\\s"${type}"`))
   })
 
-  test.each([
-    ['./setup.sh', { 'main.tf': S3 }, 'this directory'],
-    ['sh setup.sh', { 'setup.sh': 'tofu -chdir=infra apply', 'infra/main.tf': S3 }, 'infra'],
-    ['make apply', { Makefile: 'apply:\n\tcd infra && tofu apply', 'infra/main.tf': S3 }, 'infra'],
-    ['npm run up', { 'package.json': '{"scripts":{"up":"cd infra && tofu apply"}}', 'infra/main.tf': S3 }, 'infra'],
-    ['sh all.sh', { 'all.sh': 'for d in */; do tofu -chdir=$d apply; done', 'infra/main.tf': S3 }, 'infra'],
-    ['ci/run', { 'ci/run': 'cd "$(dirname "$0")/../infra"', 'infra/main.tf': S3 }, 'infra'],
-  ])('warns before the script of %j', (command, files, place) => {
-    expect(createProject(files).plan(command).warnings).toEqual([expect.stringContaining(`warning: ${place} keeps`)])
+  test('refuses a call by a path in a script', () => {
+    const { check } = createProject({ 'setup.sh': '/opt/bin/tofu -chdir=infra apply', 'infra/main.tf': S3 })
+    expect(() => check('sh setup.sh')).toThrow(/infra\skeeps/)
   })
 
   test.each([
@@ -82,7 +76,7 @@ describe('a remote state', () => {
     'env -C infra tofu apply',
     'for d in */; do tofu -chdir=$d apply; done',
   ])('refuses %j, whose directory it cannot tell', (command) =>
-    expect(() => createProject({ 'infra/main.tf': S3 }).plan(command)).toThrow(/^infra keeps/),
+    expect(() => createProject({ 'infra/main.tf': S3 }).check(command)).toThrow(/unknown.*infra\skeeps/s),
   )
 })
 
@@ -100,10 +94,7 @@ describe('local files', () => {
     ['tofu -chdir=../infra apply', '../infra/terraform.tfstate', {}],
     ['sh up.sh', '../infra/terraform.tfstate', { 'up.sh': 'cd ../infra; /bin/tofu apply', '../infra/a.tf': '' }],
     ['pushd ../infra > /dev/null && tofu apply', '../infra/terraform.tfstate', {}],
-    ['tofu init -force-copy -backend-config=a.hcl', '../my.json', { 'a.hcl': 'path = "../my.json"\r\n# path = "b"' }],
-    ['tofu init -force-copy -backend-config a.json', '../my.json', { 'a.json': '{"path": "../my.json"}' }],
     ['tofu apply -state ../my.json', '../my.json', {}],
-    ['tofu init -migrate-state -backend-config=path=../my.json', '../my.json', {}],
     ['tofu apply', '../my.json', { 'a.tf': 'terraform {\n backend "local" { path = "../my.json" }\n}' }],
     [
       'tofu apply',
@@ -123,6 +114,19 @@ describe('local files', () => {
       protection.end()
       expect(read(path)).toBe(before)
     }
+  })
+
+  test.each([
+    ['-backend-config=a.hcl', { 'a.hcl': 'path = "../my.json"\r\n# path = "b"' }],
+    ['-backend-config a.json', { 'a.json': '{"path": "../my.json"}' }],
+    ['-backend-config=path=../my.json', {}],
+  ])('the state that init selects with %s is restored', (flag, files) => {
+    const { protect, write, read } = createProject({ ...files, 'a.tf': '', '../my.json': 'mine' })
+    const protection = protect(`tofu init ${flag}; tofu apply`)
+    write('.terraform/terraform.tfstate', '{"backend":{"type":"local","config":{"path":"../my.json"}}}')
+    write('../my.json', 'new')
+    protection.end()
+    expect(read('../my.json')).toBe('mine')
   })
 
   test.each([
@@ -249,41 +253,10 @@ describe('local files', () => {
     ])
   })
 
-  test.each([
-    ['tofu apply', 1],
-    ['sh up.sh', 1],
-    ['tofu plan', 0],
-    ['pytest', 0],
-  ])('%j gets %i warnings about resources outside Vault', (command, warnings) => {
-    const resources = [
-      { mode: 'managed', type: 'vault_mount', name: 'kv' },
-      { mode: 'data', type: 'aws_region', name: 'here' },
-      { mode: 'managed', type: 'aws_db_instance', name: 'main' },
-    ]
-    const files = { 'a.tf': '', 'up.sh': 'tofu apply', 'terraform.tfstate': JSON.stringify({ resources }) }
-    const { protect, said } = createProject(files)
-    protect(command).end()
-    const warning = expect.stringContaining('has 1 resource outside Vault, such as aws_db_instance.main.')
-    expect(said).toEqual(Array(warnings).fill(warning))
-  })
-
   test('a command that changes nothing leaves no copy and no message', () => {
     const { protect, store, said } = createProject({ 'terraform.tfstate': state('mine'), '../home/.vault-token': 'a' })
     protect().end()
     expect([fs.readdirSync(store), said]).toEqual([['.gitignore'], []])
-  })
-
-  test('exec without a setup leaves the new state, and keeps the earlier one', () => {
-    const { protect, write, read, said, listCopies } = createProject({
-      'terraform.tfstate': state('mine'),
-      '../home/.vault-token': 'mine',
-    })
-    const protection = protect('tofu apply', { restoresState: false })
-    write('terraform.tfstate', state('new'))
-    protection.end()
-    expect(read('terraform.tfstate')).toBe(state('new'))
-    expect(listCopies()).toEqual([`original ${state('mine')}`])
-    expect(said).toEqual([expect.stringMatching(/no --setup.*\ncp /)])
   })
 
   test.each([[[0, 1]], [[1, 0]]])('runs that overlap and end in the order %j leave the original token', (order) => {
@@ -340,7 +313,7 @@ describe('local files', () => {
   test('a search from the home directory does not take the copies for state', () => {
     const { env, write, at, listCopies } = createProject({ 'terraform.tfstate': state('mine') })
     const plan = planProtection({ setup: 'tofu -chdir=work apply', main: [] }, false, env, at('..'))
-    const protection = protectFiles(plan, { restoresState: true, env, say: () => undefined })
+    const protection = protectFiles(plan, { env, say: () => undefined })
     write('terraform.tfstate', state('new'))
     protection.endSetup()()
     protection.end()
@@ -355,20 +328,31 @@ describe('the environment', () => {
     [{ HTTPS_PROXY: 'http://a', no_proxy: '*' }, '*'],
     [{ http_proxy: '' }, undefined],
   ])('with %j, no request to the cluster takes the proxy', (env, hosts) => {
-    const { no_proxy, NO_PROXY } = inheritEnvironment({ ...createProject({}).env, ...env })
+    const { no_proxy, NO_PROXY } = inheritEnvironment({ ...createProject({}).env, ...env }, '')
     expect([no_proxy, NO_PROXY]).toEqual([hosts, hosts])
   })
 
-  test("has none of Vault's own variables for a proxy", () => {
-    const names = ['VAULT_HTTP_PROXY', 'VAULT_PROXY_ADDR', 'BAO_HTTP_PROXY', 'BAO_PROXY_ADDR']
+  test('has no variable for the real server or its login', () => {
+    const settings = ['HTTP_PROXY', 'PROXY_ADDR', 'TOKEN', 'MFA', 'HEADERS', 'TLS_SERVER_NAME', 'CLIENT_KEY']
+    const names = settings.flatMap((name) => [`VAULT_${name}`, `BAO_${name}`])
     const mine = Object.fromEntries(names.map((name) => [name, 'http://proxy']))
     const env = { ...mine, ...listVaultVariables(DIALECTS.vault, 'http://127.0.0.1:1', null, null) }
     expect(Object.values(env).filter(Boolean)).toEqual(['http://127.0.0.1:1'])
   })
 
-  test('turns off a token helper, and leaves another file of that variable alone', () => {
+  test.each([
+    [{ VAULT_TOKEN: REAL_TOKEN }, {}],
+    [{ VAULT_TOKEN: 'root' }, { [TOKEN_FILE]: `${REAL_TOKEN}\n` }],
+  ])("has no copy of the user's token, given %j and %j", (variables, files) => {
+    const copies = { TF_VAR_token: REAL_TOKEN, CURL_FLAGS: `-H X-Vault-Token:${REAL_TOKEN}`, USER: 'root' }
+    const { env, at } = createProject(files, { ...variables, ...copies })
+    const inherited = inheritEnvironment(env, at('helper'))
+    expect(Object.keys(copies).filter((name) => name in inherited)).toEqual(['USER'])
+  })
+
+  test('turns off a token helper if ours cannot run, and leaves another file of that variable alone', () => {
     const { env, at } = createProject({ '../home/.bao': 'token_helper = "/bin/keychain"', 'app.yaml': 'role: app' })
-    expect(inheritEnvironment({ ...env, VAULT_CONFIG_PATH: at('app.yaml') })).toMatchObject({
+    expect(inheritEnvironment({ ...env, VAULT_CONFIG_PATH: at('app.yaml') }, at('a folder'))).toMatchObject({
       BAO_CONFIG_PATH: devNull,
       VAULT_CONFIG_PATH: at('app.yaml'),
     })

@@ -32,22 +32,14 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
 
   test.each([
     'mv $S keep; tofu apply a; mv keep $S',
-    'mv $S keep; echo fixture > $S; tofu apply a; mv keep $S',
-    'text=$(cat $S); echo fixture > $S; tofu apply a; printf $text > $S; tofu refresh',
-    'mv $S keep; tofu apply a; cp keep $S; tofu apply b',
     'tofu apply a; cp $S keep; tofu apply b; cp keep $S',
-    'mv $S keep; echo fixture > $S; tofu apply a; mv keep $S; tofu apply b',
-    'mv $S keep; cp -p old-fixture $S; tofu apply a; mv keep $S; tofu apply b; tofu apply c',
-    'touch $S; tofu apply a; mv $S keep; echo fixture > $S; tofu apply b; mv keep $S',
+    'tofu apply a; mv $S keep; echo fixture > $S; tofu apply b; mv keep $S',
     'tofu apply a; echo fixture > $S; tofu apply b',
     'tofu apply a; rm $S',
-    'mv $S keep; tofu apply a; mv keep $S; tofu apply b; rm $S',
-    'chmod 600 $S; tofu apply a; rm $S; tofu apply b',
-    'chmod 600 $S; tofu apply a; echo fixture > $S; tofu apply b',
-    'chmod 600 $S; tofu apply a; echo edit >> $S; tofu apply b',
+    'tofu apply a; rm $S; tofu apply b',
   ])("leaves the user's state after each run of %s", async (command) => {
-    const { protect, shell, read, at } = createWithTofu({ '../infra/old-fixture': 'fixture' })
-    for (const path of [OUTSIDE, '../infra/old-fixture']) fs.utimesSync(at(path), 1e9, 1e9)
+    const { protect, shell, read, at } = createWithTofu()
+    fs.utimesSync(at(OUTSIDE), 1e9, 1e9)
     const protection = protect('make')
     for (const finish of [protection.endSetup(), protection.end]) {
       expect(await shell(protection, `${ENTER}; ${command}`)).toMatchObject({
@@ -60,20 +52,17 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
   })
 
   test.each([
-    'echo fixture > $S; tofu apply a; rm $S',
-    'tofu init; echo fixture > $S; tofu apply a; rm $S',
-    'echo fixture > $S; tofu apply a; rm $S; tofu apply b',
-  ])('does not bring back the fixture of %s, but keeps its copy', async (command) => {
-    const { protect, shell, at, said, listCopies } = createWithTofu()
-    fs.rmSync(at(OUTSIDE))
+    'mv $S keep; echo fixture > $S; tofu apply a || mv keep $S',
+    'mv $S keep; cp -p old-fixture $S; tofu init; tofu apply a || mv keep $S',
+    'mv $S keep; tofu init; echo fixture > $S; tofu apply a || mv keep $S',
+    'mv $S keep; tofu apply a; mv keep $S; tofu apply b || true',
+  ])('refuses a state without a copy that may be a fixture: %s', async (command) => {
+    const { protect, shell, read, at } = createWithTofu({ '../infra/old-fixture': 'fixture' })
+    for (const path of [OUTSIDE, '../infra/old-fixture']) fs.utimesSync(at(path), 1e9, 1e9)
     const protection = protect('make')
-    for (const finish of [protection.endSetup(), protection.end]) {
-      await shell(protection, `${ENTER}; ${command}`)
-      finish()
-      expect(fs.existsSync(at(OUTSIDE))).toBe(false)
-    }
-    expect(listCopies()).toContain('original fixture\n')
-    expect(said.join('\n')).toMatch(/may have been a fixture.*cp /s)
+    const { err } = await shell(protection, `${ENTER}; ${command}`)
+    protection.end()
+    expect([err, read(OUTSIDE)]).toEqual([expect.stringContaining('before fourtwelve had a copy'), 'mine'])
   })
 
   test.each([
@@ -105,25 +94,20 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
   })
 
   test('refuses only calls that change state while the copy fails', async () => {
-    const { protect, shell, read, said } = createWithTofu()
+    const { protect, shell, read } = createWithTofu()
     const protection = protect('make')
     const obstacle = join(protection.tokenLog, '..', 'original')
     const call = (command) => shell(protection, `cd ../infra; ${command}`)
     fs.writeFileSync(obstacle, '')
-    for (const command of ['tofu apply a', 'tofu state rm a.b', 'TF_CLI_ARGS_init=-force-copy tofu init'])
+    for (const command of ['tofu apply a', 'tofu state rm a.b'])
       expect(await call(command)).toEqual({
         code: 1,
         out: '',
         err: expect.stringMatching(/was not run.*cannot be copied/s),
       })
-    for (const words of ['plan', 'state list', 'workspace select a', 'destroy -help', '-version', '"apply a"'])
+    for (const words of ['init', 'plan', 'state list', 'workspace select a', 'destroy -help', '-version', '"apply a"'])
       expect(await call(`tofu ${words}`)).toEqual({ code: 0, out: expect.stringMatching(/^ran /), err: '' })
-    expect(await call('tofu init')).toEqual({
-      code: 0,
-      out: 'ran init\n',
-      err: expect.stringContaining('without input'),
-    })
-    expect(said).toEqual([expect.stringMatching(/^error: .*cannot be copied/)])
+    expect(() => protection.throwIfRefused()).toThrow(/cannot\sbe\scopied/)
     fs.rmSync(obstacle)
     expect((await call('tofu apply a')).code).toBe(0)
     protection.end()
@@ -162,18 +146,6 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     write('terraform.tfstate', 'changed')
     protection.end()
     expect(read('terraform.tfstate')).toBe(isEvidence ? 'mine' : 'changed')
-  })
-
-  test.each([
-    ['make', false, [/infra keeps its Terraform state in the backend "s3". Your command is about to/]],
-    ['make -C ../infra', false, [/If your command runs Terraform there/]],
-    ['make', true, []],
-  ])('%s warns at most once of a remote state (allowed: %s), and the calls run', async (command, allows, warnings) => {
-    const { protect, shell, said } = createWithTofu({ '../infra/main.tf': 'terraform {\n backend "s3" {}\n}' })
-    const protection = protect(command, { allows })
-    const { out } = await shell(protection, 'cd ../infra; tofu refresh; tofu destroy')
-    expect([out, said]).toEqual(['ran refresh\nran destroy\n', warnings.map((each) => expect.stringMatching(each))])
-    protection.end()
   })
 
   test("brings back the user's removed directory, but not the command's temporary copy of it", async () => {

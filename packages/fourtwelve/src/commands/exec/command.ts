@@ -30,8 +30,8 @@ The command gets these environment variables:
   FOURTWELVE_CONTROL     the address of the control API: see fourtwelve ctl --help
   FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster
 
-VAULT_NAMESPACE, VAULT_AGENT_ADDR, VAULT_PROXY_ADDR and VAULT_HTTP_PROXY are removed, and so are the BAO_ equivalents of all these variables, because they point to another server.
-If the command logs in, your ~/.vault-token is restored afterwards. With --setup, so is local Terraform state that the commands change. Without --setup, the new state stays, and a copy of the earlier state is kept. See docs/guides/your-files.md.
+The variables for your real server and login are removed, such as VAULT_NAMESPACE, VAULT_MFA and VAULT_HEADERS.
+What your commands write to ~/.vault-token and to local Terraform state is undone afterwards. A call of Terraform that would change a remote state or an existing resource outside Vault is refused. See docs/guides/your-files.md.
 With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.

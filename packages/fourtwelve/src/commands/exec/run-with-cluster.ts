@@ -32,7 +32,6 @@ export function runWithCluster(
   const dialect = dialectOf(plan.served.config)
   const tally = createRequestTally(dialect)
   const files = protectFiles(protection, {
-    restoresState: setupCommand !== undefined,
     env: io.env,
     say: (...message) => say(io.stderr, ...message),
   })
@@ -67,6 +66,7 @@ export function runWithCluster(
             tally.forgetRequests()
           }
           code = await runCommand(words, { ...env, ...setup?.variables, ...files.wrapperVariables }, signal)
+          files.throwIfRefused()
         } finally {
           await setup?.stop()
         }

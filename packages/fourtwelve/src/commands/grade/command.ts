@@ -41,7 +41,7 @@ Create the command's users, roles and secrets with --setup, or under \`given\` i
     users: { ci: { password: pw, token_policies: [app] } }
     secrets: { secret/data/app: { color: blue } }
 
-What your commands write to ~/.vault-token and to local Terraform state is undone afterwards, and every run starts from the state that --setup left. See docs/guides/your-files.md.
+What your commands write to ~/.vault-token and to local Terraform state is undone afterwards, and every run starts from the state that --setup left. A call of Terraform that would change a remote state or an existing resource outside Vault is refused. See docs/guides/your-files.md.
 --markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output and --json are not redacted.
 
 Exit codes: 0 no trial fails, 1 a trial fails, 2 the client fails without faults, is not repeatable, sends no request in a run, or with --strict leaves out a request or a wait that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.

@@ -71,7 +71,6 @@ async function gradeOnCluster(
 ): Promise<Grades | null> {
   const interrupted = io.untilSignal()
   const files = protectFiles(protection, {
-    restoresState: true,
     env: io.env,
     say: (...message) => say(io.stderr, ...message),
   })
@@ -118,5 +117,6 @@ async function gradeOnCluster(
   ).finally(() => {
     progress.end()
     files.end()
+    files.throwIfRefused()
   })
 }

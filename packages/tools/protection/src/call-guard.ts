@@ -1,0 +1,101 @@
+/** Decides which calls of Terraform must not run, because restoring files could not undo what they change. */
+
+import type { SavedEntry } from './file-snapshot.ts'
+import { showPath } from './messages.ts'
+import { readSavedPlan } from './saved-plan.ts'
+import { isOutside, readState, removeKeys, type Resource } from './state-resources.ts'
+import { listSettings, readBackend, readInitializedBackend } from './terraform-backend.ts'
+import { hasFlag, listFlagValues, type TerraformCall } from './terraform-calls.ts'
+import { listWrittenPaths, locateDataDirectory } from './written-paths.ts'
+
+type ReadEntry = (path: string) => SavedEntry | undefined
+
+/** Stands for the resources of a state that cannot be read. */
+const UNREADABLE: Resource = { address: 'unreadable', dependencies: [] }
+/** Matches a URL that has no interpolation, and is not on the loopback interface. */
+const OTHER_SERVER = /^https?:\/\/(?!(?:localhost|127\.[\d.]+|\[::1\])(?:[:/]|$))[^$]+$/
+const MODULE = /(?:^|\.)module\.[^.]+$/
+const WORK_IN_COPY = 'a copy of the configuration without its state'
+
+export class CallGuard {
+  readonly #allowsRemoteState: boolean
+  /** The lineage and address of each resource that our own calls have created, and may therefore change. */
+  readonly #created = new Set<string>()
+
+  constructor(allowsRemoteState: boolean) {
+    this.#allowsRemoteState = allowsRemoteState
+  }
+
+  /** Returns why a call must not run and what to do instead, or null if it may run. */
+  findObjection(call: TerraformCall, read: ReadEntry): string | null {
+    if (!call.changesState) return null
+    const place = showPath(call.directory).replace(/^\.$/, 'this directory')
+    const plan = readSavedPlan(call)
+    if (plan === 'unreadable')
+      return 'its saved plan is encrypted, damaged or too large, so fourtwelve cannot see what it changes. Apply without a saved plan.'
+    const backends =
+      plan === null
+        ? [readBackend(call.directory), readInitializedBackend(call.directory, locateDataDirectory(call))]
+        : [plan.backend]
+    const remote = backends.find((backend) => backend !== null && backend.type !== 'local')
+    if (remote && !this.#allowsRemoteState)
+      return `${place} keeps its Terraform state in the backend "${remote.type}", which fourtwelve cannot restore. Work in a copy of the configuration without the backend block and without .terraform/, or pass --allow-remote-state if that state is only for tests.`
+    if (call.words[0] === 'init')
+      return `it would migrate the state of ${place} over another state. Use -reconfigure instead, or migrate before you start fourtwelve.`
+    if (!changesResources(call)) return null
+    const server = listSettings(call.directory, ['provider', 'vault'], 'address').find((url) => OTHER_SERVER.test(url))
+    if (server !== undefined)
+      return `a provider "vault" block in ${place} has the address ${server}, so the call would change that server. Remove the address, so that the provider reads VAULT_ADDR.`
+    const resources = this.#listResources(call, read)
+    const affected = plan?.changed ?? listAffected(call, resources)
+    const isAffected = (address: string): boolean =>
+      address === UNREADABLE.address ? affected.some(isOutside) : affected.includes(address)
+    const real = resources.find(
+      ({ id, address }) => isOutside(address) && !this.#created.has(id) && isAffected(address),
+    )
+    if (real === undefined) return null
+    if (real.address === UNREADABLE.address)
+      return `the state of ${place} is encrypted or unreadable, so it may have real resources outside Vault. Name the Vault resources with -target, or work in ${WORK_IN_COPY}.`
+    return `it could change ${real.address} in ${place}, a real resource outside Vault. Use -target to name only Vault resources that have no dependency on it or from it, or work in ${WORK_IN_COPY}.`
+  }
+
+  /** Returns the function that notes, after an allowed call, which resources the call has created. */
+  watch(call: TerraformCall, read: ReadEntry): (() => void) | null {
+    if (!changesResources(call)) return null
+    const before = new Set(this.#listResources(call, read).map(({ address }) => address))
+    return () => {
+      for (const { id, address } of this.#listResources(call, read)) if (!before.has(address)) this.#created.add(id)
+    }
+  }
+
+  /** Lists the resources in the call's states, and those that its `import` blocks would add. */
+  #listResources(call: TerraformCall, read: ReadEntry): readonly (Resource & { readonly id: string })[] {
+    const imported = listSettings(call.directory, ['import'], 'to').map(removeKeys)
+    return [
+      ...listWrittenPaths(call).flatMap((path) => {
+        const { lineage, resources } = readState(read(path))
+        return (resources ?? [UNREADABLE]).map((each) => ({ ...each, id: `${lineage} ${each.address}` }))
+      }),
+      ...imported.map((address) => ({ address, dependencies: [], id: address })),
+    ]
+  }
+}
+
+const changesResources = ({ words }: TerraformCall): boolean => words[0] === 'apply' || words[0] === 'destroy'
+
+/** With `-target`, an apply also changes what its targets depend on, and a destroy also removes their dependents. */
+function listAffected({ words }: TerraformCall, resources: readonly Resource[]): readonly string[] {
+  if (hasFlag(words, 'refresh-only')) return []
+  const targets = listFlagValues(words, 'target').map(removeKeys)
+  const isNarrowed = targets.length > 0 && !targets.some(isOutside) && listFlagValues(words, 'target-file').length === 0
+  const isTarget = (address: string): boolean =>
+    !isNarrowed ||
+    targets.some((target) =>
+      address === UNREADABLE.address ? MODULE.test(target) : `${address}.`.startsWith(`${target}.`),
+    )
+  const destroys = words[0] === 'destroy' || hasFlag(words, 'destroy')
+  return resources.flatMap(({ address, dependencies }) => {
+    if (destroys) return [address, ...dependencies].some(isTarget) ? [address] : []
+    return isTarget(address) ? [address, ...dependencies] : []
+  })
+}

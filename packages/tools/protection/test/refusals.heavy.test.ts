@@ -1,0 +1,88 @@
+/** Which calls the wrapper refuses. The stand-in for OpenTofu contacts nothing. */
+
+import { describe, expect, test } from 'vitest'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
+import { createProject } from './project.ts'
+
+const resource = (type: string, name: string, dependencies: string[] = [], more = {}) => ({
+  mode: 'managed',
+  type,
+  name,
+  instances: [{ dependencies }],
+  ...more,
+})
+const formatState = (...resources: object[]) => JSON.stringify({ lineage: 'mine', resources })
+const DATABASE = resource('aws_db_instance', 'main', ['vault_kv_secret_v2.password'])
+const MIXED = {
+  'terraform.tfstate': formatState(
+    DATABASE,
+    resource('vault_kv_secret_v2', 'password'),
+    resource('vault_database_secret_backend_connection', 'db', ['aws_db_instance.main']),
+    resource('vault_mount', 'kv', [], { module: 'module.vault["a.b"]' }),
+    resource('aws_iam_user', 'ci', [], { module: 'module.vault2' }),
+  ),
+}
+const HARMLESS = formatState(resource('random_id', 'a'), resource('aws_region', 'here', [], { mode: 'data' }))
+const ENCRYPTED = { 'terraform.tfstate': '{"lineage":"mine","encrypted_data":"AAAA"}' }
+const S3 = { 'main.tf': 'terraform {\n backend "s3" {}\n}' }
+const withAddress = (address: string) => ({ 'main.tf': `provider "vault" {\n address = ${address}\n}` })
+
+/** Runs a script that fourtwelve cannot read, and returns the wrapper's message. */
+async function runScript(files: Record<string, string>, script: string, allows = false) {
+  const { installTofu, protect, shell } = createProject({ 'main.tf': '', ...files })
+  installTofu('[ -z "$NEXT" ] || cp "$NEXT" terraform.tfstate; echo ran')
+  const protection = protect('make', { allows })
+  const result = await shell(protection, script)
+  protection.end()
+  return result
+}
+
+describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
+  test.each([
+    ['tofu destroy', S3, 'backend "s3"'],
+    ['tofu state push a', S3, 'backend "s3"'],
+    ['tofu env delete a', S3, 'backend "s3"'],
+    ['TF_DATA_DIR=data tofu refresh', { 'data/terraform.tfstate': '{"backend":{"type":"pg"}}' }, 'backend "pg"'],
+    ['TF_CLI_ARGS_init=-force-copy tofu init', {}, 'would migrate'],
+    ['tofu apply plan', { plan: '{"encrypted_data":"AAAA"}' }, 'saved plan is encrypted'],
+    ['tofu apply', MIXED, 'aws_db_instance.main'],
+    ['tofu apply -refresh-only -refresh-only=false', MIXED, 'aws_db_instance.main'],
+    ['tofu apply -target=vault_mount.a -target aws_s3_bucket.new', MIXED, 'aws_db_instance.main'],
+    ['tofu apply -target=vault_mount.a -target-file=more', MIXED, 'aws_db_instance.main'],
+    ['tofu apply -target=vault_database_secret_backend_connection.db', MIXED, 'aws_db_instance.main'],
+    ['tofu destroy -target=vault_kv_secret_v2.password', MIXED, 'aws_db_instance.main'],
+    ['tofu apply -destroy -target=vault_kv_secret_v2.password', MIXED, 'aws_db_instance.main'],
+    ['tofu apply -target=module.vault2', MIXED, 'module.vault2.aws_iam_user.ci'],
+    ['tofu apply -state=my.json', { 'my.json': formatState(DATABASE) }, 'aws_db_instance.main'],
+    ['mkdir ../copy; cp * ../copy; cd ../copy; tofu destroy', MIXED, 'aws_db_instance.main'],
+    ['NEXT=next tofu import a b >/dev/null; tofu destroy', { next: formatState(DATABASE) }, 'aws_db_instance.main'],
+    ['tofu apply', { 'main.tf': 'import {\n to = aws_db_instance.main\n id = "a"\n}' }, 'aws_db_instance.main'],
+    ['tofu apply', ENCRYPTED, 'encrypted or unreadable'],
+    ['tofu apply -target=module.a', ENCRYPTED, 'encrypted or unreadable'],
+    ['tofu apply', withAddress('"https://vault.invalid"'), 'https://vault.invalid'],
+    ['tofu apply', { 'a.tf.json': '{"provider":{"vault":[{"address":"http://a.invalid"}]}}' }, 'http://a.invalid'],
+  ])('refuses %s (%#)', async (script, files, reason) => {
+    expect(await runScript(files, script)).toEqual({ code: 1, out: '', err: expect.stringContaining(reason) })
+  })
+
+  test.each([
+    ['tofu init; tofu plan; tofu output', S3],
+    ['tofu destroy', S3, true],
+    ['tofu apply; tofu destroy', { 'terraform.tfstate': HARMLESS }],
+    ['tofu plan; tofu refresh; tofu apply -refresh-only; tofu state rm aws_db_instance.main', MIXED],
+    ['tofu apply -target=vault_kv_secret_v2.password -target random_id.new', MIXED],
+    ['tofu destroy -target=vault_database_secret_backend_connection.db', MIXED],
+    [
+      `TF_CLI_ARGS_apply=-target=module.vault tofu apply; tofu apply '-target=module.vault["a.b"].vault_mount.kv'`,
+      MIXED,
+    ],
+    ['TF_WORKSPACE=test tofu apply', MIXED],
+    ['NEXT=next tofu apply; tofu apply; tofu destroy', { next: formatState(DATABASE) }],
+    ['NEXT=next tofu apply; tofu destroy', { next: ENCRYPTED['terraform.tfstate'] }],
+    ['tofu apply -target=vault_mount.a', ENCRYPTED],
+    ['tofu apply', withAddress('"http://127.0.0.1:8200"')],
+    ['tofu apply', withAddress('var.address')],
+  ])('runs %s (%#)', async (script, files, allows = false) => {
+    expect(await runScript(files, script, allows)).toEqual({ code: 0, out: expect.stringMatching(/^ran/), err: '' })
+  })
+})
