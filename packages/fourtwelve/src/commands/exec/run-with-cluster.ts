@@ -33,7 +33,6 @@ export function runWithCluster(
   const dialect = dialectOf(plan.served.config)
   const tally = createRequestTally(dialect)
   const files = protectFiles(protection, {
-    restoresState: setupCommand !== undefined,
     env: io.env,
     say: (...message) => say(io.stderr, ...message),
   })
@@ -68,6 +67,7 @@ export function runWithCluster(
             tally.forgetRequests()
           }
           code = await runCommand(words, { ...env, ...setup?.variables, ...files.wrapperVariables }, signal)
+          files.throwIfRefused()
         } finally {
           await setup?.stop()
         }

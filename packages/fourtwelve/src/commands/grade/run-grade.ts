@@ -72,7 +72,6 @@ async function gradeOnCluster(
 ): Promise<Grades | null> {
   const interrupted = io.untilSignal()
   const files = protectFiles(protection, {
-    restoresState: true,
     env: io.env,
     say: (...message) => say(io.stderr, ...message),
   })
@@ -122,5 +121,6 @@ async function gradeOnCluster(
   ).finally(() => {
     progress.end()
     files.end()
+    files.throwIfRefused()
   })
 }
