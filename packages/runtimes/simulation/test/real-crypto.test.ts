@@ -24,6 +24,8 @@ const real = createRealCrypto(KEYS, (length) => {
 const withoutDigests = (served: ServeInfo) => ({
   ...served,
   keys: served.keys?.length,
+  tokenKeys: served.tokenKeys?.length,
+  reversingKeys: served.reversingKeys?.length,
   builtFrom: served.builtFrom?.length,
 })
 

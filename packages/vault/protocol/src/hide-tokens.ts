@@ -12,9 +12,21 @@ const SHOWN_LENGTH = 8
  */
 const shorten = (token: string): string => `${token.startsWith('hv') ? token.slice(0, SHOWN_LENGTH) : ''}…`
 
+/** A word consists of these characters. A dot joins two words, as in `dev.example.com`, but may also end a sentence. */
+const WORD = String.raw`[\p{L}\p{N}_-]`
+
+/** Matches `token` where it stands whole. JSON's `\n` and a URL's `%2F` end a word, although they end in a letter. */
+const matchWhole = (token: string): RegExp =>
+  new RegExp(
+    String.raw`(?:(?<!${WORD}\.?)|(?<=\\[nrt]|%[\dA-F]{2}))${token.replaceAll(/[$()*+./?[\\\]^{|}]/g, '\\$&')}(?!\.?${WORD})`,
+    'gu',
+  )
+
 /** A token with a custom ID has no prefix, so it is found only if it is among the `known` tokens. */
 export const hideTokens = (text: string, known: readonly string[]): string =>
-  known.reduce((rest, token) => rest.replaceAll(token, shorten(token)), text).replaceAll(TOKEN, shorten)
+  known
+    .reduce((rest, token) => (rest.includes(token) ? rest.replaceAll(matchWhole(token), shorten) : rest), text)
+    .replaceAll(TOKEN, shorten)
 
 /** Formats a body as JSON, without the values of the fields that hold tokens. In a lookup, `id` is such a field. */
 export const formatWithoutTokens = (body: JsonValue): string =>

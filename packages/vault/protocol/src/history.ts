@@ -15,7 +15,7 @@ import type { Switches } from './switches.ts'
 import type { ClusterId, ClusterName, Epoch, LinkId, NodeId, Term, WalIndex } from './wal.ts'
 import type { ServeInfo } from './vault-reply.ts'
 
-export const HISTORY_VERSION = 6
+export const HISTORY_VERSION = 7
 
 export type HistoryRecord =
   | RunRecord
@@ -119,7 +119,9 @@ export interface CallRecord {
  * The result of an attempt. A lost attempt has the status 0, and lacks the fields of ServeInfo, as do all replies in
  * histories of other servers.
  */
-export interface ReplyRecord extends Partial<Omit<ServeInfo, 'builtFrom' | 'isActive'>> {
+export interface ReplyRecord extends Partial<
+  Omit<ServeInfo, 'builtFrom' | 'tokenKeys' | 'reversingKeys' | 'isActive'>
+> {
   readonly kind: 'reply'
   readonly t: Micros
   readonly id: number

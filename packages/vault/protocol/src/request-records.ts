@@ -124,6 +124,7 @@ function replyWith<Token>(
     waitTimedOut: served.waitTimedOut,
   } satisfies ReplyWith<Token> & ServeInfo
   if (served.keys !== undefined) record.keys = served.keys
+  if (served.skippedWrite === true) record.skippedWrite = true
   if (served.primaryApplied !== undefined) record.primaryApplied = served.primaryApplied
   if (served.unsupported !== undefined) record.unsupported = served.unsupported
   if (reply.status === 429 && isBehind(reply)) record.behind = true

@@ -1,10 +1,9 @@
 /** Describes what lag has done to a response, in the words that all commands and pages use. */
 
-import { isSuccessStatus } from './vault-reply.ts'
-import { isReadMethod } from './vault-request.ts'
+import { isSuccessStatus, type ServeInfo } from './vault-reply.ts'
 
 /** The JSON of a step has these values. `changed-nothing` occurs only together with `stale-read`. */
-export type ResponseMark = 'stale-read' | 'changed-nothing' | 'revoked-token' | 'outdated-role'
+export type ResponseMark = Harm | 'revoked-token' | 'outdated-policy' | 'denied-by-lag'
 
 export const NO_MARKS: readonly ResponseMark[] = []
 
@@ -12,22 +11,17 @@ const MARK_WORDS: Readonly<Record<ResponseMark, string>> = {
   'stale-read': 'stale read',
   'changed-nothing': 'changed nothing',
   'revoked-token': 'revoked token still worked',
+  'outdated-policy': 'withdrawn permission still worked',
+  'denied-by-lag': 'denied because of lag',
   'outdated-role': 'credentials from an outdated role',
 }
 
-/**
- * Returns the marks of a response that counts as a stale read. A write that a standby has ignored returns no data, so
- * its status is not 200, except that a deletion or a revocation may get a 200 with a warning. A request that only
- * computes a result, such as an encryption, was never meant to change anything. Nor was a lookup, which gets a 204
- * if it finds nothing.
- */
-export function markStaleRead(method: string, path: string, status: number): readonly ResponseMark[] {
-  const isWrite =
-    (status !== 200 && !path.includes('/lookup')) || method === 'DELETE' || path.endsWith('/revoke-accessor')
-  return !isReadMethod(method) && isSuccessStatus(status) && isWrite
-    ? ['stale-read', 'changed-nothing']
-    : ['stale-read']
-}
+/** Returns the marks of a response that counts as a stale read. */
+export const markStaleRead = (
+  status: number,
+  { skippedWrite }: Pick<ServeInfo, 'skippedWrite'>,
+): readonly ResponseMark[] =>
+  skippedWrite === true && isSuccessStatus(status) ? ['stale-read', 'changed-nothing'] : ['stale-read']
 
 export const nameMarks = (marks: readonly ResponseMark[]): string => marks.map((mark) => MARK_WORDS[mark]).join(', ')
 
@@ -41,7 +35,7 @@ export function describeResponse(marks: readonly ResponseMark[], servedBy: strin
 }
 
 /** A harm is the way in which a job was affected by missing its own write. */
-export type Harm = Exclude<ResponseMark, 'revoked-token'>
+export type Harm = 'stale-read' | 'changed-nothing' | 'outdated-role'
 
 /** `past` completes "3 jobs …", and `present` completes "make a job …". */
 export const HARM_WORDS: Readonly<Record<Harm, { readonly past: string; readonly present: string }>> = {
@@ -52,4 +46,4 @@ export const HARM_WORDS: Readonly<Record<Harm, { readonly past: string; readonly
 
 /** Returns the harm of the response with these marks. */
 export const findHarm = (marks: readonly ResponseMark[] = NO_MARKS): Harm =>
-  marks.findLast((mark) => mark !== 'revoked-token') ?? 'stale-read'
+  marks.findLast((mark): mark is Harm => mark in HARM_WORDS) ?? 'stale-read'

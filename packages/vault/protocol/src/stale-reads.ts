@@ -27,6 +27,10 @@ export const ACCESSED_KEYS_MAX = 64
  */
 export const digestKey = (key: string): number => mixText(DIGEST_START, key)
 
+/** Returns the digest that a revocation reports among its keys. `token` is the digest of the token's key. */
+export const digestRevocation = (token: number, sparesChildren: boolean): number =>
+  mixText(token, sparesChildren ? 'revoked alone' : 'revoked')
+
 /**
  * Returns whether the read (the first argument) used a key that the write (the second) changed, whether or not the
  * read's node had applied the write.

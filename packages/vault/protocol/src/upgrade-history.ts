@@ -1,4 +1,4 @@
-/** Upgrades histories of the formats 2 to 5. Format 2 differs from format 3 in names only. */
+/** Upgrades histories of the formats 2 to 6. Format 2 differs from format 3 in names only. */
 
 import { HISTORY_VERSION } from './history.ts'
 import type { Switches } from './switches.ts'
@@ -98,6 +98,8 @@ export function createHistoryUpgrader(): (record: unknown) => unknown {
     if (!isMapping(record) || record['kind'] !== 'run') return isFormat2 ? rename(record, RECORD) : record
     isFormat2 = record['version'] === OLDEST_HISTORY_VERSION
     if (isFormat2) return upgradeRun(rename(record, RECORD) as Mapping)
+    // Format 6 lacks only `skippedWrite`, which is optional.
+    if (record['version'] === 6) return { ...record, version: HISTORY_VERSION }
     return VERSIONS_WITH_FEWER_FIELDS.includes(record['version']) ? upgradeRun(record) : record
   }
 }

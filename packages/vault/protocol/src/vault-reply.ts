@@ -82,6 +82,18 @@ export interface ServeInfo {
    * them.
    */
   readonly builtFrom?: readonly number[] | undefined
+  /** The path is meant to write, but a node that can lack writes ran its handler, and the handler stored nothing. */
+  readonly skippedWrite?: true | undefined
+  /**
+   * The digests of the keys of the token that a standby has checked, and of its ancestors, nearest first. A history
+   * does not keep them.
+   */
+  readonly tokenKeys?: readonly number[] | undefined
+  /**
+   * The digests of the keys whose next write reverses a standby's decision to allow or deny the request. A history does
+   * not keep them.
+   */
+  readonly reversingKeys?: readonly number[] | undefined
   /** For a read in a performance secondary: how far `servedBy` had copied the log of the primary. */
   readonly primaryApplied?: WalIndex | undefined
   /** Whether `node` gave up waiting for replication before it responded (`best_effort_wal_wait_duration`). */

@@ -115,7 +115,7 @@ export class JobRecord {
     if (this.#wrongOperation !== end.operation || this.#marks?.has(end.operation) === true) return
     const { reply, served } = exchange
     const isBuilt = served.builtFrom !== undefined
-    this.mark(end.operation, isBuilt ? ['outdated-role'] : markStaleRead(request.method, request.path, reply.status))
+    this.mark(end.operation, isBuilt ? ['outdated-role'] : markStaleRead(reply.status, served))
   }
 
   /** Records the marks of an operation's last response. Call this before passing the operation to `operation`. */

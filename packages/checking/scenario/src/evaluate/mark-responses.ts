@@ -1,101 +1,64 @@
 /** Finds what lag has done to each response of a run (docs/guides/scenarios.md#marks). */
 
-import { checksOf } from '@fourtwelve/checker'
 import {
-  asObject,
+  digestRevocation,
   isReadMethod,
   isSuccessStatus,
-  lacksIndex,
   markStaleRead,
   NO_INDEX,
   NO_MARKS,
   StaleReads,
   type ResponseMark,
   type ServeInfo,
+  type StorageAccess,
 } from '@fourtwelve/protocol'
 import { hasResult, judgeBuilt, type Exchange } from './judge-read.ts'
 
-/**
- * Each map of earlier requests is emptied at this size to save memory. A later response may then not be marked as a
- * stale read, for example.
- */
+/** The earlier writes are forgotten at this number to save memory. A later response may then lack `outdated-role`. */
 const REMEMBERED_MAX = 20_000
-/** A token is checked against the revocations of this many ancestors. */
-const ANCESTORS_MAX = 100
-const REVOCATION = /(?:^|\/)auth\/token\/revoke(|-self|-orphan|-accessor)$/
-
-interface Revocation {
-  readonly served: ServeInfo
-  readonly at: number
-  readonly sparesChildren: boolean
-}
-
-function remember<Value>(map: Map<unknown, Value>, key: unknown, value: Value): void {
-  if (map.size >= REMEMBERED_MAX) map.clear()
-  if (key != null) map.set(key, value)
-}
 
 export class ResponseMarker {
   readonly #staleReads = new StaleReads()
   /** `#settings` has the writes that may have changed a role, by their `served`. */
-  readonly #settings = new Map<unknown, Exchange>()
-  readonly #parents = new Map<unknown, string | null>()
-  readonly #tokensByAccessor = new Map<unknown, string>()
-  readonly #revocations = new Map<unknown, Revocation>()
+  readonly #settings = new Map<StorageAccess, Exchange>()
 
   /** Returns the marks of a response. Call this for every response, in the order of their arrival. */
   mark(exchange: Exchange, began: number, ended: number): readonly ResponseMark[] {
     const { request, reply, served } = exchange
     const isStale = this.#staleReads.add(served, reply.status, began, ended)
-    let marks = isStale ? markStaleRead(request.method, request.path, reply.status) : NO_MARKS
+    let marks = isStale ? markStaleRead(reply.status, served) : NO_MARKS
+    const isReversed = this.#listMissed(served, served.reversingKeys, began).length > 0
+    if (reply.status === 403 && isReversed && served.keys === undefined && !this.#isRevoked(served, began))
+      return ['denied-by-lag']
     if (!isSuccessStatus(reply.status)) return marks
-    if (this.#usesRevokedToken(exchange, began)) marks = [...marks, 'revoked-token']
-    if (this.#usesOutdatedRole(exchange, began)) marks = [...marks, 'outdated-role']
-    if (!isReadMethod(request.method)) this.#noteWrite(exchange, ended)
+    if (this.#isRevoked(served, began)) marks = [...marks, 'revoked-token']
+    if (isReversed) marks = [...marks, 'outdated-policy']
+    const settings = this.#listMissed(served, served.builtFrom, began).flatMap((one) => this.#settings.get(one) ?? [])
+    if (settings.length > 0 && judgeBuilt(exchange, settings) === 'old') marks = [...marks, 'outdated-role']
+    if (served.lastWritten !== NO_INDEX && !isReadMethod(request.method) && !hasResult(exchange)) {
+      if (this.#settings.size >= REMEMBERED_MAX) this.#settings.clear()
+      this.#settings.set(served, exchange)
+    }
     return marks
   }
 
   /** Forgets all writes. Call this when the log's indexes start over. */
   clear(): void {
     this.#staleReads.clear()
-    this.#revocations.clear()
   }
 
-  #usesOutdatedRole(exchange: Exchange, began: number): boolean {
-    const { served } = exchange
-    if (served.builtFrom === undefined) return false
-    const missed = this.#staleReads.listMissed({ ...served, lastWritten: NO_INDEX, keys: served.builtFrom }, began)
-    const writes = missed.flatMap((access) => this.#settings.get(access) ?? [])
-    return judgeBuilt(exchange, writes) === 'old'
+  #listMissed(served: ServeInfo, keys: ServeInfo['keys'], began: number): readonly StorageAccess[] {
+    if (keys === undefined) return []
+    const { servedBy, applied, epoch, primaryApplied } = served
+    return this.#staleReads.listMissed({ servedBy, applied, epoch, primaryApplied, lastWritten: NO_INDEX, keys }, began)
   }
 
-  #usesRevokedToken({ request, served }: Exchange, began: number): boolean {
-    let token = this.#revocations.size === 0 ? null : request.token
-    for (let depth = 0; token !== null && depth <= ANCESTORS_MAX; depth++) {
-      const revocation = this.#revocations.get(token)
-      if (revocation !== undefined) {
-        const applies = revocation.at <= began && (depth === 0 || !revocation.sparesChildren)
-        return applies && lacksIndex(served, revocation.served) && checksOf(request).token === 'checked'
-      }
-      token = this.#parents.get(token) ?? null
+  /** Returns whether the node lacked the revocation of the request's token, or of an ancestor with its children. */
+  #isRevoked(served: ServeInfo, began: number): boolean {
+    for (const [depth, token] of served.tokenKeys?.entries() ?? []) {
+      if (this.#listMissed(served, [digestRevocation(token, true)], began).length > 0) return depth === 0
+      if (this.#listMissed(served, [digestRevocation(token, false)], began).length > 0) return true
     }
     return false
-  }
-
-  #noteWrite(exchange: Exchange, at: number): void {
-    const { request, reply, served } = exchange
-    if (served.lastWritten === NO_INDEX && !hasResult(exchange)) return
-    const { client_token: token, accessor, orphan } = asObject(reply.body?.['auth'])
-    if (typeof token === 'string') {
-      remember(this.#tokensByAccessor, accessor, token)
-      if (orphan === false && request.path.includes('auth/token/create')) remember(this.#parents, token, request.token)
-    }
-    if (hasResult(exchange)) return
-    const [, kind] = REVOCATION.exec(request.path) ?? []
-    if (kind === undefined) return remember(this.#settings, served, exchange)
-    const body = asObject(request.body.kind === 'json' ? request.body.value : null)
-    const named = kind === '-accessor' ? this.#tokensByAccessor.get(body['accessor']) : body['token']
-    const revocation = { served, at, sparesChildren: kind === '-orphan' }
-    remember(this.#revocations, kind === '-self' ? request.token : named, revocation)
   }
 }

@@ -39,10 +39,10 @@ export function listAffectedRequests(
 function formatRows(requests: readonly AffectedRequest[], width: number): readonly string[] {
   const last = requests.at(-1)
   if (last === undefined) return []
-  return requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken }) => {
+  return requests.map(({ number, sentAt, node, method, path, status, effect, times, hasRootToken, skippedWrite }) => {
     const time = formatTime(sentAt).padStart(formatTime(last.sentAt).length)
     const before = `  ${String(number).padStart(String(last.number).length)}  ${time}  ${node}  ${method} `
-    const named = effect === 'stale' ? nameMarks(markStaleRead(method, path, status)) : EFFECTS[effect]
+    const named = effect === 'stale' ? nameMarks(markStaleRead(status, { skippedWrite })) : EFFECTS[effect]
     const remarks = [named, hasRootToken ? 'root token' : null, times > 1 ? `${times} times` : null]
     const after = `  ${status} ${remarks.filter((remark) => remark !== null).join(', ')}`.trimEnd()
     const room = Math.max(PATH_LENGTH_MIN, width - before.length - after.length)

@@ -1,6 +1,5 @@
 /** `run` shows what each request really got, in the same words for steps, jobs, summaries and pages. */
 
-import { markStaleRead } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { leaveRunsToCi } from '../../../../../test/kit/random-runs.ts'
@@ -60,6 +59,70 @@ describe('a step', () => {
   ])('has used a revoked token (%s) after { %s } in { %s }', async (isMarked, revocation, request) => {
     const { steps } = await runJson(asSteps([...TOKENS, revocation, request]))
     expect(steps.at(-1)).toMatchObject({ status: 200, marks: isMarked ? ['revoked-token'] : [] })
+  })
+
+  test('has used a revoked token of `given` after a revocation by its accessor', async () => {
+    const given = '{ post: auth/token/create, save: { t: auth.client_token, a: auth.accessor } }'
+    const steps = list([revoke('revoke-accessor', "accessor: '${a}'"), use('t')])
+    const { steps: results } = await runJson(`lag: 300ms\ngiven: { requests: [${given}] }\nsteps: ${steps}`)
+    expect(results.at(-1)).toMatchObject({ status: 200, marks: ['revoked-token'] })
+  })
+
+  const allow = (name: string, policy = 'app'): string =>
+    `node: n0, put: sys/policies/acl/${policy}, body: { policy: 'path "secret/data/${name}" { capabilities = ["read"] }' }`
+  const APP = 'node: n0, post: auth/token/create, body: { policies: [app] }, save: { t: auth.client_token }'
+  test.each([
+    ['other', [allow('db')], 403, ['denied-by-lag']],
+    ['other', ['hold: n0->n1', allow('db'), 'wait: 1s'], 403, ['denied-by-lag']],
+    ['other', [allow('third')], 403, []],
+    ['other', [allow('db', 'unrelated')], 403, []],
+    ['other', [allow('db'), allow('other')], 403, []],
+    ['other', [allow('db'), REVOKE], 403, []],
+    ['db', [allow('other')], 200, ['outdated-policy']],
+    ['db', ['node: n0, delete: sys/policies/acl/app'], 200, ['outdated-policy']],
+    ['db', [allow('*')], 200, []],
+  ])('with a policy for %s is marked only if lag decides its permission: %#', async (name, changes, status, marks) => {
+    const file = asSteps([allow(name), APP, 'wait: 1s', ...changes, 'node: n1, get: secret/data/db, token: t'])
+    expect((await runJson(file)).steps.at(-1)).toMatchObject({ status, marks })
+    const { files } = await run(file, '--report', 'r.html')
+    expect(/<td>(Denied because|Withdrawn permission)/.test(files.get('r.html') ?? '')).toBe(marks.length > 0)
+  })
+
+  test.each([
+    ['own', ['denied-by-lag']],
+    ['none', []],
+  ])('is denied because of lag only if the standby lacks its token %s', async (token, marks) => {
+    const custom = 'node: n0, post: auth/token/create, body: { id: mine }, save: { own: auth.client_token }'
+    expect((await runJson(asSteps([custom, use(token)]))).steps.at(-1)).toMatchObject({ status: 403, marks })
+  })
+
+  const ROLE = 'auth/approle/role/r/secret-id'
+  const APPROLE = [
+    'post: sys/auth/approle, body: { type: approle }',
+    'post: auth/approle/role/r, body: { token_ttl: 1h }',
+  ]
+  test.each([
+    [
+      true,
+      'put: secret/data/lookup-table, body: { data: { a: b } }',
+      'post: secret/destroy/lookup-table, body: { versions: [1] }',
+    ],
+    [
+      true,
+      'post: auth/token/create, save: { a: auth.accessor }',
+      "post: auth/token/revoke-accessor, body: { accessor: '${a}' }",
+    ],
+    [
+      false,
+      `post: ${ROLE}, body: {}, save: { s: data.secret_id }`,
+      `post: ${ROLE}/lookup, body: { secret_id: '\${s}' }`,
+    ],
+    [false, 'post: identity/entity, body: { name: e }', 'post: identity/lookup/entity, body: { name: e }'],
+    [false, 'put: secret/data/db, body: { data: {} }', 'put: secret/data/db, body: { data: {}, options: { cas: 2 } }'],
+  ])('has changed nothing (%s) after { %s } in { %s }', async (isLost, write, request) => {
+    const setup = APPROLE.map((step) => `node: n0, ${step}`)
+    const { steps } = await runJson(asSteps([...setup, 'wait: 1s', `node: n0, ${write}`, `node: n1, ${request}`]))
+    expect(steps.at(-1).marks).toEqual(isLost ? ['stale-read', 'changed-nothing'] : ['stale-read'])
   })
 
   test('has no mark after the standby has caught up', async () => {
@@ -171,15 +234,4 @@ describe('jobs', () => {
     const { out } = await run(`${asJobs(['node: n0, get: secret/data/absent'], '{ rate: 1/s }')}steps: ${steps}`)
     expect(inOneLine(out)).toMatch(/absent 404 Most common error \([78] of 10 failed jobs\): 404 no handler for route/)
   })
-})
-
-test.each([
-  ['POST', 'transit/encrypt/app', 200, false],
-  ['POST', 'secret/data/app', 400, false],
-  ['POST', 'auth/token/revoke-accessor', 200, true],
-  ['POST', 'auth/approle/role/r/secret-id/lookup', 204, false],
-  ['POST', 'identity/lookup/entity', 204, false],
-  ['PUT', 'sys/leases/revoke', 204, true],
-])('a stale %s %s with status %i has changed nothing: %s', (method, path, status, isLost) => {
-  expect(markStaleRead(method, path, status).includes('changed-nothing')).toBe(isLost)
 })

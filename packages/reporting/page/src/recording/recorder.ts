@@ -64,14 +64,16 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
   let jobs: RecordedJob[] = []
   const missedWrites = new MissedWrites()
 
-  /** A history shows stale reads, but neither a revoked token nor an outdated role. Those are kept by operation. */
+  /** A history shows stale reads, but no other marks. Those are kept by operation. */
   const otherMarks = new Map<number, readonly ResponseMark[]>()
   const addMarks = (operation: number, marks: readonly ResponseMark[]): void => {
-    if (marks.includes('revoked-token') || marks.includes('outdated-role')) otherMarks.set(operation, marks)
+    if (marks.some((mark) => mark !== 'stale-read' && mark !== 'changed-nothing')) otherMarks.set(operation, marks)
   }
   const withMarks = (request: RecordedRequest): RecordedRequest => {
     const marks = otherMarks.get(request.operation)
-    return marks === undefined || !isSuccessStatus(request.status) ? request : { ...request, marks }
+    // The marks belong to the last attempt, and no client retries a success or a 403.
+    const isLast = isSuccessStatus(request.status) || request.status === 403
+    return marks === undefined || !isLast ? request : { ...request, marks }
   }
 
   const addJob = (job: FinishedJob): void => {
@@ -127,7 +129,7 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     return {
       ...request,
       ...(reply.waitTimedOut === true ? { waitTimedOut: true } : null),
-      ...(missed === undefined ? null : { missed }),
+      ...(missed === undefined ? null : { missed, skippedWrite: reply.skippedWrite }),
     }
   }
 

@@ -71,6 +71,8 @@ export interface RecordedRequest {
   readonly createsToken: boolean
   /** `node` has answered before it had applied what the request wrote. */
   readonly waitTimedOut?: true
+  /** `skippedWrite` is the field of the history's reply. It is kept only for a stale read. */
+  readonly skippedWrite?: true | undefined
   /** The write that this request missed, if it was a stale read. */
   readonly missed?: MissedWrite
   /** `marks` is present if the run has found marks that a history does not show. Call `listMarks` to read them. */
@@ -181,8 +183,8 @@ export const isRefused = ({ status, behind }: RecordedRequest): boolean =>
 /** Tells whether the read lacked a write that its reader needed, or may have needed. */
 export const isOutdated = ({ missed }: RecordedRequest): boolean => missed !== undefined && missed.kind !== 'harmless'
 
-export const listMarks = ({ marks, missed, method, path, status }: RecordedRequest): readonly ResponseMark[] =>
-  marks ?? (missed === undefined ? NO_MARKS : markStaleRead(method, path, status))
+export const listMarks = (request: RecordedRequest): readonly ResponseMark[] =>
+  request.marks ?? (request.missed === undefined ? NO_MARKS : markStaleRead(request.status, request))
 
 /** Returns whether the page highlights a response for its marks. */
 export const isMarked = (request: RecordedRequest): boolean => isOutdated(request) || request.marks !== undefined

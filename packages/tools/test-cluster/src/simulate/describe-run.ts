@@ -153,14 +153,15 @@ function listEvents({ log, events, endedAt }: FailedRun): readonly string[] {
   ]
 }
 
-function listCells({ number, node, method, path, status, endedAt, note, isStale }: LoggedRequest): readonly string[] {
+function listCells(logged: LoggedRequest): readonly string[] {
+  const { number, node, method, path, status, endedAt, note, isStale } = logged
   const outcome = status ?? (endedAt === null ? 'no response yet' : 'no response:')
   // Remove the heading, such as "1 error occurred:", that Vault puts before a list of errors.
   const error = note
     .replace(/^\d+ errors? occurred:\s+\* /, '')
     .replaceAll(/\s+/g, ' ')
     .trim()
-  const reason = isStale ? nameMarks(markStaleRead(method, path, status ?? 0)) : error
+  const reason = isStale ? nameMarks(markStaleRead(status ?? 0, logged)) : error
   const request = nameRequest(method, path)
   return [String(number), `${node ?? '-'}  ${request}  ${outcome} ${shorten(reason, NOTE_LENGTH_MAX)}`.trimEnd()]
 }

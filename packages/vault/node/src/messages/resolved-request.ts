@@ -10,7 +10,7 @@ export type RequestId = number
 /** The id for work that the node does on its own, without a client's request. */
 export const NO_REQUEST: RequestId = 0
 
-export interface ResolvedRequest {
+export interface ResolvedRequest extends Pick<ServeInfo, 'skippedWrite' | 'tokenKeys' | 'reversingKeys'> {
   readonly id: RequestId
   readonly origin: RequestOrigin
   /** The request as the client sent it. */
@@ -79,7 +79,7 @@ export type RequestOrigin =
 /** Which node handled a request, and in which state. */
 export type Work = Pick<
   ServeInfo,
-  'servedBy' | 'applied' | 'epoch' | 'lastWritten' | 'forwarded' | 'keys' | 'primaryApplied'
+  'servedBy' | 'applied' | 'epoch' | 'lastWritten' | 'forwarded' | 'keys' | 'primaryApplied' | 'skippedWrite'
 >
 
 interface RequestRoute {

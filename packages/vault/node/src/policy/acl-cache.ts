@@ -5,6 +5,7 @@
  * from the entry that changed it.
  */
 
+import type { KeyChange } from '@fourtwelve/raft'
 import { ROOT_POLICY_NAME } from '@fourtwelve/vault-sdk'
 import { entityOf, type Entity } from '../records/entity.ts'
 import { groupIndex, groupsOf, identityPolicies, type GroupIndex } from '../records/group.ts'
@@ -61,13 +62,37 @@ export function aclOf(node: AclSource, entry: TokenEntry): Acl {
     const key = policyKey(namespace, name)
     return { namespace, ...itemOf(key, node.store.get<StoredPolicy>(key)) }
   })
-  const acl = compileAcl(
-    stored.flatMap(({ value, namespace }) => parsedOf(node, value, namespace)),
-    entity === undefined ? null : policyEntity(node, entity),
-  )
+  const acl = compile(node, entity, stored)
   if (kept.size >= ACLS_KEPT) kept.clear()
   kept.set(key, { ownPolicies: entry.policies, stored, entity, groups, acl })
   return acl
+}
+
+const compile = (
+  node: AclSource,
+  entity: Entity | undefined,
+  policies: readonly { readonly namespace: string; readonly value: StoredPolicy | undefined }[],
+): Acl =>
+  compileAcl(
+    policies.flatMap(({ value, namespace }) => parsedOf(node, value, namespace)),
+    entity === undefined ? null : policyEntity(node, entity),
+  )
+
+/** Returns the ACL that a token has after `changes`, and the keys of its changed policies. Null if it has none. */
+export function previewAcl(
+  node: AclSource,
+  entry: TokenEntry,
+  changes: readonly KeyChange[],
+): { readonly acl: Acl; readonly keys: readonly string[] } | null {
+  const keys: string[] = []
+  const policies = namedPolicies(node, entry).map(({ namespace, name }) => {
+    const key = policyKey(namespace, name)
+    const change = changes.findLast((each) => each.key === key)
+    if (change === undefined) return { namespace, value: node.store.get<StoredPolicy>(key) }
+    keys.push(key)
+    return { namespace, value: (change.value ?? undefined) as StoredPolicy | undefined }
+  })
+  return keys.length === 0 ? null : { acl: compile(node, entityOf(node, entry.entityId), policies), keys }
 }
 
 interface NamedPolicy {

@@ -10,7 +10,7 @@ import { rejectAfterLookup, type Decision } from '../messages/outcome.ts'
 import { requestedPath } from '../messages/resolved-request.ts'
 import { pathWithin } from '../mounts/mount.ts'
 import { aclOf } from '../policy/acl-cache.ts'
-import { decide, type AclOperation } from '../policy/acl.ts'
+import { decide, type Acl, type AclOperation } from '../policy/acl.ts'
 import type { PresentedToken } from '../records/token-entry.ts'
 import type { Turn } from '../state/turn.ts'
 import { wrapTtlOf } from '../wrapping/wrap-ttl.ts'
@@ -25,12 +25,13 @@ export type Permission = { readonly kind: 'granted'; readonly sudo: boolean } | 
 const OWN_POLICY: Permission = { kind: 'granted', sudo: false }
 const DENIED: Permission = rejectAfterLookup(403, errorList('permission denied'))
 
-export function authorize(turn: Turn, request: RoutedRequest, token: PresentedToken): Permission {
+/** `otherAcl` replaces the ACL that the token has on this node. */
+export function authorize(turn: Turn, request: RoutedRequest, token: PresentedToken, otherAcl?: Acl): Permission {
   const { route, given, http } = request
   if (route?.spec?.ownPolicy === true || request.operation === 'help') return OWN_POLICY
   const invalid = fieldErrorOfWrite(request)
   if (invalid !== null) return rejectAfterLookup(400, invalid)
-  const acl = aclOf(turn.node, token.entry)
+  const acl = otherAcl ?? aclOf(turn.node, token.entry)
   const capability = capabilityFor(turn, request, token)
   if (capability === null && !acl.isRoot) return DENIED
   const isUnwrapping = route?.spec?.wrappingToken === true && isWrappingToken(token.entry)

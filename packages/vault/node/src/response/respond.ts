@@ -57,6 +57,7 @@ export const ownWork = (
     lastWritten: wrote,
     forwarded,
     keys: keys.length === 0 ? undefined : keys,
+    skippedWrite: wrote === NO_INDEX ? request.skippedWrite : undefined,
     primaryApplied: wrote === NO_INDEX && keys.length > 0 && isSecondary(node) ? primaryIndex(node) : undefined,
   }
 }
@@ -71,12 +72,22 @@ export function respond(
   const isLate = request.primary?.isLate === true
   const reply = isLate ? withWaitWarning(turn, answer) : answer
   auditResponse(turn, request, reply)
-  const { servedBy, applied, epoch, forwarded, keys, primaryApplied } = work
+  const { servedBy, applied, epoch, forwarded, keys, primaryApplied, skippedWrite } = work
   const { id, origin, required } = request
   if (origin.kind !== 'client') {
     const head = turn.node.raft.log.lastIndex
     const result = { kind: 'reply', reply } as const
-    const peerReply = { result, servedBy, applied, epoch, lastWritten: work.lastWritten, keys, primaryApplied, head }
+    const peerReply = {
+      result,
+      servedBy,
+      applied,
+      epoch,
+      lastWritten: work.lastWritten,
+      keys,
+      primaryApplied,
+      skippedWrite,
+      head,
+    }
     return sendWhen(turn, { kind: 'peer', to: origin.node, call: origin.call, reply: peerReply }, waitFor)
   }
   // If a request fails and needs a feature that is not simulated, name that feature, because Vault might not have
@@ -96,6 +107,9 @@ export function respond(
   if (turn.node.role === 'active') served.isActive = true
   if (keys !== undefined) served.keys = keys
   if (request.builtFrom !== undefined) served.builtFrom = request.builtFrom
+  if (request.tokenKeys !== undefined) served.tokenKeys = request.tokenKeys
+  if (request.reversingKeys !== undefined) served.reversingKeys = request.reversingKeys
+  if (skippedWrite === true) served.skippedWrite = true
   if (primaryApplied !== undefined) served.primaryApplied = primaryApplied
   const complete =
     request.headers === undefined ? reply : { ...reply, headers: { ...reply.headers, ...request.headers } }

@@ -14,13 +14,16 @@ interface Noting {
 }
 
 /**
- * Adds the digest of `key` to `digests`, unless it is already there or the list is full. With several clusters, the
- * digest of a key that is not replicated includes the cluster's name, because the same key holds different data in each
- * cluster.
+ * With several clusters, the digest of a key that is not replicated includes the cluster's name, because the same key
+ * holds different data in each cluster.
  */
-export function noteKey(digests: number[], { others, cluster }: NodeState, key: string): void {
+export const digestOwnKey = ({ others, cluster }: NodeState, key: string): number =>
+  digestKey(others.length > 0 && scopeOf(key) === 'local' ? cluster + key : key)
+
+/** Adds the digest of `key` to `digests`, unless it is already there or the list is full. */
+export function noteKey(digests: number[], node: NodeState, key: string): void {
   if (digests.length >= ACCESSED_KEYS_MAX) return
-  const digest = digestKey(others.length > 0 && scopeOf(key) === 'local' ? cluster + key : key)
+  const digest = digestOwnKey(node, key)
   if (!digests.includes(digest)) digests.push(digest)
 }
 

@@ -6,7 +6,7 @@
  * has children. A job's request is answered after the last write. A slice has at most REVOKE_SLICE_WRITES writes.
  */
 
-import type { StoredValue } from '@fourtwelve/protocol'
+import { digestRevocation, type StoredValue } from '@fourtwelve/protocol'
 import { isAtUncommittedLimit } from '@fourtwelve/raft'
 import { errorOutcome } from '@fourtwelve/vault-sdk'
 import { NO_REQUEST, type RequestId, type ResolvedRequest } from '../messages/resolved-request.ts'
@@ -14,6 +14,7 @@ import type { Lease, OwnedLease } from '../records/lease.ts'
 import { isSecondary } from '../records/replication-role.ts'
 import { REVOCATION_PENDING, type TokenEntry } from '../records/token-entry.ts'
 import { LEADERSHIP_LOST, respondWith } from '../response/respond.ts'
+import { digestOwnKey } from '../state/accessed-keys.ts'
 import { isActiveAndNormal } from '../state/node-condition.ts'
 import type { NodeState } from '../state/node-state.ts'
 import {
@@ -64,6 +65,7 @@ export interface Revocation {
  */
 export function startRevocation(turn: Turn, { saltedId, orphanChildren, request }: Revocation): void {
   if (request === null && !canRevoke(turn.node)) return
+  if (request !== null) turn.changed.push(digestRevocation(digestOwnKey(turn.node, tokenKey(saltedId)), orphanChildren))
   startJob(turn, createRevokeJob(saltedId, orphanChildren, request))
 }
 

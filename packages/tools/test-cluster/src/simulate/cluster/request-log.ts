@@ -27,6 +27,7 @@ export interface LoggedRequest {
   /** The error message in the response, or the reason why there was no response. */
   note: string
   isStale: boolean
+  skippedWrite?: true | undefined
   isForwarded: boolean
   /**
    * Whether the program is expected to retry the request. That is the case if it got no response, a redirect or a 5xx,

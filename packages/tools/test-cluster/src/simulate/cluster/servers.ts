@@ -134,6 +134,7 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
         logged.isForwarded = reply.forwarded != null
         if (open.has(logged)) {
           logged.isStale = staleReads.add(readAccess(call, reply), reply.status, call.t, reply.t)
+          logged.skippedWrite = reply.skippedWrite
           logged.hasFailed = isBehind(reply)
           logged.isUnsupported = reply.unsupported !== undefined
           if (!isWrite(logged) && result.kind === 'reply') logged.fields = readFields(result.value.reply.body)
