@@ -51,5 +51,8 @@ export function saveViews() {
     return opened
   }
 
-  return { folder, save, open }
+  const openAddress = (address: string, options: BrowserContextOptions): Promise<WatchedPage> =>
+    openPage(browser, address, options)
+
+  return { folder, save, open, openAddress }
 }

@@ -40,6 +40,7 @@ import {
   listExclusions,
   listMainResults,
   describeSetup,
+  describeWholeLag,
   comparisonJson,
   curvesOf,
   listFullSpans,
@@ -115,6 +116,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     })),
     command,
     lag,
+    ...(lag.kind === 'random' && { randomLag: describeWholeLag(scenario) }),
     again: runtime === 'live' ? null : againOf(scenario, commandWithLag),
   }
 }

@@ -2,7 +2,7 @@
 
 import { APP_MARK, findCauseOfSimilarRun, listAnswers, renderPage, simulate } from '@fourtwelve/page'
 import { parseScenario } from '@fourtwelve/scenario'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { getHandleLag } from '../dist/lag/handle-lag.js'
 import { createRunState } from '../dist/report/run-store.js'
@@ -104,7 +104,7 @@ faults: [{ at: 400ms, for: 1s, do: kill, target: n2 }]`,
 
 it.each([
   ['{ default: 5ms, links: { n0->n2: 2s } }', '5ms (2s on n0->n2)'],
-  ['300ms..1s', 'uniform, min 300ms, max 1s'],
+  ['300ms..1s', '300ms to 1s'],
 ])('describes the lag %s as the terminal does, also for a live run', (lag, words) => {
   const data = run(jobs(useToken('app')), null, lag)
   expect(readHeading(data)).toContain(`The lag was ${words}. `)
@@ -166,4 +166,18 @@ it('gives a short fault the same milliseconds in the heading and on the timeline
   const data = run(`${READER}faults: [{ at: 380ms, for: 40ms, do: kill, target: n1 }]`)
   expect(readHeading(data)).toMatch(/^n1 was down for 40 ms\./)
   expect(renderPage(APP_MARK, data)).toContain('>n1 is down for 40 ms</text>')
+})
+
+it.each([
+  ['22', /^n0 stepped down\. \d+ of 2400 jobs failed\.$/],
+  ['24', /^n0 was isolated\. \d+ of 360 jobs failed\.$/],
+  ['61', /^n1 stood still for 2\.0\ss\. 1 of 5 requests read a stale value and 2 got a 412\.$/],
+  ['06', /^Standbys were 800\sms behind\. 2 of 9 requests worked with a revoked token\.$/],
+])('names the cause of scenario %s', (number, heading) => {
+  const folder = new URL('../../../../scenarios/', import.meta.url)
+  const file = readdirSync(folder).find((name) => name.startsWith(number))
+  const { scenario } = parseScenario(readFileSync(new URL(file, folder), 'utf8'), { file })
+  const result = simulate({ scenario, mitigation: null, needsCause: true })
+  const data = { view: 'run', unit: 'job', verdict: null, violation: null, hasClients: true, command: null }
+  expect(readHeading({ ...result, ...data, scenario, lag: getHandleLag(scenario.lag).time })).toMatch(heading)
 })

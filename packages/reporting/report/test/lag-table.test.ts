@@ -43,8 +43,8 @@ const textOf = (lag: string): string =>
 
 test('a random lag is next to its stated percentiles, with what order forced', () => {
   expect(textOf('{ dist: uniform, min: 0s, max: 2s }')).toContain(`
-standby  stated lag               measured p10 (stated)         p50          p90           p99
-n1       uniform, min 0s, max 2s          500ms (200ms)  500ms (1s)  1.5s (1.8s)  1.5s (1.98s)
+standby  stated lag  measured p10 (stated)         p50          p90           p99
+n1       0s to 2s            500ms (200ms)  500ms (1s)  1.5s (1.8s)  1.5s (1.98s)
          Entries are applied in order, so the lag fell more slowly than stated (once).
          That took 1s, until 8.5s.
 The lag changes every 10s, so a run needs 6m40s to show the stated percentiles.

@@ -121,11 +121,15 @@ function changeRoles(scenario: Scenario, changeRole: ChangeRole): Given {
   const folders = listRoles(scenario).map(
     (role) => `${formatMountPath(role)}${role.type === 'userpass' ? 'users' : 'role'}/`,
   )
-  const isRole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
+  const isWhole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
+  // Userpass and AppRole also have a path that replaces only the policies of a user or role.
+  const isRole = (path: string): boolean => isWhole(path) || isWhole(path.replace(/\/policies$/, ''))
   const usersFolder = `${formatMountPath(USERS_MOUNT)}users/`
   const hasUsers = isRole(usersFolder)
   const written = new Set<string>()
   const change = (path: string, fields: JsonObject): JsonObject => {
+    if (!isWhole(path))
+      return Object.fromEntries(Object.entries(changeRole(fields, true)).filter(([key]) => key in fields))
     // Auth methods convert the name of a user or role to lower case.
     const key = path.replace(/[^/]+$/, (name) => name.toLowerCase())
     const isUpdate = written.has(key)

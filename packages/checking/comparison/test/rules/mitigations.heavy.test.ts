@@ -134,6 +134,20 @@ it.each(['ci', 'CI'])("child-batch keeps a user's policies if `given` later upda
   expect(changed.given.requests.at(-1)).toEqual(update)
 })
 
+it.each([
+  ['child-batch', ['ci', 'create-child-tokens']],
+  ['batch', ['ci']],
+])('%s applies if `given` replaces the policies of a user by their own path', (name, policies) => {
+  const update = {
+    place: 'given.requests[0]',
+    path: 'auth/userpass/users/ci/policies',
+    body: { token_policies: ['ci'] },
+  }
+  const { given } = workload()
+  const changed = apply(name, ofJob([LOGIN, READ], {}, { given: { ...given, requests: [...given.requests, update] } }))
+  expect(changed.given.requests.at(-1).body).toEqual({ token_policies: policies })
+})
+
 describe("the writer's index", () => {
   const handOver = (program, rest) =>
     workload({ clients: [writer(), reader([READ, WAITING_READ])].map((one) => ({ ...one, program })), ...rest })

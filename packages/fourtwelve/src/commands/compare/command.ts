@@ -187,7 +187,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       io.stderr.write(`warning: ${report.machineWarning}\n`)
     if (pages !== null) {
       const { comparisonData } = await import('../../page/comparison-data.ts')
-      const { lag: _, ...withoutLag } = options
+      const { lag: _, only: _only, ...withoutLag } = options
       const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
       pages.writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
     }

@@ -2,7 +2,7 @@
 
 import { WORKLOADS, writeWorkload, type WorkloadName } from '@fourtwelve/comparison'
 import { encodeScenario, formatSeconds, getHandleLag, type PlaygroundData } from '@fourtwelve/page'
-import { UserError } from '@fourtwelve/text'
+import { shellQuote, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -72,7 +72,7 @@ async function packWorkload(
   file: string | undefined,
   options: PlaygroundOptions,
   { readText, stderr }: Io,
-): Promise<Pick<PlaygroundData, 'hash' | 'file'>> {
+): Promise<Pick<PlaygroundData, 'hash' | 'file' | 'source'>> {
   const { name, scenario, written } = loadWorkload(file, options, readText, (warning) => stderr.write(`${warning}\n`))
   checkGiven(scenario)
   const read = file === undefined ? { text: name } : readScenario(file, readText)
@@ -87,7 +87,16 @@ async function packWorkload(
     `lag=${formatSeconds(getHandleLag(scenario.lag).time)}`,
     ...(isUsual ? [] : [`scenario=${encoded}`]),
   ]
-  return { hash: `#${parts.join('&')}`, ...(written === null ? {} : { file: { text, written } }) }
+  const words = [
+    ...(file === undefined ? [] : [file]),
+    ...(options.flow === undefined ? [] : ['--flow', options.flow]),
+    ...(options.platform === undefined ? [] : ['--platform', options.platform]),
+  ].map(shellQuote)
+  return {
+    hash: `#${parts.join('&')}`,
+    source: { text, words },
+    ...(written === null ? {} : { file: { text, written } }),
+  }
 }
 
 /**

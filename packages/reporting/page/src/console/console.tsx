@@ -5,6 +5,7 @@ import { clusterName, dialectOf } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
 import { keepUnits } from '../frame/keep-units.tsx'
 import { Bar } from '../frame/bar.tsx'
+import { CommandBlock } from '../frame/copy.tsx'
 import { useWidth } from '../frame/use-width.ts'
 import { FaultForm, LastingFaults } from './fault-form.tsx'
 import { measureNodes, lastRequests, tellState, type NodeFigures, type StateSentence } from './figures.ts'
@@ -145,9 +146,10 @@ function VaultAddress({ state, figures }: NodeTableProps): JSX.Element | null {
   const balancer = state.cluster.value === state.clusters[0] ? state.data.balancerAddress : null
   const address = balancer ?? state.status.value.nodes.find(({ node }) => node === active)?.address
   return address === undefined ? null : (
-    <code class="address">
-      export {dialectOf(state.data).variablePrefix}_ADDR={address}
-    </code>
+    <CommandBlock
+      title="The address for clients"
+      text={`export ${dialectOf(state.data).variablePrefix}_ADDR=${address}`}
+    />
   )
 }
 
@@ -171,15 +173,9 @@ function Explanation({ state, hasRequests }: ExplanationProps): JSX.Element {
     )
   const { nodes } = state.status.value
   const address = (nodes[1] ?? nodes[0])?.address ?? ''
-  return (
-    <p class="explanation">
-      <code>
-        curl {hasTls ? `--cacert "$${variablePrefix}_CACERT" ` : ''}-H "X-Vault-Token: ${variablePrefix}_TOKEN"{' '}
-        {address}
-        /v1/auth/token/lookup-self
-      </code>
-    </p>
-  )
+  const trust = hasTls ? `--cacert "$${variablePrefix}_CACERT" ` : ''
+  const curl = `curl ${trust}-H "X-Vault-Token: $${variablePrefix}_TOKEN" ${address}/v1/auth/token/lookup-self`
+  return <CommandBlock title="A first request" text={curl} />
 }
 
 const describe = (figures: readonly NodeFigures[]): string =>

@@ -69,7 +69,8 @@ function NodeRow({ state, status, node, figures }: NodeRowProps): JSX.Element {
             type="button"
             class={endsFault ? 'control on' : 'control'}
             aria-label={`${label} ${node.node}`}
-            onClick={() => void state.send(command)}
+            // The second click of a double click would hit the button that has replaced this one, and undo the fault.
+            onClick={({ detail }) => detail > 1 || void state.send(command)}
           >
             {label}
           </button>

@@ -8,9 +8,9 @@ export const isLongRun = (ms: number): boolean => ms * MICROS_PER_MS >= LONG_RUN
 export const formatRunTime = (ms: number, decimals: number): string =>
   isLongRun(ms) ? formatClockTime(milliseconds(ms), decimals) : `${(ms / 1000).toFixed(decimals)} s`
 
-/** Formats a time as `2.5 s`, or one below a second as `140 ms`. */
+/** Formats a time as `2.5 s`, or one below a second as `140 ms`. A time above 0 is never shown as 0. */
 export const formatTime = (ms: number): string =>
-  ms > 0 && ms <= 999 ? `${Math.ceil(ms)} ms` : `${(ms / 1000).toFixed(1)} s`
+  ms > 0 && ms <= 999 ? `${Math.max(1, Math.round(ms))} ms` : `${(ms / 1000).toFixed(1)} s`
 
 /** Formats a lag as `0.3 ms`, `28 ms` or `1.5 s`. Only a lag of 0 is shown as 0. */
 export function formatLag(ms: number): string {

@@ -1,12 +1,21 @@
-/** A grid with a symbol for each job, in the order of their start. A click selects the job that the timeline shows. */
+/** A grid with a symbol for each job, in the order of their start. A click or an arrow key selects the job to draw. */
 
 import { joinWords } from '@fourtwelve/text'
 import type { JSX } from 'preact'
 import { countFates } from './fates.ts'
+import { Jump } from '../report/jump.tsx'
 import { listOutdated } from './wrong-words.ts'
 
 const COLUMNS = 25
 const CELL = 13.5
+/** The grid shows a block of at most this many jobs, because more would not fit the page. */
+const JOBS_MAX = 200
+const KEY_STEPS: Readonly<Record<string, number>> = {
+  ArrowLeft: -1,
+  ArrowRight: 1,
+  ArrowUp: -COLUMNS,
+  ArrowDown: COLUMNS,
+}
 
 const FATES: Readonly<Record<string, { readonly kind: string; readonly words: string; readonly path: string }>> = {
   x: { kind: 'bad', words: 'failed', path: 'M-3 -3L3 3M3 -3L-3 3' },
@@ -35,29 +44,54 @@ export interface JobsGridProps {
   readonly fates: string
   /** `summary` replaces the sentence for screen readers, which knows only the fates. */
   readonly summary?: string
-  /** The number of the first job in `fates`. */
-  readonly first?: number
-  /** The number of the selected job, or 0 if none is selected. */
+  readonly unit?: string
+  /** The number of the selected job, or 0 if none is selected. The grid then shows the block with the first problem. */
   readonly selected: number
   readonly onSelect: (job: number) => void
-  readonly children?: JSX.Element | string | undefined
+  /** `children` are the buttons that select other jobs. */
+  readonly children: JSX.Element
 }
 
-export function JobsGrid({ fates, summary, first = 1, selected, onSelect, children }: JobsGridProps): JSX.Element {
+export function JobsGrid({
+  fates: all,
+  summary,
+  unit = 'job',
+  selected,
+  onSelect,
+  children,
+}: JobsGridProps): JSX.Element {
+  const around = selected === 0 ? all.search(/[^.]/) : Math.min(selected, all.length) - 1
+  const first = Math.floor(Math.max(0, around) / JOBS_MAX) * JOBS_MAX + 1
+  const fates = all.slice(first - 1, first - 1 + JOBS_MAX)
+  const last = first + fates.length - 1
   const rows = Math.ceil(fates.length / COLUMNS)
   const place = (at: number): readonly [number, number] => [
     (at % COLUMNS) * CELL + CELL / 2,
     Math.floor(at / COLUMNS) * CELL + CELL / 2,
   ]
   const [x, y] = place(selected - first)
-  const wrong = countFates(fates)
+  const wrong = countFates(all)
   const label =
-    summary ?? `${fates.length} jobs: ${joinWords([`${wrong.failed} failed`, ...listOutdated(wrong, 'past')])}.`
+    summary ?? `${all.length} jobs: ${joinWords([`${wrong.failed} failed`, ...listOutdated(wrong, 'past')])}.`
   return (
     <figure class="jobs">
       <svg
-        role="img"
-        aria-label={`${label}${selected === 0 ? '' : ` Job ${selected} is drawn.`}`}
+        role="slider"
+        // SVG attribute names are case-sensitive, so `tabIndex` would not work.
+        tabindex={0}
+        aria-label={label}
+        aria-valuemin={0}
+        aria-valuemax={all.length}
+        aria-valuenow={selected}
+        aria-valuetext={
+          selected === 0 ? 'No job is drawn' : `Job ${selected} ${FATES[all.charAt(selected - 1)]?.words ?? ''}`
+        }
+        onKeyDown={(event) => {
+          const step = KEY_STEPS[event.key]
+          if (step === undefined || event.altKey || event.metaKey) return
+          event.preventDefault()
+          onSelect(selected === 0 ? first : Math.min(all.length, Math.max(1, selected + step)))
+        }}
         viewBox={`0 0 ${COLUMNS * CELL} ${rows * CELL}`}
         onClick={({ target }) => {
           const job = target instanceof Element ? target.closest('[data-job]')?.getAttribute('data-job') : null
@@ -77,7 +111,14 @@ export function JobsGrid({ fates, summary, first = 1, selected, onSelect, childr
         })}
         {selected === 0 ? null : <rect class="frame" x={x - 6.5} y={y - 6.5} width="13" height="13" rx="3" />}
       </svg>
-      <figcaption>{children ?? `The ${fates.length} jobs. The framed one is drawn below.`}</figcaption>
+      <figcaption>
+        {fates.length < all.length ? `${first} to ${last} of ${all.length} ${unit}s. ` : `The ${all.length} ${unit}s. `}
+        <span class="jumps">
+          {children}
+          <Jump text="Earlier" onClick={first > 1 ? () => onSelect(first - 1) : null} />
+          <Jump text="Later" onClick={last < all.length ? () => onSelect(last + 1) : null} />
+        </span>
+      </figcaption>
     </figure>
   )
 }

@@ -20,6 +20,7 @@ import {
 } from '@fourtwelve/report'
 import type { JSX } from 'preact'
 import { Bar } from '../frame/bar.tsx'
+import { CodeBlock } from '../frame/copy.tsx'
 import type { App } from '../frame/come-alive.ts'
 
 export interface GradeData {
@@ -117,8 +118,10 @@ const TrialDetails = ({
       <p key={difference.text}>{describeDifference(difference)}</p>
     ))}
     {trial.fix === null ? null : <Fix fix={trial.fix} />}
-    {trial.result === 'fail' && trial.output !== '' ? <Code title="The end of its output" text={trial.output} /> : null}
-    <Code title="To repeat this trial" text={trial.repeat} />
+    {trial.result === 'fail' && trial.output !== '' ? (
+      <CodeBlock title="The end of its output" text={trial.output} />
+    ) : null}
+    <CodeBlock title="To repeat this trial" text={trial.repeat} />
   </div>
 )
 
@@ -150,13 +153,6 @@ const Fix = ({ fix: { advice, lines } }: { readonly fix: GradeFix }): JSX.Elemen
     <p>
       <b>Fix:</b> {advice}
     </p>
-    {lines === null ? null : <Code title={`In ${lines.where} (tested ${lines.tested})`} text={lines.text} />}
+    {lines === null ? null : <CodeBlock title={`In ${lines.where} (tested ${lines.tested})`} text={lines.text} />}
   </>
-)
-
-const Code = ({ title, text }: { readonly title: string; readonly text: string }): JSX.Element => (
-  <figure>
-    <figcaption>{title}</figcaption>
-    <pre tabIndex={0}>{text}</pre>
-  </figure>
 )

@@ -29,6 +29,8 @@ interface FigureCellsProps extends WrongJobs, NodeLoads {
   readonly isEstimate: boolean
 }
 
+/** As in the terminal, a job time has this many significant digits. */
+const TIME_DIGITS = 2
 /** The job time, in milliseconds, that fills the whole bar. */
 const TIME_MAX = 10_000
 
@@ -44,7 +46,10 @@ export const FigureCells = ({ time, busy, ...props }: FigureCellsProps): JSX.Ele
     <OutdatedCell {...props} />
     <td class={time === null ? 'bad never' : ''}>
       <span class="unit">95 of 100 done{time === null ? ': ' : ' in '}</span>
-      <Figure text={time === null ? 'never' : formatTime(time)} isEstimate={props.isEstimate} />
+      <Figure
+        text={time === null ? 'never' : formatTime(Number(time.toPrecision(TIME_DIGITS)))}
+        isEstimate={props.isEstimate}
+      />
       <ShareBar share={time === null ? 0 : time / TIME_MAX} />
     </td>
     <BusyCell {...props} busy={busy} />

@@ -19,8 +19,7 @@ export function openAddress(state: Playground, hash: string): void {
     if (isRescaled) scale.value = isUsual ? refitScale(USUAL_SCALE, opened.lag) : createScale(opened.lag)
     lag.value = opened.lag
     answer.value = opened.answer
-    // On another scale, the job is chosen again, because the page's initial job may succeed at that lag.
-    job.value = isUsual && scale.peek() !== USUAL_SCALE && opened.job === data.initial.job ? 0 : opened.job
+    job.value = opened.job
     at.value = opened.at
     scenario.value = opened.scenario
     dialect.value = opened.dialect

@@ -5,6 +5,7 @@ import { JOB_TERMS } from '@fourtwelve/text'
 import type { JSX } from 'preact'
 import { keepUnits } from '../frame/keep-units.tsx'
 import { ClientTable } from '../frame/client-table.tsx'
+import { CodeBlock } from '../frame/copy.tsx'
 import type { PageAdvice } from '../simulator/advise.ts'
 import { shortenCost } from './shorten-cost.ts'
 
@@ -39,12 +40,7 @@ export function BriefCost({ text }: { readonly text: string }): JSX.Element {
 export const Snippets = ({ code }: { readonly code: readonly Snippet[] }): JSX.Element => (
   <>
     {code.map(({ where, tested, text }) => (
-      <figure key={text}>
-        <figcaption>
-          In {where} (tested {tested})
-        </figcaption>
-        <pre tabIndex={0}>{text}</pre>
-      </figure>
+      <CodeBlock key={text} title={`In ${where} (tested ${tested})`} text={text} />
     ))}
   </>
 )

@@ -20,13 +20,14 @@ import { Comparison } from './comparison.tsx'
 import { DialectControl } from './dialect-control.tsx'
 import { Legend } from './legend.tsx'
 import { JobsGrid } from '../frame/jobs-grid.tsx'
-import { CopyLink } from '../frame/copy-link.tsx'
+import { CopyLink } from '../frame/copy.tsx'
 import { dragLag } from '../lag/lag-control.ts'
-import { lagOption } from '../lag/lag-option.ts'
-import { formatSeconds } from './url-state.ts'
+import { Jump } from '../report/jump.tsx'
+import { goToProblem } from './job-keys.ts'
+import { SameRun } from './same-run.tsx'
 import { textWidth } from '../timeline/text-width.ts'
 import { Sentence } from './sentence.tsx'
-import { findFlow, isSameRun, moveCursor, selectJob, type Playground } from './store.ts'
+import { findFlow, moveCursor, selectJob, type Playground } from './store.ts'
 
 const WIDTH = 1360
 const PHONE_WIDTH = 620
@@ -86,29 +87,17 @@ function describeJobs(state: Playground): string {
   return flow === null ? 'These are the jobs of the scenario in the address.' : `The jobs ${state.data.flows[flow]}.`
 }
 
-/** The grid shows at most this many jobs: the block that contains the selected job. */
-const JOBS_MAX = 200
-
-function Jobs({ state }: { readonly state: Playground }): JSX.Element {
-  const { fates } = state.figures.value
-  const selected = state.job.value
-  const from = Math.floor(Math.max(0, selected - 1) / JOBS_MAX) * JOBS_MAX
-  return (
-    <div>
-      <Legend hasHandOver={state.recorded.value.hasHandOver === true} />
-      <JobsGrid
-        fates={fates.slice(from, from + JOBS_MAX)}
-        first={from + 1}
-        selected={selected}
-        onSelect={(job) => selectJob(state, job)}
-      >
-        {fates.length <= JOBS_MAX
-          ? undefined
-          : `Jobs ${from + 1} to ${Math.min(fates.length, from + JOBS_MAX)} of ${fates.length}. The framed one is drawn below.`}
-      </JobsGrid>
-    </div>
-  )
-}
+const Jobs = ({ state }: { readonly state: Playground }): JSX.Element => (
+  <div>
+    <Legend hasHandOver={state.recorded.value.hasHandOver === true} />
+    <JobsGrid fates={state.figures.value.fates} selected={state.job.value} onSelect={(job) => selectJob(state, job)}>
+      <>
+        <Jump text="Previous problem" onClick={goToProblem(state, 'previous')} />
+        <Jump text="Next problem" onClick={goToProblem(state, 'next')} />
+      </>
+    </JobsGrid>
+  </div>
+)
 
 function Picture({ state }: { readonly state: Playground }): JSX.Element {
   const [element, width] = useWidth(WIDTH)
@@ -250,18 +239,8 @@ function Recommendation({ state }: { readonly state: Playground }): JSX.Element 
 
 function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
   const { key, title, text } = state.current.value
-  const { identity, plan, ...recorded } = state.recorded.value
-  const own = state.own.value
-  const flow = findFlow(state)
-  const workload = [
-    ...(own !== null && flow === null ? ['scenario.yaml'] : []),
-    ...(own?.dialect === undefined ? [] : ['--dialect', own.dialect]),
-    ...(flow === null || state.scenario.value === null ? [] : ['--flow', flow]),
-  ]
+  const recorded = state.recorded.value
   const facts = state.facts.value?.[key]
-  const isKnown = isSameRun(recorded, state.wanted.value)
-  const constant = formatSeconds(state.lag.value)
-  const option = own === null || plan === undefined ? constant : isKnown ? lagOption(plan) : '…'
   return (
     <aside class="answer">
       <Recommendation state={state} />
@@ -276,24 +255,7 @@ function AnswerDetails({ state }: { readonly state: Playground }): JSX.Element {
       <Snippets code={facts?.code ?? []} />
       <BriefCost key={key} text={facts?.cost ?? ''} />
       <hr />
-      {option === null ? null : (
-        <>
-          <p class="small">The same run on your machine</p>
-          <code>
-            npx fourtwelve compare {workload.map((word) => `${word} `).join('')}
-            <span class={own === null ? 'whole' : ''}>--lag {option} --runs 1</span>
-          </code>
-        </>
-      )}
-      <p class="identity">
-        seed {identity.seed}, fingerprint {isKnown ? identity.fingerprint : '…'}
-      </p>
-      {own === null || flow !== null ? null : (
-        <details>
-          <summary>scenario.yaml</summary>
-          <pre>{own.text}</pre>
-        </details>
-      )}
+      <SameRun state={state} />
     </aside>
   )
 }

@@ -1,5 +1,6 @@
 /** The state of the playground in its address: `#dialect=openbao&lag=1.5s&with=fail&job=44&at=0.0s&scenario=eJx...`. */
 
+import { USUAL_SCALE } from '../lag/lag-scale.ts'
 import { listAnswers, type AnswerKey } from '../simulator/answers.ts'
 
 export interface UrlState {
@@ -19,8 +20,9 @@ export interface UrlState {
 const JOBS = 100
 const OWN_JOBS_MAX = 100_000
 
-const firstJob = ({ scenario, dialect }: Pick<UrlState, 'scenario' | 'dialect'>, initial: UrlState): number =>
-  scenario === null && dialect === undefined ? initial.job : 0
+/** At a lag outside the default scale, the job is chosen again, because the page's initial job may succeed there. */
+const firstJob = (state: Pick<UrlState, 'scenario' | 'dialect' | 'lag'>, initial: UrlState): number =>
+  state.scenario === null && state.dialect === undefined && USUAL_SCALE.lags.includes(state.lag) ? initial.job : 0
 
 /** Returns the URL hash for a state, without the values that are defaults. */
 export function formatState(state: UrlState, initial: UrlState): string {
@@ -38,15 +40,15 @@ export function formatState(state: UrlState, initial: UrlState): string {
 /** Unknown keys and invalid values are ignored. */
 export function parseState(hash: string, initial: UrlState): UrlState {
   const parameters = new URLSearchParams(hash.replace(/^#/, ''))
-  const lag = parseSeconds(parameters.get('lag'))
+  const lag = Math.max(0, parseSeconds(parameters.get('lag')) ?? initial.lag)
   const job = Number(parameters.get('job') ?? Number.NaN)
   const scenario = parameters.get('scenario')
   const dialect = parameters.get('dialect') === 'openbao' ? 'openbao' : undefined
   const jobs = scenario === null ? JOBS : OWN_JOBS_MAX
   return {
-    lag: lag === null ? initial.lag : Math.max(0, lag),
+    lag,
     answer: listAnswers(dialect).find(({ key }) => key === parameters.get('with'))?.key ?? initial.answer,
-    job: Number.isInteger(job) && job >= 1 && job <= jobs ? job : firstJob({ scenario, dialect }, initial),
+    job: Number.isInteger(job) && job >= 1 && job <= jobs ? job : firstJob({ scenario, dialect, lag }, initial),
     at: parseSeconds(parameters.get('at')),
     scenario,
     dialect,

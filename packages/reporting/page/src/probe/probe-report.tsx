@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import { Bar } from '../frame/bar.tsx'
+import { CommandBlock } from '../frame/copy.tsx'
 import { chooseLagAxis, LagChart } from './lag-chart.tsx'
 import type { ProbeData } from './probe-data.ts'
 
@@ -53,10 +54,7 @@ export function ProbeReportView({ data }: { readonly data: ProbeData }): JSX.Ele
           </p>
         ) : null}
         {data.nextSteps.map(({ purpose, command }) => (
-          <div key={command}>
-            <p class="small">{purpose}</p>
-            <pre>{command}</pre>
-          </div>
+          <CommandBlock key={command} title={purpose} text={command} />
         ))}
       </main>
     </>

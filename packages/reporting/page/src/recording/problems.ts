@@ -1,7 +1,7 @@
 /** Measures what went wrong in a run, so that a report can compare the run with variants of it. */
 
 import { truncate } from '@fourtwelve/text'
-import { isRefused, type RecordedFault, type RecordedRequest, type Recording } from './recording.ts'
+import { isAffected, isRefused, type RecordedFault, type RecordedRequest, type Recording } from './recording.ts'
 import { isWrong } from './worst-job.ts'
 
 /** The reasons why jobs failed or read stale data. */
@@ -37,11 +37,11 @@ const TEXT_LENGTH_MAX = 60
 /** Matches the beginning of an error that Vault has wrapped in a list. */
 const ERROR_LIST = /^\d+ errors? occurred:\s*\* /
 
-/** Returns the share of the jobs that failed or read stale data. Without jobs, the refused requests count. */
+/** Returns the share of the jobs that failed or read stale data. Without jobs, refused and marked requests count. */
 export const measureProblems = ({ jobs, requests }: Recording): number =>
   jobs.length > 0
     ? jobs.filter(isWrong).length / jobs.length
-    : requests.filter(isRefused).length / (requests.length || 1)
+    : requests.filter(isAffected).length / (requests.length || 1)
 
 /** Lists the error that ended each failed job. Without jobs, lists the refused requests. */
 export function listErrors({ jobs, requests }: Recording): readonly RecordedRequest[] {
@@ -60,8 +60,10 @@ export function describeCommonError(recording: Recording): string | null {
   for (const { status } of errors) counts.set(status, (counts.get(status) ?? 0) + 1)
   const most = Math.max(...counts.values())
   const request = errors.find(({ status }) => counts.get(status) === most)
-  if (request === undefined) return null
-  const { method, path, status, error } = request
+  return request === undefined ? null : describeError(request)
+}
+
+export function describeError({ method, path, status, error }: RecordedRequest): string {
   const [text = ''] = error.replace(ERROR_LIST, '').split(/\n|\.$/)
   const response = status === 0 ? 'no response' : `${status} ${truncate(text, TEXT_LENGTH_MAX)}`.trim()
   return `${method} ${truncate(path, TEXT_LENGTH_MAX)} got ${response}.`

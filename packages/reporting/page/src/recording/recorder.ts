@@ -15,7 +15,13 @@ import { exchangeText } from './exchange-text.ts'
 import { MissedWrites } from './missed-writes.ts'
 import { PrimaryPositions } from './primary-positions.ts'
 import { createRecordingBuffer, remember } from './recording-buffer.ts'
-import type { RecordedFault, RecordedJob, RecordedRequest, Recording } from './recording.ts'
+import {
+  findRequestedFault,
+  type RecordedFault,
+  type RecordedJob,
+  type RecordedRequest,
+  type Recording,
+} from './recording.ts'
 
 export interface Recorder {
   observe(record: HistoryRecord): void
@@ -122,6 +128,8 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
       wrote: inLog(servedBy, lastWritten),
       createsToken: reply.token?.type === 'service' || (dialect === 'openbao' && reply.token?.type === 'short'),
     }
+    const fault = isSuccessStatus(reply.status) ? findRequestedFault(call) : undefined
+    if (fault !== undefined) remember(faults, { at: call.began, fault, target: servedBy }, EVENTS_MAX)
     const { operation } = call
     const response = { operation, access: readAccess(call, reply), status: reply.status, ended: reply.t }
     const isStale = missedWrites.add({ ...response, began: buffer.takeCallTime(reply.id) ?? reply.t })

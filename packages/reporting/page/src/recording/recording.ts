@@ -9,6 +9,7 @@ import {
   clusterOf,
   countLeading,
   isBehind,
+  isReadMethod,
   markStaleRead,
   NO_MARKS,
   type DialectName,
@@ -96,6 +97,20 @@ export interface RecordedFault {
   readonly fault: string
   readonly target: string
 }
+
+/** A request to one of these paths does the same as a fault, so a report names it as one. */
+const FAULT_PATHS: ReadonlyMap<string, string> = new Map([
+  ['sys/step-down', 'step-down'],
+  ['sys/seal', 'seal'],
+])
+
+export const findRequestedFault = ({
+  method,
+  path,
+}: {
+  readonly method: string
+  readonly path: string
+}): string | undefined => (isReadMethod(method) ? undefined : FAULT_PATHS.get(path))
 
 /** Identifies a job across runs of a workload. Its position would not, because a failed write starts no reading job. */
 export interface JobName {
@@ -188,6 +203,9 @@ export const listMarks = (request: RecordedRequest): readonly ResponseMark[] =>
 
 /** Returns whether the page highlights a response for its marks. */
 export const isMarked = (request: RecordedRequest): boolean => isOutdated(request) || request.marks !== undefined
+
+/** Returns whether a response shows that its node was behind. */
+export const isAffected = (request: RecordedRequest): boolean => isRefused(request) || isMarked(request)
 
 export function firstProblem(recording: Recording, job: RecordedJob): number {
   const requests = requestsOf(recording, job)

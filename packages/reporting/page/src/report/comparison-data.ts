@@ -2,10 +2,12 @@
 
 import type { Snippet, Workload } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
+import { shellQuote } from '@fourtwelve/text'
 import { ticks } from 'd3-array'
 import type { ZoneKinds } from '../timeline/marks.ts'
 import type { ClientTableProps } from '../frame/client-table.tsx'
 import type { HandleLag } from '../lag/handle-lag.ts'
+import { lagOption } from '../lag/lag-option.ts'
 import { countOutdated, type WrongJobs } from '../frame/fates.ts'
 import { nameOverloadedNode, type Limit, type SweepData } from '../lag/sweep-data.ts'
 import { fitJob, measureLag, type JobWindow } from '../timeline/fit-window.ts'
@@ -38,6 +40,8 @@ export interface ComparisonData {
   readonly command: string
   /** The compared lag, or null in a sweep. */
   readonly lag: HandleLag | null
+  /** `randomLag` has the terminal's words for the compared lag, if that is not one time. */
+  readonly randomLag?: string
   /** What the page needs to compare at other lags. It is null in a sweep, and for a live cluster. */
   readonly again: ComparedAgain | null
   /**
@@ -48,10 +52,16 @@ export interface ComparisonData {
 
 export interface ComparedAgain {
   readonly scenario: Workload
-  /** The command that repeats the comparison, once a lag is appended to it. */
+  /** The command that repeats the comparison, once `writeCommand` has added a lag and the rows. */
   readonly command: string
   /** Precomputed results at other lags, by mitigation. */
   readonly sweep: SweepData['answers']
+}
+
+/** Returns the command that simulates these rows once at a lag, or null if `--lag` cannot state that lag. */
+export function writeCommand({ command }: ComparedAgain, lag: Scenario['lag'], rows: readonly string[]): string | null {
+  const option = lagOption(lag)
+  return option && `${command} ${option} --only ${shellQuote(rows.join(','))}`
 }
 
 export interface Range {

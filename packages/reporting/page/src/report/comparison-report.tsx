@@ -6,12 +6,11 @@ import { AdviceBody, Doubt } from '../playground/advice.tsx'
 import { Bar } from '../frame/bar.tsx'
 import { keepUnits } from '../frame/keep-units.tsx'
 import { changeLag, describeLag } from '../lag/handle-lag.ts'
-import { CopyLink } from '../frame/copy-link.tsx'
-import { lagOption } from '../lag/lag-option.ts'
+import { CommandBlock, CopyLink } from '../frame/copy.tsx'
 import { LagWord } from '../lag/lag-word.tsx'
 import { KnownClients, OtherRows, Progress, TableLegend } from './comparison-parts.tsx'
 import type { ComparisonState } from './comparison-store.ts'
-import { groupOf } from './comparison-data.ts'
+import { groupOf, writeCommand } from './comparison-data.ts'
 import { ComparisonTable } from './comparison-table.tsx'
 import { Jump } from './jump.tsx'
 import { OpenedRunView } from './opened-run-view.tsx'
@@ -91,8 +90,10 @@ function Explanation({ state }: { readonly state: ComparisonState }): JSX.Elemen
   )
 }
 
-const lagWords = ({ data, lag }: ComparisonState): string =>
-  lag.value === 0 ? 'keep up' : describeLag(lag.value, data.lag)
+function lagWords({ data, lag, isAsCompared }: ComparisonState): string {
+  if (lag.value === 0) return 'keep up'
+  return (isAsCompared.value ? data.randomLag : undefined) ?? describeLag(lag.value, data.lag)
+}
 
 function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element {
   const { again, lag } = state.data
@@ -137,7 +138,7 @@ function Words({ state, children }: WordsProps): JSX.Element {
   )
   const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : [...problems].join(', or ')}`
   const lag = state.lag.value
-  const behind = state.data.lag?.uneven === undefined ? <>standbys {children} behind</> : <>a lag of {children}</>
+  const behind = state.data.randomLag === undefined ? <>standbys {children} behind</> : <>a lag of {children}</>
   if (mitigations.length === 0)
     return (
       <>
@@ -157,16 +158,14 @@ function Words({ state, children }: WordsProps): JSX.Element {
   )
 }
 
-/** Shows the command that reproduces the displayed figures. */
+/** Shows the command that reproduces the figures of the visible rows. */
 function Command({ state }: { readonly state: ComparisonState }): JSX.Element | null {
-  const { command, again } = state.data
-  const option = again === null ? null : lagOption(changeLag(getStatedLag(again.scenario), state.lag.value))
-  const shown = again === null || state.isAsCompared.value ? command : option && `${again.command} ${option}`
-  if (shown === null) return null
-  return (
-    <>
-      <p class="small">The same on your machine</p>
-      <code>{shown}</code>
-    </>
-  )
+  const { command, again, main } = state.data
+  const needsAll = main.length > 0 && state.isUnfolded.value && !command.includes(' --only ')
+  const names = state.shown.value.map(({ mitigation }) => mitigation)
+  const text =
+    again === null || state.isAsCompared.value
+      ? `${command}${needsAll ? ' --all' : ''}`
+      : writeCommand(again, changeLag(getStatedLag(again.scenario), state.lag.value), names)
+  return text === null ? null : <CommandBlock title="The same on your machine" text={text} />
 }

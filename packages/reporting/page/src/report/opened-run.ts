@@ -5,12 +5,11 @@ import { getStatedLag } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
 import { signal, type ReadonlySignal } from '@preact/signals'
-import { lagOption } from '../lag/lag-option.ts'
 import { withLag } from '../lag/with-lag.ts'
 import type { SimulatorClient } from '../simulator/client.ts'
 import type { SimulationResult } from '../simulator/simulate.ts'
 import { askWhatIf } from './ask-what-if.ts'
-import { lacksProblem, RUNS_SEARCHED_MAX, type ComparisonData } from './comparison-data.ts'
+import { lacksProblem, RUNS_SEARCHED_MAX, writeCommand, type ComparisonData } from './comparison-data.ts'
 import type { ComparisonState, RunChoice } from './comparison-store.ts'
 import type { RunData } from './run-data.ts'
 import { createRunState, type RunState } from './run-store.ts'
@@ -90,8 +89,8 @@ export function sourceOf({ again, lag, scenarios }: ComparisonData, { row, at }:
   if (again !== null) {
     // At the compared lag, the scenario stays unchanged, because `withLag` would turn the lag `raft` into a constant.
     const scenario = withLag(again.scenario, at === lag?.time ? undefined : at)
-    const option = lagOption(getStatedLag(scenario))
-    return { scenario, mitigation: row.mitigation, command: option && `${again.command} ${option}` }
+    const { mitigation } = row
+    return { scenario, mitigation, command: writeCommand(again, getStatedLag(scenario), [mitigation]) }
   }
   const run = row.curve.find((point) => point.at === at)?.run ?? null
   const scenario = run === null ? undefined : scenarios[run.scenario]

@@ -8,7 +8,7 @@ import { JobSteps } from '../timeline/job-steps.tsx'
 import { Timeline } from '../timeline/timeline.tsx'
 import { HEAD_WIDTH } from '../timeline/shapes.tsx'
 import { TimeAxis } from '../timeline/time-axis.tsx'
-import { CopyLink } from '../frame/copy-link.tsx'
+import { CommandBlock, CopyLink } from '../frame/copy.tsx'
 import { JobsGrid } from '../frame/jobs-grid.tsx'
 import { FATES } from '../frame/fates.ts'
 import { endsTooEarly, findBegin, fitLag, measureLag } from '../timeline/fit-window.ts'
@@ -27,8 +27,6 @@ import { WhatIfList } from './what-if.tsx'
 
 const WIDTH = 1360
 const PHONE_WIDTH = 620
-/** The grid shows at most this many jobs, because more would not fit the page. */
-const JOBS_MAX = 200
 
 const VERDICTS = { pass: 'ok', unchecked: 'old', fail: 'bad', inconclusive: 'old', 'threshold-missed': 'bad' } as const
 
@@ -103,10 +101,10 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
         <section>
           <WhatIfList state={state} />
           {command === null ? null : (
-            <>
-              <p class="small">The {state.isAsItRan.value ? 'same' : 'original'} run on your machine</p>
-              <code>{command}</code>
-            </>
+            <CommandBlock
+              title={`The ${state.isAsItRan.value ? 'same' : 'original'} run on your machine`}
+              text={command}
+            />
           )}
         </section>
       </div>
@@ -114,30 +112,21 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
   )
 }
 
-/** Shows the block of jobs that contains the selected job, or the first problem while the steps are selected. */
 function Jobs({ state, jobs }: { readonly state: RunState; readonly jobs: readonly RecordedJob[] }): JSX.Element {
   const { unit } = state.data
   const steps = state.recording.value.hasSteps ? 1 : 0
   const selected = state.job.value - steps
   const recording = state.recording.value
   const doubtful = useMemo(() => findDoubtful(recording), [recording])
-  const around = selected < 0 ? jobs.findIndex(isWrong) : selected
-  const from = Math.floor(Math.max(0, around) / JOBS_MAX) * JOBS_MAX
-  const shown = jobs.slice(from, from + JOBS_MAX)
   return (
     <JobsGrid
-      fates={shown.map((job) => (doubtful.has(job) ? STALE : FATES[job.outcome])).join('')}
-      summary={resultText(shown, unit)}
-      first={from + 1}
+      fates={jobs.map((job) => (doubtful.has(job) ? STALE : FATES[job.outcome])).join('')}
+      summary={resultText(jobs, unit)}
+      unit={unit}
       selected={selected + 1}
       onSelect={(job) => selectRunJob(state, job - 1 + steps)}
     >
-      <>
-        {shown.length < jobs.length
-          ? `${from + 1} to ${from + shown.length} of ${jobs.length} ${unit}s. `
-          : `The ${jobs.length} ${unit}s. `}
-        <Jumps state={state} doubtful={doubtful} />
-      </>
+      <Jumps state={state} doubtful={doubtful} />
     </JobsGrid>
   )
 }
@@ -162,11 +151,11 @@ function Jumps({
   const to = (job: number | undefined): (() => void) | null =>
     job === undefined ? null : () => selectRunJob(state, job)
   return (
-    <span class="jumps">
+    <>
       <Jump text="First problem" onClick={to(first)} />
       <Jump text="Next" onClick={to(next)} />
       <Jump text="Steps" onClick={to(hasSteps ? 0 : undefined)} />
-    </span>
+    </>
   )
 }
 

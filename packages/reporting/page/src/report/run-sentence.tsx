@@ -9,7 +9,7 @@ import { isOutdated } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
 import { LagWord } from '../lag/lag-word.tsx'
 import { describeFaults, type Handle } from './cause.ts'
-import { describeStaleReads, refusedText, resultText } from '../frame/result-text.ts'
+import { describeStaleReads, describeSteps, resultText } from '../frame/result-text.ts'
 import { nodeOf } from './lasting-faults.ts'
 import { clientJobs, findStatedLag, isLagUneven } from './run-data.ts'
 import { showAsItRan, type RunState } from './run-store.ts'
@@ -19,12 +19,12 @@ export function RunSentence({ state }: { readonly state: RunState }): JSX.Elemen
   const jobs = clientJobs(recording)
   const hasWrong = jobs.some(isWrong)
   // A history does not say on which writes its clients depend, so a stale read in it is no all-clear.
-  const isDoubtful = !hasWrong && recording.requests.some(isOutdated)
+  const isDoubtful = jobs.length > 0 && !hasWrong && recording.requests.some(isOutdated)
   const kind = jobs.some(({ outcome }) => outcome === 'failed') ? 'bad' : hasWrong ? 'old' : isDoubtful ? '' : 'ok'
   return (
     <h1 class="sentence short" aria-live="polite" aria-busy={state.isStale.value}>
       <Causes state={state} />
-      {jobs.length === 0 ? refusedText(recording) : <b class={kind}>{resultText(jobs, state.data.unit)}</b>}
+      {jobs.length === 0 ? describeSteps(recording) : <b class={kind}>{resultText(jobs, state.data.unit)}</b>}
       {isDoubtful ? <b class="old"> {describeStaleReads(recording)}</b> : null}
     </h1>
   )
@@ -39,13 +39,16 @@ function Causes({ state }: { readonly state: RunState }): JSX.Element {
   const faults = listCausingFaults(state.recording.value, cause)
   const hasHandle = faults.every((each) => each.fault === state.fault?.fault && nodeOf(each) === state.fault.node)
   const isStall = cause === null ? state.fault !== null : faults.length === 1 && hasHandle
-  const lag = (cause?.isLag ?? !isStall) ? <Lag state={state} /> : null
+  // Without lag, the test has removed only the delays of the network and the disks, which a fault makes irrelevant.
+  const hasNoLag = findStatedLag(state.data)?.links.length === 0 && (state.lag?.lag.value ?? state.data.lag) === 0
+  const isLag = cause === null ? !isStall : cause.isLag && !(hasNoLag && faults.length > 0)
+  const lag = isLag ? <Lag state={state} isOvertaken={hasNoLag && cause !== null} /> : null
   const isLagFirst = cause?.isLagFirst ?? true
   return (
     <>
       {isLagFirst ? lag : null}
       {isStall ? <Stall state={state} /> : null}
-      {isStall || faults.length === 0 ? null : `${describeFaults(faults)} `}
+      {isStall || faults.length === 0 ? null : `${describeFaults(faults, state.recording.value)} `}
       {isLagFirst ? null : lag}
       {cause === null || cause.error === null ? null : `${cause.error} `}
     </>
@@ -63,7 +66,13 @@ function Stall({ state: { fault, stall } }: { readonly state: RunState }): JSX.E
 }
 
 /** A lag that differs between standbys or over time gets the terminal's description, because one time would mislead. */
-function Lag({ state: { lag, data } }: { readonly state: RunState }): JSX.Element | null {
+function Lag({
+  state: { lag, data },
+  isOvertaken,
+}: {
+  readonly state: RunState
+  readonly isOvertaken: boolean
+}): JSX.Element | null {
   const time = lag?.lag.value ?? data.lag
   if (time === null) return null
   const plan = findStatedLag(data)
@@ -73,7 +82,8 @@ function Lag({ state: { lag, data } }: { readonly state: RunState }): JSX.Elemen
     <>
       {isPlan ? 'The lag was ' : 'Standbys were '}
       <Time handle={lag} text={isPlan ? describePlan(time, plan) : describeLag(time, stated)} />
-      {isPlan ? '. ' : ' behind. '}
+      {isPlan ? '' : ' behind'}
+      {isOvertaken ? ', but requests overtook writes on the network or a disk. ' : '. '}
     </>
   )
 }

@@ -1,9 +1,9 @@
 /** The state of a run's report: the selected job, and the lag and mitigation with which the run is repeated. */
 
 import { batch, computed, effect, signal, type ReadonlySignal, type Signal } from '@preact/signals'
-import { micros, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { isSuccessStatus, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { RAFT_LAG_MS } from '../lag/handle-lag.ts'
-import { createUntestedCause, type Cause } from '../recording/problems.ts'
+import { createUntestedCause, describeError, type Cause } from '../recording/problems.ts'
 import { isKept, listWorstJobs } from '../recording/worst-job.ts'
 import type { ZoneKinds } from '../timeline/marks.ts'
 import { listAnswers, type Answer, type AnswerKey } from '../simulator/answers.ts'
@@ -85,9 +85,9 @@ interface Changes {
 
 export function createRunState(data: RunData, simulator: SimulatorClient | null): RunState {
   const asItRan = withSteps(data.recording, data.scenario)
-  const start = data.violation === null ? findStart(asItRan) : placeAt(asItRan, data.violation.at)
   const { scenario } = data
   const cause = data.cause ?? createUntestedCause(data.recording)
+  const start = data.violation === null ? findStart(asItRan, cause) : placeAt(asItRan, data.violation.at)
   const fault = findFault(asItRan, cause)
   const plan = scenario === null || fault === null ? null : planOf(scenario, asItRan, fault)
   const lag = scenario === null ? null : createHandle(data.lag ?? RAFT_LAG_MS)
@@ -245,17 +245,20 @@ function placeAt(recording: RecordingWithSteps, at: number): Place {
 const ROUNDING = 0.1
 
 /**
- * A report opens on a job with the worst outcome, and prefers one that got a 412. If all jobs succeeded, it opens on
- * the first stale read that may matter, else the first 412, else the first error, else the start.
+ * A report opens on a job with the worst outcome, and prefers one with the error of the heading, and then one that got
+ * a 412. If all jobs succeeded, it opens on the first marked response, else the first 412, else the first error.
  */
-function findStart(recording: RecordingWithSteps): Place {
+function findStart(recording: RecordingWithSteps, cause: Cause | null): Place {
   const { jobs, requests } = recording
   const owners = new Map(jobs.flatMap(({ operations }, job) => operations.map((one) => [one, job] as const)))
   const getOwner = ({ operation }: RecordedRequest): number => owners.get(operation) ?? 0
   const worst = listWorstJobs(recording)
   const candidates = new Set<RecordedJob | undefined>(worst)
-  const refused = requests.find((request) => isRefused(request) && candidates.has(jobs[getOwner(request)]))
-  const job = refused === undefined ? worst[0] : jobs[getOwner(refused)]
+  const errors = requests.filter(
+    (request) => !isSuccessStatus(request.status) && candidates.has(jobs[getOwner(request)]),
+  )
+  const named = errors.find((request) => describeError(request) === cause?.error) ?? errors.find(isRefused)
+  const job = named === undefined ? worst[0] : jobs[getOwner(named)]
   if (job !== undefined) return { job: jobs.indexOf(job), at: firstProblem(recording, job) }
   const owned = requests.filter(({ operation }) => owners.has(operation))
   const request = owned.find(isMarked) ?? owned.find(isRefused) ?? owned.find(hasFailed)

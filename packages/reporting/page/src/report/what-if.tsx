@@ -130,11 +130,12 @@ function Fate({
   }
   const kind = FATE_KINDS[found.outcome]
   // If the selected job succeeded, also report how many others did not, because this job may just have been lucky.
-  const others = kind === 'ok' ? outcomes.jobs.filter(({ outcome }) => outcome !== 'right').length : 0
+  const jobs = clientJobs(outcomes)
+  const others = kind === 'ok' ? jobs.filter(({ outcome }) => outcome !== 'right').length : 0
   return (
     <td class={kind}>
       <MarkIcon kind={kind} /> {keepUnits(texts[found.outcome])}
-      {others === 0 ? '' : `, but ${others} of ${outcomes.jobs.length} jobs fail or read stale data`}
+      {others === 0 ? '' : `, but ${others} of ${jobs.length} jobs fail or read stale data`}
     </td>
   )
 }

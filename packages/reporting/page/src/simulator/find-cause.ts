@@ -13,9 +13,9 @@ import {
   type Cause,
 } from '../recording/problems.ts'
 import { createRecorder } from '../recording/recorder.ts'
-import { isMarked, isOutdated, isRefused, type Recording } from '../recording/recording.ts'
+import { isAffected, type Recording } from '../recording/recording.ts'
 import { isWrong } from '../recording/worst-job.ts'
-import { refusedText, resultText } from '../frame/result-text.ts'
+import { describeSteps, resultText } from '../frame/result-text.ts'
 import { listInjected, listSuspects, removeFaults, type FaultEntry } from './suspects.ts'
 
 /** The number of faults that are tested one by one. Each takes up to two simulations. More are tested in groups. */
@@ -76,7 +76,7 @@ function testCause(scenario: Scenario, recording: Recording): Cause {
 /** Returns whether a job has read stale data, or has failed on a standby that was behind. */
 const endsInLag = (recording: Recording): boolean =>
   recording.jobs.some((job) => isWrong(job) && job.outcome !== 'failed') ||
-  listErrors(recording).some((request) => isRefused(request) || isOutdated(request))
+  (recording.jobs.length === 0 ? recording.requests : listErrors(recording)).some(isAffected)
 
 /**
  * Finds the cause for a run that a simulation does not repeat exactly, such as a live run. The simulation's cause
@@ -97,11 +97,11 @@ function nameProblems(recording: Recording): string {
 
 function record(scenario: Scenario): Recording {
   const recorder = createRecorder()
-  runWorkload(scenario, { observe: recorder.observe, onJob: recorder.job })
-  return recorder.recording()
+  const { steps } = runWorkload(scenario, { observe: recorder.observe, onJob: recorder.job })
+  return recorder.recording(steps)
 }
 
-const showsLag = ({ requests }: Recording): boolean => requests.some((each) => isRefused(each) || isMarked(each))
+const showsLag = ({ requests }: Recording): boolean => requests.some(isAffected)
 
 /**
  * Returns the scenario without lag, its recording, and a sentence for each simulation. Even at a lag of 0, a request
@@ -120,7 +120,7 @@ function recordWithoutLag(scenario: Scenario): readonly [Scenario, Recording, re
 }
 
 const describeTest = (removed: string, recording: Recording): string =>
-  `Simulated without ${removed}: ${recording.jobs.length === 0 ? refusedText(recording) : resultText(recording.jobs, 'job')}`
+  `Simulated without ${removed}: ${recording.jobs.length === 0 ? describeSteps(recording) : resultText(recording.jobs, 'job')}`
 
 /**
  * Identifies each fault whose removal alone helps as much as the removal of all. If there is none, identifies the

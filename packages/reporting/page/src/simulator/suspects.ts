@@ -2,21 +2,28 @@
 
 import { faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
 import type { Scenario, Step } from '@fourtwelve/scenario'
-import type { RecordedFault, Recording } from '../recording/recording.ts'
+import { findRequestedFault, type RecordedFault, type Recording } from '../recording/recording.ts'
 
-/** An entry of `faults`, or a step that injects a fault. */
-export type FaultEntry = Scenario['faults'][number] | Extract<Step, { readonly kind: 'fault' }>
+/** An entry of `faults`, or a step that injects a fault or requests one from Vault. */
+export type FaultEntry = Scenario['faults'][number] | Extract<Step, { readonly kind: 'fault' | 'request' }>
 
 const listEntries = ({ faults, steps }: Scenario): readonly FaultEntry[] => [
   ...faults,
-  ...steps.filter((step) => step.kind === 'fault'),
+  ...steps
+    .filter((step) => step.kind === 'fault' || step.kind === 'request')
+    .filter((step) => listKinds(step).length > 0),
 ]
 
-const listKinds = (entry: FaultEntry): readonly FaultName[] =>
-  'fault' in entry ? [entry.fault.kind] : entry.faults.map(({ kind }) => kind)
+const listInjectedKinds = (entry: FaultEntry): readonly FaultName[] =>
+  entry.kind === 'request' ? [] : 'fault' in entry ? [entry.fault.kind] : entry.faults.map(({ kind }) => kind)
+
+const listKinds = (entry: FaultEntry): readonly string[] =>
+  entry.kind === 'request' ? [findRequestedFault(entry.request) ?? []].flat() : listInjectedKinds(entry)
 
 const canEnd = (ending: FaultEntry, entry: FaultEntry): boolean =>
-  listKinds(ending).every((end) => listKinds(entry).some((kind) => kind !== end && faultSpec(kind).endedBy === end))
+  listKinds(ending).every((end) =>
+    listInjectedKinds(entry).some((kind) => kind !== end && faultSpec(kind).endedBy === end),
+  )
 
 function nameTarget(entry: FaultEntry): string {
   if (!('fault' in entry)) return ''

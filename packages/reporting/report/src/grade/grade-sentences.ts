@@ -155,7 +155,7 @@ export function listBaselineHints(report: GradeReport): readonly string[] {
 
 const describeFailover = (timing: GradeReport['failover'], product: string): string =>
   timing === 'quick'
-    ? 'Failover timing: quick. Each request failed once, and its retry found a new active node.'
+    ? 'Failover timing: quick. Each request failed once, so a retry would find a new active node.'
     : `Failover timing: real. Requests failed until another node was active, which took as long as in ${product}.`
 
 export const REQUEST_TITLES: readonly string[] = ['time', 'waited', 'node', 'request', 'response']

@@ -117,12 +117,14 @@ export function validateLag(model: LagModel): string | null {
   )
 }
 
-/** Describes a lag for people, such as `400ms`, `raft` or `uniform, min 10ms, max 40ms`. */
+/** Describes a lag for people, such as `400ms`, `raft`, `10ms to 40ms` or `exponential, mean 30ms`. */
 export function describeLag(model: LagModel): string {
   const lag = formatLag(model)
   if (typeof lag === 'string') return lag
   if (model.kind === 'sampled' && model.spikes !== null)
     return `${describeLag({ ...model, spikes: null })}, with spikes of ${formatDuration(model.spikes.add)}`
+  if (model.kind === 'sampled' && model.distribution.dist === 'uniform' && model.changesEvery === DEFAULT_CHANGES_EVERY)
+    return `${formatDuration(model.distribution.min)} to ${formatDuration(model.distribution.max)}`
   return Object.entries(lag ?? {})
     .map(([name, value]) => (name === 'dist' ? String(value) : `${name.replaceAll('_', ' ')} ${String(value)}`))
     .join(', ')
