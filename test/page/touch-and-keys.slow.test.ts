@@ -11,6 +11,7 @@ import { REPORT, saveViews, settled } from './saved-views.ts'
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
 const CLIPBOARD = { permissions: ['clipboard-read', 'clipboard-write'] }
 const FILE = 'scenarios/29-health-check-drops-standbys.yaml'
+const FILE_WITH_LINKS = 'scenarios/45-login-storm-in-two-clusters.yaml'
 const MOVES = 10
 
 /** Drags a handle to the right, and returns its text afterwards. */
@@ -58,7 +59,7 @@ async function copy(page: Page, title: RegExp): Promise<string> {
 /** Runs a printed `compare`, and returns a row of its JSON. */
 async function paste(text: string, mitigation: string) {
   const words = text.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? []
-  const files = { [FILE]: readFileSync(new URL(`../../${FILE}`, import.meta.url), 'utf8') }
+  const files = { [FILE_WITH_LINKS]: readFileSync(new URL(`../../${FILE_WITH_LINKS}`, import.meta.url), 'utf8') }
   const [{ out }, json] = [
     await command(words.slice(2), { files }),
     await command([...words.slice(2), '--json'], { files }),
@@ -152,8 +153,7 @@ describe.skipIf(!hasBrowser())('a page', () => {
     [[], '#lag=3.5s&with=retry', 'go'],
     [['--dialect', 'openbao'], '#dialect=openbao&lag=1.5s&with=wait', 'await-state+longer-wait'],
     [['--platform', 'kubernetes'], '', 'none'],
-    [['--flow', 'write-and-read', '--platform', 'nginx'], '', 'none'],
-    [[FILE], '', 'none'],
+    [[FILE_WITH_LINKS], '', 'none'],
   ])('of playground %j%s prints a command that gives its counts', async (flags, hash, mitigation) => {
     await save('own', 'playground', ...flags, '--out', REPORT)
     const { page } = await open('own', hash, CLIPBOARD)

@@ -82,9 +82,10 @@ async function packWorkload(
   if (encoded === null) throw new UserError(`${name} is too long for an address: remove its comments`)
   const isOpenBao = scenario.server.dialect === 'openbao'
   const isUsual = written === null && (options.flow ?? options.platform) === undefined
+  const lag = getHandleLag(scenario.lag).time
   const parts = [
     ...(isOpenBao ? ['dialect=openbao'] : []),
-    `lag=${formatSeconds(getHandleLag(scenario.lag).time)}`,
+    `lag=${formatSeconds(lag)}`,
     ...(isUsual ? [] : [`scenario=${encoded}`]),
   ]
   const words = [
@@ -94,7 +95,7 @@ async function packWorkload(
   ].map(shellQuote)
   return {
     hash: `#${parts.join('&')}`,
-    source: { text, words },
+    source: { text, lag, words },
     ...(written === null ? {} : { file: { text, written } }),
   }
 }

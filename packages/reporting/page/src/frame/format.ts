@@ -12,6 +12,12 @@ export const formatRunTime = (ms: number, decimals: number): string =>
 export const formatTime = (ms: number): string =>
   ms > 0 && ms <= 999 ? `${Math.max(1, Math.round(ms))} ms` : `${(ms / 1000).toFixed(1)} s`
 
+/** Formats the time of a mitigation's jobs with two significant digits, as `compare` does. */
+export function formatJobTime(ms: number): string {
+  const rounded = Number(ms.toPrecision(2))
+  return rounded < 1000 || rounded >= 10_000 ? formatRoundTime(rounded) : formatTime(rounded)
+}
+
 /** Formats a lag as `0.3 ms`, `28 ms` or `1.5 s`. Only a lag of 0 is shown as 0. */
 export function formatLag(ms: number): string {
   if (ms >= 999.5) return `${(ms / 1000).toFixed(1)} s`

@@ -1,7 +1,7 @@
 /** The cells that all tables of mitigations share: a chart over the lag, and four figures at one lag. */
 
 import type { JSX } from 'preact'
-import { formatShare, formatTime } from '../frame/format.ts'
+import { formatJobTime, formatShare } from '../frame/format.ts'
 import type { LagControl } from './lag-control.ts'
 import { countOutdated, type WrongJobs } from '../frame/fates.ts'
 import { Strip, type StripProps } from './strip.tsx'
@@ -29,8 +29,6 @@ interface FigureCellsProps extends WrongJobs, NodeLoads {
   readonly isEstimate: boolean
 }
 
-/** As in the terminal, a job time has this many significant digits. */
-const TIME_DIGITS = 2
 /** The job time, in milliseconds, that fills the whole bar. */
 const TIME_MAX = 10_000
 
@@ -46,10 +44,7 @@ export const FigureCells = ({ time, busy, ...props }: FigureCellsProps): JSX.Ele
     <OutdatedCell {...props} />
     <td class={time === null ? 'bad never' : ''}>
       <span class="unit">95 of 100 done{time === null ? ': ' : ' in '}</span>
-      <Figure
-        text={time === null ? 'never' : formatTime(Number(time.toPrecision(TIME_DIGITS)))}
-        isEstimate={props.isEstimate}
-      />
+      <Figure text={time === null ? 'never' : formatJobTime(time)} isEstimate={props.isEstimate} />
       <ShareBar share={time === null ? 0 : time / TIME_MAX} />
     </td>
     <BusyCell {...props} busy={busy} />

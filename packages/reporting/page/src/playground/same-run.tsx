@@ -23,16 +23,19 @@ export function SameRun({ state }: { readonly state: Playground }): JSX.Element 
   const isKnown = isSameRun(recorded, state.wanted.value)
   const lag = own === null || plan === undefined ? formatSeconds(state.lag.value) : isKnown ? lagOption(plan) : '…'
   const workload = nameWorkload(state)
+  // A file's own lag needs no option, and `--lag` cannot state a trace or the lags of single links.
+  const isOwnLag = workload === state.data.source?.words && state.lag.value === state.data.source.lag
   const words = [
     ...(workload ?? [FILE]),
     ...(own?.dialect === undefined ? [] : ['--dialect', own.dialect]),
-    `--lag ${lag} --runs 1`,
+    ...(isOwnLag ? [] : [`--lag ${lag}`]),
+    '--runs 1',
     // The terminal shows only a few rows by itself, but `none` is always among them.
     ...(mitigation === 'none' ? [] : ['--only', mitigation]),
   ]
   return (
     <>
-      {lag === null ? null : (
+      {lag === null && !isOwnLag ? null : (
         <CommandBlock
           title={workload === null ? `The same run, after you save ${FILE}` : 'The same run on your machine'}
           text={`npx fourtwelve compare ${words.join(' ')}`}

@@ -25,8 +25,8 @@ export interface PlaygroundData {
   /** The page opens with this state if its address has none. */
   readonly hash?: string
   readonly file?: ParsedFile
-  /** The scenario that `playground` has put into `hash`, and the shell-quoted arguments with which it loaded it. */
-  readonly source?: { readonly text: string; readonly words: readonly string[] }
+  /** The scenario that `playground` has put into `hash`, its lag, and the shell-quoted arguments that load it. */
+  readonly source?: { readonly text: string; readonly lag: number; readonly words: readonly string[] }
   /** What a job of each built-in workload does, by its name. */
   readonly flows: Readonly<Record<string, string>>
   /** The recording of the initial job at the initial lag. */

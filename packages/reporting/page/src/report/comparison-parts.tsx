@@ -76,7 +76,7 @@ export function OtherRows({ state }: StateProps): JSX.Element | null {
       {isUnfolded.value ? (
         <ComparisonTable state={state} part="rest" />
       ) : (
-        <p>These rows need scripts. Without them, add --all to the command below.</p>
+        <p>These rows need scripts. The command below prints them, too.</p>
       )}
     </details>
   )

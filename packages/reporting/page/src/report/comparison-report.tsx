@@ -161,7 +161,8 @@ function Words({ state, children }: WordsProps): JSX.Element {
 /** Shows the command that reproduces the figures of the visible rows. */
 function Command({ state }: { readonly state: ComparisonState }): JSX.Element | null {
   const { command, again, main } = state.data
-  const needsAll = main.length > 0 && state.isUnfolded.value && !command.includes(' --only ')
+  // Without `--all`, the terminal shows only the rows that fit its screen.
+  const needsAll = main.length > 0 && !command.includes(' --only ')
   const names = state.shown.value.map(({ mitigation }) => mitigation)
   const text =
     again === null || state.isAsCompared.value

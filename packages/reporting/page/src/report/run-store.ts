@@ -140,6 +140,7 @@ export function createRunState(data: RunData, simulator: SimulatorClient | null)
     requests,
     request: computed(
       () =>
+        requests.value.find((request) => request.began === cursor.value && isMarked(request)) ??
         requests.value.find(({ began }) => began === cursor.value) ??
         requests.value.findLast(({ began }) => began < cursor.value) ??
         requests.value[0],
