@@ -133,7 +133,7 @@ describe.skipIf(!hasBrowser())('a page', () => {
     const { page } = await open('long')
     const grid = page.locator('.jobs [role=slider]')
     await page.getByText('1 to 200 of 900 jobs').waitFor()
-    await tabTo(page, page.getByRole('button', { name: 'Later' }))
+    await tabTo(page, page.getByRole('button', { name: 'Later jobs' }))
     await page.keyboard.press('Enter')
     await page.getByText('201 to 400 of 900 jobs').waitFor()
     await tabTo(page, grid)

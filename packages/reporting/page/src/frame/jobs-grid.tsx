@@ -115,8 +115,8 @@ export function JobsGrid({
         {fates.length < all.length ? `${first} to ${last} of ${all.length} ${unit}s. ` : `The ${all.length} ${unit}s. `}
         <span class="jumps">
           {children}
-          <Jump text="Earlier" onClick={first > 1 ? () => onSelect(first - 1) : null} />
-          <Jump text="Later" onClick={last < all.length ? () => onSelect(last + 1) : null} />
+          <Jump text={`Earlier ${unit}s`} onClick={first > 1 ? () => onSelect(first - 1) : null} />
+          <Jump text={`Later ${unit}s`} onClick={last < all.length ? () => onSelect(last + 1) : null} />
         </span>
       </figcaption>
     </figure>
