@@ -144,7 +144,10 @@ function runningTime(ms: number): string {
 function VaultAddress({ state, figures }: NodeTableProps): JSX.Element | null {
   const active = figures.find(({ isActive }) => isActive)?.node
   const balancer = state.cluster.value === state.clusters[0] ? state.data.balancerAddress : null
-  const address = balancer ?? state.status.value.nodes.find(({ node }) => node === active)?.address
+  const { nodes } = state.status.value
+  // Another node stands in during an election, so that the buttons below do not move.
+  const address =
+    balancer ?? (nodes.find(({ node }) => node === active) ?? nodes.find(({ running }) => running))?.address
   return address === undefined ? null : (
     <CommandBlock
       title="The address for clients"

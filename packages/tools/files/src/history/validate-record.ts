@@ -167,7 +167,7 @@ const ROWS: RowsOf<HistoryRecord, 'kind'> = {
     keys: orAbsent(listOf(DIGEST)),
     primaryApplied: orAbsent(FROM_0),
     waitTimedOut: orAbsent(FLAG),
-    skippedWrite: orAbsent(exactly(true)),
+    skippedWrite: TRUE_OR_ABSENT,
     unsupported: orAbsent(TEXT),
   },
   entry: {
