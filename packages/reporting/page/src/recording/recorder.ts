@@ -15,7 +15,13 @@ import { exchangeText } from './exchange-text.ts'
 import { MissedWrites } from './missed-writes.ts'
 import { PrimaryPositions } from './primary-positions.ts'
 import { createRecordingBuffer, remember } from './recording-buffer.ts'
-import type { RecordedFault, RecordedJob, RecordedRequest, Recording } from './recording.ts'
+import {
+  findRequestedFault,
+  type RecordedFault,
+  type RecordedJob,
+  type RecordedRequest,
+  type Recording,
+} from './recording.ts'
 
 export interface Recorder {
   observe(record: HistoryRecord): void
@@ -64,14 +70,16 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
   let jobs: RecordedJob[] = []
   const missedWrites = new MissedWrites()
 
-  /** A history shows stale reads, but neither a revoked token nor an outdated role. Those are kept by operation. */
+  /** A history shows stale reads, but no other marks. Those are kept by operation. */
   const otherMarks = new Map<number, readonly ResponseMark[]>()
   const addMarks = (operation: number, marks: readonly ResponseMark[]): void => {
-    if (marks.includes('revoked-token') || marks.includes('outdated-role')) otherMarks.set(operation, marks)
+    if (marks.some((mark) => mark !== 'stale-read' && mark !== 'changed-nothing')) otherMarks.set(operation, marks)
   }
   const withMarks = (request: RecordedRequest): RecordedRequest => {
     const marks = otherMarks.get(request.operation)
-    return marks === undefined || !isSuccessStatus(request.status) ? request : { ...request, marks }
+    // The marks belong to the last attempt, and no client retries a success or a 403.
+    const isLast = isSuccessStatus(request.status) || request.status === 403
+    return marks === undefined || !isLast ? request : { ...request, marks }
   }
 
   const addJob = (job: FinishedJob): void => {
@@ -120,6 +128,8 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
       wrote: inLog(servedBy, lastWritten),
       createsToken: reply.token?.type === 'service' || (dialect === 'openbao' && reply.token?.type === 'short'),
     }
+    const fault = isSuccessStatus(reply.status) ? findRequestedFault(call) : undefined
+    if (fault !== undefined) remember(faults, { at: call.began, fault, target: servedBy }, EVENTS_MAX)
     const { operation } = call
     const response = { operation, access: readAccess(call, reply), status: reply.status, ended: reply.t }
     const isStale = missedWrites.add({ ...response, began: buffer.takeCallTime(reply.id) ?? reply.t })
@@ -127,7 +137,7 @@ export function createRecorder({ start = NOTHING, listJobs }: RecorderOptions = 
     return {
       ...request,
       ...(reply.waitTimedOut === true ? { waitTimedOut: true } : null),
-      ...(missed === undefined ? null : { missed }),
+      ...(missed === undefined ? null : { missed, skippedWrite: reply.skippedWrite }),
     }
   }
 

@@ -9,6 +9,7 @@ import {
   clusterOf,
   countLeading,
   isBehind,
+  isReadMethod,
   markStaleRead,
   NO_MARKS,
   type DialectName,
@@ -71,6 +72,8 @@ export interface RecordedRequest {
   readonly createsToken: boolean
   /** `node` has answered before it had applied what the request wrote. */
   readonly waitTimedOut?: true
+  /** `skippedWrite` is the field of the history's reply. It is kept only for a stale read. */
+  readonly skippedWrite?: true | undefined
   /** The write that this request missed, if it was a stale read. */
   readonly missed?: MissedWrite
   /** `marks` is present if the run has found marks that a history does not show. Call `listMarks` to read them. */
@@ -94,6 +97,20 @@ export interface RecordedFault {
   readonly fault: string
   readonly target: string
 }
+
+/** A request to one of these paths does the same as a fault, so a report names it as one. */
+const FAULT_PATHS: ReadonlyMap<string, string> = new Map([
+  ['sys/step-down', 'step-down'],
+  ['sys/seal', 'seal'],
+])
+
+export const findRequestedFault = ({
+  method,
+  path,
+}: {
+  readonly method: string
+  readonly path: string
+}): string | undefined => (isReadMethod(method) ? undefined : FAULT_PATHS.get(path))
 
 /** Identifies a job across runs of a workload. Its position would not, because a failed write starts no reading job. */
 export interface JobName {
@@ -181,11 +198,14 @@ export const isRefused = ({ status, behind }: RecordedRequest): boolean =>
 /** Tells whether the read lacked a write that its reader needed, or may have needed. */
 export const isOutdated = ({ missed }: RecordedRequest): boolean => missed !== undefined && missed.kind !== 'harmless'
 
-export const listMarks = ({ marks, missed, method, path, status }: RecordedRequest): readonly ResponseMark[] =>
-  marks ?? (missed === undefined ? NO_MARKS : markStaleRead(method, path, status))
+export const listMarks = (request: RecordedRequest): readonly ResponseMark[] =>
+  request.marks ?? (request.missed === undefined ? NO_MARKS : markStaleRead(request.status, request))
 
 /** Returns whether the page highlights a response for its marks. */
 export const isMarked = (request: RecordedRequest): boolean => isOutdated(request) || request.marks !== undefined
+
+/** Returns whether a response shows that its node was behind. */
+export const isAffected = (request: RecordedRequest): boolean => isRefused(request) || isMarked(request)
 
 export function firstProblem(recording: Recording, job: RecordedJob): number {
   const requests = requestsOf(recording, job)
