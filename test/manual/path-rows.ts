@@ -41,8 +41,23 @@ const OPERATIONS = PATHS.flatMap(({ path, spec }) =>
     const operation = spec.operations[name]
     if (operation === undefined) return []
     const marks = [spec.forwardsUnchecked, operation.forwardsUntried].filter((mark) => mark !== undefined)
-    const servers = marks.includes('vault') && marks.includes('openbao') ? [true] : marks
-    return [{ path: dropLastParameters(path), method, on: operation.on, servers, redirects: spec.redirects }]
+    const merged = marks.includes('vault') && marks.includes('openbao') ? [true] : marks
+    const servers =
+      spec.onlyIn === undefined
+        ? merged
+        : merged.includes(true)
+          ? [spec.onlyIn]
+          : merged.filter((mark) => mark !== 'openbao')
+    return [
+      {
+        path: dropLastParameters(path),
+        method,
+        on: operation.on,
+        servers,
+        isAlways: merged.includes(true),
+        redirects: spec.redirects,
+      },
+    ]
   }),
 )
 
@@ -51,9 +66,9 @@ const mergeInOrder = (rows: readonly string[][]): string[][] =>
 
 /** Lists the exceptions to the rule that a standby handles GET and LIST itself, and tries the other methods first. */
 export const FORWARDING_EXCEPTION_ROWS = mergeInOrder(
-  OPERATIONS.flatMap(({ path, method, on, servers }) => {
+  OPERATIONS.flatMap(({ path, method, on, isAlways }) => {
     const usual = method === 'GET' || method === 'LIST' ? 'any' : 'active'
-    return on === usual || servers.includes(true) ? [] : [[HANDLING[on], method, path]]
+    return on === usual || isAlways ? [] : [[HANDLING[on], method, path]]
   }),
 )
 

@@ -35,6 +35,8 @@ test.each([
     { platform: 'kubernetes' },
     /^vault\.hcl, added to server\.ha\.raft\.config.*copy the chart's default/,
   ],
+  ['new-token-forwarding', { platform: 'kubernetes' }, /or server\.ha\.config, unless server\.ha\.raft\.enabled/],
+  ['new-token-forwarding', { platform: 'kubernetes', helm_key: 'server.ha.config' }, /added to server\.ha\.config of/],
   ['batch', { client: 'operator' }, /^A batch token.*Secrets Operator needs version 0\.7\.0/s],
   ['java-retry', { client: 'java' }, /Needs vault-java-driver 6\.2\.1/],
   ['sticky', { platform: 'nginx' }, /hash \$remote_addr/],

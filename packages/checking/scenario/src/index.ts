@@ -91,6 +91,7 @@ export {
   PARTS,
   PLATFORMS,
   type Guess,
+  type HelmKey,
   type Part,
   type Platform,
   type Situation,

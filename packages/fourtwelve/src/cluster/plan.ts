@@ -15,7 +15,6 @@ import {
   type TlsFiles,
 } from '@fourtwelve/test-cluster/preflight'
 import type { Io } from '../terminal/io.ts'
-import { checkReadyFile } from './ready-file.ts'
 import { checkServeFlags, CONTROL_PORT_OFFSET, derivedPort, readServeConfig, type ServeFlags } from './options.ts'
 
 export interface ServePlan {
@@ -31,14 +30,13 @@ export interface ServePlan {
 /** Throws UserError for a flag, file, directory or port that cannot be used. */
 export async function planServe(flags: ServeFlags, io: Io): Promise<ServePlan> {
   checkServeFlags(flags)
-  const { host, port, dataDir, readyFile, tlsCert, tlsKey } = flags
+  const { host, port, dataDir, tlsCert, tlsKey } = flags
   const served = readServeConfig(flags, io.readText, (warning) => io.stderr.write(`${warning}\n`))
   const ownTls = tlsCert === undefined && tlsKey === undefined ? null : await chooseTls(flags, host, io.readText)
   if (dataDir !== undefined) {
     createDataDir(dataDir)
     requireUnlockedDir(dataDir)
   }
-  if (readyFile !== undefined) checkReadyFile(readyFile)
   const hasOnePort = flags.onePort === true
   const balancer = flags.balancer ?? (hasOnePort ? true : undefined)
   const listening: Listening = {

@@ -6,7 +6,7 @@
 import { createDir, replaceFile } from '@fourtwelve/files'
 import type { RunningCluster } from '@fourtwelve/test-cluster'
 import { systemError, UserError } from '@fourtwelve/text'
-import { lstatSync, rmSync, statSync } from 'node:fs'
+import { lstatSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 /** Programs depend on these keys. */
@@ -57,7 +57,8 @@ export function toReady(
 }
 
 export function writeReadyFile(path: string, ready: Ready): void {
-  checkReadyFile(path)
+  const problem = createDir(dirname(path), 0o777)
+  if (problem !== null) throw new UserError(`--ready-file ${path} cannot be written: ${dirname(path)} ${problem}`)
   try {
     // `replaceFile` follows a link and keeps the owner, and either could give the root token to another user.
     const earlier = lstatSync(path, { throwIfNoEntry: false })
@@ -66,12 +67,4 @@ export function writeReadyFile(path: string, ready: Ready): void {
   } catch (error) {
     throw new UserError(`--ready-file ${path} cannot be written: ${systemError(error)}`)
   }
-}
-
-/** Creates the ready file's directory. Throws UserError if the file cannot be written there. */
-export function checkReadyFile(path: string): void {
-  const problem = createDir(dirname(path), 0o777)
-  if (problem !== null) throw new UserError(`--ready-file ${path} cannot be written: ${dirname(path)} ${problem}`)
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
-    throw new UserError(`--ready-file ${path} is a directory: name a file`)
 }

@@ -1,8 +1,8 @@
 /** The file of `--save`: the result so far, from which the same command continues. */
 
 import { createDir, readTextFile, replaceFile } from '@fourtwelve/files'
-import { systemError, UserError } from '@fourtwelve/text'
-import { existsSync } from 'node:fs'
+import { systemError, tryOr, UserError } from '@fourtwelve/text'
+import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { listDigests, parsePart, type Part, type PartFormat } from './part.ts'
 
@@ -27,7 +27,8 @@ export function openSavedPart<P extends Part>(
   if (path === undefined) return { earlier: null, update: () => undefined, finish: () => undefined }
   const problem = createDir(dirname(path), 0o777)
   if (problem !== null) throw new UserError(`--save ${path}: ${dirname(path)} ${problem}`)
-  const earlier = existsSync(path) ? readEarlier(path, head, format, isSameInOlderFormat) : null
+  const isEmpty = tryOr(0, () => statSync(path).size) === 0
+  const earlier = isEmpty ? null : readEarlier(path, head, format, isSameInOlderFormat)
   let written = Number.NEGATIVE_INFINITY
   const write = (part: P): void => {
     try {

@@ -8,7 +8,7 @@
  * - A device, a pipe or this process's standard output gets the content as it is written, without waiting for `close`.
  */
 
-import { createDir, dirError, STAT_OPTIONS } from '@fourtwelve/files'
+import { createDir, dirError, openUnnamedFile, STAT_OPTIONS } from '@fourtwelve/files'
 import { systemError, UserError } from '@fourtwelve/text'
 import {
   accessSync,
@@ -26,7 +26,7 @@ import {
   type BigIntStats,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, sep } from 'node:path'
+import { dirname, sep } from 'node:path'
 import type { TextSink } from './io.ts'
 import { holdSignals } from './signals.ts'
 
@@ -101,7 +101,7 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
     requireDirectory(dirError(directory))
     return holdContent(path, flags, directory)
   }
-  const stream = existing?.isFile() === true ? STREAMS.find((file) => isSameFile(file, existing)) : undefined
+  const stream = existing?.isFile() === true ? findStream(existing) : undefined
   // If stdout or stderr is redirected to this file, write to that descriptor. Opening the file again would erase what
   // the command has printed.
   if (stream !== undefined) return { file: stream }
@@ -119,19 +119,16 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
 /** The file descriptors of standard output and standard error. */
 const STREAMS: readonly number[] = [1, 2]
 
-function isSameFile(file: number, { dev, ino }: BigIntStats): boolean {
-  const open = fstatSync(file, { bigint: true })
-  return open.dev === dev && open.ino === ino
-}
+/** Returns the descriptor of standard output or standard error, if it is redirected to this file. */
+export const findStream = ({ dev, ino }: BigIntStats): number | undefined =>
+  STREAMS.find((file) => {
+    const open = fstatSync(file, { bigint: true })
+    return open.dev === dev && open.ino === ino
+  })
 
-/**
- * Holds the content in a temporary file until it is complete. That file is unlinked at once, so that the operating
- * system frees it when the process ends, even after SIGKILL.
- */
+/** Holds the content in a temporary file until it is complete. */
 function holdContent(path: string, flags: 'w' | 'wx', directory: string): Target {
-  const temporary = join(directory, `.fourtwelve-${crypto.randomUUID()}`)
-  const file = openSync(temporary, 'wx+', 0o600)
-  rmSync(temporary)
+  const file = openUnnamedFile(directory)
   return { file, complete: () => copyContent(file, path, flags), release: () => closeSync(file) }
 }
 

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
@@ -12,7 +12,7 @@ import { BIN, startIn } from '../start-process.ts'
 function bench(flags: string) {
   const folder = createFolder('fourtwelve-bench-')
   const ended = startIn(folder)(...`bench --standbys 1 --reads 1 --out . ${flags}`.split(' '))
-  return { ...ended, result: JSON.parse(readFileSync(join(folder, 'forwarding.json'), 'utf8')) }
+  return { ...ended, folder, result: JSON.parse(readFileSync(join(folder, 'forwarding.json'), 'utf8')) }
 }
 
 /** A cluster that has hardly warmed up cannot serve this rate. */
@@ -29,12 +29,25 @@ test.each([
 })
 
 test('without --only, bench measures every table, and ends with the first read at 100 ms', () => {
-  const { code, out, result } = bench('--jobs 2 --token-standbys 1 --rounds 1')
+  const { code, out, folder, result } = bench('--jobs 2 --token-standbys 1 --rounds 1')
   expect(code).toBe(0)
   expect(Object.keys(result)).toEqual(expect.arrayContaining(['firstRead', 'oneRequest', 'tokenTypes', 'capacity']))
   expect(out).toMatch(/^Capacity [^]*Retry or forward\?.*\nMeasured at a lag of 100 ms/m)
   expect(result.firstRead.rate).toBeLessThanOrEqual(300)
   expect(out).toContain(`2 jobs a row, ${result.firstRead.rate} a second`)
+  // A second run may replace the three files of the first.
+  expect(startIn(folder)(...'bench --standbys 1 --reads 1 --out . --only capacity'.split(' ')).code).toBe(0)
+})
+
+test('bench FILE replaces its earlier table and chart', () => {
+  const folder = createFolder('fourtwelve-bench-')
+  writeFileSync(
+    join(folder, 'a.yaml'),
+    'duration: 1s\nclients: [{ name: a, arrival: { rate: 4/s }, flow: [{ get: sys/mounts }] }]',
+  )
+  const run = () => startIn(folder)(...'bench a.yaml --mitigation none --out .'.split(' ')).code
+  expect([run(), run()]).not.toContain(4)
+  expect(readdirSync(folder)).toEqual(['a.yaml', 'jobs.svg', 'jobs.txt'])
 })
 
 test('a signal keeps the lags that are finished', async () => {

@@ -89,6 +89,7 @@ const REASONS = {
   active_busy: 'is added to the estimate of load',
   platform: 'selects the snippets, and what a mitigation of the load balancer can do',
   active_address: 'appears in a snippet',
+  helm_key: 'appears in a snippet',
   guessed: 'adds warnings to the advice',
   lag_samples: 'adds a warning to the advice',
   observed: 'is evidence from a log',

@@ -8,8 +8,8 @@ const joinLines = (text: string): string => showControlCharacters(text.replaceAl
 
 /** An underscore inside a word is no markup, so that `max_retries` can stay readable. */
 const INLINE_MARKUP = /[\\`*[\]<>|~&$#]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu
-/** GitHub links `@name` and `#1` even after a backslash, so a space without width must follow the sign. */
-const REFERENCE = /(?<![a-z\d])@(?=[a-z\d])|#(?=\d)/gi
+/** GitHub links `@name`, `#1` and `GH-1` even after a backslash, so a space without width must follow the sign. */
+const REFERENCE = /(?<![a-z\d])@(?=[a-z\d])|(?:#|\bGH-)(?=\d)/gi
 
 /** Returns one line of GitHub's Markdown that shows the text as it is, in a paragraph, a heading or a table. */
 export const escapeMarkdown = (text: string): string =>

@@ -7,6 +7,7 @@ test.each([
   ['<img src=x> `a` | [b](c)', '\\<img src=x\\> \\`a\\` \\| \\[b\\](c)'],
   ['max_retries is _high_', 'max_retries is \\_high\\_'],
   ['1. a\n# b', '1\\. a \\# b'],
+  ['GH-12 high-1', 'GH-&#8203;12 high-1'],
   ['@me #1 a@b.c', '@&#8203;me \\#&#8203;1 a@b.c'],
   ['- a', '\\- a'],
   ['1.5s', '1.5s'],

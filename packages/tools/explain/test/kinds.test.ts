@@ -99,6 +99,13 @@ it.each([
   ['vault: no answer, perhaps the lease expired', '?vault'],
   ['Error: the moon is full\n  at handleVaultResponse (a.js:1:2) {\n response: { statusCode: 500 }', '?vault'],
   ['Error: permission denied\n  at handleVaultResponse (a.js:1:2)', 'permission-denied'],
+  ['Code: 400. Errors:\n\n* must provide either password or password_hash', 'object-missing'],
+  ['Code: 500. Errors:\n\n* cannot write to storage during setup', 'storage-in-setup'],
+  [
+    'failed to create identity group "a", reason=group already exists with path="/identity/group/name/a"',
+    'terraform-group-exists',
+  ],
+  ['no policy from vault: 301: something broke', 'moved-permanently'],
   ['no policy from vault: 307: something broke', 'redirect'],
   ['[ERROR] expiration: shutting down, not attempting further revocation of lease: a', 'expiration-stopped'],
   ['incomplete snapshot, unable to read SHA256SUMS.sealed file', 'incomplete-snapshot'],

@@ -1,7 +1,7 @@
 /** Creates directories, and removes temporary files at exit. */
 
 import { systemError, tryOr } from '@fourtwelve/text'
-import { closeSync, mkdirSync, openSync, rmdirSync, rmSync, statSync } from 'node:fs'
+import { closeSync, constants, mkdirSync, openSync, rmdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 
 /** Creates a directory with its parents. Returns null, or the error as text that follows the path. */
@@ -29,14 +29,29 @@ export function dirError(path: string): string | null {
 
 /** Tries to create a file. Checking permissions is not enough, because root has them on a read-only file system. */
 function createFileError(directory: string): string | null {
-  const file = join(directory, `.fourtwelve-${process.pid}`)
   try {
-    closeSync(openSync(file, 'w'))
-    rmSync(file)
+    closeSync(openUnnamedFile(directory))
     return null
   } catch (error) {
     return `is not writable: ${creationError(error)}`
   }
+}
+
+/** Node.js has no constant for this flag of Linux. */
+const O_TMPFILE = 0o20_000_000 | constants.O_DIRECTORY
+
+/**
+ * Opens a new file that the operating system frees when it is closed, or when the process ends. On most file systems of
+ * Linux, the file never has a name, so no signal can leave it behind. Elsewhere, its name is removed at once.
+ */
+export function openUnnamedFile(directory: string): number {
+  const unnamed =
+    process.platform === 'linux' ? tryOr(null, () => openSync(directory, O_TMPFILE | constants.O_RDWR, 0o600)) : null
+  if (unnamed !== null) return unnamed
+  const path = join(directory, `.fourtwelve-${crypto.randomUUID()}`)
+  const file = openSync(path, 'wx+', 0o600)
+  rmSync(path)
+  return file
 }
 
 interface Levels {

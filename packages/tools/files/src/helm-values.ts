@@ -5,6 +5,7 @@
  */
 
 import { asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import type { HelmKey } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { isTrue, readAt } from './kubernetes-facts.ts'
 import {
@@ -26,6 +27,8 @@ export interface ConfigFile {
    * minimal version of that default for integrated storage, and empty for any other storage.
    */
   readonly isDefault?: boolean
+  /** Whether `text` lacks lines that were templates or variables. */
+  readonly hasTemplates?: boolean
 }
 
 /** One set of Helm values. `parameters` are the single values that its release overrides, as `helm --set` does. */
@@ -37,6 +40,8 @@ export interface ValueLayer {
 
 export interface Installed {
   readonly config: ConfigFile
+  /** The key that the chart reads, or null if that had to be assumed. */
+  readonly helmKey: HelmKey | null
   readonly replicas: number | null
   readonly image: ServerImage | null
   readonly warnings: readonly string[]
@@ -115,7 +120,9 @@ export function readValues(
       text: removePlaceholders(text),
       isGuess,
       isDefault: lookUp(key) === undefined,
+      hasTemplates: hasUnevaluatedLine(text),
     },
+    helmKey: doubt === null && (isRaft || !isPartial) ? `server.${key}` : null,
     replicas,
     image: findImage(lookUp, isPartial, isOpenBao),
     warnings,

@@ -2,7 +2,7 @@
 
 export { findAuditEntries } from './audit-entries.ts'
 export { decodeLossily, describeInvalidBytes } from './decode-text.ts'
-export { createDir, dirError, removeOnExit } from './directories.ts'
+export { createDir, dirError, openUnnamedFile, removeOnExit } from './directories.ts'
 export { replaceFile } from './replace-file.ts'
 export {
   describeFileKind,
@@ -12,6 +12,7 @@ export {
   recognizeText,
   type FileKind,
 } from './file-kind.ts'
+export { holdsOtherContent, type ResultKind } from './result-kinds.ts'
 export { RecordSplitter } from './log-records.ts'
 export { describeExcess, INPUT_BYTES_MAX, readChunks, readTextFile, STAT_OPTIONS } from './read-file.ts'
 export { decodeChunks, forEachLine, LINE_LENGTH_MAX, peek, type Chunks } from './text-stream.ts'

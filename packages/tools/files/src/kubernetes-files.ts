@@ -4,6 +4,7 @@
  */
 
 import { asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import type { HelmKey } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { isKubernetesFile, recognizeText } from './file-kind.ts'
 import { findChart, findLastPart, listParameters, listValueSources, type ValueSource } from './helm-releases.ts'
@@ -38,6 +39,7 @@ export interface Unpacked {
   readonly isOpenBao: boolean
   readonly image: ServerImage | null
   readonly activeAddress: string | null
+  readonly helmKey: HelmKey | null
   readonly warnings: readonly string[]
 }
 
@@ -145,6 +147,7 @@ export function unpackKubernetesFiles(files: readonly ConfigFile[], hasOtherInpu
     isOpenBao,
     image,
     activeAddress: findActiveAddress(objects),
+    helmKey: installed?.helmKey ?? null,
     warnings,
   }
 }

@@ -14,10 +14,11 @@ import {
   type JsonObject,
   type JsonValue,
 } from '@fourtwelve/protocol'
-import { parseServeConfig, STANDBYS_MAX } from '@fourtwelve/scenario'
+import { parseServeConfig, STANDBYS_MAX, type HelmKey } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { parseMicros, weakBool, weakInt } from '@fourtwelve/vault-sdk/formats'
 import { listSettings, type Setting } from './config-settings.ts'
+import { explainNoCluster } from './high-availability.ts'
 import { unpackKubernetesFiles, type ConfigFile } from './kubernetes-files.ts'
 import { combineListeners, findListener, hasTypeLabel } from './listeners.ts'
 import { hasOpenBaoTag, type ServerImage } from './server-image.ts'
@@ -46,6 +47,10 @@ export interface VaultConfig {
   readonly lacksRegistration: boolean
   /** The address of the Kubernetes Service for the active node, if a manifest has one. */
   readonly activeAddress: string | null
+  /** The key of the Helm values from which the chart takes the configuration, if the values settle it. */
+  readonly helmKey: HelmKey | null
+  /** Why the servers are no cluster, if the files settle that. `warnings` has this text too. */
+  readonly noCluster: string | null
   readonly ignored: readonly string[]
   /** Sentences about what was assumed, and about settings that affect standbys but are not simulated as configured. */
   readonly warnings: readonly string[]
@@ -124,6 +129,7 @@ const findSign = (name: string): string | undefined =>
   Object.hasOwn(OF_OPENBAO, name) ? name : /^(audit|initialize)\./.exec(name)?.[1]
 
 const NOT_SIMULATED = /(?:^|\.)(disable_clustering|apply_delay)$/
+const UNSETTLED = 'A cluster is simulated, in case a template or another file changes the storage block.'
 const WITHOUT_STANDBYS = ['file', 'inmem']
 
 /**
@@ -229,6 +235,11 @@ export function readVaultConfig(
   const standbys = others < 1 ? null : Math.min(STANDBYS_MAX, others)
   if (replicas !== null && others > STANDBYS_MAX) warnings.add(`Of ${others} standbys, ${STANDBYS_MAX} are simulated.`)
   const settings = read.flatMap((one) => one.settings)
+  // Servers cannot share a local storage, so only a stated number shows that there are several.
+  const mayBeSeveral = replicas === null ? !WITHOUT_STANDBYS.includes(storage ?? '') : replicas > 1
+  const noCluster = storage !== null && mayBeSeveral ? explainNoCluster(storage, settings) : null
+  const isSettled = !isStorageGuessed && !configs.some(({ hasTemplates }) => hasTemplates)
+  if (noCluster !== null) warnings.add(isSettled ? noCluster : `${UNSETTLED} ${noCluster}`)
   const platform = unpacked.isKubernetes ? 'kubernetes' : findPlatform(settings)
   return {
     dialect,
@@ -243,6 +254,8 @@ export function readVaultConfig(
     lacksRegistration:
       unpacked.isKubernetes && !unpacked.isBankVaults && storage !== null && replicas !== 1 && !isRegistered(settings),
     activeAddress,
+    helmKey: unpacked.helmKey,
+    noCluster: isSettled ? noCluster : null,
     ignored: [...ignored],
     warnings: [...warnings],
   }

@@ -111,11 +111,16 @@ export async function readInputs(
   const known = stated ?? probe?.product
   const config =
     configs.length === 0 ? null : readVaultConfig(configs, known, files.length > unused.length + configs.length)
+  if (config?.noCluster != null) throw new UserError(`${config.noCluster}\n${IF_CLUSTER}`)
   const accessLog = useless === null ? counted : null
   // `log` may exist but be empty, if the only audit entries were in an access log and had no time.
   if (!files.some(({ kind }) => kind === 'audit-log')) log = null
   return { dialect: known ?? config?.dialect ?? 'vault', files, log, skippedLines, config, probe, accessLog }
 }
+
+const IF_CLUSTER =
+  'If another file or a variable already turns on high availability, add that setting to the files that you import. ' +
+  'To simulate a cluster that you plan, leave the configuration out.'
 
 async function readWhole(name: string, texts: AsyncIterable<string>): Promise<string> {
   let whole = ''

@@ -63,3 +63,36 @@ test('the log of an ALB shows that each request is routed anew, so no connection
   const { text } = await importFiles([{ name: 'alb.log', chunks: [Buffer.from(line)] }])
   expect(parse(text)).toMatchObject({ platform: 'aws', balancing: 'request' })
 })
+
+const importText = (text: string) => importFiles([{ name: 'a', chunks: [Buffer.from(text)] }])
+const withConfig = (config: string, replicas = 2) => stringify({ server: { ha: { enabled: true, replicas, config } } })
+
+test.each([
+  [withConfig('storage "postgresql" {}'), 'Set ha_enabled'],
+  [withConfig('storage "file" { path = "/data" }'), 'add an ha_storage'],
+  ['storage "gcs" { ha_enabled = "false" }', 'Set ha_enabled'],
+  ['{"storage": {"s3": {"ha_enabled": true}}}', 'add an ha_storage'],
+])('servers without high availability get no scenario: %s', async (text, advice) => {
+  await expect(importText(text)).rejects.toThrow(new RegExp(`are no cluster.*${advice}`))
+})
+
+test.each([
+  [withConfig('storage "postgresql" { ha_enabled = "true" }'), false],
+  [withConfig('storage "s3" {}\nha_storage "consul" {}'), false],
+  [withConfig('storage "zookeeper" {}'), false],
+  [withConfig('storage "s3" {}', 1), false],
+  ['storage "file" {}', false],
+  [withConfig('storage "mysql" {\n  ha_enabled = "${HA}"\n}'), true],
+])('a possible cluster or a single server is imported: %s', async (text, isInDoubt) => {
+  expect((await importText(text)).warnings.join(' ').includes('are no cluster')).toBe(isInDoubt)
+})
+
+test.each([
+  [values(), 'server.ha.raft.config'],
+  [withConfig(POSTGRESQL), 'server.ha.config'],
+  [withConfig('storage "raft" {}'), 'server.ha.config'],
+  [stringify({ server: { standalone: { config: 'storage "file" {}' } } }), 'server.standalone.config'],
+  [values(undefined, {}), undefined],
+])('the scenario has the key that the chart reads: %s', async (text, key) => {
+  expect(parse((await importText(text)).text).helm_key).toBe(key)
+})

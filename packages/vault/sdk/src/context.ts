@@ -1,8 +1,12 @@
 /** Everything that a plugin can reach: its own storage, time, cryptography and the request. */
 
-import type { CryptoPort, JsonObject, Micros } from '@fourtwelve/protocol'
+import type { CryptoPort, DialectName, JsonObject, Micros } from '@fourtwelve/protocol'
 import type { PublicKey } from './formats/jose/public-key.ts'
 import type { ErrorResult } from './outcome.ts'
+
+type Version = readonly [major: number, minor: number, patch?: number]
+/** The servers that follow a rule: all, those of one dialect, Vault from a version on, or Vault before a version. */
+export type Servers = true | DialectName | Version | { readonly before: Version }
 
 /** A key relative to the mount. It is a plain string, whose type also says what is stored there. */
 export type StorageKey<T> = string & { readonly valueType?: T }
@@ -42,6 +46,9 @@ export interface PluginContext {
   readonly mountUuid: string
   readonly limits: TtlLimits
   readonly isActive: boolean
+  /** Whether the server is one of those that follow a rule. */
+  readonly isAmong: (servers: Servers) => boolean
+  readonly isEnterprise: boolean
   /** A login must call this before it writes to storage itself. Returns the error of an overloaded node, or null. */
   readonly admitLogin: () => ErrorResult | null
   readonly isLockoutEnabled: boolean

@@ -1,6 +1,6 @@
 /** What auth methods and secrets engines are written against. Pure. */
 
-export type { PluginContext, PluginEvent, Storage, StorageKey, StorageReader, TtlLimits } from './context.ts'
+export type { PluginContext, PluginEvent, Storage, Servers, StorageKey, StorageReader, TtlLimits } from './context.ts'
 export { entrySizeError, pathSizeError } from './entry-size.ts'
 export {
   fieldsOf,
@@ -47,7 +47,6 @@ export {
   type OperationSpec,
   type PathOperation,
   type PathSpec,
-  type Servers,
   type RequestPreview,
 } from './path-spec.ts'
 export type {

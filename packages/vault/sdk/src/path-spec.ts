@@ -1,13 +1,9 @@
 /** Describes a path of the API, including which nodes handle its operations (docs/vault/requests.md#where-handled). */
 
 import type { CryptoPort, DialectName, JsonObject, KeySource } from '@fourtwelve/protocol'
-import type { PluginContext, StorageReader } from './context.ts'
+import type { PluginContext, Servers, StorageReader } from './context.ts'
 import type { FieldTable } from './fields.ts'
 import type { Outcome } from './outcome.ts'
-
-type Version = readonly [major: number, minor: number, patch?: number]
-/** The servers that follow a rule: all, those of one dialect, Vault from a version on, or Vault before a version. */
-export type Servers = true | DialectName | Version | { readonly before: Version }
 
 export interface OperationSpec<Context, Result> {
   /**
@@ -32,6 +28,8 @@ export interface PathSpec<Context = PluginContext, Result = Outcome> extends Inp
    * `:name*` one or more, and `:name?` one or none.
    */
   readonly path: string
+  /** Only the servers of this dialect have the path. The others answer as for any unknown path. */
+  readonly onlyIn?: DialectName
   /** Paths that the pattern does not take, although they match it. */
   readonly except?: RegExp
   readonly operations: Partial<Readonly<Record<PathOperation, OperationSpec<Context, Result>>>>

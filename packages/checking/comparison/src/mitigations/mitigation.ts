@@ -141,15 +141,16 @@ export const writeCode = (mitigation: Mitigation, workload: Workload): readonly 
   ).values(),
 ]
 
-/** A Helm value replaces the chart's whole configuration, so the snippet alone would leave a server without storage. */
-const IN_HELM_VALUES =
-  "added to server.ha.raft.config of your Helm values; if you have none, copy the chart's default first"
+const EITHER_HELM_KEY = 'server.ha.raft.config (or server.ha.config, unless server.ha.raft.enabled is true)'
 
 /** On Kubernetes, directs a server snippet to the Helm values instead of a file on each node. */
-const locate = (snippet: Snippet, workload: Workload): Snippet =>
-  findPlatform(workload) === 'kubernetes'
-    ? { ...snippet, where: snippet.where.replace(ON_EVERY_NODE, IN_HELM_VALUES) }
-    : snippet
+function locate(snippet: Snippet, workload: Workload): Snippet {
+  if (findPlatform(workload) !== 'kubernetes') return snippet
+  const { helmKey = EITHER_HELM_KEY } = getSituation(workload)
+  // A Helm value replaces the chart's whole configuration, so the snippet alone would leave a server without storage.
+  const place = `added to ${helmKey} of your Helm values; if you have none, copy the chart's default first`
+  return { ...snippet, where: snippet.where.replace(ON_EVERY_NODE, place) }
+}
 
 export const isFor = ({ changes }: Mitigation, dialect: DialectName): boolean =>
   changes.every(({ dialects = ['vault'] }) => dialects.includes(dialect))

@@ -115,6 +115,9 @@ export type Platform = (typeof PLATFORMS)[number]
 export const GUESSES = ['edition', 'storage', 'nodes', 'shared-storage'] as const
 export type Guess = (typeof GUESSES)[number]
 
+export const HELM_KEYS = ['server.ha.raft.config', 'server.ha.config', 'server.standalone.config'] as const
+export type HelmKey = (typeof HELM_KEYS)[number]
+
 export interface Situation {
   /** The programs to assume for clients that do not name their own. The list is empty if they are unknown. */
   readonly programs: readonly ProgramName[]
@@ -132,6 +135,8 @@ export interface Situation {
   readonly platform?: Platform
   /** The address of the Kubernetes Service for the active node. */
   readonly activeAddress?: string
+  /** The key of the Helm values from which the chart takes the servers' configuration. */
+  readonly helmKey?: HelmKey
   /** `server.version`, if the file states it. The default version says nothing about the user's servers. */
   readonly version?: string
   readonly guessed?: readonly Guess[]

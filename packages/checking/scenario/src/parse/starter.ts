@@ -122,6 +122,7 @@ steps:
 #can_change: [servers, balancer, role, jobs, sidecar]
 #platform: kubernetes
 #active_address: https://vault-active.vault.svc:8200
+#helm_key: server.ha.raft.config
 #guessed: [edition, storage]
 #active_busy: 20%
 #cores: 4 # in place of server.service_time

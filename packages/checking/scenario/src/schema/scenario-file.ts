@@ -147,7 +147,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
     refuseClusters(zod, server, raw.topology?.length ?? 1, ['topology', 'clusters'])
     return {
       version: raw.version ?? SCENARIO_VERSION,
-      name: raw.name ?? context.name,
+      name: (raw.name ?? context.name).replaceAll(/[\n\r]+/g, ' '),
       question: raw.question ?? null,
       answer: raw.answer ?? null,
       seed: raw.seed ?? 1,

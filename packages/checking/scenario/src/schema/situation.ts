@@ -5,10 +5,12 @@ import type { DialectName } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import {
   GUESSES,
+  HELM_KEYS,
   PARTS,
   PLATFORMS,
   USUAL_SITUATION,
   type Guess,
+  type HelmKey,
   type Part,
   type Platform,
   type Situation,
@@ -52,6 +54,7 @@ interface WrittenSituation {
   readonly cores?: number | undefined
   readonly platform?: Platform | undefined
   readonly active_address?: string | undefined
+  readonly helm_key?: HelmKey | undefined
   readonly guessed?: readonly Guess[] | undefined
 }
 
@@ -101,6 +104,12 @@ export const situationShape: { readonly [Key in keyof WrittenSituation]-?: z.Zod
         "For compare: the address of the active node's Kubernetes Service, which appears in the recommended configuration.",
       ),
   ),
+  helm_key: markImported(
+    z
+      .enum(HELM_KEYS)
+      .optional()
+      .describe("For compare: the key of the Helm values that has the servers' configuration."),
+  ),
   guessed: markImported(
     listNames(GUESSES, 0)
       .optional()
@@ -131,12 +140,9 @@ export function readSituation(
   written: WrittenSituation,
   version: string | undefined,
 ): { readonly situation?: Situation } {
-  const { client, can_change, balancing, active_busy, cores, platform, active_address, guessed } = written
-  if (
-    (client ?? can_change ?? balancing ?? active_busy ?? cores ?? platform ?? active_address ?? guessed ?? version) ===
-    undefined
-  )
-    return {}
+  const { client, can_change, balancing, active_busy, cores, platform, active_address, helm_key, guessed } = written
+  const imported = active_address ?? helm_key ?? guessed ?? version
+  if ((client ?? can_change ?? balancing ?? active_busy ?? cores ?? platform ?? imported) === undefined) return {}
   return {
     situation: {
       programs: client ?? USUAL_SITUATION.programs,
@@ -145,6 +151,7 @@ export function readSituation(
       activeBusy: active_busy ?? USUAL_SITUATION.activeBusy,
       ...(platform === undefined ? {} : { platform }),
       ...(active_address === undefined ? {} : { activeAddress: active_address }),
+      ...(helm_key === undefined ? {} : { helmKey: helm_key }),
       ...(version === undefined ? {} : { version }),
       ...(guessed === undefined ? {} : { guessed }),
       ...(cores === undefined ? {} : { cores }),

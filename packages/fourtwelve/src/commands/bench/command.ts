@@ -110,8 +110,6 @@ async function bench(
   unused: readonly string[],
   io: Io,
 ): Promise<ExitCode> {
-  const problem = io.dirError(flags.out)
-  if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
   for (const warning of unused) io.stderr.write(`warning: ${warning}\n`)
   const call = { file, flags, unused }
   const outcome = await measureWithProgress(call, io)

@@ -3,9 +3,8 @@
 import type { RegisterEnd } from '@fourtwelve/checker'
 import { explainMistakeIn } from '@fourtwelve/files'
 import { readHistory, registerLines, type RegisterRun } from '@fourtwelve/files/history'
-import { count, UserError } from '@fourtwelve/text'
+import { count } from '@fourtwelve/text'
 import type { Command } from 'commander'
-import { resolve } from 'node:path'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -40,9 +39,6 @@ export function addExportCommand(program: Command, { io, finish }: CommandContex
 }
 
 function exportFile(file: string, { output }: ExportOptions, io: Io): ExitCode {
-  if (output !== undefined && resolve(output) === resolve(file)) {
-    throw new UserError(`-o ${output} is the history itself: choose another file`)
-  }
   const records = explainMistakeIn(file, io.readChunks(file), (chunks) =>
     readHistory(file, chunks, (line) => io.stderr.write(`fourtwelve: ${line}\n`)),
   )

@@ -10,7 +10,6 @@ import type { CommandContext } from '../../terminal/command.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { readSeed, readSetting } from '../../inputs/run-options.ts'
 import { saveOption, shardOption, WHOLE } from '../../shards/options.ts'
-import { requireWritableDir } from '../../fuzzing/result-files.ts'
 import type { Io } from '../../terminal/io.ts'
 import { jobsOption } from '../../terminal/jobs-option.ts'
 import { fuzzFile } from './fuzz-file.ts'
@@ -105,9 +104,6 @@ async function fuzz(file: string | undefined, options: FuzzOptions, io: Io): Pro
   const bug = options.mutant === undefined ? null : readMutant(options.mutant)
   const [mutant, dialect] = [bug?.name ?? null, options.dialect ?? bug?.dialect ?? 'vault']
   if (save !== undefined && seeds === undefined) throw new UserError('--save needs a range of seeds: --seeds 1..2000')
-  requireWritableDir('--out', options.out, io)
-  // Opening the file reports an invalid path before a long search.
-  if (options.junit !== undefined) io.createFile(options.junit, 'replace').discard()
   if (file !== undefined) {
     if (options.wide) throw new UserError('--wide is for random scenarios: remove it, or the file')
     if (options.liveness)

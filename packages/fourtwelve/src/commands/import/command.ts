@@ -13,7 +13,6 @@ import { sum } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import { statSync, type Stats } from 'node:fs'
-import { dirname } from 'node:path'
 import { dialectOption, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
@@ -63,7 +62,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .action(async (paths: readonly string[], options: ImportOptions) => {
-      const ifExists = checkOutput(paths, options, io)
+      const ifExists = checkOutput(options)
       const imported = await importWithProgress([...new Set(paths)], options, io)
       const output = options.output === STANDARD_INPUT ? null : (options.output ?? null)
       if (output !== null) {
@@ -87,20 +86,12 @@ function findStats(path: string): Stats | null {
   }
 }
 
-/** Checks the path of `--output`, so that a problem is reported before a long log is read. */
-function checkOutput(paths: readonly string[], { output, force }: ImportOptions, io: Io): 'replace' | 'refuse' {
-  if (output === undefined || output === STANDARD_INPUT) return 'refuse'
-  const existing = findStats(output)
-  if (existing === null) {
-    const problem = io.dirError(dirname(output))
-    if (problem !== null) throw new UserError(`${output} cannot be written: ${dirname(output)} ${problem}`)
-    return 'refuse'
-  }
-  if (existing.isDirectory()) throw new UserError(`--output ${output} is a directory: name a file`)
-  if (!existing.isFile()) return 'replace'
-  if (paths.map(findStats).some((input) => input?.ino === existing.ino && input.dev === existing.dev))
-    throw new UserError(`--output ${output} is one of the files to import: choose another file`)
-  if (force !== true) throw new UserError(`${output} exists: choose another file, or overwrite it with --force`)
+/** Refuses an existing file without `--force`, before a long log is read. */
+function checkOutput({ output, force }: ImportOptions): 'replace' | 'refuse' {
+  const existing = output === undefined ? null : findStats(output)
+  if (existing === null) return 'refuse'
+  if (existing.isFile() && force !== true)
+    throw new UserError(`${output} exists: choose another file, or overwrite it with --force`)
   return 'replace'
 }
 

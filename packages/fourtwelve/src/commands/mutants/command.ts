@@ -25,7 +25,7 @@ import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { ANY_NOTATION, readInteger } from '../../terminal/read-integer.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
 import { readSeed } from '../../inputs/run-options.ts'
-import { requireWritableDir, writeFile } from '../../fuzzing/result-files.ts'
+import { writeFile } from '../../fuzzing/result-files.ts'
 
 const EXAMPLES = `
 Examples:
@@ -69,7 +69,7 @@ export function addMutantsCommand(program: Command, { io, finish }: CommandConte
     .addOption(jobsOption())
     .option('--only <names>', 'test only these mutants, separated by commas (repeatable)', readNames)
     .option('--no-shrink', 'do not shrink the scenarios')
-    .option('--out <dir>', 'write the scenario that catches each mutant to <dir>/NAME.yaml, replacing existing files')
+    .option('--out <dir>', 'write the scenario that catches each mutant to <dir>/NAME.yaml, replacing an earlier one')
     .option('--list', 'list all mutants')
     .option('--json', 'print one JSON object')
     .addHelpText('after', EXAMPLES)
@@ -84,7 +84,6 @@ async function mutants(options: MutantsOptions, io: Io): Promise<ExitCode> {
     io.stdout.write(json === true ? `${JSON.stringify(mutantsListJson(selected))}\n` : mutantsListText(selected, style))
     return EXIT.pass
   }
-  if (out !== undefined) requireWritableDir('--out', out, io)
   const baselineSeeds = options.baselineSeeds ?? (only === undefined ? DEFAULT_BASELINE_SEEDS : 0)
   const [began, line] = [io.now(), startProgressLine(io, 'testing whether the invariants catch each mutant')]
   exitAtSignal(io, () => line.end())

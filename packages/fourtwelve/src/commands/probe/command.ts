@@ -18,7 +18,6 @@ import {
 import { MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import { count, textWidth, UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
-import { dirname } from 'node:path'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
 import type { CommandContext } from '../../terminal/command.ts'
@@ -95,7 +94,6 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
   const { duration: durationMs, rate, write = null } = flags
   const interruption = new AbortController()
   void io.untilSignal().then(() => interruption.abort())
-  for (const path of [flags.save, flags.report]) if (path !== undefined) checkWritable(path, io)
   let removalPath: string | null = null
   const warnOfKey = (): void => {
     if (removalPath !== null) io.stderr.write(`fourtwelve: the key may remain: delete ${removalPath}\n`)
@@ -139,15 +137,6 @@ async function probe(addresses: readonly string[], flags: ProbeFlags, io: Io): P
   }
   if (result === null) return EXIT.interrupted
   return deliver(result, flags, io)
-}
-
-/** Checks an output path before a probe that may take hours. The file is left as it is, so a failed probe keeps it. */
-function checkWritable(path: string, io: Io): void {
-  const problem = io.dirError(dirname(path))
-  if (problem !== null) throw new UserError(`${path} cannot be written: ${dirname(path)} ${problem}`)
-  const read = io.readText(path, 0)
-  if ('error' in read && read.error.includes('is a directory'))
-    throw new UserError(`${path} is a directory: name a file`)
 }
 
 function deliver(result: ProbeResult, flags: ProbeFlags, io: Io): ExitCode {

@@ -357,3 +357,8 @@ steps: [{ post: auth/token/create, node: n0, expect: 200 }, { kill: n0, for: for
   const { code, out } = await command(['run', 'a.yaml'], { files: { 'a.yaml': text } })
   expect([code, /liveness\s+was\s+not\s+checked/.test(out)]).toEqual([0, says])
 })
+
+test("a line break in a scenario's name does not begin a line of the output", async () => {
+  const files = { 'a.yaml': 'name: "a\\nPASS b"\nsteps: [{ node: n0, get: sys/health, expect: 200 }]' }
+  expect((await command(['run', 'a.yaml', '--verbose'], { files })).out).toMatch(/^a PASS b/)
+})

@@ -96,7 +96,7 @@ export const STALE_DATA_ERRORS: readonly KnownError[] = [
       /"password" or "password_hash" must be supplied|"bound_service_account_\w{1,20}" can not be empty/,
       /a user claim must be defined on the role|'allowed_redirect_uris' must be set|the key parameter is required/,
       /database name is (?:a )?required|empty plugin name|one of rotation_schedule or rotation_period must be provided/,
-      /invalid key size for HMAC key|must have at least one bound constraint/,
+      /invalid key size for HMAC key|must have at least one bound constraint|must provide either password or password_hash/,
     ),
     meaning: 'The request lacks a field that is needed to create this object. Usually you have to add that field.',
     lag: [

@@ -1,7 +1,7 @@
 /** Reads from an audit entry what its request does, and on which namespace, mount and path. */
 
 import { asObject, asText, isJsonObject, type JsonObject } from '@fourtwelve/protocol'
-import { hideIds } from './safe-text.ts'
+import { hideIds, ID } from './safe-text.ts'
 import { readUserAgent } from './user-agent.ts'
 
 export type Action =
@@ -210,6 +210,17 @@ export function nameAfterSession(path: string): string {
 export const isLoginAttempt = ({ action, engine, mount, key }: Operation): boolean =>
   action === 'login' ||
   (engine !== 'token' && mount.startsWith('auth/') && /^(?:login|oidc\/callback)(?:\/|$)/.test(key))
+
+/**
+ * Returns an operation's key without the user name of a rejected login, because that name may be a password that was
+ * typed into the wrong field. If the server did not know the login's namespace, `auth/` is a part of the key.
+ */
+export function hideRejectedName(operation: Operation): string {
+  const { action, engine, key } = operation
+  if (action === 'login') return key
+  if (isLoginAttempt(operation)) return key.replace(/^login\/.+/s, `login/${ID}`)
+  return engine === '' ? key.replace(/((?:^|\/)auth\/.{1,200}?\/login\/).+/s, `$1${ID}`) : key
+}
 
 /**
  * Whether the response to an operation may contain a secret ID, because it creates one in AppRole or unwraps a

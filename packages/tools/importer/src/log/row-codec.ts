@@ -7,6 +7,7 @@ import type { LagBlame, LoggedRequest, RequestDetails } from './logged-request.t
 import { Numbering } from './numbering.ts'
 import {
   findStoredPath,
+  hideRejectedName,
   isDeletion,
   listAlsoChanged,
   readOperation,
@@ -91,7 +92,8 @@ export class RowCodec {
     const operation = readOperation(entry)
     const { action, namespace, engine, mount, key, variant, isWrapped } = operation
     const caller = readCaller(entry, operation)
-    const shortKey = this.#operations.size < DISTINCT_MAX ? key : key.replace(/\/.*|^[^/]*$/s, '/other')
+    const shownKey = hideRejectedName(operation)
+    const shortKey = this.#operations.size < DISTINCT_MAX ? shownKey : shownKey.replace(/\/.*|^[^/]*$/s, '/other')
     const tokenUses = this.#operations.size < DISTINCT_MAX ? operation.tokenUses : undefined
     const words = `${action} ${variant} ${isWrapped} ${tokenUses} ${namespace} ${engine} ${mount} ${shortKey}`
     const operationAt = this.#operations.number(words, () => ({

@@ -26,5 +26,6 @@ export function writePlatform({
   }
   if (config?.platform == null) return []
   const address = config.activeAddress === null ? [] : [`active_address: ${config.activeAddress}`]
-  return [`platform: ${config.platform} # by the configuration`, ...address]
+  const key = config.helmKey === null ? [] : [`helm_key: ${config.helmKey}`]
+  return [`platform: ${config.platform} # by the configuration`, ...address, ...key]
 }

@@ -2,6 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { holdsOtherContent } from '@fourtwelve/files'
 import { createRecorder, renderPage, withOperations } from '@fourtwelve/page'
 import { readTemplate } from '@fourtwelve/page/templates'
 import type { HistoryRecord } from '@fourtwelve/protocol'
@@ -37,6 +38,8 @@ export function writeReport(file: string, history: readonly HistoryRecord[], mes
     command: null,
   })
   try {
+    if (holdsOtherContent(file, 'page'))
+      return `\nThe report was not written, because ${resolve(file)} is no page of fourtwelve: choose another file.\n`
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, page)
     return `\nReport: ${resolve(file)}\n`

@@ -67,6 +67,7 @@ function unsupportedIn(node: NodeState, http: VaultRequest, to: Route | null, gi
 }
 
 function nameUnsupported(node: NodeState, http: VaultRequest, to: Route | null, given: JsonObject): string | null {
+  if (to?.isAbsent === true) return null
   if (to?.spec == null) return unsupportedPath(node.catalog, node, http.path, to?.mount ?? null)
   const { enables, findUnsupported } = to.spec
   if (enables !== undefined) return unsupportedPlugin(node.catalog, enables, given['type'])

@@ -19,6 +19,7 @@ import { issueSecret } from '../leases/issue-secret.ts'
 import type { Outcome } from '../messages/outcome.ts'
 import { admitWrite, OVERLOADED_BY_TOKENS } from '../state/overload.ts'
 import { canRevoke, createCleanupJob, TOO_MANY_REVOCATIONS } from '../state/revoke-job.ts'
+import { isAmong, isEnterprise } from '../state/version.ts'
 import { mountPrefix } from '../storage/keys.ts'
 import { startJob } from '../tokens/revoke-tree.ts'
 import { limitsOf } from '../tokens/ttl.ts'
@@ -59,6 +60,8 @@ function narrow(context: RequestContext): PluginContext {
     mountUuid: context.mount.uuid,
     limits: limitsOf(node.config, context.mount),
     isActive: node.role === 'active',
+    isAmong: (servers) => isAmong(node.config, servers),
+    isEnterprise: isEnterprise(node.config),
     admitLogin: () => (admitWrite(context.turn) ? null : OVERLOADED_BY_TOKENS),
     isLockoutEnabled: isLockoutEnabled(context),
     isLocked: (alias) => isLocked(context, alias),

@@ -6,7 +6,7 @@ import type { PathSpec } from '../backend/path-spec.ts'
 import { matchPath } from '../backend/path-table.ts'
 import { longestFirst, mountOver, type Mount } from '../mounts/mount.ts'
 import type { NodeState } from '../state/node-state.ts'
-import { isEnterprise } from '../state/version.ts'
+import { isAmong, isEnterprise } from '../state/version.ts'
 import { findPaths } from './registry.ts'
 import { NODE_LOCAL_PATHS } from './system.ts'
 
@@ -29,6 +29,8 @@ export interface Route {
   readonly mount: Mount
   /** Null when the mount has no such path. */
   readonly spec: PathSpec | null
+  /** The real server of this dialect lacks the path too, so it is not reported as missing from the simulation. */
+  readonly isAbsent?: true
   readonly params: Readonly<Record<string, string>>
 }
 
@@ -61,6 +63,7 @@ function findRoute(node: NodeState, path: string, isList: boolean): Route | null
   const paths = mount === undefined ? undefined : findPaths(node.catalog, mount)
   if (mount === undefined || paths === undefined) return null
   const match = matchPath(paths, (isList ? directory : path).slice(mount.path.length))
+  if (!isAmong(node.config, match?.spec.onlyIn ?? true)) return { mount, spec: null, params: {}, isAbsent: true }
   if (match?.spec.enterpriseOnly === true && !isEnterprise(node.config)) return { mount, spec: null, params: {} }
   return { mount, spec: match?.spec ?? null, params: match?.params ?? {} }
 }

@@ -52,7 +52,7 @@ const PATHS = compilePaths([
   ...IN_NAMESPACES,
   ...CLUSTER_STATUS_PATHS,
   ...ENTERPRISE_PATHS,
-  ...REPLICATION_PATHS,
+  ...REPLICATION_PATHS.map((spec) => ({ ...spec, onlyIn: 'vault' as const })),
   ...GENERATE_ROOT_PATHS,
   ...REKEY_PATHS,
   ...KEYRING_PATHS,

@@ -84,7 +84,8 @@ const RENEW_AND_REVOKE: readonly PathSpec[] = [
 ]
 
 export const LEASES_PATHS: readonly PathSpec[] = [
-  ...RENEW_AND_REVOKE,
+  // OpenBao 2.5.4 has removed the paths without `leases/` (https://github.com/openbao/openbao/pull/3152).
+  ...RENEW_AND_REVOKE.map((spec): PathSpec => ({ ...spec, onlyIn: 'vault' })),
   ...RENEW_AND_REVOKE.map((spec): PathSpec => ({
     ...spec,
     path: `leases/${spec.path}`,

@@ -27,7 +27,10 @@ const EXPERIMENTS = ['events.alpha1', 'core.audit.events.alpha1', 'secrets.impor
 export const SERVER_INFO_PATHS: readonly PathSpec[] = [
   { path: 'version-history', operations: { list: { on: 'any', handle: listVersions } } },
   SANITIZED_CONFIG,
-  readPath('experiments', () => ({ kind: 'data', data: { available: EXPERIMENTS, enabled: [] } })),
+  {
+    ...readPath('experiments', () => ({ kind: 'data', data: { available: EXPERIMENTS, enabled: [] } })),
+    onlyIn: 'vault',
+  },
   readPath('plugins/catalog', listPlugins),
   {
     path: 'plugins/catalog/:type',

@@ -240,6 +240,7 @@ export const SETTING_PATHS: readonly PathSpec[] = SETTINGS.map(({ path, fields, 
     }
   return {
     path: `role/:role_name/${path}`,
+    ...(path === 'bind-secret-id' && { onlyIn: 'vault' }),
     fields: { ...NAME_FIELD, ...fields },
     operations: {
       read: { on: 'any', handle: forName('role_name', readSetting) },

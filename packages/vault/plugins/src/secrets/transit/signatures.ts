@@ -71,7 +71,8 @@ export const SIGNATURE_PATHS: readonly PathSpec[] = [
   },
 ]
 
-function signItems({ data, crypto }: PluginContext, key: Key | undefined): Outcome {
+function signItems(request: PluginContext, key: Key | undefined): Outcome {
+  const { data, crypto } = request
   const given = fieldsOf(data, SIGN_FIELDS)
   const { input = '', context, signature_context, batch_input: batch, key_version: version = 0 } = given
   const options = readOptions(given)
@@ -83,7 +84,7 @@ function signItems({ data, crypto }: PluginContext, key: Key | undefined): Outco
   const results = runItems(items, (item) => {
     const input = decodeBase64(item['input'] ?? reject('missing input'), 'unable to decode input: ')
     const derivation = decodeBase64(item['context'], 'failed to base64-decode context')
-    checkPure(key, item, options, '')
+    checkPure(request, key, item, options, '')
     const signed = attempt(() => sign(crypto, key, version, { input, derivation }, options))
     const { signature, number, publicKey } = signed instanceof Failure ? fail(signed.message) : signed
     const field = batch === undefined ? 'public_key' : 'publickey'
@@ -93,7 +94,8 @@ function signItems({ data, crypto }: PluginContext, key: Key | undefined): Outco
   return { kind: 'data', data: showResults(items, results, { key_version: 0 }) }
 }
 
-function verifyItems({ data }: PluginContext, key: Key | undefined): Outcome {
+function verifyItems(request: PluginContext, key: Key | undefined): Outcome {
+  const { data } = request
   const given = fieldsOf(data, VERIFY_FIELDS)
   const { input = '', context, signature_context, signature, hmac, cmac, batch_input: batch } = given
   const proof = signature !== undefined ? { signature } : hmac !== undefined ? { hmac } : { cmac }
@@ -119,7 +121,7 @@ function verifyItems({ data }: PluginContext, key: Key | undefined): Outcome {
       input: decodeBase64(item['input'], `${start}failed to parse input: `),
       derivation: decodeBase64(item['context'], `${start}failed to parse context: `),
     }
-    checkPure(key, item, options, start)
+    checkPure(request, key, item, options, start)
     return { valid: verify(key, item['signature'] ?? '', message, options) }
   })
   if (batch === undefined) return showOnlyResult(results)
@@ -166,11 +168,19 @@ function checkKey(key: Key, { hash, isPrehashed, scheme }: SignatureOptions): vo
     reject('hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15')
 }
 
-/** Refuses Ed25519ph and Ed25519ctx, as the Community edition does. The spelling is Vault's. */
-function checkPure(key: Key, item: LooseItem, { hash, isPrehashed }: SignatureOptions, prefix: string): void {
-  if (key.type !== 'ed25519') return
+/**
+ * Refuses the options of Ed25519ph and Ed25519ctx, which Vault Enterprise has since 1.19. Earlier versions and OpenBao
+ * ignore them (https://github.com/hashicorp/vault/pull/28838). The spelling is that of the Community edition.
+ */
+function checkPure(request: PluginContext, key: Key, item: LooseItem, options: SignatureOptions, prefix: string): void {
+  if (key.type !== 'ed25519' || !request.isAmong([1, 19])) return
+  const hasContext = (item['signature_context'] ?? '') !== ''
+  if (request.isEnterprise) {
+    if (options.isPrehashed || hasContext) reject('not simulated: Ed25519ph and Ed25519ctx')
+    return
+  }
   const start = `${prefix}failed to parse batch item: only Pure Ed25519 signatures supported,`
-  if (isPrehashed) reject(`${start} prehashed must be false`)
-  if ((item['signature_context'] ?? '') !== '') reject(`${start} signature_context must be empty`)
-  if (hash === HASHES.get('sha2-512')) reject(`${start} hash_alogithm should not be set`)
+  if (options.isPrehashed) reject(`${start} prehashed must be false`)
+  if (hasContext) reject(`${start} signature_context must be empty`)
+  if (options.hash === HASHES.get('sha2-512')) reject(`${start} hash_alogithm should not be set`)
 }

@@ -1,6 +1,6 @@
 /** A transit mount, for tests. */
 
-import type { JsonObject, Method, VaultReply } from '@fourtwelve/protocol'
+import type { JsonObject, Method, ServerConfig, VaultReply } from '@fourtwelve/protocol'
 import { oneNode, type OneNode } from '../../../../node/test/one-node.ts'
 
 export const encode = (text: string): string => Buffer.from(text).toString('base64')
@@ -19,8 +19,8 @@ export interface Transit {
   error(path: string, body?: JsonObject, method?: Method): string
 }
 
-export function mountTransit(): Transit {
-  const node = oneNode()
+export function mountTransit(config?: ServerConfig): Transit {
+  const node = oneNode(config)
   node.ask('POST', 'sys/mounts/transit', { type: 'transit' })
   const ask: Transit['ask'] = (path, body, method = body === undefined ? 'GET' : 'POST') =>
     node.ask(method, `transit/${path}`, body)

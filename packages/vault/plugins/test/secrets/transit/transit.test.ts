@@ -1,6 +1,6 @@
 /** The life of a key, on one node (docs/vault/secrets.md#transit). */
 
-import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { DEFAULT_SERVER_CONFIGS, MICROS_PER_SECOND } from '@fourtwelve/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { BLUE, encode, mountTransit, OPEN, type Transit } from './transit-mount.ts'
 
@@ -129,3 +129,30 @@ test.each([
 ])('%s says what only Vault has', (path, error) => {
   expect(transit.error(path, { type: 'aes256-cmac' })).toContain(error)
 })
+
+test.each([
+  ['openbao', '2.7.2', 'enterprise', [200, 200, 200]],
+  ['vault', '1.18.5', 'community', [200, 200, 200]],
+  ['vault', '1.18.5+ent', 'enterprise', [200, 200, 200]],
+  ['vault', '1.19.0', 'community', [400, 400, 400]],
+  ['vault', '1.19.0+ent', 'enterprise', [200, 400, 400]],
+] as const)(
+  '%s %s answers the options of Ed25519 by its version and edition',
+  (dialect, version, edition, statuses) => {
+    const usual = DEFAULT_SERVER_CONFIGS[dialect]
+    const { ask, data } = mountTransit({ ...usual, version, switches: { ...usual.switches, edition } })
+    data('keys/e', { type: 'ed25519' })
+    const { signature } = data('sign/e', { input: BLUE })
+    for (const [at, option] of [
+      { hash_algorithm: 'sha2-512' },
+      { prehashed: true },
+      { signature_context: BLUE },
+    ].entries()) {
+      const signed = ask('sign/e', { input: BLUE, ...option })
+      const verified = ask('verify/e', { input: BLUE, signature, ...option })
+      expect([signed.status, verified.status]).toEqual([statuses[at], statuses[at]])
+      if (statuses[at] === 200)
+        expect([signed.body.data.signature, verified.body.data.valid]).toEqual([signature, true])
+    }
+  },
+)
