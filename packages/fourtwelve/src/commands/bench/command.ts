@@ -104,8 +104,6 @@ const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonl
   })
 
 async function bench(file: string | undefined, flags: BenchFlags, io: Io): Promise<ExitCode> {
-  const problem = io.dirError(flags.out)
-  if (problem !== null) throw new UserError(`--out ${flags.out} ${problem}`)
   const call = { file, flags }
   const outcome = await measureWithProgress(call, io)
   printOutcome(outcome, call, io, { isComplete: true })
