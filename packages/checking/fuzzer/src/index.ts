@@ -45,5 +45,5 @@ export {
   type Subject,
 } from './file/fuzz-file.ts'
 export type { Simulator } from './file/simulate-once.ts'
-export { listDroppedLags, widenBounds } from './file/stated-lag.ts'
+export { findSpikes, listDroppedLags, widenBounds } from './file/stated-lag.ts'
 export { shrinkFile } from './file/shrink-file.ts'

@@ -60,7 +60,8 @@ export {
 export { scenarioJsonSchema } from './schema/json-schema.ts'
 export { STARTER_SCENARIO } from './parse/starter.ts'
 export { convertFlag } from './parse/flag-settings.ts'
-export { type Setting } from './parse/set-value.ts'
+export { ROOT_WRITE } from './model/request-template.ts'
+export { setsLag, type Setting } from './parse/set-value.ts'
 export { type ReadText, type Trace, type TraceSource } from './schema/context.ts'
 export { closestMatch } from './problems/closest-match.ts'
 export { MITIGATIONS } from './schema/clients.ts'
@@ -77,7 +78,7 @@ export {
   type RangeCheck,
   type RangeFailure,
 } from './run/range-check.ts'
-export { listUnmetConditions, nameSpikes, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
+export { listUnmetConditions, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
 export {
   findUnmetByAny,
   findUnmetByBoth,

@@ -106,15 +106,18 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'f.yaml:6:16: disk.flush: only `lag` takes a range: write { dist: uniform, min: 2ms, max: 5ms }',
   ],
   // Given
-  ['given: { requests: [{ get: a }] }', 'f.yaml:6:21: given.requests.0: must have one of put, post'],
   [
-    'given: { requests: [{ post: a, token: none }] }',
-    'f.yaml:6:21: given.requests.0: the root token sends all of `given`, even a login: remove `token`',
+    'given: { requests: [{ wait: 1s }] }',
+    'f.yaml:6:21: given.requests.0: must have one of get, list, post, put, patch, delete',
+  ],
+  [
+    'given: { requests: [{ post: a, node: n1 }] }',
+    'f.yaml:6:21: given.requests.0: the active node gets these requests before the run, and each must succeed: remove `node`',
   ],
   [
     "given: { requests: [{ post: a, save: { root: index, t: index } }, { put: 'b/${t}/${other}' }] }",
     'f.yaml:6:40: given.requests.0.save: "root" is reserved: choose another name',
-    'f.yaml:6:67: given.requests.1: only steps and clients can use "t": move this request to `steps`, or write a fixed value',
+    'f.yaml:6:74: given.requests.1.put: no earlier request saves "other": use root, t',
   ],
   ['given: { users: { alice: { policies: [a] } } }', 'f.yaml:6:26: given.users.alice.password: missing'],
   ['given: { policies: { a: { path: x } } }', 'f.yaml:6:25: given.policies.a: must be text, not a mapping'],

@@ -76,7 +76,7 @@ describe('the configuration file of `serve`', () => {
     const { config, lag, topology } = read(FILE, { set, standbys: 4 })
     expect([config.replication.allow_forwarding_via_token, config.switches.token_create]).toEqual(['', 'rpc'])
     expect(topology).toEqual(oneCluster(4))
-    expect(lag.links).toHaveLength(1)
+    expect(lag.links).toEqual([])
     expect(lag.default).toMatchObject({ distribution: { value: seconds(2) } })
   })
 

@@ -45,12 +45,12 @@ describe('--set overrides a value', () => {
 })
 
 describe('short names of --set', () => {
-  test('`lag` sets all links without their own lag', () => {
+  test('`lag` sets all links', () => {
     expect(withSet(['lag', '2s']).lag).toMatchObject({ default: constant(2_000_000), links: [] })
     const byLink = FILE.replace('lag: 20ms', 'lag: { default: 20ms, links: { n0->n1: 1ms } }')
     expect(goodScenario(byLink, { set: [['lag', '2s']] }).lag).toMatchObject({
       default: constant(2_000_000),
-      links: [{ link: 'n0->n1', lag: constant(1000) }],
+      links: [],
     })
   })
 
@@ -69,7 +69,7 @@ describe('an invalid --set', () => {
     ],
     [['topolgy.standbys', '3'], '--set topolgy.standbys=3: unknown key "topolgy" (did you mean "topology"?)'],
     [['lag', 'soon'], '--set lag=soon: lag: must be a duration such as 250ms or 1m30s, not "soon"'],
-    [['lag.default', '1s'], '--set lag.default=1s: lag is "20ms" and has no keys'],
+    [['lag.max', '1s'], '--set lag.max=1s: lag is "20ms" and has no keys'],
     [['standbys', '99'], '--set standbys=99: topology.standbys: must be at most 15, not 99'],
     [
       ['steps.0.node', 'n9'],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { DEFAULT_SERVER_CONFIG, micros, milliseconds, seconds, SWITCHES } from '@fourtwelve/protocol'
-import { parseScenario, STARTER_SCENARIO } from '@fourtwelve/scenario'
+import { parseScenario, ROOT_WRITE, STARTER_SCENARIO } from '@fourtwelve/scenario'
 import { goodScenario, LEAST } from './read-valid-file.ts'
 
 const constant = (value: number): object => ({
@@ -330,8 +330,8 @@ expect:
     ],
     secrets: [{ place: 'f.yaml:9:31', path: 'secret/data/app', fields: { colour: 'blue' } }],
     requests: [
-      { place: 'f.yaml:10:14', path: 'sys/mounts/kv', body: { type: 'kv' } },
-      { place: 'f.yaml:10:58', path: 'sys/x', body: {} },
+      { ...ROOT_WRITE, place: 'f.yaml:10:14', path: 'sys/mounts/kv', body: { type: 'kv' } },
+      { ...ROOT_WRITE, place: 'f.yaml:10:58', path: 'sys/x', body: null },
     ],
   })
   expect(scenario.expect.ignoredInvariants).toEqual(['monotonic-reads'])

@@ -22,11 +22,10 @@ import { formatCondition } from './condition-text.ts'
 import { findRepeatHarm, listChanceLimits, listHarm, listMissed, listViolations } from './harm.ts'
 import type { LongerRun, MeasuredRun, Repeats, ReportedCondition } from './run-report.ts'
 
-/** Describes a run of the same file. Unless `keepsLagFlag` is true, `set` replaces the flag `--lag`. */
+/** Describes a run of the same file. */
 export interface RunVariant {
   readonly set: readonly Setting[]
   readonly seed: number
-  readonly keepsLagFlag: boolean
 }
 
 export interface RepeatedFile {
@@ -140,7 +139,7 @@ function runLonger({ scenario, events }: MeasuredRun, needed: number, file: Repe
   const duration = micros(Math.ceil(Math.max(needed, first) / MICROS_PER_SECOND) * MICROS_PER_SECOND)
   const scale = duration / first
   const set = [...file.set.filter(([path]) => path !== 'duration'), ['duration', formatDuration(duration)] as const]
-  const variant = { set, seed: scenario.seed, keepsLagFlag: true }
+  const variant = { set, seed: scenario.seed }
   const isAffordable = events * scale <= LONGER_EVENTS_MAX.factor * events + LONGER_EVENTS_MAX.spare
   const result = isAffordable && !mayEndEarly(scenario) ? simulate(file.load(variant), events) : null
   if (result === null) return { duration, hasRun: false, harm: null, repro: null }
@@ -159,15 +158,11 @@ function createVariant(
   trial: LagTrial,
   more: readonly Setting[] = [],
 ): RunVariant {
-  const keepsLagFlag = trial.links.size === 0
+  const lags = trial.links.size === 0 ? [] : writeLagSettings(scenario, trial)
   const [path, value = ''] = set.at(-1) ?? []
   // A mapping may also list links, so only a plain lag is dropped in favor of the trial's.
-  const isReplaced = !keepsLagFlag && path === 'lag' && trial.default !== null && !value.includes(':')
+  const isReplaced = path === 'lag' && lags[0]?.[0] === 'lag' && !value.includes(':')
   const paths = new Set(more.map(([replaced]) => replaced))
-  const settings = [
-    ...(isReplaced ? set.slice(0, -1) : set).filter(([given]) => !paths.has(given)),
-    ...(keepsLagFlag ? [] : writeLagSettings(scenario, trial)),
-    ...more,
-  ]
-  return { set: settings, seed: trial.seed, keepsLagFlag }
+  const settings = [...(isReplaced ? set.slice(0, -1) : set).filter(([given]) => !paths.has(given)), ...lags, ...more]
+  return { set: settings, seed: trial.seed }
 }

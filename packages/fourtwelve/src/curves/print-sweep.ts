@@ -13,10 +13,11 @@ export interface SweepOutput {
 }
 
 export function printSweep(result: SweepJson, { json, csv, verbose }: SweepOutput, io: Io): ExitCode {
+  const { why_invalid: reasons = [] } = result
   if (json === true) io.stdout.write(`${JSON.stringify(result)}\n`)
   else if (csv === true) {
     io.stdout.write(sweepCsv(result))
-    for (const sentence of listSweepGaps(result)) say(io.stderr, sentence)
+    for (const sentence of [...listSweepGaps(result), ...reasons]) say(io.stderr, sentence)
   } else io.stdout.write(sweepText(result, textStyle(io.stdout, io.env), verbose === true))
-  return EXIT.pass
+  return reasons.length === 0 ? EXIT.pass : EXIT.inconclusive
 }

@@ -9,6 +9,7 @@ import {
   countRunsInRound,
   simulateRun,
   rateOf,
+  removeLag,
   type Axis,
   type AxisName,
   type Coordinates,
@@ -19,6 +20,8 @@ import {
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import {
   addOutdatedShares,
+  explainFailuresWithoutLag,
+  explainInvalidTotals,
   figureRow,
   listKeptLags,
   SWEEP_MODEL,
@@ -38,6 +41,9 @@ export interface SweepOptions {
   readonly curves: readonly Curve[]
   readonly axis: Axis
   readonly scenarioAt: (at: Coordinates) => Scenario
+  /** `first` is the workload at the first value of each axis. It shows whether jobs fail even without lag. */
+  readonly first: Scenario
+  readonly replacesLinks: boolean
   readonly run: (scenario: Scenario) => Promise<JobTotals>
   /** The points from an earlier run of the same sweep, which are not simulated again. */
   readonly known: readonly SweepPoint[]
@@ -71,16 +77,38 @@ export async function sweep(options: SweepOptions): Promise<Visited> {
   const known = new Map(options.known.flatMap((point) => point.rows.map((row) => [keyOf(point, row.mitigation), row])))
   let points = 0
   let finishedCurves = 0
+  let withoutLag: Promise<JobTotals> | undefined
+
+  const explainInvalid = async (totals: JobTotals): Promise<readonly string[]> => {
+    if (totals.failed === 0 || totals.unsupported.length > 0) return explainInvalidTotals(totals)
+    const ideal = await (withoutLag ??= options.run(removeLag(options.first)))
+    return [
+      ...explainInvalidTotals(totals),
+      ...(ideal.failed === 0 ? [] : [explainFailuresWithoutLag(ideal, options.first)]),
+    ]
+  }
+
+  const simulateRow = async (mitigation: Mitigation, scenario: Scenario): Promise<SweepRow> => {
+    const changed = applyMitigation(mitigation, scenario)
+    if (changed === null) throw new Error(`${mitigation.name} does not apply`)
+    const totals = await runEnough(changed, options.run)
+    const { unmet = [] } = totals
+    const reasons = await explainInvalid(totals)
+    return {
+      ...figureRow({ mitigation, totals }, scenario),
+      model: SWEEP_MODEL,
+      ...(unmet.length === 0 ? {} : { unmet_conditions: unmet }),
+      ...(reasons.length === 0 ? {} : { why_invalid: reasons }),
+    }
+  }
 
   const measure = async ({ mitigation, at }: Curve, x: number): Promise<FigureRow> => {
     const here = { ...at, [options.axis.name]: x }
     const scenario = options.scenarioAt(here)
-    const place = placeOf(scenario)
+    const place: Place = { ...placeOf(scenario), ...(options.replacesLinks && { replaces_links: true }) }
     coordinates.set(keyOf(place), here)
     const earlier = known.get(keyOf(place, mitigation.name))
-    const changed = applyMitigation(mitigation, scenario)
-    if (changed === null) throw new Error(`${mitigation.name} does not apply`)
-    const row = earlier ?? createRow(mitigation, await runEnough(changed, options.run), scenario)
+    const row = earlier ?? (await simulateRow(mitigation, scenario))
     points += 1
     if (earlier === undefined) options.onPoint({ ...place, rows: [row] }, { points, finishedCurves })
     else places.push({ ...place, rows: [] })
@@ -100,12 +128,6 @@ export async function sweep(options: SweepOptions): Promise<Visited> {
   }
   await Promise.all(Array.from({ length: RUNNING_CURVES_MAX }, runCurves))
   return { coordinatesOf: (point) => coordinates.get(keyOf(point)) ?? {}, places }
-}
-
-function createRow(mitigation: Mitigation, totals: JobTotals, scenario: Scenario): SweepRow {
-  const { unmet = [] } = totals
-  const figures = figureRow({ mitigation, totals }, scenario)
-  return { ...figures, model: SWEEP_MODEL, ...(unmet.length === 0 ? {} : { unmet_conditions: unmet }) }
 }
 
 async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<JobTotals> {

@@ -10,15 +10,14 @@ import {
   type ReadText,
   type Warn,
 } from '@fourtwelve/scenario'
-import { loadScenario, type LoadOptions } from './load-scenario.ts'
+import { loadScenario } from './load-scenario.ts'
 import type { RunOptions } from './run-options.ts'
 
 export function loadRun(
   file: string,
-  { set, seed, lag, against }: Pick<RunOptions, 'set' | 'seed' | 'lag' | 'against'>,
+  { set, seed, against }: Pick<RunOptions, 'set' | 'seed' | 'against'>,
   readText: ReadText,
   warn?: Warn,
-  laterFlags?: LoadOptions['laterFlags'],
 ): ReturnType<typeof loadScenario> {
   // A real cluster has its own version, cores and claims, so the file decides only what the clients send to it.
   const isReal = against !== undefined
@@ -28,8 +27,6 @@ export function loadRun(
     seed: seed ?? null,
     readText,
     warn,
-    laterFlags,
-    hasLagFlag: lag !== undefined,
     findWarnings: [
       (scenario, written) =>
         findProgramWarnings(

@@ -1,8 +1,8 @@
 /** Loads the variants of a scenario file that its repeats need, and writes the commands that run them. */
 
 import { getOrCreate, type JsonObject } from '@fourtwelve/protocol'
-import { needsLagFlag, reproCommand } from '@fourtwelve/report'
-import { readScenarioValue, type ReadText, type Scenario } from '@fourtwelve/scenario'
+import { reproCommand } from '@fourtwelve/report'
+import { readScenarioValue, type ReadText } from '@fourtwelve/scenario'
 import type { RepeatedFile, RunVariant } from '@fourtwelve/verdict'
 import type { Mitigate } from './load-mitigation.ts'
 import { loadRun } from './load-run.ts'
@@ -11,7 +11,7 @@ import { readScenario } from './shipped-scenarios.ts'
 
 export interface RunSource {
   readonly file: string
-  readonly options: Pick<RunOptions, 'set' | 'lag' | 'mitigation' | 'mutant' | 'strict'>
+  readonly options: Pick<RunOptions, 'set' | 'mitigation' | 'mutant' | 'strict'>
   /** `readText` returns the same text whenever it reads a path. */
   readonly readText: ReadText
   readonly mitigate: Mitigate
@@ -19,36 +19,28 @@ export interface RunSource {
 
 export const writeRunCommand = (
   { file, options }: RunSource,
-  scenario: Scenario,
-  { set, seed, keepsLagFlag }: RunVariant,
+  { set, seed }: RunVariant,
   live: boolean = false,
 ): string =>
   [
-    reproCommand({
-      file,
-      seed,
-      set,
-      usesLagFlag: keepsLagFlag && needsLagFlag(options.lag, scenario),
-      mitigation: options.mitigation,
-      live,
-    }),
+    reproCommand({ file, seed, set, mitigation: options.mitigation, live }),
     ...(options.mutant === undefined ? [] : ['--mutant', options.mutant]),
     ...(options.strict === true ? ['--strict'] : []),
   ].join(' ')
 
-export function openRepeats(source: RunSource, scenario: Scenario): RepeatedFile {
+export function openRepeats(source: RunSource): RepeatedFile {
   const { file, options, readText, mitigate } = source
   return {
     set: options.set,
-    load({ set, seed, keepsLagFlag }) {
-      const varied = loadRun(file, { ...(keepsLagFlag ? options : {}), set, seed }, readText)
+    load({ set, seed }) {
+      const varied = loadRun(file, { set, seed }, readText)
       return 'scenario' in varied ? mitigate(varied.scenario) : null
     },
     readWritten(): JsonObject {
       const read = readScenario(file, readText)
       return 'text' in read ? readScenarioValue(read.text, options.set) : {}
     },
-    writeCommand: (variant) => writeRunCommand(source, scenario, variant),
+    writeCommand: (variant) => writeRunCommand(source, variant),
   }
 }
 

@@ -24,7 +24,7 @@ export function addWorkloadOptions(command: Command): void {
     .addOption(dialectOption())
     .option(
       '--lag <lag>',
-      'replication lag: 1.5s, a range such as 300ms..3s, raft (a healthy cluster: up to 100ms), or as in a scenario file',
+      'lag of every link: 1.5s, a range such as 300ms..3s, raft (a healthy cluster: up to 100ms), or as in a scenario file',
     )
     .option('--stalls <time/interval>', 'rare stalls on top of the lag: 5s/1h is a stall of 5s every hour')
     .option('--client <names>', `your programs: ${PROGRAM_NAMES.join(', ')}`, addToList)

@@ -104,13 +104,12 @@ export function loadWorkload(
   }
   if (file !== undefined && options.flow !== undefined)
     throw new UserError('--flow selects a built-in workload: remove it, or the file')
-  const hasLagFlag = options.lag !== undefined
   const findWarnings = [findProgramWarnings, findLinksWithoutLag, findIgnoredFeatures, findFaultWarnings]
   const changes = ({ lag: { default: lag } }: Scenario): boolean =>
     lag.kind === 'sampled' && !isDeepStrictEqual(lag.spikes, stalls)
   const laterFlags =
     stalls === undefined ? [] : [{ flag: `--stalls ${options.stalls}`, path: ['lag', 'spikes'], changes }]
-  const reading = { set: settings, seed: seed ?? null, readText, warn, hasLagFlag, findWarnings, laterFlags }
+  const reading = { set: settings, seed: seed ?? null, readText, warn, findWarnings, laterFlags }
   const written = file === undefined ? null : unwrap(loadScenario(file, reading))
   if (written?.clients.length === 0)
     throw new UserError(
@@ -119,7 +118,6 @@ export function loadWorkload(
   const scenario = unwrap(
     written === null
       ? builtInWorkload(flow, settings, stalls, {
-          hasLagFlag,
           warn,
           laterFlags: [...laterFlags, ...listSeedFlag(reading.seed)],
         })

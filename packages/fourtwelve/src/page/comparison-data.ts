@@ -226,7 +226,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     advice: null,
     clients: null,
     main: [],
-    exclusions: [...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
+    exclusions: [...(sweep.why_invalid ?? []), ...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
     hasHandOver:
       scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
       sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),

@@ -11,13 +11,11 @@ import { openRepeats, type RunSource } from '../inputs/repeated-file.ts'
 import { simulateScenario } from './simulate-scenario.ts'
 
 export const simulateWithRepeats = (scenario: Scenario, source: RunSource): RunReport =>
-  judgeRun(
-    addRepeats(simulateScenario({ ...scenario, crypto: 'fake' }, { realCrypto: null }), openRepeats(source, scenario)),
-  )
+  judgeRun(addRepeats(simulateScenario({ ...scenario, crypto: 'fake' }, { realCrypto: null }), openRepeats(source)))
 
 /** Repeats a simulated run. A live run gets a simulation with repeats, if it has left something open. */
 export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSource): Run {
-  if (report.runtime === 'simulation') return addRepeats(report, openRepeats(source, report.scenario))
+  if (report.runtime === 'simulation') return addRepeats(report, openRepeats(source))
   if (!needsSimulation(report)) return report
   try {
     return { ...report, simulated: simulateWithRepeats(report.scenario, source) }

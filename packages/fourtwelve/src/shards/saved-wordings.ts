@@ -1,7 +1,7 @@
 /** Rebuilds a bundled scenario as an earlier release worded it, so that the digest of that release can be computed. */
 
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
-import type { Given, Scenario } from '@fourtwelve/scenario'
+import { ROOT_WRITE, type Given, type Scenario } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import SAVED_WORDINGS from './saved-wordings.json' with { type: 'json' }
@@ -31,13 +31,28 @@ export const dropDefaults = (values: object, keys: readonly string[], defaults: 
     ),
   )
 
+/** Returns `given` as the releases up to 1.3.0 parsed it, in which each request was a plain write. */
+export const asWrites = (given: Given): object => ({
+  ...given,
+  requests: given.requests.map(({ place, path, body, ...rest }) => ({
+    place,
+    path,
+    body: body ?? {},
+    ...dropDefaults(rest, Object.keys(ROOT_WRITE), ROOT_WRITE),
+  })),
+})
+
 /** Returns the scenario as earlier releases parsed it, and a copy for each earlier wording of a bundled file. */
 export function listWordings(parsed: Scenario, path: string): readonly object[] {
   const { statedSwitches: _, ...scenario } = parsed
   const switches = dropDefaults(scenario.server.switches, ['standby_writes'], DEFAULT_SERVER_CONFIG.switches)
   const server = { ...scenario.server, switches }
   const wordings = SAVED_WORDINGS.filter(({ file }) => file === basename(path))
-  return [scenario, ...wordings.map((wording) => reword(scenario, wording))].map((one) => ({ ...one, server }))
+  return [scenario, ...wordings.map((wording) => reword(scenario, wording))].map((one) => ({
+    ...one,
+    given: asWrites(one.given),
+    server,
+  }))
 }
 
 function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: SavedWording): Scenario {

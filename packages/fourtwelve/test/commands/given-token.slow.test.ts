@@ -2,6 +2,7 @@
 
 import { simulate } from 'fourtwelve'
 import { expect, test } from 'vitest'
+import { USES_APPROLE } from '../../../../test/kit/approle-setup.ts'
 import { command } from '../memory-io.ts'
 import { NO_WRONG_JOBS, runJson, runOn } from './run/files.ts'
 
@@ -31,6 +32,13 @@ test('run, run --live and bench give the same counts', async () => {
   expect(await runJson(SERVICE, '--live')).toMatchObject(expected)
   const { out } = await runOn(SERVICE, 'bench', '--mitigation', 'none', '--json')
   expect(JSON.parse(out).rows).toMatchObject([{ jobs: 4, failed_share: 0, stale_share: 1, http_412_per_job: 0 }])
+})
+
+test('a live cluster is prepared with the IDs that it has generated', async () => {
+  expect(await runJson(USES_APPROLE, '--live')).toMatchObject({
+    steps: [{ verdict: 'pass' }],
+    counters: { jobs: 2, failed_jobs: 0 },
+  })
 })
 
 test.each([
@@ -103,8 +111,8 @@ test.each([
   expect(await runOn(text, 'run')).toMatchObject({ code: 4, err: expect.stringContaining(message) })
 })
 
-test('a cluster without a scenario takes `post`, and refuses `save`', async () => {
-  const refusal = 'only a scenario can use a saved value'
+test('a cluster without a scenario takes `post`, and refuses a `save` that nothing uses', async () => {
+  const refusal = 'no later request uses "old"'
   const files = { 'c.yaml': `given: { requests: [{ post: auth/token/create, ${SAVE} }] }` }
   for (const words of [['serve'], ['exec', 'true'], ['grade', 'true']])
     expect((await command(words.toSpliced(1, 0, '--config', 'c.yaml'), { files })).err).toContain(refusal)

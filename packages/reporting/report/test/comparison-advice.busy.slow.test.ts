@@ -206,12 +206,14 @@ test('the price of active-only includes a failover, and names a choice that keep
   const { json, advice } = await advise('job', { only: 'none,active-only,agent-retry' })
   const { today_ms: today, recommended_ms: then, keeps_reads: other } = json.recommendation.failover
   expect([then > 5000, then > 3 * today, other]).toEqual([true, true, { mitigation: 'agent-retry', ms: today }])
-  expect(advice.cost).toMatch(/replace machines.* reads stop for about \d+ s; today .* use agent-retry/)
+  expect(advice.cost).toMatch(
+    /replace machines.* clients with a token cannot read for \d+ s \(today.* With agent-retry, which is also safe, clients with a token/,
+  )
 })
 
 test('with one standby, a crash takes the majority, and with none there is no failover', async () => {
   const run = (standbys) => advise('job', { only: 'active-only', standbys })
-  expect((await run('1')).advice.cost).toContain('reads stop until it is back')
+  expect((await run('1')).advice.cost).toContain('cannot read until it is back')
   expect((await run('0')).json.recommendation.failover).toBeNull()
 })
 

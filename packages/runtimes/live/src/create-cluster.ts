@@ -18,7 +18,7 @@ import {
   type ServedReply,
   type ServerConfig,
   type Term,
-  type VaultRequest,
+  type SetupRequest,
   type WalEntry,
 } from '@fourtwelve/protocol'
 import {
@@ -59,7 +59,7 @@ export interface NewCluster {
 export interface NewClusterOptions {
   readonly config: ServerConfig
   readonly rootToken: string | null
-  readonly given: readonly VaultRequest[]
+  readonly given: readonly SetupRequest[]
 }
 
 /** The nodes of a cluster, and the clusters that it replicates with. */

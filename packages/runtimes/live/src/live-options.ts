@@ -1,7 +1,7 @@
 /** Options of a live cluster. */
 
 import type { Topology } from '@fourtwelve/runtime-contract'
-import type { HistoryRecord, NodeId, ServedReply, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
+import type { HistoryRecord, NodeId, ServedReply, ServerConfig, SetupRequest } from '@fourtwelve/protocol'
 import type { SharedState } from './machine/shared-state.ts'
 import type { LagNote } from './node/lag-notes.ts'
 import type { NodeSetup } from './setup/node-setup.ts'
@@ -30,7 +30,7 @@ export interface LiveOptions {
   /** The root token to use, or null to generate a random one. */
   readonly rootToken: string | null
   /** Requests that a temporary node serves to create the initial state. */
-  readonly given: readonly VaultRequest[]
+  readonly given: readonly SetupRequest[]
   /** Receives the replies to the `given` requests before anything is written or started. Throw to cancel the start. */
   readonly onGivenReplies?: (replies: readonly ServedReply[]) => void
   /** The entry point of each node's thread, which is a module that calls `hostNode`. */

@@ -1,7 +1,7 @@
 /** Options of a simulated cluster. */
 
 import type { Distribution, LagPlan, Topology } from '@fourtwelve/runtime-contract'
-import type { CryptoPort, HistoryRecord, Micros, ServerConfig, VaultRequest } from '@fourtwelve/protocol'
+import type { CryptoPort, HistoryRecord, Micros, ServerConfig, SetupRequest } from '@fourtwelve/protocol'
 import type { Effect, NodeOptions } from '@fourtwelve/vault-node'
 import type { RandomStream } from './random-streams.ts'
 
@@ -33,7 +33,7 @@ export interface SimulationOptions {
   /** With `checksPaths`, the simulation answers a path such as `a//b` in place of the HTTP server that it lacks. */
   readonly checksPaths?: boolean
   /** Requests that create the initial state: policies, users, secrets. */
-  readonly given: readonly VaultRequest[]
+  readonly given: readonly SetupRequest[]
   /** The root token to use, or null to generate a random one. */
   readonly rootToken: string | null
   /** Creates the cryptography of the cluster. */

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { cleanEnvironment } from '../../../../test/clients/clients.ts'
+import { APPROLE_SETUP } from '../../../../test/kit/approle-setup.ts'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveRowsToLong, leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { IS_LONG } from '../../../../test/kit/random-runs.ts'
@@ -50,6 +51,15 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
         dialect === 'vault' ? ['--set', 'replication.allow_forwarding_via_header=true'] : [],
       ],
     ] as const
+
+    test('`given` passes the IDs that the server has generated to the program', async () => {
+      const publish = { put: 'secret/data/ids', body: { data: { role: '${role}', secret: '${secret}' } } }
+      const given = `given.requests=${JSON.stringify([...APPROLE_SETUP, publish])}`
+      const logIn = `${API} ids=$(api secret/data/ids)
+        api auth/approle/login "{\\"role_id\\":\\"$(echo "$ids" | pick role)\\",\\"secret_id\\":\\"$(echo "$ids" | pick secret)\\"}"`
+      const { results } = await grade([...REAL, '--set', given, '--only', 'own-write'], shell(logIn))
+      expect(results['baseline']).toBe('pass')
+    })
 
     test.each([careless, ...leaveRowsToLong([careful, ...others])])(
       'a client that %s gets the verdicts of the simulation',

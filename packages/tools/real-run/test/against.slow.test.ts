@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { describe, expect, test, type TestContext } from 'vitest'
+import { USES_APPROLE } from '../../../../test/kit/approle-setup.ts'
 import { ask, BAO, startRealCluster, VAULT, type RealCluster } from '../../../../test/kit/real-servers.ts'
 import { send } from '../../../../test/kit/requests.ts'
 import { eventually } from '../../../../test/kit/waiting.ts'
@@ -80,6 +81,8 @@ async function checkServer(context: TestContext, cluster: RealCluster, binary: s
     tour.text,
   ).toEqual([])
   expect([tour.code, tour.json.nodes[0]?.address, await stock()]).toEqual([0, address, before])
+  const prepared = await against(USES_APPROLE, [address, ...FAST], { VAULT_TOKEN: token })
+  expect([prepared.code, await stock()], prepared.text).toEqual([0, before])
 
   const lossy = await loseLogins(context, address, () => null)
   const interrupted = startRun(context, writeJobs('1m'), lossy.address, token)

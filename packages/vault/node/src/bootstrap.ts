@@ -11,8 +11,8 @@ import type {
   Micros,
   NodeId,
   ServedReply,
+  SetupRequest,
   StoredValue,
-  VaultRequest,
   WalEntry,
 } from '@fourtwelve/protocol'
 import { bootstrap, startTimeouts } from '@fourtwelve/raft'
@@ -56,14 +56,11 @@ export interface Bootstrap {
   readonly replies: readonly ServedReply[]
 }
 
-/**
- * Writes the first entries of a cluster. `requests` without a token get the root token. `rootToken` fixes its text;
- * null generates one.
- */
+/** Writes the first entries of a cluster. `rootToken` fixes the text of the root token, and null generates one. */
 export function bootstrapCluster(
   options: Omit<NodeOptions, 'id' | 'nodes' | 'active'>,
   rootToken: string | null,
-  requests: readonly VaultRequest[],
+  requests: readonly SetupRequest[],
   now: Micros,
   crypto: CryptoPort,
 ): Bootstrap {
@@ -88,7 +85,8 @@ export function bootstrapCluster(
   const replies: ServedReply[] = []
   perform(endTurn(turn))
   for (const given of requests) {
-    const request = { ...given, token: given.token ?? root }
+    const request = 'complete' in given ? given.complete(replies, root) : { ...given, token: given.token ?? root }
+    if (request === null) break
     perform(step(node, { kind: 'request', id: NO_REQUEST, request }, now, crypto))
   }
   if (isUninitialized) {

@@ -135,6 +135,7 @@ export const beginTurn = (
   requestStart: 0,
   isAdmitted: false,
   changed: [],
+  isUnchanged: undefined,
   consulted: [],
   prepareAuditFile,
 })

@@ -2,6 +2,7 @@
 
 import type { JsonObject } from './json.ts'
 import type { Epoch, NodeId, WalIndex } from './wal.ts'
+import type { VaultRequest } from './vault-request.ts'
 
 /** The content type of a snapshot. The node returns the snapshot as JSON text, and the HTTP server compresses it. */
 export const SNAPSHOT_TYPE = 'application/gzip'
@@ -94,6 +95,8 @@ export interface ServeInfo {
    * not keep them.
    */
   readonly reversingKeys?: readonly number[] | undefined
+  /** This is true for a write that has stored only the values that were there already. A history does not keep it. */
+  readonly isUnchanged?: boolean | undefined
   /** For a read in a performance secondary: how far `servedBy` had copied the log of the primary. */
   readonly primaryApplied?: WalIndex | undefined
   /** Whether `node` gave up waiting for replication before it responded (`best_effort_wal_wait_duration`). */
@@ -111,3 +114,11 @@ export interface ServedReply {
 }
 
 export const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300
+
+/**
+ * A request that prepares a new cluster. A plain request without a token gets the root token. `complete` builds a
+ * request from the replies to the earlier ones, or returns null to end the preparation.
+ */
+export type SetupRequest =
+  | VaultRequest
+  | { readonly complete: (earlier: readonly ServedReply[], rootToken: string) => VaultRequest | null }

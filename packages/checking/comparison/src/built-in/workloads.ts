@@ -194,7 +194,7 @@ export function builtInWorkload(
   name: WorkloadName,
   settings: readonly Setting[],
   stalls?: Spikes,
-  reading?: Pick<ParseOptions, 'hasLagFlag' | 'warn' | 'laterFlags'>,
+  reading?: Pick<ParseOptions, 'warn' | 'laterFlags'>,
 ): Prepared {
   const parsed = parseScenario(writeWorkload(name, settings), { ...reading, file: name, set: settings })
   if ('problems' in parsed) return { problems: parsed.problems.map(formatProblem) }

@@ -113,7 +113,7 @@ export function needsFitting(scenario: Scenario): boolean {
   const time = measureArrivalTime(JOBS_MIN, rateOf(scenario) ?? Infinity)
   if (jobs < JOBS_MIN && time > SPARSE_RUN_TIME && !worksAfter(scenario, SPARE_TIME * time)) return false
   const longest = SPARE_TIME * Math.max(time, CHANGING_LAG_TIME, measureRound(lag))
-  const isSaved = given.requests.some(({ save }) => save !== undefined)
+  const isSaved = given.requests.some(({ save }) => save.length > 0)
   if (isSaved && (USE_LIMIT.test(JSON.stringify(given)) || !worksAfter(scenario, longest))) return false
   return jobs < JOBS_MIN || jobs > RUN_JOBS_MAX || measureRound(lag) > 0 || findStalls(lag) !== null
 }

@@ -89,7 +89,8 @@ const isAuthType = (type: unknown): type is LoginRole['type'] =>
 
 const listAuthMounts = ({ users, requests }: Given): readonly AuthMount[] => [
   ...(users.length === 0 ? [] : [USERS_MOUNT]),
-  ...requests.flatMap(({ path, body: { type } }) => {
+  ...requests.flatMap(({ path, body }) => {
+    const type = body?.['type']
     const [, namespace = '', mount] = /^(?:(.+)\/)?sys\/auth\/(.+?)\/?$/.exec(path) ?? []
     return mount !== undefined && isAuthType(type) ? [{ type, mount, namespace }] : []
   }),

@@ -2,7 +2,7 @@
 
 import { formatDuration, micros, seconds, type JsonObject, type JsonValue, type Micros } from '@fourtwelve/protocol'
 import { GivenError } from '@fourtwelve/scenario/simulated'
-import type { FlowRequest, Given, Scenario } from '@fourtwelve/scenario'
+import { ROOT_WRITE, type FlowRequest, type Given, type RequestTemplate, type Scenario } from '@fourtwelve/scenario'
 import { formatMountPath, USERS_MOUNT, type Login } from '../measuring/job-steps.ts'
 import { writeBatchRoleSnippet, type LoginRole, type Snippet } from '../snippets/index.ts'
 import type { NotApplicable } from './mitigation.ts'
@@ -124,6 +124,7 @@ function changeRoles(scenario: Scenario, changeRole: ChangeRole): Given {
   const isWhole = (path: string): boolean => folders.includes(path.slice(0, path.lastIndexOf('/') + 1))
   // Userpass and AppRole also have a path that replaces only the policies of a user or role.
   const isRole = (path: string): boolean => isWhole(path) || isWhole(path.replace(/\/policies$/, ''))
+  const writesRole = ({ method, path }: RequestTemplate): boolean => ['POST', 'PUT'].includes(method) && isRole(path)
   const usersFolder = `${formatMountPath(USERS_MOUNT)}users/`
   const hasUsers = isRole(usersFolder)
   const written = new Set<string>()
@@ -136,25 +137,32 @@ function changeRoles(scenario: Scenario, changeRole: ChangeRole): Given {
     written.add(key)
     return changeRole(fields, isUpdate)
   }
-  const savesLogin = given.requests.some(({ path, save }) => save !== undefined && /\/login(?:\/|$)/.test(path))
+  const savesLogin = given.requests.some(({ path, save }) => save.length > 0 && /\/login(?:\/|$)/.test(path))
   if (!savesLogin) {
     const users = given.users.map((user) =>
       hasUsers ? { ...user, fields: change(usersFolder + user.name, user.fields) } : user,
     )
     const requests = given.requests.map((row) =>
-      isRole(row.path) ? { ...row, body: change(row.path, row.body) } : row,
+      writesRole(row) ? { ...row, body: change(row.path, row.body ?? {}) } : row,
     )
     return { ...given, users, requests }
   }
   // A token that `given` saves is older than the mitigation, so the roles change only after all of `given`.
-  const ofUsers = given.users.map(({ place, name, fields }) => ({ place, path: usersFolder + name, body: fields }))
-  const changes = [...ofUsers, ...given.requests].flatMap(({ place, path, body }) => {
-    if (!isRole(path)) return []
+  const ofUsers = given.users.map(({ place, name, fields }) => ({
+    ...ROOT_WRITE,
+    place,
+    path: usersFolder + name,
+    body: fields,
+  }))
+  const changes = [...ofUsers, ...given.requests].flatMap((row) => {
+    if (!writesRole(row)) return []
+    const { place, path } = row
+    const body = row.body ?? {}
     // An unchanged field could undo a later request, but a JWT role needs its `role_type` in every update.
     const changed = Object.entries(change(path, body)).filter(
       ([key, value]) => value !== body[key] || key === 'role_type',
     )
-    return { place, path, body: Object.fromEntries(changed) }
+    return { ...ROOT_WRITE, place, path, body: Object.fromEntries(changed) }
   })
   return { ...given, requests: [...given.requests, ...changes] }
 }

@@ -4,7 +4,7 @@ import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { micros, nodeId, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
-import type { ClientLoad, FinishedJob, FlowRequest, Scenario } from '@fourtwelve/scenario'
+import { ROOT_WRITE, type ClientLoad, type FinishedJob, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 import { NO_CHANGE } from '../mitigations/changes.ts'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import type { ComparedMitigation, Recommendation } from '../recommending/recommend.ts'
@@ -28,17 +28,10 @@ const CRASH_AT: Micros = seconds(1)
 const LENGTH = { timeouts: 6, extra: seconds(5) }
 
 const LOOKUP: FlowRequest = {
+  ...ROOT_WRITE,
   method: 'GET',
   path: 'auth/token/lookup-self',
-  query: {},
   body: null,
-  token: { kind: 'root' },
-  index: [],
-  forward: false,
-  inconsistent: '',
-  remoteAddress: null,
-  save: [],
-  expect: null,
   cluster: null,
   node: null,
   pause: micros(0),

@@ -2,10 +2,10 @@
 
 import { formatDuration, micros, MICROS_PER_MS, type LinkId } from '@fourtwelve/protocol'
 import { lagOfLink, type LagPlan, type Spikes } from '@fourtwelve/runtime-contract'
-import { findHighestTried, nameSpikes, type Scenario, type Unmet } from '@fourtwelve/scenario'
+import { findHighestTried, type Scenario, type Unmet } from '@fourtwelve/scenario'
 import { findLagMax, listLinks, type Bounds } from './conditions.ts'
 
-const findSpikes = ({ default: usual }: LagPlan): Spikes | undefined =>
+export const findSpikes = ({ default: usual }: LagPlan): Spikes | undefined =>
   usual.kind === 'sampled' && usual.spikes !== null && usual.spikes.add > 0 ? usual.spikes : undefined
 
 /** Adds the file's spikes, and raises each range to the highest lag that `run` tries on its link. */
@@ -19,7 +19,7 @@ export function widenBounds(bounds: Bounds, stated: Scenario): Bounds {
   return { ...bounds, lag: { ...bounds.lag, max }, higherLags, spikes: findSpikes(stated.lag) }
 }
 
-/** Lists the file's spikes and lags that no run within the bounds can have. */
+/** Lists the file's lags that no run within the bounds can have. */
 export function listDroppedLags(bounds: Bounds, stated: Scenario): readonly Unmet[] {
   const followers = new Map(listLinks(stated).map(([name, link]) => [link, name]))
   // A link that exists only after a failover counts as tried up to the range that all standbys have.
@@ -30,9 +30,5 @@ export function listDroppedLags(bounds: Bounds, stated: Scenario): readonly Unme
     if (lag <= findLagMax(bounds, followers.get(link) ?? link)) return []
     return [`its lag of up to ${formatDuration(lag)}${model === stated.lag.default ? '' : ` on ${link}`}`]
   }
-  const spikes = bounds.spikes === undefined ? findSpikes(stated.lag) : undefined
-  return [
-    ...(spikes === undefined ? [] : [{ kind: 'spike', name: nameSpikes(spikes), occurred: false } as const]),
-    ...Array.from(new Set(links.flatMap(nameLag)), (name): Unmet => ({ kind: 'lag', name, occurred: false })),
-  ]
+  return Array.from(new Set(links.flatMap(nameLag)), (name): Unmet => ({ kind: 'lag', name, occurred: false }))
 }

@@ -16,7 +16,7 @@ import {
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import { hasResult, judgeBuilt, judgeResponse, type Exchange } from './judge-read.ts'
+import { changesValue, hasResult, judgeBuilt, judgeResponse, type Exchange } from './judge-read.ts'
 import { explainNewToken } from './explain-failure.ts'
 
 /**
@@ -104,9 +104,14 @@ export class JobRecord {
       if (cause !== null) this.explainFailure(cause)
       return this.failed()
     }
-    const own = judgeResponse(exchange, this.#written)
+    // A role that is written again unchanged is outdated only on a standby that also lacks an earlier, real change.
+    const isCurrent =
+      exchange.served.builtFrom !== undefined && this.#marks?.get(end.operation)?.includes('outdated-role') !== true
+    const select = (writes: readonly Exchange[]): readonly Exchange[] =>
+      isCurrent ? writes.filter(changesValue) : writes
+    const own = judgeResponse(exchange, select(this.#written))
     const isAccepted = submitsHanded && hasResult(exchange)
-    const handed = (isAccepted ? judgeBuilt : judgeResponse)(exchange, this.#handedOver)
+    const handed = (isAccepted ? judgeBuilt : judgeResponse)(exchange, select(this.#handedOver))
     if (exchange.served.lastWritten > 0) this.#written.push(exchange)
     if (own !== 'fresh' || handed !== 'fresh') this.missedWrites += 1
     if (own === 'old' || (own === 'same-value' && this.#isStrict)) this.#worsen('old-value')

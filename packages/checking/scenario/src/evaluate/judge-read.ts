@@ -50,6 +50,8 @@ export function judgeRead(read: Exchange, writes: readonly Exchange[]): ReadResu
 export const hasResult = ({ reply: { status, body } }: Exchange): boolean =>
   status < 300 && (body?.['data'] ?? body?.['auth'] ?? body?.['wrap_info'] ?? null) !== null
 
+export const changesValue = ({ served }: Exchange): boolean => served.isUnchanged !== true
+
 const POLICY_PATH = /(?:^|\/)sys\/polic(?:y|ies)\//
 
 /**

@@ -12,7 +12,7 @@ import {
   type ServeInfo,
   type StorageAccess,
 } from '@fourtwelve/protocol'
-import { hasResult, judgeBuilt, type Exchange } from './judge-read.ts'
+import { changesValue, hasResult, judgeBuilt, type Exchange } from './judge-read.ts'
 
 /** The earlier writes are forgotten at this number to save memory. A later response may then lack `outdated-role`. */
 const REMEMBERED_MAX = 20_000
@@ -34,7 +34,8 @@ export class ResponseMarker {
     if (this.#isRevoked(served, began)) marks = [...marks, 'revoked-token']
     if (isReversed) marks = [...marks, 'outdated-policy']
     const settings = this.#listMissed(served, served.builtFrom, began).flatMap((one) => this.#settings.get(one) ?? [])
-    if (settings.length > 0 && judgeBuilt(exchange, settings) === 'old') marks = [...marks, 'outdated-role']
+    if (settings.length > 0 && judgeBuilt(exchange, settings.filter(changesValue)) === 'old')
+      marks = [...marks, 'outdated-role']
     if (served.lastWritten !== NO_INDEX && !isReadMethod(request.method) && !hasResult(exchange)) {
       if (this.#settings.size >= REMEMBERED_MAX) this.#settings.clear()
       this.#settings.set(served, exchange)

@@ -17,7 +17,7 @@ const listClaims = ({ user_claim, claim_mappings }: JsonObject): readonly string
 export const findClaimOfJob = ({ given }: Scenario): string | undefined =>
   given.requests
     .filter(({ path }) => /(?:^|\/)auth\/.+\/role\//.test(path))
-    .flatMap(({ body }) => listClaims(body))
+    .flatMap(({ body }) => listClaims(body ?? {}))
     .find((claim) => CLAIM_OF_A_JOB.test(claim))
 
 /**

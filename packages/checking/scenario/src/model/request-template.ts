@@ -29,6 +29,19 @@ export interface RequestTemplate {
   readonly expect: ReplyExpectation | null
 }
 
+/** These are the fields of a `put` that states only its path and its body. */
+export const ROOT_WRITE: Omit<RequestTemplate, 'path' | 'body'> = {
+  method: 'PUT',
+  query: {},
+  token: { kind: 'root' },
+  index: [],
+  forward: false,
+  inconsistent: '',
+  remoteAddress: null,
+  save: [],
+  expect: null,
+}
+
 export interface FlowRequest extends RequestTemplate {
   /** The cluster that receives the request, or null for the client's own cluster. */
   readonly cluster: ClusterName | null

@@ -7,7 +7,7 @@ import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import type { Distribution, Fault, LagPlan, Topology } from '@fourtwelve/runtime-contract'
 import type { ClusterName, JsonObject, LinkId, Micros, NodeId, ServerConfig } from '@fourtwelve/protocol'
 import type { Threshold, CountCondition } from './metric-expression.ts'
-import type { FlowRequest, RequestTemplate, Save } from './request-template.ts'
+import type { FlowRequest, RequestTemplate } from './request-template.ts'
 import type { ScheduledJob } from './scheduled-job.ts'
 
 export interface Scenario {
@@ -166,17 +166,8 @@ export interface Given {
   /** `fields` is the body of the request to `auth/userpass/users/<name>`. */
   readonly users: readonly (GivenRow & { readonly name: string; readonly fields: JsonObject })[]
   readonly secrets: readonly (GivenRow & { readonly path: string; readonly fields: JsonObject })[]
-  /** Further write requests, which are sent in order after the policies, users and secrets. */
-  readonly requests: readonly GivenWrite[]
-}
-
-interface GivenWrite extends GivenRow {
-  /** Without `method`, the request is a PUT. */
-  readonly method?: 'POST'
-  readonly path: string
-  readonly body: JsonObject
-  /** The steps and every flow can use these values of the response. */
-  readonly save?: readonly Save[]
+  /** These requests are sent in order, after the policies, users and secrets. */
+  readonly requests: readonly (GivenRow & RequestTemplate)[]
 }
 
 /**

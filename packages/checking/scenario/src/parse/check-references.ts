@@ -10,8 +10,8 @@ import type { MetricReference } from '../model/metric-expression.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
-import { namesUsedBy, placeholdersIn, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
-import type { PlannedFault, Scenario } from '../model/scenario.ts'
+import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
+import type { Given, PlannedFault, Scenario } from '../model/scenario.ts'
 import { TOKEN_WORDS, VERBS } from '../schema/request.ts'
 import { findJobRate, listHandedValues } from '../model/hand-overs.ts'
 import { checkHandOvers, checkLeads } from './check-hand-overs.ts'
@@ -22,7 +22,6 @@ export function checkReferences(scenario: Scenario): Finding[] {
   if (ofHandOvers.length > 0) return ofHandOvers
   return [
     ...Object.keys(scenario.values).flatMap((name) => reservedName(name, ['values', name])),
-    ...checkGivenNames(scenario),
     ...savedBeforeUsed(scenario),
     ...clientNames(scenario),
     ...metricClients(scenario),
@@ -33,28 +32,29 @@ export function checkReferences(scenario: Scenario): Finding[] {
   ]
 }
 
-const listGivenNames = ({ given }: Scenario): readonly string[] =>
-  given.requests.flatMap(({ save = [] }) => save.map(({ name }) => name))
+const checkGivenNames = ({ requests }: Given, saved: Set<string>): Finding[] =>
+  requests.flatMap((request, at) => useAndSave(request, ['given', 'requests', at], saved))
 
-/** The requests of `given` are sent as written, so a saved name in one of them would stay a literal text. */
-function checkGivenNames(scenario: Scenario): Finding[] {
-  const saved = listGivenNames(scenario)
-  return scenario.given.requests.flatMap(({ path, body, save = [] }, at) => [
-    ...save.flatMap(({ name }) => reservedName(name, ['given', 'requests', at, 'save', name])),
-    ...placeholdersIn([path, body])
-      .filter((name) => saved.includes(name))
-      .map((name) =>
-        problem(
-          ['given', 'requests', at],
-          `only steps and clients can use "${name}": move this request to \`steps\`, or write a fixed value`,
-        ),
+/** Checks the `given` of a cluster for other programs, where only a later request of it can use a saved value. */
+export function checkServedGiven(given: Given): Finding[] {
+  const unused = given.requests.flatMap(({ save }, at) => {
+    const used = given.requests.slice(at + 1).flatMap((later) => (save.length === 0 ? [] : namesUsedBy(later)))
+    return save.filter(({ name }) => !used.some((use) => use.name === name)).map(({ name }) => ({ name, at }))
+  })
+  return [
+    ...checkGivenNames(given, new Set()),
+    ...unused.map(({ name, at }) =>
+      problem(
+        ['given', 'requests', at, 'save'],
+        `no later request uses "${name}", and your program cannot get it: remove it, and send the request from the program, or from --setup of exec and grade`,
       ),
-  ])
+    ),
+  ]
 }
 
 function savedBeforeUsed(scenario: Scenario): Finding[] {
-  const findings: Finding[] = []
-  const values = [...Object.keys(scenario.values), ...listGivenNames(scenario)]
+  const values = new Set(Object.keys(scenario.values))
+  const findings = checkGivenNames(scenario.given, values)
   const saved = new Set(values)
   for (const [at, step] of scenario.steps.entries()) {
     if (step.kind === 'request') findings.push(...useAndSave(step.request, ['steps', at], saved))

@@ -7,15 +7,18 @@ import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import type { Remark } from '../problems/problem.ts'
 import { clusterLinks } from '../schema/names.ts'
 
-function listUnlistedLinks({ topology }: Scenario, written: JsonValue): readonly LinkId[] {
+function listUnlistedLinks({ topology }: Pick<Scenario, 'topology'>, written: JsonValue): readonly LinkId[] {
   const listed = asObject(asObject(asObject(written)['lag'])['links'])
   return clusterLinks(topology).filter(
     (link) => !Object.hasOwn(listed, link) && !Object.hasOwn(listed, link.split('->').toReversed().join('->')),
   )
 }
 
-/** Gives the default lag to the unlisted links, as the flag `--lag` does. `written` is the file as plain data. */
-export function extendDefaultLag(scenario: Scenario, written: JsonValue): Scenario {
+/** Gives the default lag to the unlisted links, as `--lag` and `--set lag=` do. `written` is the file as plain data. */
+export function extendDefaultLag<File extends Pick<Scenario, 'lag' | 'topology'>>(
+  scenario: File,
+  written: JsonValue,
+): File {
   const { lag } = scenario
   const unlisted = listUnlistedLinks(scenario, written)
   const links = lag.links.map((row) => (unlisted.includes(row.link) ? { ...row, lag: lag.default } : row))

@@ -31,7 +31,7 @@ export function findWrongKvPaths({ given, steps, clients }: Scenario): readonly 
     ...steps.flatMap((step, at) => (step.kind === 'request' ? [{ ...step.request, place: ['steps', at] }] : [])),
     ...clients.flatMap(({ flow }, nth) => flow.map((one, at) => ({ ...one, place: ['clients', nth, 'flow', at] }))),
   ]
-  const mounts = listVersionedMounts([...given.requests, ...placed.filter(({ method }) => !isReadMethod(method))])
+  const mounts = listVersionedMounts([...given.requests, ...placed].filter(({ method }) => !isReadMethod(method)))
   return placed.flatMap(({ method, path, query, expect, place }): readonly Finding[] => {
     const mount = mounts.find((name) => `${path}/`.startsWith(name))
     const key = path.slice(mount?.length)

@@ -18,11 +18,14 @@ import type { Scenario } from '../model/scenario.ts'
 export type SavedValues = Map<string, JsonValue>
 
 /** Returns the file's `values`, and those that `given.requests` has saved. `replies` ends with the replies to them. */
-export function collectSharedValues({ values, given }: Scenario, replies: Cluster['given'] = []): SavedValues {
+export function collectSharedValues(
+  { values, given }: Pick<Scenario, 'values' | 'given'>,
+  replies: Cluster['given'] = [],
+): SavedValues {
   const saved: SavedValues = new Map(Object.entries(values))
-  for (const [at, { save = [] }] of given.requests.entries()) {
+  for (const [at, request] of given.requests.entries()) {
     const served = replies.at(at - given.requests.length)
-    if (served !== undefined) saveFrom({ save }, served.reply, saved)
+    if (served !== undefined) saveFrom(request, served.reply, saved)
   }
   return saved
 }

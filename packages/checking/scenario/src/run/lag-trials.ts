@@ -2,7 +2,6 @@
 
 import { formatDuration, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
 import {
-  formatLag,
   lagOfLink,
   RAFT_LAG_MAX,
   statedLag,
@@ -13,7 +12,7 @@ import {
 import type { Scenario } from '../model/scenario.ts'
 import type { Setting } from '../parse/set-value.ts'
 import { unlistedClusterLinks } from '../schema/lag.ts'
-import { clusterLinks, linksAtStart } from '../schema/names.ts'
+import { linksAtStart } from '../schema/names.ts'
 
 /** A trial replaces the ranges and distributions of a scenario with constant lags. */
 export interface LagTrial {
@@ -118,23 +117,15 @@ export function applyTrial(scenario: Scenario, trial: LagTrial): Scenario {
   return { ...scenario, lag: plan, seed: trial.seed }
 }
 
-/** Returns the values of `--set` that give the scenario's file the lags of a trial, without the flag `--lag`. */
-export function writeLagSettings({ lag, topology }: Scenario, trial: LagTrial): readonly Setting[] {
-  const betweenClusters = clusterLinks(topology)
-  const writeLink = (link: LinkId): string | null => {
-    const value = trial.links.get(link)
-    const isListed = lag.links.some((row) => row.link === link)
-    if (value !== undefined) return isListed || value !== trial.default ? formatDuration(value) : null
-    // A link between clusters may have its constant lag from `--lag`, which `--set lag=` would not give it.
-    const model = lagOfLink(lag, link)
-    const written = formatLag(model.kind === 'raft' ? model : { ...model, spikes: null })
-    return betweenClusters.includes(link) && typeof written === 'string' && written !== '0s' ? written : null
-  }
+/** Returns the values of `--set` that change the scenario's lags to those of a trial. Apply them last. */
+export function writeLagSettings({ lag }: Scenario, trial: LagTrial): readonly Setting[] {
+  const links = [...trial.links].filter(
+    ([link, value]) => value !== trial.default || lag.links.some((row) => row.link === link),
+  )
+  // `lag` would also replace the links that do not vary.
+  const key = lag.links.length === 0 ? 'lag' : 'lag.default'
   return [
-    ...(trial.default === null ? [] : [['lag', formatDuration(trial.default)] as const]),
-    ...linksAtStart(topology).flatMap((link): readonly Setting[] => {
-      const written = writeLink(link)
-      return written === null ? [] : [[`lag.links.${link}`, written]]
-    }),
+    ...(trial.default === null ? [] : [[key, formatDuration(trial.default)] as const]),
+    ...links.map(([link, value]): Setting => [`lag.links.${link}`, formatDuration(value)]),
   ]
 }

@@ -172,7 +172,7 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
   return [{ kind: 'spike', name: nameSpikes(model.spikes), occurred, needed, repeatsMin, plan, remove: removeSpikes }]
 }
 
-export const nameSpikes = ({ add }: Spikes): string => `its spikes of ${writeTime(add)}`
+const nameSpikes = ({ add }: Spikes): string => `its spikes of ${writeTime(add)}`
 
 /** Returns when a run that `startsAt` some time of a lag's cycle reaches another `time` of that cycle. */
 const findNextTime = (time: number, startsAt: number, cycle: number): number =>

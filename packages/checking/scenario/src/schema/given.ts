@@ -4,7 +4,8 @@ import { z } from 'zod'
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { SchemaContext } from './context.ts'
 import type { Given } from '../model/scenario.ts'
-import { requestPath, saveKey } from './request.ts'
+import type { RequestTemplate } from '../model/request-template.ts'
+import { note, ONE_VERB, requestPath, requestShape, requestTemplate, VERBS } from './request.ts'
 import { jsonObject, jsonValue, strictObject } from './strict-object.ts'
 import { unionByKey } from './union.ts'
 
@@ -29,31 +30,23 @@ const user: z.ZodType<JsonObject> = strictObject({
   ...Object.fromEntries(TOKEN_FIELDS.map((field) => [field, jsonValue.optional()])),
 }).transform((raw): JsonObject => withoutUndefined(raw))
 
-type Write = Omit<Given['requests'][number], 'place'>
+const SENT_BEFORE = 'the active node gets these requests before the run, and each must succeed'
 
-/** This schema rejects `save` outside a scenario, because only a scenario has requests that could use the value. */
-const NO_SAVE = z
-  .never({
-    error: 'only a scenario can use a saved value: remove `save`',
-  })
-  .optional()
+/** These keys of a step need a running cluster. */
+const STEP_KEYS = ['expect', 'node', 'client', 'mitigation', 'index', 'forward', 'inconsistent', 'remote_address']
 
-function write(maySave: boolean): z.ZodType<Write> {
-  const shape = { body: jsonObject.optional(), save: maySave ? saveKey : NO_SAVE }
-  const toWrite = (path: string, { body = {}, save = [] }: z.output<z.ZodObject<typeof shape>>): Write => ({
-    path,
-    body,
-    ...(save.length === 0 ? {} : { save }),
-  })
-  const put = strictObject({ put: requestPath, ...shape }).transform((raw) => toWrite(raw.put, raw))
-  const post = strictObject({ post: requestPath, ...shape }).transform((raw): Write => ({
-    method: 'POST',
-    ...toWrite(raw.post, raw),
-  }))
-  return unionByKey({ put, post }, { token: 'the root token sends all of `given`, even a login: remove `token`' })
+function request(context: SchemaContext): z.ZodType<RequestTemplate> {
+  const { expect: _e, index: _i, forward: _f, inconsistent: _c, remote_address: _r, ...shape } = requestShape(context)
+  const schema = strictObject({ ...shape, note })
+    .meta(ONE_VERB)
+    .transform(requestTemplate)
+  return unionByKey(
+    Object.fromEntries(Object.keys(VERBS).map((verb) => [verb, schema])),
+    Object.fromEntries(STEP_KEYS.map((key) => [key, `${SENT_BEFORE}: remove \`${key}\``])),
+  )
 }
 
-export function given({ placeOf }: SchemaContext, { maySave }: { readonly maySave: boolean }): z.ZodType<Given> {
+export function given(context: SchemaContext): z.ZodType<Given> {
   return strictObject({
     policies: z
       .record(z.string().min(1), z.string())
@@ -70,13 +63,13 @@ export function given({ placeOf }: SchemaContext, { maySave }: { readonly maySav
       .optional()
       .describe('KV secrets. Maps the API path of each secret, such as secret/data/app, to its fields.'),
     requests: z
-      .array(write(maySave))
+      .array(request(context))
       .optional()
       .describe(
-        'A list of other writes, which are sent in order with the root token. Each has `put` or `post`, and `body`. In a scenario, `save` keeps values for the steps and all clients.',
+        'Other requests, written like steps and sent in order before the run. Each must succeed, and can use `values` and what earlier ones have saved.',
       ),
   }).transform(({ policies = {}, users = {}, secrets = {}, requests = [] }): Given => {
-    const place = (list: keyof Given, row: string | number): string => placeOf(['given', list, row])
+    const place = (list: keyof Given, row: string | number): string => context.placeOf(['given', list, row])
     return {
       policies: Object.entries(policies).map(([name, hcl]) => ({ place: place('policies', name), name, hcl })),
       users: Object.entries(users).map(([name, fields]) => ({ place: place('users', name), name, fields })),

@@ -55,11 +55,12 @@ export function lagPlan(context: SchemaContext): z.ZodType<LagPlan> {
       ],
     }
   })
-  return union([same, byLink], (value) => {
-    const isOneLag = !isMapping(value) || DISTRIBUTION_KEYS.some((key) => Object.hasOwn(value, key))
-    return isOneLag ? same : byLink
-  })
+  return union([same, byLink], (value) => (isOneLag(value) ? same : byLink))
 }
+
+/** Returns whether a value of `lag` is a single lag, and not a mapping with `default`, `links` or `spikes`. */
+export const isOneLag = (value: unknown): boolean =>
+  !isMapping(value) || DISTRIBUTION_KEYS.some((key) => Object.hasOwn(value, key))
 
 /** The lag of one link: `2s`, `raft`, or a distribution. */
 export function lagModel(context: SchemaContext): z.ZodType<LagModel> {

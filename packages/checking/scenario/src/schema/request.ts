@@ -36,6 +36,11 @@ export const requestPath: z.ZodType<string, string> = z
     if (text.includes('?')) addIssue(zod, text, 'must not contain "?": use `query: {key: value}`')
   })
 
+export const note: z.ZodOptional<z.ZodString> = z
+  .string()
+  .optional()
+  .describe('A comment that explains the step to the reader. It has no effect on the run.')
+
 const pathKey = requestPath.optional().describe('Path of the request, without /v1/.')
 
 /** Returns the schemas of a request's keys. An object schema that uses them must also have `.meta(ONE_VERB)`. */
@@ -158,7 +163,7 @@ const saveFrom: z.ZodType<SaveFrom> = z
   .min(1)
   .transform((text): SaveFrom => (text === 'index' ? { from: 'index' } : { from: 'body', path: text.split('.') }))
 
-export const saveKey: RequestShape['save'] = z
+const saveKey: RequestShape['save'] = z
   .record(identifier, saveFrom)
   .transform((fields) => Object.entries(fields).map(([name, from]): Save => ({ name, ...from })))
   .optional()

@@ -94,7 +94,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       .boolean()
       .optional()
       .describe('If false, a simulation runs every heartbeat and canary, even during a long wait. Default true.'),
-    given: given(context, { maySave: true }).optional().describe('Data that every node has at the start.'),
+    given: given(context).optional().describe('Data that every node has at the start.'),
     values: z
       .record(identifier, z.string())
       .optional()

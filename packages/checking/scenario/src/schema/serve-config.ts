@@ -74,7 +74,7 @@ export function serveConfigSchema(context: SchemaContext, isForTests = false): z
     lag: lagPlan(context)
       .optional()
       .describe('Replication lag: time until a standby has applied a committed entry. Default raft: up to 100ms.'),
-    given: given(context, { maySave: false }).optional().describe('Data that every node has at the start.'),
+    given: given(context).optional().describe('Data that every node has at the start.'),
     ...serverShape,
   }).transform(({ standbys, clusters, lag, given: data, ...server }, zod): ServeConfig => {
     refuseOtherDialect(zod, server, [])

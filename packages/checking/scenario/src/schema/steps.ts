@@ -10,7 +10,7 @@ import { nodeName, identifier } from './names.ts'
 import type { SchemaContext } from './context.ts'
 import type { Step } from '../model/scenario.ts'
 import { allowCrashStep, faultSteps, type FaultFields } from './faults.ts'
-import { ONE_VERB, requestShape, requestTemplate } from './request.ts'
+import { note, ONE_VERB, requestShape, requestTemplate } from './request.ts'
 import { nodeOrLeader } from './targets.ts'
 import { union, unionByKey } from './union.ts'
 import { isMapping, strictObject } from './strict-object.ts'
@@ -18,10 +18,6 @@ import { isMapping, strictObject } from './strict-object.ts'
 const DEFAULT_CLIENT = 'client'
 
 export function step(context: SchemaContext, faults: readonly FaultFields[]): z.ZodType<Step> {
-  const note = z
-    .string()
-    .optional()
-    .describe('A comment that explains the step to the reader. It has no effect on the run.')
   const request = strictObject({
     ...requestShape(context),
     client: identifier.optional().describe('A name for the client that sends the request. Default `client`.'),

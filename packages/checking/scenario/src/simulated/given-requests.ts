@@ -1,41 +1,66 @@
-/** Turns the `given` data of a scenario or a configuration into write requests, and checks their replies. */
+/** Turns the `given` data of a scenario or a configuration into requests, and checks their replies. */
 
 import {
+  isReadMethod,
   parseJsonObject,
   textsOf,
   vaultRequest,
   WARNING_HEADER,
   type JsonObject,
-  type Method,
   type ServedReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import { joinErrors } from '../evaluate/check-reply.ts'
-import type { Save } from '../model/request-template.ts'
-import type { Given } from '../model/scenario.ts'
-import { saveFrom } from '../requests/request.ts'
+import type { RequestTemplate } from '../model/request-template.ts'
+import type { Given, Scenario } from '../model/scenario.ts'
+import { collectSharedValues, requestOf, saveFrom } from '../requests/request.ts'
+import { namesUsedBy, unsavedNames } from '../schema/placeholders.ts'
 
-export interface GivenRequest extends VaultRequest {
+export interface GivenRequest extends Pick<RequestTemplate, 'method' | 'path' | 'save'> {
   /** `place` is `file:line:column`, `--set a.b=c`, or the name of the function that got the data as an option. */
   readonly place: string
   /** `key` is the path of the data in the user's configuration, such as `given.users.ci`. */
   readonly key: string
-  readonly save?: readonly Save[]
+  /** `source` has all data that `complete` uses, so that requests can be compared as JSON. */
+  readonly source: object
+  /** Returns the request to send after the replies `earlier`, or null if one of those lacks a value that it needs. */
+  readonly complete: (earlier: readonly Pick<ServedReply, 'reply'>[], rootToken: string) => VaultRequest | null
 }
 
-export function givenRequests({ policies, users, secrets, requests }: Given): readonly GivenRequest[] {
-  const write = (
-    place: string,
-    key: string,
-    path: string,
-    value: JsonObject,
-    method: Method = 'POST',
-  ): GivenRequest => ({
-    // The value is parsed like a body that came over HTTP, which replaces the lone surrogates that no disk can store.
-    ...vaultRequest(method, path, { body: { kind: 'json', value: parseJsonObject(JSON.stringify(value)) ?? value } }),
+/** The body is parsed like one that came over HTTP, which replaces the lone surrogates that no disk can store. */
+const receive = (request: VaultRequest): VaultRequest =>
+  request.body.kind === 'json'
+    ? {
+        ...request,
+        body: { kind: 'json', value: parseJsonObject(JSON.stringify(request.body.value)) ?? request.body.value },
+      }
+    : request
+
+export function givenRequests(given: Given, values: Scenario['values'] = {}): readonly GivenRequest[] {
+  const { policies, users, secrets, requests } = given
+  // Policies, users and secrets are data, so a `${name}` in them stays as it is.
+  const write = (place: string, key: string, path: string, value: JsonObject): GivenRequest => ({
     place,
     key: `given.${key}`,
+    method: 'POST',
+    path,
+    save: [],
+    source: value,
+    complete: (_, token) => receive(vaultRequest('POST', path, { token, body: { kind: 'json', value } })),
   })
+  const send = (template: Given['requests'][number], at: number): GivenRequest => {
+    const usesNames = namesUsedBy(template).length > 0
+    return {
+      ...template,
+      key: `given.requests.${at}`,
+      source: usesNames ? values : {},
+      complete(earlier, rootToken) {
+        const before = { ...given, requests: usesNames ? requests.slice(0, at) : [] }
+        const saved = collectSharedValues({ values, given: before }, earlier)
+        return unsavedNames(template, saved).length > 0 ? null : receive(requestOf(template, saved, rootToken))
+      },
+    }
+  }
   return [
     ...policies.map(({ place, name, hcl }) =>
       write(place, `policies.${name}`, `sys/policies/acl/${name}`, { policy: hcl }),
@@ -45,17 +70,14 @@ export function givenRequests({ policies, users, secrets, requests }: Given): re
     ...secrets.map(({ place, path, fields }) =>
       write(place, `secrets.${path}`, path, isVersionTwo(path) ? { data: fields } : fields),
     ),
-    ...requests.map(({ place, method, path, body, save }, at) => ({
-      ...write(place, `requests.${at}`, path, body, method ?? 'PUT'),
-      ...(save && { save }),
-    })),
+    ...requests.map(send),
   ]
 }
 
 /** A write to KV version 2 must wrap the secret's fields in `data`. */
 const isVersionTwo = (path: string): boolean => path.startsWith('secret/data/')
 
-/** Vault rejected a write of `given`. The message starts with the place of that write. */
+/** Vault rejected a request of `given`. The message starts with the place of that request. */
 export class GivenError extends Error {
   /** Whether the node has answered that it does not simulate a feature of the write. `cause` has that answer. */
   get needsRealServer(): boolean {
@@ -69,7 +91,7 @@ export class GivenError extends Error {
  * error.
  */
 export function checkGivenReplies(
-  requests: readonly GivenRequest[],
+  requests: readonly (Pick<GivenRequest, 'place' | 'key' | 'method' | 'path'> & Partial<Pick<GivenRequest, 'save'>>)[],
   replies: readonly Pick<ServedReply, 'reply'>[],
   explain: (errors: readonly string[]) => readonly string[] = () => [],
 ): readonly string[] {
@@ -86,14 +108,16 @@ export function checkGivenReplies(
     if (reply.status < 300) return warnings.map((text) => `${place}: ${key}: warning for ${method} ${path}: ${text}`)
     const errors = textsOf(reply.body?.['errors'])
     const reason = joinErrors([...errors, ...warnings])
-    const fix = findPathFix(path, reason, requests) ?? ['correct its data', ...explain(errors)].join('. ')
+    const fix =
+      findPathFix(path, reason, requests) ??
+      [isReadMethod(method) ? 'correct its path' : 'correct its data', ...explain(errors)].join('. ')
     const outcome = reason === '' ? reply.status : `${reply.status} (${reason})`
     throw new GivenError(`${place}: ${key}: ${method} ${path} returned ${outcome}: ${fix}`, { cause: reason })
   })
 }
 
 /** Returns how to correct a path that Vault does not know, or null if Vault's reason is not about the path. */
-function findPathFix(path: string, reason: string, requests: readonly GivenRequest[]): string | null {
+function findPathFix(path: string, reason: string, requests: readonly Pick<GivenRequest, 'path'>[]): string | null {
   if (reason.startsWith('no handler for route')) return enableFirst(path)
   if (!reason.startsWith('Invalid path for a versioned K/V')) return null
   const created = requests.flatMap((request) => /^sys\/mounts\/(.+?)\/?$/.exec(request.path)?.[1] ?? [])

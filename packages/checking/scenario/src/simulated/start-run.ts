@@ -134,7 +134,7 @@ function optionsOf(
     flush: scenario.disk.flush,
     serviceTime: scenario.serviceTime,
     skipsIdleTime: scenario.skipsIdleTime,
-    given: givenRequests(scenario.given),
+    given: givenRequests(scenario.given, scenario.values),
     checksPaths: true,
     rootToken: null,
     crypto: cryptoOf(scenario, realCrypto),

@@ -17,6 +17,7 @@ import {
   comparisonJson,
   comparisonMarkdown,
   comparisonText,
+  explainInvalidComparison,
   groupByReason,
   isTableFull,
   type ComparisonReport,
@@ -54,7 +55,7 @@ Examples:
 
 Among the safe mitigations, it prefers one that meets the upper limits in the file's thresholds.
 
-It exits with 2, and recommends nothing, if the jobs fail even without lag and faults, or if --only names no mitigation that you can deploy.
+It exits with 2 if its figures do not hold, as when the jobs fail even without lag and faults.
 
 writers-index can be added to a client's own index, as in index-forward+writers-index.
 
@@ -178,20 +179,15 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       const reasons = measured.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
       throw new UserError(`none of these mitigations applies to ${workload.name}: ${reasons.join(', ')}`)
     }
-    const report: ComparisonReport = {
-      ...measured,
-      machineWarning: live?.findOverload() ?? null,
-    }
+    const report: ComparisonReport = { ...measured, liveWarnings: live?.explainInvalid() ?? [] }
     print(report, options, io)
-    if (report.machineWarning && (options.json ?? options.csv) === true)
-      io.stderr.write(`warning: ${report.machineWarning}\n`)
     if (pages !== null) {
       const { comparisonData } = await import('../../page/comparison-data.ts')
       const { lag: _, only: _only, ...withoutLag } = options
       const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
       pages.writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
     }
-    return report.recommendation === null ? EXIT.inconclusive : EXIT.pass
+    return explainInvalidComparison(report).length === 0 ? EXIT.pass : EXIT.inconclusive
   } finally {
     line.end()
     // The warnings follow the report, because a report is long enough to scroll them off the screen.
@@ -213,5 +209,6 @@ function print(report: ComparisonReport, { json, csv, markdown, all, only, verbo
   io.stdout.write(text)
   if (csv !== true) return
   for (const sentence of groupByReason('Not applicable', report.notApplicable)) say(io.stderr, sentence)
+  for (const sentence of explainInvalidComparison(report)) say(io.stderr, sentence)
   for (const warning of listStorageWarnings(report.scenario)) say(io.stderr, `warning: ${warning}`)
 }

@@ -30,8 +30,13 @@ export const listLiveMitigations = (scenario: Scenario): readonly Mitigation[] =
 /** The most clusters that run at the same time, unless the rate is high. Each has a few threads, which mostly wait. */
 const CLUSTERS_MAX = 4
 
+/** A live run does not apply this key, but the load of the nodes is still computed from it. */
+const MODELED_KEY = 'server.service_time'
+
 /** `stop` ends the runs that are left after a signal or an error, and resolves when their clusters are gone. */
-export function createLiveRunner(warn: (warning: string) => void): WorkloadRunner & { findOverload(): string | null } {
+export function createLiveRunner(
+  warn: (warning: string) => void,
+): WorkloadRunner & { explainInvalid(): readonly string[] } {
   const ending = new AbortController()
   const waiting: (() => void)[] = []
   const runs: Promise<JobTotals>[] = []
@@ -48,7 +53,8 @@ export function createLiveRunner(warn: (warning: string) => void): WorkloadRunne
     try {
       if (conditions.length === 0) await warmUpForHighRate(scenario, ending.signal)
       const { run, live } = await runLive(scenario, {}, ending.signal)
-      if (conditions.length === 0) for (const warning of describeNotApplied(live.notApplied)) warn(warning)
+      if (conditions.length === 0 && live.notApplied?.includes(MODELED_KEY) === true)
+        describeNotApplied([MODELED_KEY]).forEach((text) => warn(text))
       conditions.push(live)
       return totalsOf(run, scenario)
     } finally {
@@ -57,7 +63,10 @@ export function createLiveRunner(warn: (warning: string) => void): WorkloadRunne
     }
   }
   return {
-    findOverload: () => conditions.flatMap((live) => describeOverload({ live }) ?? [])[0] ?? null,
+    explainInvalid: () => [
+      ...conditions.flatMap((live) => describeOverload({ live }) ?? []).slice(0, 1),
+      ...describeNotApplied(conditions[0]?.notApplied?.filter((key) => key !== MODELED_KEY)),
+    ],
     run(scenario) {
       const run = runOnce(scenario)
       runs.push(run)

@@ -24,7 +24,7 @@ export interface BoundFlags {
 export const createBoundOptions = (): readonly Option[] => [
   new Option(
     '--lag <a..b>',
-    `with a file: the range of each standby's lag, without spikes (default: ${DEFAULT_RANGE}, plus the file's higher lags and spikes)`,
+    `with a file: the range of every link's lag (default: ${DEFAULT_RANGE}, plus the file's higher lags)`,
   ).argParser(readRange),
   new Option(
     '--faults <names>',

@@ -1,6 +1,13 @@
 /** Implements `fourtwelve fuzz FILE`, which simulates a user's scenario under random lags and faults. */
 
-import { findObstacle, listDroppedLags, startFileTotals, widenBounds, type Bounds } from '@fourtwelve/fuzzer'
+import {
+  findObstacle,
+  findSpikes,
+  listDroppedLags,
+  startFileTotals,
+  widenBounds,
+  type Bounds,
+} from '@fourtwelve/fuzzer'
 import { formatDuration, MICROS_PER_MS, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
 import type { Shard } from '@fourtwelve/report'
 import {
@@ -78,7 +85,8 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const readText = rememberFiles(io.readText)
   const { name, file, ownLag, parsed, stated, ...loaded } = loadFile(path, options.set, readText)
   const findings = [...loaded.findings]
-  const bounds = options.lag === undefined ? widenBounds(options.bounds, parsed) : options.bounds
+  const hasFlag = options.lag !== undefined
+  const bounds = hasFlag ? { ...options.bounds, spikes: findSpikes(parsed.lag) } : widenBounds(options.bounds, parsed)
   const kept = listKeptLags(bounds)
   const isWidened = kept.length > 0 || bounds.lag.max > options.bounds.lag.max
   const scenario = parsePrepared(file, createSimulator())
@@ -93,7 +101,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const head = {
     kind: 'fuzz-file',
     version: FILE_RESULT_VERSION,
-    command: `${writeCommand(path, options)}${isWidened ? '' : ` --lag ${formatRange(bounds.lag)}`}`,
+    command: `${writeCommand(path, options)}${isWidened && !hasFlag ? '' : ` --lag ${formatRange(bounds.lag)}`}`,
     ...(isWidened ? { digest: digestOf(bounds, lagless.digest), earlier_digests: [] } : lagless),
   } as const
   const start: FileResult = {
@@ -131,7 +139,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   let result = resume(saved.earlier, restart, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
   const print = (): ExitCode => printFileResult(result, options, io)
   if (result.finished) return print()
-  const task = { file, ownLag, bounds, dropped: listDroppedLags(bounds, parsed), mutant, mitigation }
+  const task = { file, ownLag, bounds, dropped: hasFlag ? [] : listDroppedLags(bounds, parsed), mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
   const [began, line] = [io.now(), startProgressLine(io, `fuzzing ${path}`)]

@@ -62,7 +62,7 @@ function repeatFile(
   const findings = [...report.result.findings, ...checkLoggedReads(report, source)]
     .filter(({ code, severity }) => severity !== 'warning' && severity !== 'note' && !LEFT_TO_SEEDS.has(code))
     .map((one): Finding => (one.severity === 'threshold-missed' ? { ...one, severity: 'fail' } : one))
-  const own = writeRunCommand(source, report.scenario, { set: options.set, seed: report.seed, keepsLagFlag: true })
+  const own = writeRunCommand(source, { set: options.set, seed: report.seed })
   const isHarmful = findings.some(({ severity }) => severity === 'fail')
   return { findings, command: isHarmful ? (findRepeatCommand(report) ?? own) : null }
 }

@@ -13,7 +13,7 @@ import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
 import { sweepData } from '../../page/comparison-data.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
-import { isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
+import { hasKeptLinks, isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../../curves/sweep-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import { say } from '../../terminal/say.ts'
@@ -77,6 +77,7 @@ function mergeParts(
     case 'sweep': {
       const parts = parseAllParts(files, SWEEP_FORMAT)
       checkSameMitigations(parts)
+      checkSameLinks(parts)
       warnOfOtherReleases(parts, io)
       const sweep = joinSweeps(parts)
       writeReport(openReport(options.report, io), () =>
@@ -109,6 +110,14 @@ function checkSameMitigations(parts: readonly SweepPart[]): void {
   }
 }
 
+function checkSameLinks(parts: readonly SweepPart[]): void {
+  const older = parts.find(({ points }) => hasKeptLinks(points))
+  if (older !== undefined && parts.some(({ points }) => points.some((point) => point.replaces_links)))
+    throw new UserError(
+      `part ${older.shard?.place ?? 1} kept the lags of the file's links, but other parts replace them: run that part again, with a new file for --save`,
+    )
+}
+
 /**
  * Maps each of these sweep formats to the only release that wrote it. Parts in such a format are comparable if that
  * release also began them.
@@ -121,6 +130,7 @@ const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = {
   9: '1.8.0',
   10: '1.9.0',
   11: '1.10.0',
+  12: '1.11.0',
 }
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {

@@ -16,7 +16,7 @@ import {
   type Progress,
 } from '@fourtwelve/probe'
 import { MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
-import { count, textWidth, UserError } from '@fourtwelve/text'
+import { count, textWidth } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'

@@ -22,7 +22,7 @@ import {
   type Mitigation,
 } from '@fourtwelve/comparison'
 import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
-import { junitXml, needsLagFlag, reproCommand, type JunitSuite } from '@fourtwelve/report'
+import { junitXml, reproCommand, type JunitSuite } from '@fourtwelve/report'
 import { type RunReport } from '@fourtwelve/verdict'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 import type { Scenario, Setting, Warn } from '@fourtwelve/scenario'
@@ -140,7 +140,7 @@ function loadFile(file: string, mitigation: Mitigation | null, options: RunOptio
 
 async function prepareFile(
   source: LoadedFile,
-  { lag, strict }: RunOptions,
+  { strict }: RunOptions,
   connection: Connection,
   signal: AbortSignal,
   { env }: Io,
@@ -148,12 +148,7 @@ async function prepareFile(
   const { scenario, set, notes } = createTwin(source, connection.server)
   const simulated = simulateScenario(scenario, { realCrypto: await realCryptoFor(scenario) })
   const mitigation = source.mitigation?.name ?? null
-  const simulateCommand = reproCommand({
-    file: source.file,
-    seed: scenario.seed,
-    set,
-    usesLagFlag: needsLagFlag(lag, scenario),
-  })
+  const simulateCommand = reproCommand({ file: source.file, seed: scenario.seed, set })
   const addresses = connection.nodes.map(({ endpoint }) => endpoint.address).join(',')
   const repro =
     mitigation === null

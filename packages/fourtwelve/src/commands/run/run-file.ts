@@ -69,7 +69,7 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
   }
   const source = { file, options, readText, mitigate: deps.mitigate }
   const { seed } = loaded.scenario
-  const repro = writeRunCommand(source, loaded.scenario, { set: options.set, seed, keepsLagFlag: true }, options.live)
+  const repro = writeRunCommand(source, { set: options.set, seed }, options.live)
   try {
     const scenario = deps.mitigate(loaded.scenario, findings)
     const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
@@ -214,11 +214,7 @@ function print(
   const text = {
     style: textStyle(stdout, env),
     repro,
-    compare: compareCommand({
-      file,
-      set,
-      usesLagFlag: options.lag !== undefined || report.scenario.topology.length === 1,
-    }),
+    compare: compareCommand({ file, set }),
     mitigation,
     wrongJobs,
     isChanged: isChanged(options),

@@ -28,7 +28,7 @@ With --one-port, redirects name the host and port that the client has used.
 - The load balancer is for the first cluster.
 - All have the same root token. Other service tokens work only where they were created.
 - A batch token works in every cluster if it was created with "no_parent": true, or by a login.
-- --lag is for standbys. To make west lag behind east: fourtwelve ctl lag 'east->west' 2s
+- --lag also makes west lag behind east. To give that link its own lag: fourtwelve ctl lag 'east->west' 2s
   In the configuration file: lag: { links: { east->west: 2s } }
 
 Configuration file (all keys are optional):

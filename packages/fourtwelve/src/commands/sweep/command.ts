@@ -18,17 +18,9 @@ import {
   type Mitigation,
   type Workload,
 } from '@fourtwelve/comparison'
-import {
-  listAssumptions,
-  sweepJson,
-  warnOfUncheckedStep,
-  type Shard,
-  type SweepHead,
-  type SweepPoint,
-} from '@fourtwelve/report'
+import { listAssumptions, sweepJson, type Shard, type SweepHead, type SweepPoint } from '@fourtwelve/report'
 import { listStorageWarnings, PARTS } from '@fourtwelve/scenario'
-import { explainJwtDate } from '@fourtwelve/scenario/simulated'
-import { count, textWidth, UserError, wrapLines } from '@fourtwelve/text'
+import { count, UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
@@ -48,7 +40,7 @@ import { listVersionedDigests } from '../../shards/renamed-presets.ts'
 import { identifyWorkload, SWEEP_SALT } from './identify-workload.ts'
 import { continueHead, isSameWorkInFormats1To4 } from './upgrade-sweep-part.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
-import { isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
+import { hasKeptLinks, isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
 import { convertToFlags, isList, sweep, type Curve, type Visited } from '../../curves/sweep.ts'
 
@@ -62,6 +54,8 @@ Examples:
 
 A range of lags takes a minute or two on two cores, for each number of standbys and each rate. --only is faster.
 With --save, repeat the command to continue a sweep that was stopped. \`fourtwelve merge\` joins the parts of several machines.
+
+It exits with 2 if its figures do not hold, as when the jobs fail even without lag.
 `
 
 interface SweepOptions extends ComparedWorkloadOptions, SweepOutput {
@@ -136,7 +130,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const fileWarnings = new Set<string>()
   const warn = (warning: string): void => void fileWarnings.add(warning)
   const origin = { ...others[0], [axis.name]: first }
-  const { name: workload, scenario, written } = load(origin, warn)
+  const loaded = load(origin, warn)
+  const { name: workload, scenario } = loaded
   checkGiven(scenario)
   for (const warning of listStorageWarnings(scenario)) warn(`warning: ${warning}`)
   // Both ends of each axis are loaded first, so that an invalid value is refused before any point is simulated.
@@ -157,10 +152,14 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     const reasons = Array.from(leftOut, ([name, reason]) => `${name} (${reason})`)
     throw new UserError(`none of these mitigations applies to ${workload}: ${reasons.join(', ')}`)
   }
-  const identity = identifyWorkload(workload, written, { ...options, ...convertToFlags(origin) }, io.readText)
+  const { identity, work, replacesLinks } = identifyWorkload(
+    loaded,
+    { ...options, ...convertToFlags(origin) },
+    io.readText,
+  )
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 12,
+    version: 13,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
       '--seed',
@@ -178,7 +177,6 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     assumptions: listAssumptions(scenario),
     axis: axis.name,
   }
-  const work = { name: workload, scenario, written }
   const saved = openSavedPart(
     save,
     fresh,
@@ -186,6 +184,10 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     (earlier) =>
       listVersionedDigests(identity, SWEEP_SALT).includes(earlier.digest) || isSameWorkInFormats1To4(earlier, work),
   )
+  if (replacesLinks && hasKeptLinks(saved.earlier?.points ?? []))
+    throw new UserError(
+      `--save ${save} has points that kept the lags of the file's links, but this sweep replaces them: name another file. \`fourtwelve merge\` still prints the finished parts`,
+    )
   const head = continueHead(fresh, saved.earlier)
   const swept = applicable.filter(({ name }) => head.mitigations.includes(name))
   const curves = others.flatMap((at) => swept.map((mitigation): Curve => ({ mitigation, at })))
@@ -199,7 +201,6 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const pool = createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
-  const advice = new Set<string>()
   let visited: Visited
   try {
     visited = await unlessInterrupted(
@@ -208,12 +209,9 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
         curves: mine,
         axis,
         scenarioAt,
-        run: shareRuns(async (...task) => {
-          const totals = await pool.run(...task)
-          for (const sentence of explainJwtDate(Object.keys(totals.rejections))) advice.add(sentence)
-          for (const sentence of warnOfUncheckedStep(totals)) advice.add(`warning: ${sentence}`)
-          return totals
-        }),
+        first: scenario,
+        replacesLinks,
+        run: shareRuns(pool.run),
         known: [...points],
         onPoint(point, { points: done, finishedCurves }) {
           points.push(point)
@@ -239,7 +237,6 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const part: SweepPart = shard === null ? result : { ...result, runs }
   saved.finish(part)
   writeReport(page, () => sweepData(result, runs))
-  for (const sentence of advice) io.stderr.write(`${wrapLines(sentence, textWidth(io.stderr))}\n`)
   const code = printSweep(part, options, io)
   // The warnings follow the result, which is long enough to scroll them off the screen.
   for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)

@@ -5,7 +5,7 @@ import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
 import type { SweepHead } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import { listVersionedDigests } from '../../shards/renamed-presets.ts'
-import { dropDefaults, listWordings } from '../../shards/saved-wordings.ts'
+import { asWrites, dropDefaults, listWordings } from '../../shards/saved-wordings.ts'
 import { listDigests, type Part } from '../../shards/part.ts'
 
 /** The releases that have written each `version` of a part. */
@@ -24,8 +24,9 @@ function asReleased(parsed: Scenario): object {
   const { statedSwitches: _, ...written } = parsed
   const switches = dropDefaults(written.server.switches, LATER_SWITCHES, SWITCH_DEFAULTS)
   const server = dropDefaults({ ...written.server, switches }, LATER_SETTINGS, DEFAULT_SERVER_CONFIG)
-  const text = JSON.stringify({ ...written, server, crypto: 'fake' }, (key, value: unknown) =>
-    key === 'rejections' && value === null ? undefined : value,
+  const text = JSON.stringify(
+    { ...written, given: asWrites(written.given), server, crypto: 'fake' },
+    (key, value: unknown) => (key === 'rejections' && value === null ? undefined : value),
   )
   return JSON.parse(text) as object
 }
@@ -36,7 +37,7 @@ const listSamples = (sample: Workload, { duration }: Scenario): readonly Scenari
     ({ unchanged: _unchanged, isBuiltIn: _isBuiltIn, skipsIdleTime: _skips, ...released }) => released,
   )
 
-interface Work {
+export interface Work {
   readonly name: string
   /** The scenario as it is simulated. */
   readonly scenario: Scenario

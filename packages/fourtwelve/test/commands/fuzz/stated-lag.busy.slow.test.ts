@@ -1,4 +1,4 @@
-/** `fuzz FILE` tries the lag that its file states, or names what `--lag` drops. */
+/** `fuzz FILE` tries the lag that its file states, unless `--lag` replaces it. */
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,19 +24,20 @@ async function fuzz(text: string, ...flags: string[]) {
 }
 
 test.each([
-  [SPIKES, 'A spike of 20s is enough', 'its spikes of 20s'],
-  ['{ links: { n0->n1: 8s } }', /^A lag of 6(\.\d+)?s/, 'its lag of up to 8s on n0->n1'],
-  ['1s..8s', /^A lag of 6(\.\d+)?s/, 'its lag of up to 8s'],
-])('the lag %s is tried, and --lag names it instead', async (lag, sentence, name) => {
+  [SPIKES, 'A spike of 20s is enough', 1],
+  ['{ links: { n0->n1: 8s } }', /^A lag of 6(\.\d+)?s/, 0],
+  ['1s..8s', /^A lag of 6(\.\d+)?s/, 0],
+])('the lag %s is tried, and --lag keeps only spikes', async (lag, sentence, codeWithFlag) => {
   const { code, finding, command: line } = await fuzz(writeJobs(lag))
   expect([code, line]).toEqual([1, 'npx fourtwelve fuzz a.yaml --seeds 1..3'])
   expect(finding.sentence).toMatch(sentence)
   expect((await runJson(finding.scenario)).code).toBe(3)
   expect(await fuzz(writeJobs(lag), '--lag', '0s..5s')).toMatchObject({
-    code: 0,
+    code: codeWithFlag,
+    command: 'npx fourtwelve fuzz a.yaml --seeds 1..3 --lag 0s..5s',
     gaps: [],
-    unmet_conditions: [{ name, occurred: false }],
-    err: expect.stringContaining(`did not test ${name}`),
+    unmet_conditions: [],
+    err: expect.not.stringContaining('did not test'),
   })
 })
 
@@ -54,12 +55,12 @@ test('spikes that do no harm are left out of the finding', async () => {
 test('a part of format 8 continues, but a part with other spikes does not', async () => {
   const part = join(createFolder('stated-lag-'), 'part.json')
   const text = writeJobs(SPIKES)
-  await fuzz(text, '--lag', '0s..5s', '--save', part)
+  await fuzz(writeJobs('10ms'), '--lag', '0s..5s', '--save', part)
   const { unmet_conditions: _, ...saved } = JSON.parse(readFileSync(part, 'utf8'))
   writeFileSync(part, JSON.stringify({ ...saved, version: 8, finished: false }))
   expect(await fuzz(text, '--save', part)).toMatchObject({
     code: 1,
-    version: 9,
+    version: 10,
     err: expect.stringContaining('run again'),
   })
   expect((await runOn(text.replace('20s', '21s'), 'fuzz', ...SEEDS, '--save', part)).code).toBe(4)

@@ -76,9 +76,11 @@ ${NO_WRONG_JOBS}`
 test.each([
   ['', ['--lag', '5s'], 3, false],
   ['lag: { default: 1ms }', ['--lag', '5s'], 3, false],
-  ['', ['--set', 'lag=5s'], 0, true],
+  ['', ['--set', 'lag=5s'], 3, false],
+  ['', ['--set', 'lag.default=5s'], 0, true],
   ['lag: 5s', [], 0, true],
-  ['lag: { links: { east->west: 0s } }', ['--lag', '5s'], 0, false],
+  ['lag: { links: { east->west: 0s } }', ['--lag', '5s'], 3, false],
+  ['', ['--lag', '5s', '--set', 'lag.links.east->west=0s'], 0, false],
 ])(
   'two clusters with %j and %j exit with %i, and the printed command repeats the run',
   async (lag, flags, code, warns) => {

@@ -13,7 +13,7 @@ const sweep = (text: string, ...flags: string[]) => runOn(text, 'sweep', '--only
 
 test('the text and the page name links, spikes and delays', async () => {
   const text = `${SLOW}\nsteps: [{ hold: n0->n1 }, { release: n0->n1 }]`
-  const { out, files } = await sweep(text, 'lag=10ms,40ms', '--report', 'a.html')
+  const { out, files } = await sweep(text, 'lag=10ms,40ms', '--set', 'lag.links.n0->n2=600ms', '--report', 'a.html')
   expect(out.replaceAll(/\s+/g, ' ')).toContain('keep 600ms on n0->n2, spikes of 2s every 5s and the fault hold.')
   expect(files.get('a.html')).toContain('the runs keep 600ms on n0-')
   expect((await sweep(JOBS, 'lag=10ms')).out).not.toContain('keep')

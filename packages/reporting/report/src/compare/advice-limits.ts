@@ -90,9 +90,10 @@ function formatOutage(outage: number): string {
   return `${time < 1 ? time.toFixed(1) : Math.round(time)} s`
 }
 
-function describeOutage(outage: ReadOutage): string {
-  if (outage === 'lasting') return 'stop until it is back'
-  return outage === 0 ? 'continue' : `stop for about ${formatOutage(outage)}`
+/** Only clients that already have a token were measured, because a login needs the active node. */
+function describeOutage(outage: ReadOutage, who: string = 'clients with a token'): string {
+  if (outage === 0) return `${who} can still read`
+  return `${who} cannot read ${outage === 'lasting' ? 'until it is back' : `for ${formatOutage(outage)}`}`
 }
 
 /**
@@ -102,33 +103,24 @@ function describeOutage(outage: ReadOutage): string {
  */
 export function summarizeFailover({ failover }: ComparisonReport, subject: string): string {
   if (failover === null || describeOutage(failover.today) === describeOutage(failover.recommended)) return ''
-  const describe = (outage: ReadOutage): string =>
-    outage === 0
-      ? 'can still read'
-      : `cannot read ${outage === 'lasting' ? 'until it is back' : `for ${formatOutage(outage)}`}`
   const { today, recommended } = failover
-  const before = today === 'lasting' || today === 0 ? `today they ${describe(today)}` : `today: ${formatOutage(today)}`
-  return `If ${subject} crashes, clients with a token ${describe(recommended)} (${before}).`
+  const before =
+    today === 'lasting' || today === 0 ? describeOutage(today, 'today they') : `today: ${formatOutage(today)}`
+  return `If ${subject} crashes, ${describeOutage(recommended)} (${before}).`
 }
 
 /**
  * Returns sentences that compare how long a crash of the active node stops reads with and without the recommended
  * mitigation. Returns an empty string for a cluster without standbys.
  */
-export function describeFailover(report: ComparisonReport, recommendation: Recommendation): string {
-  const outages = compareOutages(report, recommendation)
-  return outages === '' ? '' : `The cost of a crash is measured for clients that already have a token. ${outages}`
-}
-
-function compareOutages({ failover, scenario }: ComparisonReport, { best, keepsReads }: Recommendation): string {
+export function describeFailover(report: ComparisonReport, { best, keepsReads }: Recommendation): string {
+  const { failover, scenario } = report
   if (failover === null) return ''
-  const [today, then] = [describeOutage(failover.today), describeOutage(failover.recommended)]
-  const crash = `If the active node crashes, reads ${then}`
-  if (isBaseline(best.mitigation)) return `${crash}.`
-  if (today === then) return `${crash}, as they do today.`
-  const change = `${crash}; today they ${today}.`
+  const change = summarizeFailover(report, 'the active node')
+  if (change === '')
+    return `If the active node crashes, ${describeOutage(failover.recommended)}${isBaseline(best.mitigation) ? '' : ', the same as today'}.`
   if (leavesReadsToStandbys(best.mitigation, scenario)) return change
   if (keepsReads === null) return `${change} No safe choice here keeps reads on the standbys.`
   if (failover.alternative === null) return change
-  return `${change} If that is too long, use ${keepsReads.mitigation.name}, which is also safe. With it, reads ${describeOutage(failover.alternative)}.`
+  return `${change} With ${keepsReads.mitigation.name}, which is also safe, ${describeOutage(failover.alternative)}.`
 }

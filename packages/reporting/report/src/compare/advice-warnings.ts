@@ -10,7 +10,6 @@ import {
   listNewInSecondary,
   listParts,
   type ComparedMitigation,
-  type JobTotals,
   type Recommendation,
   type Workload,
 } from '@fourtwelve/comparison'
@@ -38,11 +37,6 @@ const mayLackEntity = ({ weakness, limit, totals }: ComparedMitigation, workload
     Object.keys(totals.rejections).some((error) => error.startsWith('403')) &&
     listNewInSecondary(workload).length > 0)
 
-export const warnOfUncheckedStep = ({ uncheckedStep }: JobTotals): readonly string[] =>
-  uncheckedStep === undefined
-    ? []
-    : [`Step ${uncheckedStep} of the file failed, so the jobs may not test what you meant: see \`fourtwelve run\`.`]
-
 export function listWarnings(
   { scenario, failsFromFaults }: ComparisonReport,
   { best, verdict, outOfReach }: Recommendation,
@@ -52,7 +46,6 @@ export function listWarnings(
   const busy = estimateBusy(best, scenario)
   const obstacle = findObstacle(best.mitigation, scenario)
   return [
-    ...warnOfUncheckedStep(best.totals),
     ...listServerWarnings(scenario),
     scenario.lagSamples === undefined
       ? ''

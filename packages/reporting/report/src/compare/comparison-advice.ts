@@ -11,7 +11,6 @@ import {
   jobTime,
   judge,
   listChanges,
-  losesVersionWithoutLag,
   missedHandOverShare,
   oldValueShare,
   SEARCHED_LAG_MAX,
@@ -26,10 +25,10 @@ import {
 } from '@fourtwelve/comparison'
 import { dialectOf, formatDuration, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
-import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count, joinWords } from '@fourtwelve/text'
 import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
+import { explainFailuresWithoutLag, explainInvalidComparison } from './invalid-figures.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
 import {
   describeMargin,
@@ -96,7 +95,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
       scope: '',
       code: [],
       cost: '',
-      warnings: [],
+      warnings: report.failsWithoutLag === null ? explainInvalidComparison(report) : [],
     }
   }
   const { best, verdict } = recommendation
@@ -136,7 +135,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
     scope: verdict === 'not-enough' ? '' : describeScope(report, recommendation),
     code: writeCode(mitigation, scenario),
     cost: describeCost(report, recommendation),
-    warnings: listWarnings(report, recommendation),
+    warnings: [...explainInvalidComparison(report), ...listWarnings(report, recommendation)],
   }
   return harmless.length === 0 ? advice : leadWithNoHarm(advice, harmless, recommendation)
 }
@@ -227,15 +226,7 @@ function listReasons(
 function explainRefusal({ failsWithoutLag: totals, scenario }: ComparisonReport): string {
   if (totals === null)
     return 'Each of these mitigations needs a part that must not change, or another platform or version. Widen --can-change, or remove --only.'
-  const cause =
-    totals.unsupported.length > 0
-      ? `They need ${totals.unsupported.join(', ')}, which is not simulated.`
-      : [`Most get ${findMainError(totals)}.`, ...explainJwtDate(Object.keys(totals.rejections))].join(' ')
-  const advice =
-    findMainError(totals).startsWith('404') && losesVersionWithoutLag(scenario)
-      ? 'Later writes can remove the version that a job reads: raise max_versions.'
-      : 'Correct the workload first: `run --verbose` shows each request.'
-  return `${totals.failed} of ${count(totals.jobs, 'job')} fail even without lag. ${cause} ${advice}`
+  return explainFailuresWithoutLag(totals, scenario)
 }
 
 function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload): string {

@@ -49,8 +49,8 @@ export interface ComparisonReport extends Comparison {
   readonly acrossClusters: AcrossClusters | null
   /** The recommendation for jobs that only log in and read, if it was looked for and is safe. */
   readonly readOnlyFix?: Mitigation | null
-  /** Says that the machine was too busy for the figures of live runs to count. */
-  readonly machineWarning?: string | null
+  /** These sentences say why the figures of live runs do not count, such as a machine that was too busy. */
+  readonly liveWarnings?: readonly string[]
   /** The command that repeats the comparison. */
   readonly command: string
   /** `settings` has the values of `--set`, and those of the flags that stand for one. */

@@ -23,6 +23,7 @@ import { sumBy } from '@fourtwelve/protocol'
 import type { Part } from '@fourtwelve/scenario'
 import {
   formatHint,
+  formatVerdict,
   formatLabeled,
   formatMark,
   formatScreen,
@@ -55,6 +56,7 @@ export interface ComparisonView {
   readonly rows: 'main' | 'named' | 'all'
   readonly isVerbose: boolean
 }
+import { explainInvalidComparison } from './invalid-figures.ts'
 
 /**
  * The target height of the output in lines, not counting the code to paste. Optional table rows and hints are added
@@ -166,8 +168,8 @@ function writeVerdict({ headline, action, reasons }: Advice, style: TextStyle): 
 }
 
 function listHints(
-  { workload, scenario, recommendation, results }: ComparisonReport,
-  { rows, isVerbose }: ComparisonView,
+  { workload, scenario, recommendation, results, failsWithoutLag }: ComparisonReport,
+  { rows }: ComparisonView,
 ): string[] {
   const assumesHaproxy =
     getSituation(scenario).platform === undefined &&
@@ -175,11 +177,12 @@ function listHints(
   // A file's own jobs test only the recommended row and those in --only, unless they refute a limit.
   const hasUntestedRows =
     !Object.hasOwn(WORKLOADS, workload) && rows !== 'named' && results.every(({ weakness }) => weakness !== 'own-jobs')
-  const more = isVerbose && rows !== 'main' ? '' : '--only NAME shows how to apply a row; --all and --verbose show more'
+  const isSafe = recommendation?.verdict === 'safe'
+  const needsChange = recommendation !== null && !isBaseline(recommendation.best.mitigation)
   return [
     assumesHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
-    rows === 'named' && recommendation?.verdict !== 'safe' ? 'remove --only to search for a safe mitigation' : '',
-    hasUntestedRows ? 'test another row with --only NAME before you apply it; see also --verbose' : more,
+    rows === 'named' && !isSafe && failsWithoutLag === null ? 'remove --only to search for a safe mitigation' : '',
+    hasUntestedRows && needsChange ? 'test another row with --only NAME before you apply it' : '',
   ].filter((hint) => hint !== '')
 }
 
@@ -226,6 +229,8 @@ function fillScreen(
           ? 2
           : 3
   const clients = writeClientTable(report, style)
+  const reasons = report.failsWithoutLag === null ? explainInvalidComparison(report) : []
+  const unknown = reasons.length === 0 ? [] : formatVerdict('unknown', reasons.join(' '), style)
   const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): Screen => {
     const shown = view.rows === 'all' ? chosen : chosen.toSorted((a, b) => order(a) - order(b))
     const table =
@@ -243,13 +248,15 @@ function fillScreen(
             ...listOmittedWaits(shown, report),
             ...listRowReasons(shown, report),
           ]
-    const warnings = [report.machineWarning ?? '', advice.doubt, describeShortSample(report), ...advice.warnings]
+    const warnings = [advice.doubt, describeShortSample(report), ...advice.warnings].filter(
+      (warning) => !reasons.includes(warning),
+    )
     return {
       subject: wrap(summarizeJobs(report), style),
       results: [[...table, ...wrapAll(exclusions)], hasClients ? clients : [], ...details],
       warnings: warnings.filter((warning) => warning !== '' && (view.isVerbose || warning !== STALLS_REMARK)),
       hints: notes,
-      verdict: writeVerdict(advice, style),
+      verdict: [...writeVerdict(advice, style), ...unknown],
     }
   }
   const hints = listHints(report, view)

@@ -105,7 +105,7 @@ export function comparisonMarkdown(report: ComparisonReport): string {
   const own = ownClientTable(report)
   const blocks = [
     `**${escapeMarkdown(headline)}**`,
-    ...[report.machineWarning ?? '', doubt, `${text} ${scope}`].map(escapeMarkdown),
+    ...[doubt, `${text} ${scope}`].map(escapeMarkdown),
     formatMarkdownTable(own.columns, own.cells),
     escapeMarkdown(own.legend),
     ...code.flatMap((snippet) => [escapeMarkdown(`In ${introduce(snippet)}`), formatCodeBlock(snippet.text)]),

@@ -72,7 +72,7 @@ export function suggestFuzzing(
   // For a recurring fault, suggest `run` instead of `fuzz`, because only `run` makes the fault coincide with a job.
   const isOfFault = typeof doubt === 'object' && ['do', 'seed', 'target'].includes(doubt.key)
   if (isOfFault && scenario.faults.some(({ kind }) => kind === 'repeated'))
-    return ` Test it with \`${reproCommand({ ...subject, seed: scenario.seed, usesLagFlag: true })}\`.`
+    return ` Test it with \`${reproCommand({ ...subject, seed: scenario.seed })}\`.`
   const command = fuzzCommand(subject)
   const worst = milliseconds(Math.ceil(Math.min(MAX_LAG, findWorstLag(scenario)) / MICROS_PER_MS))
   return ` Test it up to your worst lag with \`${command} --lag 0s..${formatDuration(worst)}\`.`

@@ -10,7 +10,7 @@ const DATA_LENGTH_MAX = 500
 /** Lists the tokens that their prefix may not reveal: the custom IDs in `given`, and the tokens that steps have got. */
 export const listTokens = ({ scenario, run }: RunReport): readonly string[] =>
   [
-    ...scenario.given.requests.map(({ path, body }) => path.includes('auth/token/create') && body['id']),
+    ...scenario.given.requests.map(({ path, body }) => path.includes('auth/token/create') && body?.['id']),
     ...run.steps.map(({ reply }) => asObject(reply?.body?.['auth'])['client_token']),
   ].flatMap((token) => (typeof token === 'string' && token !== '' ? token : []))
 

@@ -1,4 +1,4 @@
-/** Names the parts of the lag that a point's `lag_ms` leaves out, and that `--over lag` does not replace. */
+/** Names the parts of the lag that a point's `lag_ms` leaves out. */
 
 import { getStatedLag, type Workload } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'

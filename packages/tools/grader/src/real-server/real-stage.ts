@@ -12,6 +12,7 @@ import {
   type ServerConfig,
   type VaultReply,
 } from '@fourtwelve/protocol'
+import { stringify } from 'node:querystring'
 import type { Given } from '@fourtwelve/scenario'
 import { checkGivenReplies, givenRequests } from '@fourtwelve/scenario/simulated'
 import { unescape } from 'node:querystring'
@@ -130,13 +131,24 @@ async function writeGiven(
   { current }: Servers,
   send: (request: ServerRequest) => Promise<HttpResponse | null>,
 ): Promise<void> {
-  for (const request of givenRequests(given)) {
+  const earlier: { readonly reply: VaultReply }[] = []
+  for (const row of givenRequests(given)) {
+    const request = row.complete(earlier, rootToken)
+    if (request === null) throw new Error('checkGivenReplies refuses a response without a value to save')
+    const { method, token, wrapTtl } = request
+    const query = stringify({ ...request.query, ...(method === 'LIST' && { list: 'true' }) })
     let reply: VaultReply = { status: 502, index: null, body: null }
     await current.waitFor(async () => {
       const response = await send({
-        method: request.method,
-        target: `/v1/${encodeURI(request.path)}`,
-        headers: ['x-vault-token', rootToken, 'x-forwarded-for', HOST],
+        method: method === 'LIST' ? 'GET' : method,
+        target: `/v1/${encodeURI(request.path)}${query === '' ? '' : `?${query}`}`,
+        headers: [
+          ...(token === null ? [] : ['x-vault-token', token]),
+          ...(wrapTtl === '' ? [] : ['x-vault-wrap-ttl', wrapTtl]),
+          ...(method === 'PATCH' ? ['content-type', 'application/merge-patch+json'] : []),
+          'x-forwarded-for',
+          HOST,
+        ],
         body: Buffer.from(request.body.kind === 'json' ? JSON.stringify(request.body.value) : ''),
       })
       const body = parseBody(response?.body ?? null)
@@ -144,7 +156,8 @@ async function writeGiven(
       // Retry while a new KV version 2 mount is upgrading its storage, because it rejects requests until then.
       return reply.status < 400 || !String(response?.body).includes('pgrading from non-versioned')
     })
-    checkGivenReplies([request], [{ reply }]).forEach(warn)
+    checkGivenReplies([row], [{ reply }]).forEach(warn)
+    earlier.push({ reply })
   }
 }
 

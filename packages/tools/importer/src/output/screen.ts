@@ -35,17 +35,13 @@ type Row = readonly [label: string, text: string]
 const ITEMS_SHOWN_MAX = 3
 
 export function describeImport(imported: Imported, { output, isVerbose }: ImportView, style: TextStyle): string {
-  const { files, dialect, lagCount, clients, log, config } = imported
-  const ignored = config !== null && config.ignored.length > 0 ? 'the ignored settings' : null
-  const details = log === null ? ignored : 'the clients and all details'
+  const { files, dialect, lagCount, clients, log } = imported
   const names = files.length > ITEMS_SHOWN_MAX ? count(files.length, 'file') : joinWords(files.map(({ name }) => name))
   const subject = `Imported ${names} for ${DIALECTS[dialect].product} (dialect: ${dialect})`
-  const hints = [
+  const hint =
     output === null
       ? 'add --output mine.yaml, and find a fix: npx fourtwelve compare mine.yaml'
-      : `find a fix: npx fourtwelve compare ${shellQuote(output)}`,
-    ...(isVerbose || details === null ? [] : [`--verbose adds ${details}`]),
-  ]
+      : `find a fix: npx fourtwelve compare ${shellQuote(output)}`
   const jobs = log === null ? 'example jobs' : `${count(clients.length, 'client')} for ${count(log.jobs, 'job')}`
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   return joinSections([
@@ -54,7 +50,7 @@ export function describeImport(imported: Imported, { output, isVerbose }: Import
     ...(isVerbose ? describeDetails(imported, style) : [lagCount ? listKinds(lagCount, ITEMS_SHOWN_MAX, style) : []]),
     [
       ...listWarnings(imported, isVerbose).flatMap((warning) => formatWithCommand(warning, style)),
-      ...hints.map((hint) => formatHint(hint, style)),
+      formatHint(hint, style),
     ],
     [`${output == null ? 'Printed a scenario' : `Wrote ${output}`} with ${jobs}.`, ...concludeHarm(imported)]
       .flatMap(wrap)

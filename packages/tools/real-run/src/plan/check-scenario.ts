@@ -82,18 +82,20 @@ export function checkScenario(scenario: Scenario): Plan {
     place: string,
     template: RequestTemplate,
     saved: Map<string, JsonValue>,
+    isGiven: boolean = false,
   ): SandboxedRequest | null => {
     if (template.remoteAddress !== null) refusals.push(`${place}: remote_address: a real server sees the real address`)
-    const moved = check(place, template.path, requestOf(template, saved, ROOT), false)
+    const moved = check(place, template.path, requestOf(template, saved, ROOT), isGiven)
     savePlaceholders(template, moved, saved, state)
     return moved
   }
 
   const shared = collectSharedValues(scenario)
-  for (const request of givenRequests(scenario.given)) {
-    const moved = check(request.place, request.path, { ...request, token: ROOT }, true)
-    savePlaceholders(request, moved, shared, state)
+  for (const { place, path, complete } of givenRequests({ ...scenario.given, requests: [] })) {
+    const request = complete([], ROOT)
+    if (request !== null) check(place, path, request, true)
   }
+  for (const template of scenario.given.requests) checkTemplate(template.place, template, shared, true)
   const saved = new Map(shared)
   for (const [at, step] of scenario.steps.entries()) {
     if (step.kind === 'request') checkTemplate(`step ${at + 1}`, step.request, saved)
@@ -176,7 +178,7 @@ function* checkWhole(scenario: Scenario, time: Micros): Iterable<string> {
  * token, so that later requests do not report the same mistake again.
  */
 function savePlaceholders(
-  { save = [] }: Partial<Pick<RequestTemplate, 'save'>>,
+  { save }: RequestTemplate,
   moved: SandboxedRequest | null,
   saved: Map<string, JsonValue>,
   { credentials }: SandboxState,

@@ -4,7 +4,6 @@ import type { SendResult } from '@fourtwelve/runtime-contract'
 import {
   digestKey,
   epoch,
-  inconsistentValues,
   isReadMethod,
   NO_INDEX,
   walIndex,
@@ -13,14 +12,13 @@ import {
   type VaultReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
-import { encodePath, type Request } from '@fourtwelve/real-cluster'
 import { moveRequest, restoreBody, revealBody } from '../sandbox/sandbox.ts'
 import { ROOT, type SandboxedRequest } from '../sandbox/state.ts'
-import { STATUS_PATH } from '../sandbox/system-requests.ts'
 import type { RemoteNode } from './connect.ts'
 import { bodyOf, isSuccess } from './operator.ts'
-import type { Senders, RunContext } from './set-up.ts'
+import type { RunContext } from './set-up.ts'
 import type { WriteOrder } from './write-order.ts'
+import { writeRequest, type Senders } from './write-request.ts'
 
 /** This timeout exceeds the longest wait on a standby that `compare` recommends. */
 const SCENARIO_RESPONSE_MS_MAX = 15_000
@@ -58,6 +56,8 @@ async function send(
   const [settle, findShown] = [inventory.note(moved), order.begin(request.method, moved)]
   const answer = await target.endpoint.send({
     ...writeRequest(exchangeContext, request, moved),
+    timeoutMs: SCENARIO_RESPONSE_MS_MAX,
+    isObsolete: exchangeContext.isOver,
     isNewConnection: target.isShared,
     onDelay: exchangeContext.onDelay,
   })
@@ -94,38 +94,4 @@ async function send(
     waitTimedOut: false,
   }
   return { kind: 'reply', value: { reply, served } }
-}
-
-function writeRequest(
-  { state, senders, operator, isOver }: ExchangeContext,
-  request: VaultRequest,
-  moved: SandboxedRequest,
-): Request {
-  const { method, token, index, forward } = request
-  const namespace = STATUS_PATH.test(moved.path) ? null : operator.user.namespace
-  const query = new URLSearchParams(
-    Object.entries(request.query).flatMap(([key, values]) =>
-      [values].flat().map((value): [string, string] => [key, value]),
-    ),
-  )
-  // Like Vault's own client, this sends a GET with `list=true`, because some proxies do not know the method LIST.
-  if (method === 'LIST') query.set('list', 'true')
-  const real =
-    token === null ? null : token === ROOT ? senders[moved.sender ?? 'root'] : state.credentials.find('token', token)
-  const inconsistent = inconsistentValues(request)
-  return {
-    method: method === 'LIST' ? 'GET' : method,
-    path: encodePath(moved.path) + (query.size === 0 ? '' : `?${query.toString()}`),
-    headers: {
-      ...(index.length === 0 ? {} : { 'X-Vault-Index': [...index] }),
-      ...(inconsistent.length === 0 ? {} : { 'X-Vault-Inconsistent': [...inconsistent] }),
-      ...(forward === '' ? {} : { 'X-Vault-Forward': forward }),
-      ...(moved.wrapTtl === undefined ? {} : { 'X-Vault-Wrap-TTL': moved.wrapTtl }),
-      ...(namespace === null ? {} : { 'X-Vault-Namespace': namespace }),
-    },
-    ...(['POST', 'PUT', 'PATCH'].includes(method) ? { body: moved.body } : {}),
-    ...(real === null ? {} : { credentials: { token: real, namespace } }),
-    timeoutMs: SCENARIO_RESPONSE_MS_MAX,
-    isObsolete: isOver,
-  }
 }

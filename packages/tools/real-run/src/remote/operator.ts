@@ -56,11 +56,11 @@ export function readNames(answer: Answer): readonly string[] | null {
   return Array.isArray(keys) ? (keys as readonly JsonValue[]).filter((key) => typeof key === 'string') : []
 }
 
-export interface Order extends Pick<Request, 'method' | 'path' | 'body' | 'responseBytesMax'> {
+export interface Order extends Pick<Request, 'method' | 'path' | 'body' | 'headers' | 'responseBytesMax'> {
   /** Whether the path exists only in the root namespace. */
   readonly isOfRoot?: boolean
-  /** The token to send. The default is the user's token. */
-  readonly token?: string
+  /** The token to send. The default is the user's token, and null sends none. */
+  readonly token?: string | null
   /** Whether the request is idempotent, so that it may be retried even if it may already have taken effect. */
   readonly isRepeatable?: boolean
   /** This function gets the response to each attempt, including those that are retried. */
@@ -138,8 +138,12 @@ export class Operator {
     const { token = this.user.token, isRepeatable: _, onAnswer: __, isOfRoot = false, ...request } = order
     return endpoint.send({
       ...request,
-      headers: { ...headers, ...(this.lastIndex === null ? {} : { 'X-Vault-Index': this.lastIndex }) },
-      credentials: { token, namespace: isOfRoot ? null : this.user.namespace },
+      headers: {
+        ...order.headers,
+        ...headers,
+        ...(this.lastIndex === null ? {} : { 'X-Vault-Index': this.lastIndex }),
+      },
+      ...(token === null ? {} : { credentials: { token, namespace: isOfRoot ? null : this.user.namespace } }),
       isNewConnection: isShared,
     })
   }

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Plan } from '../plan/check-scenario.ts'
 import { isNamedForJob } from '../sandbox/layout.ts'
 import { DEFAULT_POLICY, writeRootPolicy } from '../sandbox/policy-text.ts'
+import { Refusal } from '../sandbox/refusal.ts'
 import { moveRequest, restoreBody } from '../sandbox/sandbox.ts'
 import { ROOT, type SandboxedRequest, type SandboxState } from '../sandbox/state.ts'
 import { enable } from '../sandbox/system-requests.ts'
@@ -15,6 +16,7 @@ import type { Connection, RemoteNode } from './connect.ts'
 import { allowMs, isSuccess, readField, type Answer, type Operator, type Order } from './operator.ts'
 import type { Inventory } from './inventory.ts'
 import { writeRunRecord } from './run-record.ts'
+import { writeRequest, type Senders } from './write-request.ts'
 
 const SETUP_REQUEST_MS_MAX = 15_000
 /** How long a node may take until a write is readable on it. */
@@ -30,9 +32,6 @@ export interface RunContext {
   readonly state: SandboxState
 }
 
-/** The real tokens that stand for the scenario's root token. */
-export type Senders = Readonly<Record<'root' | NonNullable<SandboxedRequest['sender']>, string>>
-
 export interface Setup {
   readonly senders: Senders
   /** The replies to the requests of `given`, with aliases in place of credentials. */
@@ -45,14 +44,14 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
   const { layout, scenario } = plan
   const write = async (
     what: string,
-    order: Omit<Order, 'method'>,
+    order: Omit<Order, 'method'> & Partial<Order>,
     note: () => (answer: Answer) => void,
   ): Promise<Reply> => {
     signal.throwIfAborted()
     const settle = note()
     const attempts: Answer[] = []
     const onAnswer = (attempt: Answer): void => void attempts.push(attempt)
-    const answer = await operator.send({ ...order, method: 'POST', onAnswer }, allowMs(SETUP_REQUEST_MS_MAX, signal))
+    const answer = await operator.send({ method: 'POST', ...order, onAnswer }, allowMs(SETUP_REQUEST_MS_MAX, signal))
     settle(answer)
     // An attempt that was retried is a write of its own if the server may still apply it.
     for (const attempt of attempts.slice(0, -1).filter(mayApplyLater)) note()(attempt)
@@ -62,8 +61,8 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
       `${what}: ${'error' in answer ? 'the request failed:' : 'the cluster answered'} ${state.credentials.hide(describeReply(answer))}`,
     )
   }
-  const writeMoved = (what: string, moved: SandboxedRequest, token: string = operator.user.token): Promise<Reply> =>
-    write(what, { path: encodePath(moved.path), body: moved.body, token }, () => inventory.note(moved))
+  const writeMoved = (what: string, moved: SandboxedRequest): Promise<Reply> =>
+    write(what, { path: encodePath(moved.path), body: moved.body }, () => inventory.note(moved))
   const writePolicy = (policy: string, text: string): Promise<Answer> =>
     writeMoved(`cannot write the policy ${policy}`, {
       path: `sys/policies/acl/${policy}`,
@@ -102,16 +101,25 @@ export async function setUp(context: RunContext, signal: AbortSignal): Promise<S
     state.credentials.conceal(token, sender === 'root' ? ROOT : '(token)')
   if (layout.mounts.includes(layout.secret))
     await writeMoved(`cannot mount ${layout.secret.path}`, enable(layout.secret, {}, layout))
-  const writeGiven = async (request: GivenRequest): Promise<VaultReply> => {
-    const moved = moveRequest({ ...request, token: ROOT }, state, true)
+  const given: Setup['given'][number][] = []
+  const sendGiven = async ({ place, key, path, complete }: GivenRequest): Promise<VaultReply> => {
+    const request = complete(given, ROOT)
+    if (request === null) throw new Error('checkGivenReplies refuses a response without a value to save')
+    const moved = moveRequest(request, state, true)
     if (moved === null) return { status: 204, index: null, body: null }
-    const what = `${request.place}: ${request.key}: ${request.path}`
-    const answer = await writeMoved(what, moved, senders[moved.sender ?? 'root'])
+    const { credentials, ...sent } = writeRequest({ state, senders, operator }, request, moved)
+    const order = { ...sent, token: credentials?.token ?? null, isOfRoot: credentials?.namespace === null }
+    const answer = await write(`${place}: ${key}: ${path}`, order, () => inventory.note(moved))
+    if (moved.unwraps !== undefined && moved.unwraps !== ROOT)
+      inventory.forgetWrappingToken(state.credentials.find('token', moved.unwraps))
     return { status: answer.status, index: answer.index, body: restoreBody(moved, answer.body, state) }
   }
-  const given: Setup['given'][number][] = []
-  for (const request of givenRequests(scenario.given)) {
-    given.push({ reply: await writeGiven(request) })
+  for (const request of givenRequests(scenario.given, scenario.values)) {
+    const reply = await sendGiven(request).catch((error: unknown) => {
+      // The plan could not check a value that an earlier request has saved.
+      throw error instanceof Refusal ? new UserError(`${request.place}: ${request.key}: ${error.message}`) : error
+    })
+    given.push({ reply })
     checkGivenReplies([request], given.slice(-1))
   }
   // A new mount of KV version 2 refuses requests for a moment, on each node.

@@ -42,7 +42,7 @@ function movePlainRequest(request: VaultRequest, state: SandboxState, isGiven: b
   const isWrite = ['POST', 'PUT', 'PATCH'].includes(request.method)
   const asked: ScenarioRequest = { ...layout.split(request.path), request, body: readBody(request), isWrite, isGiven }
   const { namespace, path, body } = asked
-  if (isGiven && path.startsWith('sys/namespaces/')) {
+  if (isGiven && isWrite && path.startsWith('sys/namespaces/')) {
     layout.addNamespace(namespace, path.slice('sys/namespaces/'.length))
     return null
   }

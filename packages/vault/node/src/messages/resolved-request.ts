@@ -79,7 +79,15 @@ export type RequestOrigin =
 /** Which node handled a request, and in which state. */
 export type Work = Pick<
   ServeInfo,
-  'servedBy' | 'applied' | 'epoch' | 'lastWritten' | 'forwarded' | 'keys' | 'primaryApplied' | 'skippedWrite'
+  | 'servedBy'
+  | 'applied'
+  | 'epoch'
+  | 'lastWritten'
+  | 'forwarded'
+  | 'keys'
+  | 'isUnchanged'
+  | 'primaryApplied'
+  | 'skippedWrite'
 >
 
 interface RequestRoute {

@@ -108,8 +108,8 @@ function proceed(turn: Turn, caller: PrimaryCaller, reply: PeerReply, isLate: bo
 }
 
 function answer(turn: Turn, request: ResolvedRequest, reply: PeerReply, isLate: boolean): void {
-  const { result, servedBy, applied, epoch, lastWritten, keys } = reply
-  const handled = { ...request, primary: { servedBy, applied, epoch, lastWritten, keys, isLate } }
+  const { result, servedBy, applied, epoch, lastWritten, keys, isUnchanged } = reply
+  const handled = { ...request, primary: { servedBy, applied, epoch, lastWritten, keys, isUnchanged, isLate } }
   if (result.kind === 'outcome') complete(turn, handled, result.outcome)
   else if (result.kind === 'error') respondWith(turn, handled, result)
   else if (result.kind === 'reply') respond(turn, handled, withOwnIndex(turn, handled, result.reply), 'commit')

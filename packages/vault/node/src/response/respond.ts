@@ -58,6 +58,7 @@ export const ownWork = (
     forwarded,
     keys: keys.length === 0 ? undefined : keys,
     skippedWrite: wrote === NO_INDEX ? request.skippedWrite : undefined,
+    isUnchanged: turn.isUnchanged,
     primaryApplied: wrote === NO_INDEX && keys.length > 0 && isSecondary(node) ? primaryIndex(node) : undefined,
   }
 }
@@ -72,7 +73,7 @@ export function respond(
   const isLate = request.primary?.isLate === true
   const reply = isLate ? withWaitWarning(turn, answer) : answer
   auditResponse(turn, request, reply)
-  const { servedBy, applied, epoch, forwarded, keys, primaryApplied, skippedWrite } = work
+  const { servedBy, applied, epoch, forwarded, keys, isUnchanged, primaryApplied, skippedWrite } = work
   const { id, origin, required } = request
   if (origin.kind !== 'client') {
     const head = turn.node.raft.log.lastIndex
@@ -84,6 +85,7 @@ export function respond(
       epoch,
       lastWritten: work.lastWritten,
       keys,
+      isUnchanged,
       primaryApplied,
       skippedWrite,
       head,
@@ -106,6 +108,7 @@ export function respond(
   }
   if (turn.node.role === 'active') served.isActive = true
   if (keys !== undefined) served.keys = keys
+  if (isUnchanged === true) served.isUnchanged = true
   if (request.builtFrom !== undefined) served.builtFrom = request.builtFrom
   if (request.tokenKeys !== undefined) served.tokenKeys = request.tokenKeys
   if (request.reversingKeys !== undefined) served.reversingKeys = request.reversingKeys

@@ -1,6 +1,6 @@
 /** Records which storage keys a request changes or reads, so that stale reads can be detected. */
 
-import { ACCESSED_KEYS_MAX, digestKey } from '@fourtwelve/protocol'
+import { ACCESSED_KEYS_MAX, digestKey, type StoredValue } from '@fourtwelve/protocol'
 import type { KeyChange } from '@fourtwelve/raft'
 import { isSecondary } from '../records/replication-role.ts'
 import { DERIVED_PREFIXES, scopeOf } from '../storage/keys.ts'
@@ -10,6 +10,7 @@ import type { NodeState } from './node-state.ts'
 interface Noting {
   readonly node: NodeState
   readonly changed: number[]
+  isUnchanged: boolean | undefined
   readonly consulted: number[]
 }
 
@@ -31,9 +32,11 @@ export function noteKey(digests: number[], node: NodeState, key: string): void {
  * Records the key that a write changes, and each folder whose listing changes because a name appears in it or
  * disappears from it, up to ACCESSED_KEYS_MAX keys per request. Call this before the change is applied.
  */
-export function noteChange({ node, changed }: Noting, { key, value }: KeyChange): void {
-  if (changed.length >= ACCESSED_KEYS_MAX) return
+export function noteChange(noting: Noting, { key, value }: KeyChange): void {
+  const { node, changed } = noting
   const { store } = node
+  if (noting.isUnchanged !== false) noting.isUnchanged = isStored(store.get(key), value)
+  if (changed.length >= ACCESSED_KEYS_MAX) return
   noteKey(changed, node, key)
   for (const prefix of DERIVED_PREFIXES) if (key.startsWith(prefix)) noteKey(changed, node, prefix)
   const item = itemOf(key, null)
@@ -44,6 +47,9 @@ export function noteChange({ node, changed }: Noting, { key, value }: KeyChange)
     if (store.count(prefix) !== namesIfFolderChanges) return
   }
 }
+
+const isStored = (before: StoredValue | undefined, value: KeyChange['value']): boolean =>
+  before === undefined || value === null ? (before ?? null) === value : JSON.stringify(before) === JSON.stringify(value)
 
 /**
  * Returns whether this node can be missing an acknowledged write, as a standby or a node of a secondary cluster can.
