@@ -12,6 +12,20 @@ export {
   judgeCondition,
   judgeLongerRun,
 } from './repeat-findings.ts'
-export type { LiveReport, MeasuredRun, ReportedCondition, RunReport } from './run-report.ts'
+export type { LiveReport, MeasuredRun, Pings, ReportedCondition, RunReport } from './run-report.ts'
 export { listSkippedChecks } from './skipped-checks.ts'
 export { joinUnmet, nameUnmet, warnOfUnmet } from './unmet-text.ts'
+export {
+  compareWithBaseline,
+  describeMachine,
+  formatFigure,
+  formatPercent,
+  isCompared,
+  listBaselineFindings,
+  type Baseline,
+  type BaselineComparison,
+  type Origin,
+  type SampledRow,
+} from './baseline.ts'
+export { FIGURES, type FigureChange } from './compare-samples.ts'
+export { SAMPLED_PERCENTS, takeSample, type Sample } from './sample.ts'

@@ -4,6 +4,7 @@ import type { Result } from '@fourtwelve/checker'
 import type { Micros } from '@fourtwelve/protocol'
 import type { RangeCheck, RunEvaluation, Scenario, ScenarioRun, UnmetCondition } from '@fourtwelve/scenario'
 import type { ConditionOutcome } from '@fourtwelve/scenario/simulated'
+import type { BaselineComparison } from './baseline.ts'
 
 export interface MeasuredRun extends Repeats {
   readonly scenario: Scenario
@@ -44,6 +45,8 @@ export interface LongerRun {
 
 export interface RunReport extends MeasuredRun {
   readonly result: Result
+  /** `baseline` is present with `--baseline`. */
+  readonly baseline?: BaselineComparison | undefined
 }
 
 export type LiveReport = RunReport & { readonly live: LiveConditions }
@@ -61,4 +64,12 @@ interface LiveConditions {
   readonly disturbed: readonly string[]
   /** These keys of the scenario differ from their defaults, but had no effect. */
   readonly notApplied: readonly string[]
+  readonly pings: Pings
+}
+
+/** A ping of a node waits for a timer and for two threads, as a request does, so it measures the machine's noise. */
+export interface Pings {
+  readonly medianDelayMs: number
+  /** The pings that came back late have taken this share of the time. */
+  readonly lateShare: number
 }

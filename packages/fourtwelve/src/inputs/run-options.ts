@@ -5,8 +5,9 @@ import type { Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError } from 'commander'
 import { readInteger } from '../terminal/read-integer.ts'
+import type { BaselineFlags } from './baseline.ts'
 
-export interface RunOptions {
+export interface RunOptions extends BaselineFlags {
   /** Overrides the seeds in the files. */
   readonly seed?: number
   readonly set: readonly Setting[]
@@ -14,6 +15,7 @@ export interface RunOptions {
   readonly lag?: string
   readonly strict?: true
   readonly json?: true
+  readonly markdown?: true
   readonly verbose?: true
   readonly steps?: true
   readonly junit?: string
@@ -64,7 +66,7 @@ function checkAgainst(options: RunOptions): void {
     throw new UserError(
       `--against cannot be used with --${recording}, because a real server does not report what its nodes do: use --json or --junit`,
     )
-  const other = find('live', 'steps', 'twice', 'mutant', 'updateExpected')
+  const other = find('live', 'steps', 'twice', 'mutant', 'updateExpected', 'markdown', 'baseline', 'tolerance')
   if (other !== undefined) throw new UserError(`--against cannot be used with --${other}`)
 }
 

@@ -3,8 +3,9 @@
 import { medianLag } from '@fourtwelve/runtime-contract'
 import { findCause, findCauseOfSimilarRun, zoneKindsOf, type RunData } from '@fourtwelve/page'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { describePass } from '@fourtwelve/report'
+import { describeOrigin, describePass, tabulateChanges } from '@fourtwelve/report'
 import type { RunReport } from '@fourtwelve/verdict'
+import { findOrigin } from '../terminal/origin.ts'
 import { resultData } from './result-data.ts'
 
 export interface RunSource {
@@ -27,6 +28,8 @@ export function runData(report: RunReport, { file, recording, command, isChanged
     question: scenario.question,
     answer: report.result.verdict === 'pass' && !isChanged ? scenario.answer : null,
     seed,
+    origin: describeOrigin(findOrigin(seed, runtime === 'live')),
+    tables: tabulateChanges(report.baseline),
     ...resultData(report.result, describePass(report)),
     scenario: runtime === 'live' ? null : scenario,
     lag: lag === null ? null : lag / MICROS_PER_MS,

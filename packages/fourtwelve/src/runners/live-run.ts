@@ -104,7 +104,7 @@ export async function runLive(
     signal?.throwIfAborted()
     // The bootstrap records are read before the run, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
-    const stalls = watchStalls(cluster, (node) => serving.cluster.status(node))
+    const readStalls = watchStalls(cluster, (node) => serving.cluster.status(node))
     const judgeQueues = watchQueues(cluster, clients.length === 0 ? [] : Object.values(serving.addresses))
     const run = await new Promise<ScenarioRun>((resolve, reject) => {
       ending.signal.throwIfAborted()
@@ -117,6 +117,7 @@ export async function runLive(
     await adapter.close()
     ending.signal.throwIfAborted()
     const loads = [cluster.judgeStarts(), ...judgeQueues(run.measurements.lastJobEnd())]
+    const { stalls, pings } = readStalls()
     const waits = [...stalls, ...loads.flatMap((load) => load.waits)]
     const isDisturbed: LiveRun['isDisturbed'] = (figure) =>
       isDistorted(figure, run.measurements.valueOfWhole(figure.metric, figure.aggregate) / MICROS_PER_MS, jobs, waits)
@@ -156,6 +157,7 @@ export async function runLive(
         hasStalled: waits.length > 0,
         disturbed: listThresholds(scenario, true).flatMap((one) => (isDisturbed(one) ? one.text : [])),
         notApplied: listNotApplied(scenario),
+        pings,
       },
     })
   } finally {

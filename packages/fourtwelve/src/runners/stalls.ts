@@ -4,8 +4,11 @@ import { DELAY_MS_MAX, disturbsP99, type Span } from '@fourtwelve/benchmark/over
 import { MICROS_PER_MS, milliseconds, sumBy, type NodeId } from '@fourtwelve/protocol'
 import type { Cluster } from '@fourtwelve/runtime-contract'
 import { isCountName, Latencies, type FinishedJob, type Threshold } from '@fourtwelve/scenario'
+import type { Pings } from '@fourtwelve/verdict'
 
 const PING_MS = 20
+/** On a quiet machine, hardly any ping is delayed by more than this. */
+const LATE_PING_MS = 5
 /** A stall of this length can cost a job more than its own time, such as a further retry. */
 const LONG_STALL_MS = 80
 /** The jobs that ran during long stalls may raise a figure by at most this factor. */
@@ -25,21 +28,35 @@ export const timeJob = (job: FinishedJob, waited: number, client: string = job.c
 })
 
 /**
- * Pings each node's thread until the cluster's timers stop, and returns the list to which it adds the stalls. A stall
- * of this thread delays the pings too. `ping` resolves with null for a node that is down.
+ * Pings each node's thread until the cluster's timers stop, and returns a function that gives the result so far. A
+ * stall of this thread delays the pings too. `ping` resolves with null for a node that is down.
  */
-export function watchStalls(cluster: Cluster, ping: (node: NodeId) => Promise<unknown>): readonly Span[] {
+export function watchStalls(
+  cluster: Cluster,
+  ping: (node: NodeId) => Promise<unknown>,
+): () => { readonly stalls: readonly Span[]; readonly pings: Pings } {
   const stalls: Span[] = []
+  const delays = new Latencies()
+  let [totalMs, lateMs] = [0, 0]
   const watch = (node: NodeId, fromMs: number): void => {
     const record = (answer: unknown): void => {
       const toMs = cluster.now() / MICROS_PER_MS
-      if (answer !== null && toMs - fromMs > PING_MS + DELAY_MS_MAX) stalls.push({ fromMs, toMs })
+      const delayMs = Math.max(0, toMs - fromMs - PING_MS)
+      if (answer !== null) {
+        delays.add(delayMs)
+        totalMs += toMs - fromMs
+        if (delayMs > LATE_PING_MS) lateMs += toMs - fromMs
+        if (delayMs > DELAY_MS_MAX) stalls.push({ fromMs, toMs })
+      }
       watch(node, toMs)
     }
     cluster.after(milliseconds(PING_MS), () => void ping(node).then(record, () => record(null)))
   }
   for (const node of cluster.nodes) watch(node, 0)
-  return stalls
+  return () => ({
+    stalls,
+    pings: { medianDelayMs: delays.value({ kind: 'med' }), lateShare: lateMs / Math.max(1, totalMs) },
+  })
 }
 
 function mergeSpans(spans: readonly Span[]): readonly Span[] {

@@ -14,6 +14,6 @@ export const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
   'fourtwelve ctl': ['status', 'lag', 'hold', 'release', 'step-down', 'kill', 'restart', 'reset'],
   'fourtwelve run': ['--lag', '--mitigation', '--set', '--verbose', '--report', '--junit'],
   'fourtwelve fuzz': ['--lag', '--faults', '--for', '--seeds', '--dialect', '--junit'],
-  'fourtwelve bench': ['--mitigation', '--only', '--lags', '--standbys', '--csv', '--check'],
+  'fourtwelve bench': ['--mitigation', '--only', '--lags', '--standbys', '--check', '--baseline'],
   'fourtwelve mutants': ['--list', '--only', '--seeds', '--json'],
 }

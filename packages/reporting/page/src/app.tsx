@@ -1,6 +1,7 @@
 /** Creates the view of the playground or of a report, and the function that makes it interactive. */
 
 import { effect } from '@preact/signals'
+import { BenchReportView, type BenchData } from './bench/bench-report.tsx'
 import type { App } from './frame/come-alive.ts'
 import { keepAddress, openAddress } from './playground/address.ts'
 import { showOnFirstVisit } from './playground/first-visit.ts'
@@ -25,7 +26,7 @@ import { RunReportView } from './report/run-report.tsx'
 import { createRunState, type RunState } from './report/run-store.ts'
 import type { AdvisingClient } from './simulator/client.ts'
 
-export type OfflineData = PlaygroundData | RunData | ComparisonData | ProbeData
+export type OfflineData = PlaygroundData | RunData | ComparisonData | ProbeData | BenchData
 
 /** With a null `simulator`, as when the page is prerendered, the view shows only the results in `data`. */
 export function createApp(data: OfflineData, simulator: AdvisingClient | null): App {
@@ -53,6 +54,8 @@ export function createApp(data: OfflineData, simulator: AdvisingClient | null): 
         },
       }
     }
+    case 'bench':
+      return { view: <BenchReportView data={data} />, start: () => undefined }
     case 'probe':
       return { view: <ProbeReportView data={data} />, start: () => undefined }
     case 'run': {

@@ -10,7 +10,7 @@ import type { PageData } from './page-data.ts'
 export const APP_MARK = '<!-- app -->'
 export const DATA_MARK = '<!-- data -->'
 /**
- * Matches the simulator's code, which is most of the template. A probe's report drops it, since it simulates nothing.
+ * Matches the simulator's code, which is most of the template. The reports that simulate nothing drop it.
  */
 const SIMULATOR = /(?<=<script type="text\/plain" id="simulator">)[^]*?(?=<\/script>)/
 
@@ -23,7 +23,7 @@ export function renderPage(template: string, data: PageData): string {
         ? createGradeApp(data)
         : createApp(data, null)
   const app = renderToString(view)
-  const page = data.view === 'probe' ? template.replace(SIMULATOR, '') : template
+  const page = data.view === 'probe' || data.view === 'bench' ? template.replace(SIMULATOR, '') : template
   // The replacements are functions, because `replace` would expand patterns such as `$&` in a string.
   return page.replace(APP_MARK, () => app).replace(DATA_MARK, () => escapeScript(JSON.stringify(data)))
 }

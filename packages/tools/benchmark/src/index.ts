@@ -5,12 +5,18 @@
 
 export { findGroup, formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
-export { drawFileJobs, explainInvalidFile, summarizeFileJobs, type FileRow } from './forwarding/file-jobs.ts'
+export {
+  drawFileJobs,
+  explainInvalidFile,
+  listFileTables,
+  summarizeFileJobs,
+  type FileRow,
+} from './forwarding/file-jobs.ts'
 export {
   formatRowsAsCsv,
   listFileRows,
   listFixedRows,
-  outlineFileRow,
+  outlineFileRows,
   outlineFixedRows,
   type JsonRow,
 } from './forwarding/json-rows.ts'
@@ -25,6 +31,6 @@ export { addForwardingOptions, chooseMainLag, DEFAULT_ROUNDS } from './forwardin
 export type { Forwarding } from './forwarding/result.ts'
 export { findMeasuredRow, MEASURED_COLUMNS, tabulateRetryOrForward } from './forwarding/retry-or-forward.ts'
 export { summarizeForwarding } from './forwarding/summary.ts'
-export { formatOneRequest, formatTables, formatTokenTypes } from './forwarding/tables.ts'
+export { formatOneRequest, formatTables, formatTokenTypes, listFixedTables } from './forwarding/tables.ts'
 export { explainInvalid } from './forwarding/validity.ts'
 export { listMissingRivals } from './servers/dev-vault.ts'

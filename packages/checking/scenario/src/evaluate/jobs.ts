@@ -74,6 +74,9 @@ export class JobRecord {
   missedWrites = 0
   /** The time that the job spent waiting for another job's write. It is not counted in the job's duration. */
   waited: Micros = micros(0)
+  /** The number of the job's requests, with retries, that the active node handled completely or in part. */
+  activeRequests = 0
+  isForwarded = false
 
   constructor(client: string, nth: number, began: Micros, isStrict: boolean = false) {
     this.#isStrict = isStrict

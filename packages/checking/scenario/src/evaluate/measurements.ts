@@ -46,6 +46,15 @@ interface Tally {
   readonly latencies: Latencies
   /** A job's time leaves out its wait for a hand-over, and is Infinity if the job failed. */
   readonly jobTimes: Latencies
+  readonly load: JobLoad
+}
+
+/** Counts what the finished jobs have sent to the active node. */
+interface JobLoad {
+  forwardedJobs: number
+  activeRequests: number
+  /** This is the sum of the squares of each job's `activeRequests`. */
+  activeSquares: number
 }
 
 /** A request of a client, and its position in the flow. */
@@ -136,6 +145,8 @@ export class Measurements {
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
         this.flowSteps.record(client, position, { request, reply, served })
+        if (isOnActiveNode(result.value)) job.activeRequests += 1
+        job.isForwarded ||= served.forwarded !== null
         if (isStale)
           this.flowSteps.recordStale(
             client,
@@ -172,7 +183,7 @@ export class Measurements {
   operation(client: string, end: OperationEnd, isExpected: boolean): void {
     const served = end.last?.kind === 'reply' ? end.last.value : null
     const status = served?.reply.status ?? 0
-    const isOnActive = served !== null && (served.served.forwarded !== null || served.served.isActive === true)
+    const isOnActive = served !== null && isOnActiveNode(served)
     for (const { counts, latencies } of this.#tallies(client)) {
       counts.operations += 1
       if (isOnActive) counts.on_active_node += 1
@@ -183,12 +194,16 @@ export class Measurements {
     }
   }
 
-  job({ client, outcome, harm, began, ended }: FinishedJob, { waited, missedWrites }: JobRecord): void {
+  job({ client, outcome, harm, began, ended }: FinishedJob, record: JobRecord): void {
+    const { waited, missedWrites, activeRequests, isForwarded } = record
     this.#missedWrites += missedWrites
     this.#lastJobEnd = ended
     if (harm !== undefined) this.harms(client).set(harm, (this.harms(client).get(harm) ?? 0) + 1)
-    for (const { counts, jobTimes } of this.#tallies(client)) {
+    for (const { counts, jobTimes, load } of this.#tallies(client)) {
       counts.jobs += 1
+      load.forwardedJobs += Number(isForwarded)
+      load.activeRequests += activeRequests
+      load.activeSquares += activeRequests * activeRequests
       if (outcome === 'failed') counts.failed_jobs += 1
       jobTimes.add(outcome === 'failed' ? Infinity : ended - began - waited)
       if (outcome === 'old-value') counts.old_value_jobs += 1
@@ -278,6 +293,11 @@ export class Measurements {
     return this.#all.jobTimes
   }
 
+  /** As in `valueOfWhole`, a client's name stands for all of its copies. Null stands for all clients. */
+  jobLoad(client: string | null): Readonly<JobLoad> {
+    return (client === null ? this.#all : (this.#wholes.get(client) ?? this.#clients.get(client) ?? newTally())).load
+  }
+
   /** Returns a metric's value. It is 0 for a client that has sent no request. */
   value(metric: MetricReference, aggregate: Aggregate): number {
     const tally = metric.client === null ? this.#all : (this.#clients.get(metric.client) ?? newTally())
@@ -328,4 +348,11 @@ const isOfNode = (
 ): record is Extract<HistoryRecord, { readonly kind: 'entry' | 'commit' | 'lead' | 'resign' }> =>
   record.kind === 'entry' || record.kind === 'commit' || record.kind === 'lead' || record.kind === 'resign'
 
-const newTally = (): Tally => ({ counts: noCounts(), latencies: new Latencies(), jobTimes: new Latencies() })
+const isOnActiveNode = ({ served }: ServedReply): boolean => served.forwarded !== null || served.isActive === true
+
+const newTally = (): Tally => ({
+  counts: noCounts(),
+  latencies: new Latencies(),
+  jobTimes: new Latencies(),
+  load: { forwardedJobs: 0, activeRequests: 0, activeSquares: 0 },
+})

@@ -57,16 +57,17 @@ export function listStepErrors({ run }: LiveReport, severity: Finding['severity'
   )
 }
 
+/** Returns a name for the run behind a row, which differs from those of the other runs in `rows`. */
+export const labelRun = ({ name, lagLabel, standbys }: FileRow, rows: readonly FileRow[]): string =>
+  `${name} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}`
+
 /** Lists the findings of all checked rows. Each begins with the name of its row, unless it is only a note. */
-export function listRowFindings(rows: readonly FileRow[]): readonly Finding[] {
-  const hasSizes = rows.some(({ standbys }) => standbys !== rows[0]?.standbys)
-  return listRuns(rows).flatMap(({ name, lagLabel, standbys, check }) => {
-    const label = `${name} at ${lagLabel}${hasSizes ? ` with ${count(standbys, 'standby')}` : ''}`
-    return (check?.findings ?? []).map((one) =>
-      one.severity === 'note' ? one : { ...one, text: `${label}: ${one.text}` },
-    )
-  })
-}
+export const listRowFindings = (rows: readonly FileRow[]): readonly Finding[] =>
+  listRuns(rows).flatMap((row) =>
+    (row.check?.findings ?? []).map((one) =>
+      one.severity === 'note' ? one : { ...one, text: `${labelRun(row, rows)}: ${one.text}` },
+    ),
+  )
 
 /** The rows of all clients in a run share one check. */
 export const listRuns = (rows: readonly FileRow[]): readonly FileRow[] => [

@@ -5,8 +5,10 @@ import { count } from '@fourtwelve/benchmark/measuring/flag-values'
 import type { Mitigation } from '@fourtwelve/comparison'
 import { joinWords, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
+import { addBaselineOptions } from '../../inputs/baseline.ts'
 import { readMitigation } from '../../inputs/mitigation-option.ts'
 import { readSeed, readSetting } from '../../inputs/run-options.ts'
+import { openReport, writeReport } from '../../page/write-page.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { exitCodeOf, STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -15,7 +17,7 @@ import { exitAtSignal } from '../../terminal/signals.ts'
 import { benchFixedJob } from './fixed-job.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { DEFAULT_ROWS } from './plan-rows.ts'
-import { formatBenchCsv, printOutcome, type BenchCall } from './print-outcome.ts'
+import { formatBenchCsv, printOutcome, shareOutcome, type BenchCall } from './print-outcome.ts'
 
 const PROGRESS_MS = 250
 
@@ -25,6 +27,7 @@ Examples:
   $ fourtwelve bench mine.yaml
   $ fourtwelve bench mine.yaml --lags 50ms,3s --mitigation go,batch --csv
   $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
+  $ fourtwelve bench mine.yaml --baseline main.json --report bench.html
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
 With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. It exits with 2 if the figures are not valid. --check exits with 3 if a row misses a threshold, or has failed jobs that the file does not allow for.
@@ -40,6 +43,8 @@ const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | 
   set: [FILE],
   seed: [FILE],
   'by-client': [FILE],
+  baseline: [FILE],
+  tolerance: [FILE],
   lags: [FILE, 'first-read', 'capacity'],
   standbys: [FILE, 'first-read', 'capacity'],
   rate: [FILE, 'first-read'],
@@ -65,16 +70,17 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
-    .option('--check', "apply the file's thresholds to every row")
+    .option('--check', "judge every row by the file's thresholds and its failed jobs")
     .addOption(
       new Option(
         '--only <list>',
         `without a file: only these tables, separated by commas: ${TABLE_NAMES.join(', ')}`,
       ).default('', 'all'),
     )
-  addForwardingOptions(command, { takesFile: true })
+  addForwardingOptions(addBaselineOptions(command), { takesFile: true })
     .option('--rounds <n>', 'rounds of each row, in one-request and token-types', count, DEFAULT_ROUNDS)
     .option('--out <dir>', 'directory for the chart and the tables; earlier ones are replaced', 'fourtwelve-bench')
+    .option('--report <file>', 'write a page with the chart and the tables, which works offline')
     .addOption(new Option('--json', 'print JSON').conflicts(['csv', 'markdown']))
     .addOption(new Option('--csv', 'print CSV').conflicts('markdown'))
     .option('--markdown', 'print Markdown, for a pull request or a CI summary')
@@ -105,8 +111,10 @@ const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonl
 
 async function bench(file: string | undefined, flags: BenchFlags, io: Io): Promise<ExitCode> {
   const call = { file, flags }
+  const page = openReport(flags.report, io)
   const outcome = await measureWithProgress(call, io)
   printOutcome(outcome, call, io, { isComplete: true })
+  writeReport(page, () => ({ view: 'bench', chart: outcome.chart, ...shareOutcome(outcome, flags) }))
   for (const [path, text] of Object.entries(outcome.files)) {
     const sink = io.createFile(path, 'replace')
     sink.write(text)

@@ -6,6 +6,7 @@ import {
   explainInvalid,
   formatTables,
   listFixedRows,
+  listFixedTables,
   listMissingRivals,
   listUsedFlags,
   measureForwarding,
@@ -20,20 +21,21 @@ import { fileURLToPath } from 'node:url'
 import { decideResult, listFindings } from '@fourtwelve/checker'
 import { limitInlining } from '../../runners/v8-settings.ts'
 import type { Io } from '../../terminal/io.ts'
+import { findOrigin } from '../../terminal/origin.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { VERSION } from '../../terminal/version.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
 
-type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'markdown' | 'strict'>
+type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'strict'>
 
 export async function benchFixedJob(
   { standbys: sizes = [], ...others }: BenchFlags,
   { onStage, onRows }: BenchDeps,
   io: Io,
 ): Promise<Outcome> {
-  if (others.check === true) throw new UserError('--check needs a file with thresholds, as in: bench mine.yaml --check')
+  if (others.check === true) throw new UserError('--check needs a file, as in: bench mine.yaml --check')
   if (sizes.length > 1) throw new UserError(`--standbys ${sizes.join(',')}: give one number, or add a file`)
   const [standbys] = sizes
   const flags = { ...others, ...(standbys !== undefined && { standbys }) }
@@ -50,9 +52,8 @@ export async function benchFixedJob(
 function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
   // If the benchmark ended before the lag that the summary usually shows, the summary shows the last measured lag.
   const lagMs = Math.min(chooseMainLag(flags.lags), result.firstRead?.rows.at(-1)?.lagMs ?? Infinity)
-  const isMarkdown = flags.markdown === true
-  const style = isMarkdown ? PLAIN : textStyle(io.stdout, io.env)
-  const screen = summarizeForwarding(result, { lagMs, isVerbose: flags.verbose === true, isMarkdown }, style)
+  const options = { lagMs, isVerbose: flags.verbose === true }
+  const screen = summarizeForwarding(result, options, textStyle(io.stdout, io.env))
   const command = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`
   const [tables, chart] = [join(flags.out, 'forwarding.txt'), join(flags.out, 'forwarding.svg')]
   const svg = drawChart(result)
@@ -72,9 +73,12 @@ function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
   return {
     screen: {
       ...screen,
-      subject: isMarkdown ? screen.subject : [...screen.subject, written],
+      subject: [...screen.subject, written],
       hints: showsRivals ? listMissingRivals() : [],
     },
+    shared: { ...summarizeForwarding(result, options, PLAIN), tables: listFixedTables(result) },
+    chart: svg,
+    origin: findOrigin(null, true),
     result: decideResult(findings, flags.strict),
     rows: listFixedRows(result),
     whyInvalid,

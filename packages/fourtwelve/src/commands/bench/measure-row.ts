@@ -3,7 +3,7 @@
 import type { FileRow } from '@fourtwelve/benchmark'
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
-import { describeOverload, type LiveReport } from '@fourtwelve/verdict'
+import { describeOverload, takeSample, type LiveReport, type Sample } from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
 import { getWrittenName, type CountName, type Warn } from '@fourtwelve/scenario'
 import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
@@ -12,13 +12,17 @@ import { countTraffic, type Traffic } from './count-traffic.ts'
 import type { BenchFlags } from './outcome.ts'
 import { listLagModels, type PlannedRow } from './plan-rows.ts'
 
+export interface MeasuredRow extends FileRow {
+  readonly sample: Sample
+}
+
 /** Returns one row for all clients, or with `--by-client` a row for each. */
 export async function measureRow(
   { name, scenario, source }: PlannedRow,
   flags: BenchFlags,
   warn: Warn,
   signal?: AbortSignal,
-): Promise<{ readonly report: LiveReport; readonly rows: readonly FileRow[] }> {
+): Promise<{ readonly report: LiveReport; readonly rows: readonly MeasuredRow[] }> {
   const traffic = countTraffic()
   const report = await runLive(scenario, { ...traffic, warn }, signal)
   const whyInvalid = explainInvalidRun(report)
@@ -42,7 +46,7 @@ function summarizeRun(
   report: LiveRun,
   traffic: Traffic,
   client: string | null,
-): Omit<FileRow, 'name' | 'whyInvalid' | 'check'> {
+): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check'> {
   const { scenario, run, live } = report
   const { measurements } = run
   const names = scenario.clients
@@ -59,10 +63,8 @@ function summarizeRun(
     arrivalTime === 0 ? null : (total * MICROS_PER_SECOND) / arrivalTime
   const started = names.flatMap((name) => measurements.arrivals.get(name) ?? [])
   const metric = { name: 'job_time', client } as const
-  const findPercentile = (percent: number): number | null => {
-    const time = measurements.valueOfWhole(metric, { kind: 'percentile', percent })
-    return jobs > 0 && Number.isFinite(time) ? time / MICROS_PER_MS : null
-  }
+  const sample = takeSample(report, client)
+  const { p50 = null, p95 = null, p99 = null } = sample.job_time_ms
   const lag = describeLagPlan(scenario.lag)
   const constant = parseDuration(lag)
   return {
@@ -75,15 +77,18 @@ function summarizeRun(
     rate: started.length === 0 ? null : divideByTime(sumBy(started, (arrivals) => arrivals.jobs)),
     activeRate: divideByTime(sumBy(names, (name) => traffic.activeRequests.get(name) ?? 0)),
     durationMs: run.ended / MICROS_PER_MS,
-    p50Ms: findPercentile(50),
-    p99Ms: findPercentile(99),
-    failed: divideByJobs(count('failed_jobs')),
-    stale: divideByJobs(count('old_value_jobs') + count('missed_hand_over_jobs')),
+    sample,
+    p50Ms: p50,
+    p95Ms: p95,
+    p99Ms: p99,
+    failed: divideByJobs(sample.failed_jobs),
+    stale: divideByJobs(sample.stale_jobs),
     rejections: divideByJobs(count('http_412')),
-    forwarded: divideByJobs(sumBy(names, (name) => traffic.forwardedJobs.get(name) ?? 0)),
-    walEntries: divideByJobs(sumBy(names, traffic.countEntries)),
+    forwarded: divideByJobs(sample.forwarded_jobs),
+    walEntries: divideByJobs(client === null ? measurements.counts().wal_entries : sumBy(names, traffic.countEntries)),
     activeCpuMicros: null,
     isOverloaded: live.overload !== null,
+    isP95Disturbed: report.isDisturbed({ metric, aggregate: { kind: 'percentile', percent: 95 } }),
     isP99Disturbed: report.isDisturbed({ metric, aggregate: P99 }),
   }
 }

@@ -2,11 +2,14 @@
 
 import type { ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
+import type { Sheet } from '@fourtwelve/report'
 import type { Setting, Unmet } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
 import { type Result } from '@fourtwelve/checker'
+import type { Origin, SampledRow, BaselineComparison } from '@fourtwelve/verdict'
+import type { BaselineFlags } from '../../inputs/baseline.ts'
 
-export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
+export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'>, BaselineFlags {
   readonly standbys?: readonly number[]
   readonly seed?: number
   readonly check?: true
@@ -14,6 +17,7 @@ export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'> {
   readonly mitigation?: readonly Mitigation[]
   readonly set?: readonly Setting[]
   readonly out: string
+  readonly report?: string
   readonly strict?: true
   readonly verbose?: true
   readonly json?: true
@@ -27,14 +31,21 @@ export interface BenchDeps {
   readonly onRows: (summarize: () => Outcome) => void
 }
 
+export interface RowSample extends Pick<SampledRow, 'sample'> {
+  readonly baseline: BaselineComparison | undefined
+}
+
 export interface Outcome {
-  /**
-   * The screen shows no findings. Its verdict says what a pass means. With `--markdown`, it has no colors, and its
-   * results are in Markdown.
-   */
+  /** The screen shows no findings. Its verdict says what a pass means. */
   readonly screen: Omit<Screen, 'warnings' | 'notes'>
+  /** Markdown and the page show these parts, which have the same meaning as those of the screen, but no colors. */
+  readonly shared: Pick<Sheet, 'tables'> & Pick<Screen, 'subject' | 'verdict'>
+  readonly chart: string | null
+  readonly origin: Origin
   readonly result: Result
   readonly rows: readonly JsonRow[]
+  /** JSON adds these fields to the rows of a file. They are no columns of the CSV. */
+  readonly samples?: readonly RowSample[]
   readonly whyInvalid: string | undefined
   /** Maps each mitigation that has no row to the reason. */
   readonly notApplicable: Readonly<Record<string, string>>

@@ -1,7 +1,14 @@
 /** Measures the jobs of a file on live clusters, one row at a time. */
 
-import { drawFileJobs, explainInvalidFile, listFileRows, summarizeFileJobs, type FileRow } from '@fourtwelve/benchmark'
+import {
+  drawFileJobs,
+  explainInvalidFile,
+  listFileRows,
+  listFileTables,
+  summarizeFileJobs,
+} from '@fourtwelve/benchmark'
 import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
+import { describeBaselinePass, formatChanges, hasChanges, tabulateChanges } from '@fourtwelve/report'
 import {
   assessRange,
   findUnmetByAny,
@@ -13,13 +20,16 @@ import {
 } from '@fourtwelve/scenario'
 import { count, countOutOf, formatVerdict, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
-import { describeNotApplied, warnOfUnmet, type LiveReport } from '@fourtwelve/verdict'
+import { describeNotApplied, warnOfUnmet, type Baseline, type LiveReport } from '@fourtwelve/verdict'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
+import { listBaselineFlags, readBaseline } from '../../inputs/baseline.ts'
 import { checkLiveTime } from '../../runners/live-run.ts'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
+import { findOrigin } from '../../terminal/origin.ts'
 import { textStyle } from '../../terminal/output.ts'
-import { labelLag, measureRow } from './measure-row.ts'
+import { compareRows, listChangeFindings } from './compare-rows.ts'
+import { labelLag, measureRow, type MeasuredRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { listSettings, planRows, type Plan } from './plan-rows.ts'
 import { listRowFindings, listRuns, listStepErrors } from './check-rows.ts'
@@ -39,10 +49,11 @@ export async function benchOwnJobs(
   const plan = planRows(file, flags, io)
   const { scenario } = plan
   checkLiveTime(scenario, 'shorten it, as with --set duration=1m')
-  const rows: FileRow[] = []
+  const baseline = readBaseline(flags, 'bench', io.readText)
+  const rows: MeasuredRow[] = []
   const findings = [...plan.findings]
   let unmet: readonly Unmet[] = []
-  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, findings, unmet }, rows, io)
+  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, findings, unmet, baseline }, rows, io)
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
   const time = WARM_UP_TIME + plan.rows.length * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
@@ -89,6 +100,7 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
     byClient && '--by-client',
     check && '--check',
     flags.strict && '--strict',
+    ...listBaselineFlags(flags),
   ]
     .filter(Boolean)
     .join(' ')
@@ -97,37 +109,51 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
 function summarizeRows(
   file: string,
   flags: BenchFlags,
-  plan: Plan & { readonly unmet: readonly Unmet[] },
-  rows: readonly FileRow[],
+  plan: Plan & { readonly unmet: readonly Unmet[]; readonly baseline: Baseline | null },
+  rows: readonly MeasuredRow[],
   io: Io,
 ): Outcome {
-  const { scenario, notApplicable, unmet } = plan
+  const { scenario, notApplicable, unmet, baseline } = plan
   const jobs = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
   const whyInvalid = explainInvalidFile(jobs)
-  const summarize = (style: TextStyle, isMarkdown = false): Screen => {
-    const screen = summarizeFileJobs(jobs, style, { isVerbose: flags.verbose === true, isMarkdown })
-    const runs = listRuns(rows).length
-    const passed = `${countOutOf(runs, runs, 'run')} met the file's thresholds.`
-    return { ...screen, ...(flags.check && { verdict: formatVerdict('pass', passed, style) }) }
+  const isVerbose = flags.verbose === true
+  const origin = findOrigin(scenario.seed, true)
+  const compared = baseline === null ? [] : compareRows(baseline, rows, origin)
+  const runs = listRuns(rows).length
+  const passed = [
+    ...(flags.check ? [`${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`] : []),
+    ...describeBaselinePass(compared.map(({ comparison }) => comparison)),
+  ].join(' ')
+  // Of several rows, the terminal shows the comparison only for those that may be worse.
+  const changed = compared.filter(({ comparison }) => isVerbose || rows.length === 1 || hasChanges(comparison))
+  const summarize = (style: TextStyle): Screen => {
+    const screen = summarizeFileJobs(jobs, style, isVerbose)
+    const results = [
+      ...screen.results,
+      ...changed.map(({ comparison, label }) => formatChanges(comparison, style, label)),
+    ]
+    return { ...screen, results, ...(passed !== '' && { verdict: formatVerdict('pass', passed, style) }) }
   }
   const plain = summarize(PLAIN)
   const findings = [
     ...plan.findings,
     ...listFindings('delayed-jobs', 'warning', plain.warnings ?? []),
     ...(flags.check === true ? listRowFindings(rows) : listPlainFindings(scenario, whyInvalid, unmet)),
+    ...listChangeFindings(compared),
   ]
   const result = decideResult([...new Map(findings.map((one) => [one.text, one])).values()], flags.strict)
   const command = formatCommand(file, flags, plan)
   const chart = join(flags.out, 'jobs.svg')
+  const svg = drawFileJobs(jobs)
   const files = {
     [join(flags.out, 'jobs.txt')]: `${command}\n\n${formatOutcome({ screen: plain, result }, PLAIN)}`,
-    [chart]: drawFileJobs(jobs),
+    [chart]: svg,
   }
   const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
   const input = formatInput(file, flags, flags.standbys?.at(-1)) + lag
-  const shown = flags.markdown === true ? summarize(PLAIN, true) : summarize(textStyle(io.stdout, io.env))
+  const shown = summarize(textStyle(io.stdout, io.env))
   const hints = rows.every(({ failed }) => failed > 0) ? [`to see why jobs fail: npx fourtwelve run ${input}`] : []
-  const subject = flags.markdown === true ? shown.subject : [...shown.subject, `The chart is in ${chart}.`]
+  const subject = [...shown.subject, `The chart is in ${chart}.`]
   return {
     screen: {
       ...shown,
@@ -135,8 +161,18 @@ function summarizeRows(
         ? { subject: [] }
         : { subject, hints: flags.check && result.verdict === 'pass' ? [] : hints }),
     },
+    shared: {
+      ...plain,
+      tables: [
+        ...listFileTables(jobs, isVerbose),
+        ...compared.flatMap(({ comparison, label }) => tabulateChanges(comparison, label)),
+      ],
+    },
+    chart: rows.length === 0 ? null : svg,
+    origin,
     result,
     rows: listFileRows(jobs),
+    samples: rows.map(({ sample }, at) => ({ sample, baseline: compared[at]?.comparison })),
     whyInvalid,
     notApplicable,
     unmet,

@@ -1,8 +1,8 @@
 /** Prints the rows of `bench` as text, Markdown, JSON or CSV. */
 
-import { chooseTables, formatRowsAsCsv, outlineFileRow, outlineFixedRows } from '@fourtwelve/benchmark'
-import { escapeMarkdown, formatCodeSpan, formatResult } from '@fourtwelve/report'
-import { formatScreen, PLAIN, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
+import { chooseTables, formatRowsAsCsv, outlineFileRows, outlineFixedRows } from '@fourtwelve/benchmark'
+import { createSheet, formatResult, sheetMarkdown, type Sheet } from '@fourtwelve/report'
+import { formatScreen, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
 import { decideResult, type Finding } from '@fourtwelve/checker'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
@@ -20,7 +20,7 @@ const INCOMPLETE: Finding = {
 }
 
 export const formatBenchCsv = (rows: Outcome['rows'], { file, flags }: BenchCall): string =>
-  formatRowsAsCsv(rows, file === undefined ? outlineFixedRows(chooseTables(flags.only)) : [outlineFileRow(flags)])
+  formatRowsAsCsv(rows, file === undefined ? outlineFixedRows(chooseTables(flags.only)) : outlineFileRows(flags))
 
 /** A pass keeps the verdict of the screen, which for a plain benchmark is the answer that it has measured. */
 function addResult({ screen, result }: Pick<Outcome, 'screen' | 'result'>, style: TextStyle): Screen {
@@ -46,7 +46,8 @@ export function printOutcome(
   const json = {
     workload: file ?? null,
     valid: whyInvalid === undefined,
-    rows,
+    ...outcome.origin,
+    rows: rows.map((row, at) => ({ ...row, ...outcome.samples?.[at] })),
     not_applicable: Object.keys(notApplicable),
     not_applicable_reasons: notApplicable,
     unmet_conditions: outcome.unmet ?? [],
@@ -59,26 +60,23 @@ export function printOutcome(
   }
   if (flags.json === true) io.stdout.write(`${JSON.stringify(json)}\n`)
   else if (flags.csv === true) io.stdout.write(formatBenchCsv(rows, call))
-  else io.stdout.write(formatMarkdown(addResult(outcome, PLAIN), flags.verbose ? `${command} --verbose` : command))
+  else io.stdout.write(sheetMarkdown(shareOutcome(outcome, flags)))
   const style = textStyle(io.stderr, io.env)
   const { verdict, ...shown } = addResult(outcome, style)
-  const hasVerdict = flags.check === true || result.verdict !== 'pass'
+  const hasVerdict = flags.check === true || flags.baseline !== undefined || result.verdict !== 'pass'
   io.stderr.write(
     formatScreen({ ...shown, subject: [], results: [], hints: [], verdict: hasVerdict ? verdict : [] }, style),
   )
 }
 
-const joinLines = (lines: Section): string => escapeMarkdown(lines.join(' ').replaceAll(/ +/g, ' '))
+const joinLines = (lines: Section): string => lines.join(' ').replaceAll(/ +/g, ' ')
 
-/** The verdict comes first, as in `compare`. */
-function formatMarkdown({ verdict, results, subject, warnings = [], notes = [] }: Screen, command: string): string {
-  const blocks = [
-    `**${joinLines(verdict)}**`,
-    ...results.flat().map((table) => table.trimEnd()),
-    joinLines(subject),
-    ...warnings.map((warning) => escapeMarkdown(`Warning: ${warning}`)),
-    ...notes.map((note) => escapeMarkdown(`Note: ${note}`)),
-    `Repeat it: ${formatCodeSpan(`npx ${command}`)}`,
-  ]
-  return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
-}
+export const shareOutcome = ({ shared, result, origin, command }: Outcome, { verbose }: BenchFlags): Sheet =>
+  createSheet({
+    result,
+    origin,
+    tables: shared.tables,
+    passed: joinLines(shared.verdict),
+    subject: joinLines(shared.subject),
+    command: `npx ${command}${verbose ? ' --verbose' : ''}`,
+  })

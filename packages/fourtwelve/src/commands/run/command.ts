@@ -7,6 +7,7 @@ import { openHistory } from '@fourtwelve/files/history'
 import { count, truncate, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import { basename, extname } from 'node:path'
+import { addBaselineOptions, readBaseline } from '../../inputs/baseline.ts'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { textStyle } from '../../terminal/output.ts'
@@ -16,6 +17,7 @@ import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
 import { STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import type { Io, TextSink } from '../../terminal/io.ts'
+import { startComparing } from './compare-files.ts'
 import { runFile, type RunFileResult } from './run-file.ts'
 import {
   checkRunOptions,
@@ -33,6 +35,7 @@ Examples:
   $ fourtwelve run "scenarios/01*.yaml"          a bundled scenario, from any directory
   $ fourtwelve run scenario.yaml --lag 5s --mitigation new-token-forwarding
   $ fourtwelve run *.yaml --junit report.xml
+  $ fourtwelve run scenario.yaml --baseline main.json --markdown
   $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
   $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
 
@@ -40,14 +43,14 @@ Examples:
 
 \`compare --help\` lists the names for --mitigation. The values of a client's \`mitigation\` in a file are in docs/reference/scenario-format.md#client-presets.
 
-Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 a threshold was missed, or jobs failed that the file does not allow for, 4 invalid input, \
+Exit codes: 0 pass, 1 a step failed or an invariant was violated, 2 inconclusive, 3 a threshold was missed, a figure is worse than the baseline, or jobs failed that the file does not allow for, 4 invalid input, \
 5 internal error, 6 not deterministic, 130 interrupted. With several files, it exits with the most severe code, in the order 5, 4, 6, 1, 3, 2, 0.
 `
 
 type RunFlags = Partial<RunOptions> & DialectFlag & { readonly standbys?: string }
 
 export function addRunCommand(program: Command, { io, finish }: CommandContext): void {
-  program
+  const command = program
     .command('run')
     .description(
       'Runs scenarios on a simulated cluster and checks the results. With several files, it prints what was checked in each, and the details of those that did not pass.',
@@ -77,7 +80,16 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     )
     .option('--steps', 'print only the steps of each file, with the status of each response, and what was checked')
     .option('--verbose', 'print all steps with the data that they read, and all figures, lags and invariants')
+  addBaselineOptions(command)
     .option('--json', 'print one line of JSON for each file')
+    .addOption(
+      new Option('--markdown', 'print Markdown, for a pull request or a CI summary').conflicts([
+        'json',
+        'steps',
+        'verbose',
+        'trace',
+      ]),
+    )
     .option('--report <file>', 'write a page that shows the run, and works offline')
     .option('--junit <file>', 'write JUnit XML')
     .option('--history <file>', 'write the history as NDJSON, or as MessagePack to *.msgpack')
@@ -100,6 +112,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     ;(await import('../../inputs/mutant-option.ts')).requireRequestedMutant(options.mutant)
   }
   const mitigate = await loadMitigation(options.mitigation)
+  const compare = startComparing(readBaseline(options, 'run', io.readText), files)
   const began = io.now()
   // The output files are opened first, so that an invalid path is reported before a long run.
   const history = options.history === undefined ? null : openHistory(options.history, io)
@@ -108,7 +121,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     throw new UserError('--report is for one scenario: run the others separately')
   const page = openReport(options.report, io)
   const results: RunFileResult[] = []
-  const isList = (files.length > 1 || options.steps === true) && options.verbose !== true
+  const isList = (files.length > 1 || options.steps === true) && options.verbose !== true && options.markdown !== true
   const readText = rememberFiles(io.readText)
   const label = labelsOf(files)
   for (const [at, file] of files.entries()) {
@@ -120,6 +133,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
         options,
         mitigate,
         history,
+        compare,
         page: page === null ? null : (data) => writeReport(page, () => data),
         label: isList ? label(file) : null,
       }),
@@ -130,7 +144,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   junit?.write(junitXml(suites, files))
   junit?.close()
   const codes = results.map(({ code }) => code)
-  if ((files.length > 1 || isList) && options.json !== true) {
+  if ((files.length > 1 || isList) && options.json !== true && options.markdown !== true) {
     const start = `${count(files.length, 'file')} in ${((io.now() - began) / 1000).toFixed(1)}s: `
     io.stdout.write(`\n${formatFilesVerdict(codes, start, textStyle(io.stdout, io.env))}`)
   }

@@ -8,6 +8,7 @@ import {
   compareCommand,
   runJsonLine,
   runLine,
+  runMarkdown,
   runText,
   startTranscript,
   type JunitSuite,
@@ -20,8 +21,11 @@ import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
+import { listBaselineFlags } from '../../inputs/baseline.ts'
 import type { Mitigate } from '../../inputs/load-mitigation.ts'
 import { loadRun } from '../../inputs/load-run.ts'
+import { findOrigin } from '../../terminal/origin.ts'
+import type { CompareFile } from './compare-files.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
@@ -30,7 +34,7 @@ import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { type Finding } from '@fourtwelve/checker'
-import { judgeRun } from '@fourtwelve/verdict'
+import { judgeRun, takeSample, type Origin } from '@fourtwelve/verdict'
 import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
 import { showUntilOutput, textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
@@ -51,6 +55,7 @@ export interface RunDeps {
   readonly options: RunOptions
   readonly mitigate: Mitigate
   readonly history: HistoryWriter | null
+  readonly compare: CompareFile
   /** Writes the page of --report. */
   readonly page: ((data: PageData) => void) | null
   /** Identifies the file in a list of several. Null: print the whole report. */
@@ -69,20 +74,22 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
   }
   const source = { file, options, readText, mitigate: deps.mitigate }
   const { seed } = loaded.scenario
-  const repro = writeRunCommand(source, { set: options.set, seed }, options.live)
+  const repro = [writeRunCommand(source, { set: options.set, seed }, options.live), ...listBaselineFlags(options)].join(
+    ' ',
+  )
+  const origin = findOrigin(seed, options.live === true)
   try {
     const scenario = deps.mitigate(loaded.scenario, findings)
     const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
       const once = await runOnce(scenario, warn, { ...deps, io: shown })
       const repeated = judgeRun(completeRun(once.report, source))
-      return {
-        ...once,
-        report: judgeRun(repeated, [...findings, ...checkLoggedReads(repeated, source)], options.strict),
-      }
+      const { baseline, findings: ofBaseline } = deps.compare(file, repeated, origin)
+      const more = [...findings, ...checkLoggedReads(repeated, source), ...ofBaseline]
+      return { ...once, report: judgeRun({ ...repeated, baseline }, more, options.strict) }
     })
     const { report } = first
     const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
-    print(first, { file, repro }, difference === null, deps)
+    print(first, { file, repro, origin }, difference === null, deps)
     if (difference !== null) {
       io.stderr.write(`${file} is not deterministic: ${difference}\n${repro} --twice\n`)
       return { code: EXIT.notDeterministic, suite: { kind: 'not-run', file, why: `not deterministic: ${difference}` } }
@@ -201,16 +208,18 @@ const isChanged = ({ set, mitigation, mutant }: RunOptions): boolean =>
 
 function print(
   { report, wrongJobs }: OneRun,
-  { file, repro }: { readonly file: string; readonly repro: string },
+  { file, repro, origin }: { readonly file: string; readonly repro: string; readonly origin: Origin },
   isRepeated: boolean,
   { io, options, label }: RunDeps,
 ): void {
   const { stdout, env } = io
   if (options.json === true) {
     printWarnings(report.result, io)
-    return stdout.write(`${runJsonLine(report, repro)}\n`)
+    const more = { file, ...origin, sample: takeSample(report), baseline: report.baseline }
+    return stdout.write(`${runJsonLine(report, repro, more)}\n`)
   }
   const { set, mitigation } = options
+  if (options.markdown === true) return stdout.write(runMarkdown(report, origin, repro, mitigation))
   const text = {
     style: textStyle(stdout, env),
     repro,

@@ -131,6 +131,7 @@ async function write(name: string, { script, style, simulator, connect }: Parts)
     `script-src ${hash(script.code)}`,
     `style-src ${hash(style)}`,
     'font-src data:',
+    'img-src data:',
     'worker-src blob:',
     `connect-src ${connect}`,
     "base-uri 'none'",

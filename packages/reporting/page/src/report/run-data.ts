@@ -2,6 +2,7 @@
 
 import { getStatedLag } from '@fourtwelve/comparison'
 import { isSuccessStatus } from '@fourtwelve/protocol'
+import type { FigureTable } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import type { ZoneKinds } from '../timeline/marks.ts'
 import type { Cause } from '../recording/problems.ts'
@@ -14,6 +15,10 @@ export interface RunData {
   readonly question: string | null
   readonly answer: string | null
   readonly seed: number
+  /** `origin` names the release and the seed, and for a live run the date and the machine. */
+  readonly origin?: string
+  /** The tables compare the run with a baseline. */
+  readonly tables?: readonly FigureTable[]
   /** The verdict is null for a run that was opened from a comparison, which checks no expectations. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'threshold-missed' | null
   readonly reason: string

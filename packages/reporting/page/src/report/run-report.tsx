@@ -9,6 +9,7 @@ import { Timeline } from '../timeline/timeline.tsx'
 import { HEAD_WIDTH } from '../timeline/shapes.tsx'
 import { TimeAxis } from '../timeline/time-axis.tsx'
 import { CommandBlock, CopyLink } from '../frame/copy.tsx'
+import { FigureTables } from '../frame/figure-tables.tsx'
 import { JobsGrid } from '../frame/jobs-grid.tsx'
 import { FATES } from '../frame/fates.ts'
 import { endsTooEarly, findBegin, fitLag, measureLag } from '../timeline/fit-window.ts'
@@ -35,12 +36,12 @@ interface RunReportProps {
 }
 
 export function RunReportView({ state }: RunReportProps): JSX.Element {
-  const { title, seed, verdict, reason } = state.data
+  const { title, seed, origin, verdict, reason } = state.data
   return (
     <>
       <Bar actions={<CopyLink />}>
         <span>{title}</span>
-        <span>seed {seed}</span>
+        <span>{origin ?? `seed ${seed}`}</span>
         {verdict === null ? null : <span class={VERDICTS[verdict]}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>}
       </Bar>
       <main>
@@ -51,7 +52,7 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
 }
 
 export function RunDetails({ state }: RunReportProps): JSX.Element {
-  const { question, answer, violation, command, remarks = [] } = state.data
+  const { question, answer, violation, command, remarks = [], tables = [] } = state.data
   const recording = state.recording.value
   const jobs = clientJobs(recording)
   const part = state.part.value
@@ -91,6 +92,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
         </p>
       )}
       <Picture state={state} job={part?.job} />
+      <FigureTables tables={state.isAsItRan.value ? tables : []} />
       <div class="columns">
         <section>
           <h2>{isJob ? `What this job ${hasNames ? `of ${part?.job.client} ` : ''}did` : 'What happened'}</h2>

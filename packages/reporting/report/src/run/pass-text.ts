@@ -3,6 +3,7 @@
 import { describeJobGroups, listWrongJobs, type ConditionResult } from '@fourtwelve/scenario'
 import { count, countOutOf, joinWords } from '@fourtwelve/text'
 import { describeRepeats, type RunReport } from '@fourtwelve/verdict'
+import { describeBaselinePass } from '../baseline-table.ts'
 
 const listConditions = ({ evaluation }: RunReport): readonly ConditionResult[] => [
   ...evaluation.thresholds,
@@ -20,7 +21,9 @@ export function describePass(report: RunReport): string {
     expectations === 0
       ? 'No invariant was violated.'
       : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
-  return [...describeJobs(report), met, ...describeRepeats(report)].join(' ')
+  return [...describeJobs(report), met, ...describeRepeats(report), ...describeBaselinePass([report.baseline])].join(
+    ' ',
+  )
 }
 
 /** Returns a sentence about the jobs, or nothing if the run has no jobs. */
@@ -41,5 +44,10 @@ export function describeChecks(report: RunReport): string {
     ...listConditions(report).map(({ text }) => text),
     count(invariants, 'invariant'),
   ]
-  return [...describeJobs(report), `Checked ${joinWords(checks)}.`, ...describeRepeats(report)].join(' ')
+  return [
+    ...describeJobs(report),
+    `Checked ${joinWords(checks)}.`,
+    ...describeRepeats(report),
+    ...describeBaselinePass([report.baseline]),
+  ].join(' ')
 }

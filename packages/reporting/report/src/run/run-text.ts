@@ -17,6 +17,7 @@ import {
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
+import { formatChanges, hasChanges } from '../baseline-table.ts'
 import { formatClientWaits } from './client-waits.ts'
 import { clientsTable } from './clients-table.ts'
 import { faultSummary } from './fault-summary.ts'
@@ -90,6 +91,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
     { rank: 5, format: (room: number) => fitSteps(run.steps, room, style) },
     { rank: 2, format: (room: number) => formatJob(report, options, Math.min(room, JOB_LINES_MAX), style) },
     { rank: 0, format: (room: number) => cutLines(formatViolations(report, style), room, style) },
+    { rank: 1, format: () => formatChanges(report.baseline, style) },
     {
       rank: 4,
       format: (room: number) => cutLines(answer, scenario.clients.length > 0 ? room : room - reserved, style),
@@ -120,6 +122,7 @@ function listAllResults(report: RunReport, options: RunTextOptions): readonly Se
       style.dim(runSummary(report)),
     ],
     formatJob(report, options, Infinity, style),
+    formatChanges(report.baseline, style),
     answer.length === 0 && hasOtherAnswer
       ? wrapText(`The file's answer, which this run does not confirm: ${scenario.answer}`, textWidth(style))
       : answer,
@@ -203,6 +206,7 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
     ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
     ...formatJob(report, options, JOB_LINES_MAX, inner),
+    ...(hasChanges(report.baseline) ? formatChanges(report.baseline, inner) : []),
     ...warnings.flatMap((warning) => formatWarning(warning, inner)),
     ...notes.flatMap((note) => formatNote(note, inner)),
     ...(isPass ? [] : [formatHint(`run it alone: ${findRepeatCommand(report) ?? repro}`, inner), ...verdict]),

@@ -1,10 +1,10 @@
 /** Formats the table `capacity`. */
 
+import type { FigureTable } from '@fourtwelve/report'
 import { count, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded, WIDTH } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { tabulateInMarkdown, type Layout } from './markdown.ts'
 import { CAPACITY_MITIGATIONS, listCaptions } from './mitigations.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
@@ -72,10 +72,18 @@ export function tabulateCapacity(table: CapacityTable, style: TextStyle): readon
   return [...textTable(columns, lines, { style }), ...wrapText(describeFullNodes(table), textWidth(style))]
 }
 
-export function formatCapacity(table: CapacityTable, width: Layout = WIDTH): string {
-  const intro =
+export function describeCapacity(table: CapacityTable): FigureTable {
+  const heading =
     `Capacity: the most jobs a second. ${describeJob(table)} ` +
     `p95 is the time of a job with ${count(Math.max(...listStandbys(table)), 'standby')}, at a low rate. ${MODEL_NOTE}`
-  if (width === 'markdown') return tabulateInMarkdown(intro, listCells(table), [describeFullNodes(table)])
-  return [...wrapText(intro, width), '', ...tabulateCapacity(table, { ...PLAIN, columns: width }), ''].join('\n')
+  const [titles = [], ...rows] = listCells(table)
+  return { heading, titles, rows, names: 1, notes: [describeFullNodes(table)] }
 }
+
+export const formatCapacity = (table: CapacityTable, width: number = WIDTH): string =>
+  [
+    ...wrapText(describeCapacity(table).heading, width),
+    '',
+    ...tabulateCapacity(table, { ...PLAIN, columns: width }),
+    '',
+  ].join('\n')

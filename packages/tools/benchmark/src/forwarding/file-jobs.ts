@@ -1,6 +1,7 @@
 /** Shows what `bench FILE` has measured, in the table and the chart of the fixed job. */
 
-import { escapeXml, formatJobRate, STATUSES } from '@fourtwelve/report'
+import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { escapeXml, formatJobRate, formatLatency, STATUSES, type FigureTable } from '@fourtwelve/report'
 import {
   count,
   formatMark,
@@ -17,17 +18,19 @@ import { type Result } from '@fourtwelve/checker'
 import { joinParts } from './chart.ts'
 import { formatShare } from './figures.ts'
 import { drawJobs, FILE_PANELS } from './jobs-chart.ts'
-import { tabulateInMarkdown } from './markdown.ts'
 import type { JobsRow } from './result.ts'
 import { MEASURED_COLUMNS, tabulateJobs, type Columns } from './retry-or-forward.ts'
 import type { ChartPart } from './svg.ts'
-import { markHeading, warnOfTail } from './validity.ts'
+import { formatJobTime } from './tables.ts'
+import { formatP99, markHeading, warnOfTail } from './validity.ts'
 
 export interface FileRow extends JobsRow {
   /** `client` is null if the row has the jobs of all clients. */
   readonly client: string | null
   readonly standbys: number
   readonly stale: number
+  readonly p95Ms: number | null
+  readonly isP95Disturbed: boolean
   readonly lag: string
   /** `lagLabel` describes the lag for people. Unlike `lag`, it gives the lowest and highest value of a trace. */
   readonly lagLabel: string
@@ -38,7 +41,7 @@ export interface FileRow extends JobsRow {
   readonly rate: number | null
   /** The active node has handled this many requests a second, over the same time as in `rate`. */
   readonly activeRate: number | null
-  /** The requests of a job have written this many log entries on average. */
+  /** A job has caused this many log entries on average. */
   readonly walEntries: number
   /** `check` is the result of the row's run with `--check`. */
   readonly check: Result | undefined
@@ -51,12 +54,6 @@ export interface FileJobs {
   /** A node that is behind returns this status, which depends on the dialect. */
   readonly behindStatus: number
   readonly rows: readonly FileRow[]
-}
-
-interface FileLayout {
-  readonly isVerbose?: boolean
-  /** With `isMarkdown`, each result is a table in Markdown. */
-  readonly isMarkdown?: boolean
 }
 
 const NAME_LENGTH_MAX = 60
@@ -90,33 +87,49 @@ function describeSetup(rows: Group): string {
   return `${count(standbys, 'standby')}, ${jobs} a row${rates.length === 0 ? '' : `, at ${formatSpan(rates, formatJobRate)}`}`
 }
 
-export function summarizeFileJobs(
-  result: FileJobs,
-  style: TextStyle,
-  { isVerbose = false, isMarkdown = false }: FileLayout = {},
-): Screen {
+/** The cells are short, so that the name of every default row fits into 80 columns. */
+const formatTime = (ms: number | null): string =>
+  ms === null ? 'never' : ms < 999.5 ? `${formatJobTime(ms)}ms` : formatLatency(ms * MICROS_PER_MS)
+
+const chooseColumns = ({ behindStatus }: FileJobs, isVerbose: boolean): Columns<FileRow> => ({
+  p50: ({ p50Ms }) => formatTime(p50Ms),
+  p95: ({ p95Ms, isP95Disturbed }) => (isP95Disturbed && p95Ms !== null ? 'invalid' : formatTime(p95Ms)),
+  p99: (row) => formatP99(row, formatTime),
+  fail: MEASURED_COLUMNS.failed,
+  stale: ({ stale }) => formatShare(stale),
+  [`${behindStatus}s`]: MEASURED_COLUMNS['412s/job'],
+  fwd: MEASURED_COLUMNS.forwarded,
+  'active/s': ({ activeRate }) => (activeRate === null ? '' : formatJobRate(activeRate).replace('/s', '')),
+  ...(isVerbose && { WAL: ({ walEntries }) => walEntries.toFixed(2) }),
+})
+
+function describeGroup(own: Group): Pick<FigureTable, 'heading' | 'notes'> {
+  const [{ client, lagLabel }] = own
+  const subject = client === null ? 'Measured' : `Client ${client}`
+  const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
+  return {
+    heading: markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid),
+    notes: invalid.length > 0 && invalid.length < own.length ? [`Not valid: ${invalid.join(', ')}`] : [],
+  }
+}
+
+export function listFileTables(result: FileJobs, isVerbose: boolean): readonly FigureTable[] {
+  const columns = chooseColumns(result, isVerbose)
+  return groupRows(result.rows, ['standbys', 'lag', 'client']).map((own) => ({
+    ...describeGroup(own),
+    titles: ['mitigation', ...Object.keys(columns)],
+    rows: own.map((row) => [markName(row), ...Object.values(columns).map((format) => format(row))]),
+    names: 1,
+  }))
+}
+
+export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose: boolean = false): Screen {
   const { name, behindStatus, rows } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  // The titles are short, so that the name of every default row fits into 80 columns.
-  const columns: Columns<FileRow> = {
-    p50: MEASURED_COLUMNS.p50,
-    p99: MEASURED_COLUMNS.p99,
-    fail: MEASURED_COLUMNS.failed,
-    stale: ({ stale }) => formatShare(stale),
-    [`${behindStatus}s`]: MEASURED_COLUMNS['412s/job'],
-    fwd: MEASURED_COLUMNS.forwarded,
-    'active/s': ({ activeRate }) => (activeRate === null ? '' : formatJobRate(activeRate).replace('/s', '')),
-    ...(isVerbose && { WAL: ({ walEntries }) => walEntries.toFixed(2) }),
-  }
   const tabulate = (own: Group): Section => {
-    const [{ client, lagLabel }] = own
-    const subject = client === null ? 'Measured' : `Client ${client}`
-    const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
-    const heading = markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid)
-    const notes = invalid.length > 0 && invalid.length < own.length ? [`Not valid: ${invalid.join(', ')}`] : []
-    if (!isMarkdown) return [...wrap(heading), ...tabulateJobs(own, columns, style, markName), ...notes.flatMap(wrap)]
-    const cells = own.map((row) => [markName(row), ...Object.values(columns).map((format) => format(row))])
-    return [tabulateInMarkdown(heading, [['mitigation', ...Object.keys(columns)], ...cells], notes)]
+    const { heading, notes } = describeGroup(own)
+    const table = tabulateJobs(own, chooseColumns(result, isVerbose), style, markName)
+    return [...wrap(heading), ...table, ...notes.flatMap(wrap)]
   }
   const warnings = warnOfTail(rows)
   const whyInvalid = explainInvalidFile(result)

@@ -30,6 +30,7 @@ const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
   jobs: row.jobs,
   jobs_per_second: row.rate,
   ...describeJobs(row, row.whyInvalid === undefined),
+  job_time_ms: { p50: row.p50Ms, ...(row.p95Ms !== undefined && { p95: row.p95Ms }), p99: row.p99Ms },
   stale_share: row.stale,
   duration_ms: row.durationMs,
   active_requests_per_second: row.activeRate,
@@ -40,13 +41,22 @@ const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
     verdict_reason: explainVerdict(row.check),
   }),
   wal_entries_per_job: row.walEntries,
+  p95_valid: row.whyInvalid === undefined && !row.isP95Disturbed,
 })
 
 export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] => rows.map(describeFileRow)
 
-/** Returns a row without figures, which has the fields that a file's rows get with these flags. */
-export const outlineFileRow = ({ byClient, check }: { readonly byClient?: true; readonly check?: true }): JsonRow =>
-  describeFileRow({ client: byClient ? '' : null, check: check && { verdict: 'inconclusive', findings: [] } })
+/** Returns rows without figures, which have the fields that a file's rows get with these flags, in the order of CSV. */
+export const outlineFileRows = ({
+  byClient,
+  check,
+}: {
+  readonly byClient?: true
+  readonly check?: true
+}): readonly JsonRow[] => [
+  describeFileRow({ client: byClient ? '' : null, check: check && { verdict: 'inconclusive', findings: [] } }),
+  { job_time_ms: { p95: null } },
+]
 
 const describeLag = (ms: number): JsonRow => ({ lag: formatDuration(milliseconds(ms)), lag_ms: ms })
 

@@ -40,7 +40,11 @@ export const tabulateJobs = <Row extends JobsRow>(
   textTable(
     [
       { title: 'mitigation', align: 'left' },
-      ...Object.keys(columns).map((title): Column => ({ title, align: 'right' })),
+      ...Object.keys(columns).map((title): Column => ({
+        title,
+        align: 'right',
+        ...(title === 'p95' && { importance: 1 }),
+      })),
     ],
     rows.map((row) => ({
       cells: [formatName(row), ...Object.values(columns).map((format) => format(row))].map((text) => ({

@@ -25,8 +25,6 @@ interface SummaryOptions {
   /** `bench` ends its output with the results for this lag, so it must be one of the measured lags. */
   readonly lagMs: number
   readonly isVerbose: boolean
-  /** With `isMarkdown`, the results are all tables in Markdown. */
-  readonly isMarkdown?: boolean
 }
 
 /**
@@ -35,7 +33,7 @@ interface SummaryOptions {
  */
 export function summarizeForwarding(
   result: Forwarding,
-  { lagMs, isVerbose, isMarkdown = false }: SummaryOptions,
+  { lagMs, isVerbose }: SummaryOptions,
   style: TextStyle,
 ): Screen {
   const { firstRead, capacity, oneRequest = [], tokenTypes = [] } = result
@@ -59,12 +57,10 @@ export function summarizeForwarding(
         ? "Live clusters of fourtwelve on this machine; these are not Vault's figures."
         : 'No live cluster was measured.',
     ),
-    results: isMarkdown
-      ? [[formatTables(result, 'markdown')]]
-      : [...tables, firstRead ? tabulateRetryOrForward(firstRead, lagMs, style) : []],
+    results: [...tables, firstRead ? tabulateRetryOrForward(firstRead, lagMs, style) : []],
     warnings: [
       ...(lacksCpu ? ['CPU times are left out: this system cannot measure those of a thread.'] : []),
-      ...warnOfTail(firstRead?.rows.filter((row) => row.lagMs === lagMs && !isMarkdown) ?? []),
+      ...warnOfTail(firstRead?.rows.filter((row) => row.lagMs === lagMs) ?? []),
     ],
     verdict: whyInvalid === undefined ? answer : formatVerdict('unknown', whyInvalid, style),
   }

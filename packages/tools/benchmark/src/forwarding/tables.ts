@@ -1,14 +1,14 @@
 /** Formats the tables of the forwarding benchmark as text, for the terminal and for the manual. */
 
+import type { FigureTable } from '@fourtwelve/report'
 import { count, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable, type Cell } from '@fourtwelve/text/table'
 import { CONNECTIONS } from '../measuring/load.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
-import { formatCapacity } from './capacity-text.ts'
+import { describeCapacity, formatCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
 import { DISTANT_CLIENT_MS } from './first-read.ts'
 import { explainGap } from './gaps.ts'
-import { tabulateInMarkdown, type Layout } from './markdown.ts'
 import { listCaptions, nameMitigation } from './mitigations.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
@@ -31,11 +31,12 @@ export const formatWholeMicros = (micros: number | null): string =>
   formatCpu(micros, (known) => formatMicros(Math.round(known)))
 
 interface Table<Item> {
+  readonly items: readonly Item[]
   readonly intro: string
   /** Maps the title of each column to the function that formats its cells. The first column has the name of the row. */
   readonly columns: Readonly<Record<string, (item: Item) => string>>
   readonly groupOf: (item: Item) => string
-  /** The first two columns of the Markdown table have these titles, such as `lag` and `mitigation`. */
+  /** The first two columns of a shared table have these titles, such as `lag` and `mitigation`. */
   readonly nameTitles: readonly [string, string]
   readonly below?: (item: Item) => readonly Cell[]
   /** The reasons why the figures are not valid. If there is one, the heading begins with NOT VALID. */
@@ -43,18 +44,25 @@ interface Table<Item> {
   readonly notes?: readonly string[]
 }
 
-function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: Layout): string {
-  const { intro, columns, groupOf, below = () => [], whyInvalid, notes = [] } = table
+const toFigureTable = <Item>({
+  items,
+  intro,
+  columns,
+  groupOf,
+  nameTitles,
+  whyInvalid,
+  notes = [],
+}: Table<Item>): FigureTable => ({
+  heading: markHeading(intro, whyInvalid),
+  titles: [...nameTitles, ...Object.keys(columns).slice(1)],
+  rows: items.map((item) => [groupOf(item), ...Object.values(columns).map((cell) => cell(item))]),
+  names: nameTitles.length,
+  notes: [...whyInvalid, ...notes],
+})
+
+function formatTable<Item>(table: Table<Item>, width: number): string {
+  const { items, intro, columns, groupOf, below = () => [], whyInvalid, notes = [] } = table
   const heading = markHeading(intro, whyInvalid)
-  if (width === 'markdown') {
-    const rows = items.map((item) => [groupOf(item), ...Object.values(columns).map((cell) => cell(item))])
-    return tabulateInMarkdown(
-      heading,
-      [[...table.nameTitles, ...Object.keys(columns).slice(1)], ...rows],
-      [...whyInvalid, ...notes],
-      2,
-    )
-  }
   const [titles, ...lines] = textTable(
     Object.keys(columns).map((title, at) => ({ title, align: at === 0 ? 'left' : 'right' })),
     items.map((item) => ({
@@ -73,7 +81,7 @@ function formatTable<Item>(items: readonly Item[], table: Table<Item>, width: La
   return `${[paragraph(heading), [titles, ...groups].join('\n'), ...[...whyInvalid, ...notes].map(paragraph)].join('\n\n')}\n`
 }
 
-function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: Layout = WIDTH): string {
+function describeFirstRead({ standbys, rate, jobs, rows }: FirstRead): Table<FirstReadRow> {
   const causes = [...new Set(rows.flatMap((row) => explainGap(row)))]
   const markOf = (cause: string): string => 'ab'.charAt(causes.indexOf(cause))
   const listMarks = (row: FirstReadRow): string => explainGap(row).map(markOf).join('')
@@ -81,7 +89,8 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: Layou
   // Pads every cell of the column to leave room for the letters of the notes, so that the digits stay aligned.
   const appendMarks = (text: string, marks: string): string =>
     marksWidth === 0 ? text : `${text} ${marks.padEnd(marksWidth)}`
-  const table: Table<FirstReadRow> = {
+  return {
+    items: rows,
     intro:
       'The first read with a new token, on a live cluster of fourtwelve. A job creates a token and reads with it. ' +
       `Each row has ${count(jobs, 'job')}, at ${rounded(rate)} a second, with ${count(standbys, 'standby')}. ` +
@@ -104,46 +113,49 @@ function formatFirstRead({ standbys, rate, jobs, rows }: FirstRead, width: Layou
     whyInvalid: warnOfInvalid(rows),
     notes: [...warnOfTail(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
   }
-  return formatTable(rows, table, width)
 }
 
-export function formatOneRequest(rows: readonly RequestRow[], width: Layout = WIDTH): string {
-  const table: Table<RequestRow> = {
-    intro:
-      'One request: lookup-self on a cluster of three nodes. The times were measured with one connection. ' +
-      `The rate and the active node's CPU time for each request were measured with ${CONNECTIONS} connections.`,
-    columns: {
-      '': ({ way }) => way,
-      p50: ({ p50Ms }) => formatMs(p50Ms),
-      p99: ({ p99Ms }) => formatMs(p99Ms),
-      rate: ({ perSecond }) => `${rounded(perSecond)}/s`,
-      'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
-    },
-    nameTitles: ['server', 'request'],
-    groupOf: ({ server }) => server,
-    whyInvalid: warnOfInvalid(rows),
-  }
+const describeOneRequest = (rows: readonly RequestRow[]): Table<RequestRow> => ({
+  items: rows,
+  intro:
+    'One request: lookup-self on a cluster of three nodes. The times were measured with one connection. ' +
+    `The rate and the active node's CPU time for each request were measured with ${CONNECTIONS} connections.`,
+  columns: {
+    '': ({ way }) => way,
+    p50: ({ p50Ms }) => formatMs(p50Ms),
+    p99: ({ p99Ms }) => formatMs(p99Ms),
+    rate: ({ perSecond }) => `${rounded(perSecond)}/s`,
+    'active CPU': ({ activeCpuMicros }) => formatWholeMicros(activeCpuMicros),
+  },
+  nameTitles: ['server', 'request'],
+  groupOf: ({ server }) => server,
+  whyInvalid: warnOfInvalid(rows),
+})
+
+export function formatOneRequest(rows: readonly RequestRow[], width: number = WIDTH): string {
+  const text = formatTable(describeOneRequest(rows), width)
   const findForwarded = (name: string): RequestRow | undefined =>
     rows.find(({ server, way }) => server.startsWith(name) && way === 'forwarded')
   const [own, vault] = [findForwarded(OWN_NAME), findForwarded('Vault')]
-  if (own === undefined || vault === undefined || width === 'markdown') return formatTable(rows, table, width)
+  if (own === undefined || vault === undefined) return text
   const [value, rival] = [Number(own.p50Ms?.toFixed(2)), Number(vault.p50Ms?.toFixed(2))]
   const ratios: readonly Row[] = [
     { name: 'p50', unit: 'ms', value, rival, target: { ratioAtMost: 0.4 } },
     { name: 'rate', unit: 'requests/s', value: own.perSecond, rival: vault.perSecond, target: { ratioAtLeast: 3.5 } },
   ]
   const title = `A forwarded request. Rival: ${vault.server}.`
-  return `${formatTable(rows, table, width)}\n${tableText([{ title, rows: ratios }], width)}`
+  return `${text}\n${tableText([{ title, rows: ratios }], width)}`
 }
 
-export function formatTokenTypes(rows: readonly TokenRow[], width: Layout = WIDTH): string {
+function describeTokenTypes(rows: readonly TokenRow[]): Table<TokenRow> {
   const footnotes = rows.every(({ busiestCpuMicros }) => busiestCpuMicros === null)
     ? []
     : [
         '* At this rate, the busiest node would use a whole core. It is calculated from the CPU time. ' +
           'The measured rate is limited by this machine, whose cores all nodes and the load generator share.',
       ]
-  const table: Table<TokenRow> = {
+  return {
+    items: rows,
     intro:
       'Service against batch tokens: every node gets an equal share of the requests. ' +
       'Log entries, bytes on disk, and the CPU time of the active and the busiest node are for each token.',
@@ -162,15 +174,29 @@ export function formatTokenTypes(rows: readonly TokenRow[], width: Layout = WIDT
     whyInvalid: warnOfInvalid(rows),
     notes: footnotes,
   }
-  return formatTable(rows, table, width)
 }
+
+export const formatTokenTypes = (rows: readonly TokenRow[], width: number = WIDTH): string =>
+  formatTable(describeTokenTypes(rows), width)
+
+export const listFixedTables = ({
+  firstRead,
+  oneRequest,
+  tokenTypes,
+  capacity,
+}: Forwarding): readonly FigureTable[] => [
+  ...(firstRead ? [toFigureTable(describeFirstRead(firstRead))] : []),
+  ...(oneRequest ? [toFigureTable(describeOneRequest(oneRequest))] : []),
+  ...(tokenTypes ? [toFigureTable(describeTokenTypes(tokenTypes))] : []),
+  ...(capacity ? [describeCapacity(capacity)] : []),
+]
 
 export const formatTables = (
   { firstRead, oneRequest, tokenTypes, capacity }: Forwarding,
-  width: Layout = WIDTH,
+  width: number = WIDTH,
 ): string =>
   [
-    ...(firstRead ? [formatFirstRead(firstRead, width)] : []),
+    ...(firstRead ? [formatTable(describeFirstRead(firstRead), width)] : []),
     ...(oneRequest ? [formatOneRequest(oneRequest, width)] : []),
     ...(tokenTypes ? [formatTokenTypes(tokenTypes, width)] : []),
     ...(capacity ? [formatCapacity(capacity, width)] : []),

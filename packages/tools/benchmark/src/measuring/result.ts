@@ -23,8 +23,11 @@ const machine = (): Machine => ({
   load: loadavg()[0] ?? 0,
 })
 
+export const describeMeasurement = (): { readonly date: string; readonly machine: Machine } => ({
+  date: new Date().toISOString().slice(0, 10),
+  machine: machine(),
+})
+
 /** Formats a benchmark's result as JSON, and adds the version of fourtwelve, the date and the machine. */
-export function formatResult(result: object, version: string): string {
-  const date = new Date().toISOString().slice(0, 10)
-  return `${JSON.stringify({ version, date, machine: machine(), ...result }, null, 2)}\n`
-}
+export const formatResult = (result: object, version: string): string =>
+  `${JSON.stringify({ version, ...describeMeasurement(), ...result }, null, 2)}\n`

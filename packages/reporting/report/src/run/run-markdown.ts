@@ -1,0 +1,53 @@
+/** Formats the output of `run --markdown`. */
+
+import type { ConditionResult, CountName } from '@fourtwelve/scenario'
+import { formatNumber } from '@fourtwelve/text'
+import { formatCondition, type Origin, type RunReport } from '@fourtwelve/verdict'
+import { tabulateChanges } from '../baseline-table.ts'
+import { createSheet, sheetMarkdown, type FigureTable } from '../sheet.ts'
+import { formatLatency } from './clients-table.ts'
+import { describePass } from './pass-text.ts'
+import { describeRun } from './run-summary.ts'
+
+function tabulateClients({ scenario, run: { measurements } }: RunReport): FigureTable {
+  const rows = scenario.clients.map(({ name: client, mitigation }) => {
+    const read = (name: CountName): number => measurements.value({ name, client }, { kind: 'count' })
+    const counts = [read('jobs'), read('failed_jobs'), read('old_value_jobs') + read('missed_hand_over_jobs')]
+    const times = [50, 95, 99].map((percent) =>
+      formatLatency(measurements.value({ name: 'job_time', client }, { kind: 'percentile', percent })),
+    )
+    return [client, mitigation, ...counts.map((one) => formatNumber(one)), ...times]
+  })
+  const titles = ['client', 'preset', 'jobs', 'failed', 'stale', 'p50', 'p95', 'p99']
+  return { heading: 'The jobs and their times', titles, rows, names: 2, notes: [] }
+}
+
+function tabulateSteps({ run }: RunReport): FigureTable {
+  const rows = run.steps.flatMap(({ step, action, verdict, failures }) =>
+    verdict === 'fail' ? [[String(step), action, failures.join(' ')]] : [],
+  )
+  return { heading: 'The steps that failed', titles: ['step', 'action', 'failure'], rows, names: 3, notes: [] }
+}
+
+function tabulateConditions({ scenario, evaluation }: RunReport): FigureTable {
+  const listCells = (one: ConditionResult): readonly string[] => [
+    one.text,
+    formatCondition(scenario, one),
+    one.unchecked === undefined ? (one.holds ? 'met' : 'missed') : 'not checked',
+  ]
+  const rows = [...evaluation.thresholds, ...evaluation.mustHappen].map(listCells)
+  return { heading: 'What the file expects', titles: ['condition', 'value', 'result'], rows, names: 1, notes: [] }
+}
+
+export function runMarkdown(report: RunReport, origin: Origin, command: string, mitigation?: string): string {
+  const { scenario, result, baseline } = report
+  const tables = [
+    ...tabulateChanges(baseline),
+    tabulateClients(report),
+    tabulateSteps(report),
+    tabulateConditions(report),
+  ]
+  const passed = `PASS ${describePass(report)}`
+  const subject = `${scenario.name}: ${describeRun(report, mitigation)}.`
+  return sheetMarkdown(createSheet({ result, passed, subject, origin, tables, command }))
+}
