@@ -21,6 +21,8 @@ export interface SampledRow {
   readonly keys: readonly (string | number | null)[]
   readonly origin: Origin
   readonly sample: Sample
+  /** A row of `bench` also has the sample of its simulation, which no machine disturbs. */
+  readonly simulated_sample?: Sample | null | undefined
 }
 
 export interface Baseline {
@@ -44,7 +46,7 @@ export const describeMachine = ({ machine }: Origin): string =>
  */
 export function compareWithBaseline(
   { path, rows, tolerance }: Baseline,
-  { keys, origin, sample }: SampledRow,
+  { keys, origin, sample, simulated_sample: simulated }: SampledRow,
   isVaried: (key: number) => boolean,
 ): BaselineComparison {
   if (rows === null) return { why_not: `${path} has no samples, because an older release saved it. Save it again.` }
@@ -60,7 +62,15 @@ export function compareWithBaseline(
   if (sample.jobs === 0 || saved.sample.jobs === 0) return { why_not: 'Both results need `clients` that run jobs.' }
   if (!saved.sample.valid) return { why_not: `The figures in ${path} are not valid. Save it again.` }
   if (!sample.valid) return { why_not: 'The new figures are not valid.' }
-  return { origin: saved.origin, tolerance, changes: compareSamples(saved.sample, sample, tolerance) }
+  const inSimulation =
+    saved.simulated_sample?.valid && simulated?.valid
+      ? compareSamples(saved.simulated_sample, simulated, tolerance)
+      : []
+  // Noise does not explain a change that the simulations show too.
+  const changes = compareSamples(saved.sample, sample, tolerance).map((change, at): FigureChange =>
+    change.outcome === 'undecided' && inSimulation[at]?.outcome === 'worse' ? { ...change, outcome: 'worse' } : change,
+  )
+  return { origin: saved.origin, tolerance, changes }
 }
 
 export const isCompared = (comparison: BaselineComparison): boolean => 'changes' in comparison
@@ -83,8 +93,7 @@ export function listBaselineFindings(comparison: BaselineComparison, hasOthers: 
   )
   const undecided = changes.flatMap(({ figure, outcome }) => (outcome === 'undecided' ? FIGURES[figure] : []))
   const failure = `Worse than the baseline by over ${formatPercent(tolerance)}: ${joinWords(worse)}.`
-  const remedy = comparison.origin.machine === undefined ? 'a longer run with the same seed' : '`run`'
-  const doubt = `Undecided, because chance or noise may be the cause: ${joinWords(undecided)}. To decide, use ${remedy}.`
+  const doubt = `Undecided, because chance or noise may be the cause: ${joinWords(undecided)}. More jobs with the same seed may decide.`
   return [
     ...listFindings('worse-than-baseline', 'threshold-missed', worse.length === 0 ? null : failure),
     ...listFindings('undecided-change', 'note', undecided.length === 0 ? null : doubt),

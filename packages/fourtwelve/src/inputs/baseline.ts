@@ -70,7 +70,14 @@ function createReader(command: 'run' | 'bench'): z.ZodType<readonly SampledRow[]
           origin
             .extend({
               rows: z.array(
-                z.object({ mitigation: text, client: text.optional(), lag: text, standbys: amount, sample }),
+                z.object({
+                  mitigation: text,
+                  client: text.optional(),
+                  lag: text,
+                  standbys: amount,
+                  sample,
+                  simulated_sample: sample.nullable(),
+                }),
               ),
             })
             .transform((one) =>
@@ -78,6 +85,7 @@ function createReader(command: 'run' | 'bench'): z.ZodType<readonly SampledRow[]
                 keys: [row.mitigation, row.client ?? null, row.lag, row.standbys],
                 origin: origin.parse(one),
                 sample: row.sample,
+                simulated_sample: row.simulated_sample,
               })),
             ),
           { workload: text, not_applicable: z.array(text) },

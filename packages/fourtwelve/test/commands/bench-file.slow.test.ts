@@ -2,10 +2,12 @@
 
 import { UserError } from '@fourtwelve/text'
 import { main } from 'fourtwelve/commands'
+import { cpus } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { memoryIo } from '../memory-io.ts'
-import { runOn } from './run/files.ts'
+import { VERSION } from '../../dist/terminal/version.js'
+import { command, memoryIo } from '../memory-io.ts'
+import { runJson, runOn } from './run/files.ts'
 
 const TOKENS = `name: a <b> & c
 lag: { default: 0s, links: { n0->n1: 0s } }
@@ -63,14 +65,14 @@ test('the flags replace the values of the file, also those of its links, and eac
 
 test('the table and the chart show stale jobs, and a default row that does not apply is named', async () => {
   const { out, files } = await runOn(STALE, 'bench', '--out', 'o')
-  expect(out).toMatch(/^mitigation +p50 +p99 +fail +stale +412s +fwd +active\/s$/m)
+  expect(out).toMatch(/^mitigation +p50 +p95 +p99 +fail +stale +412s +fwd +active\/s$/m)
   expect(out).toMatch(/^none .* 0% +100% +0\.00 +0% +[\d.]+$/m)
-  expect(out).toContain('warning: batch does not apply: ')
+  expect(out).toContain('note: batch does not apply: ')
   expect(files.get(join('o', 'jobs.svg'))).toMatch(/The jobs of a &lt;b&gt; &amp; c[^]*100% stale/)
 })
 
 test('beside CSV, standard error names what is left out or not valid', async () => {
-  const flags = ['--mitigation', 'none,batch', '--rate', '10000', '--set', 'duration=1ms', '--jobs', '3', '--strict']
+  const flags = ['--mitigation', 'none,batch', '--rate', '10000', '--set', 'duration=1ms']
   const { code, out, err } = await runOn(
     STALE.replace('put: secret/data/a', 'put: sys/mounts/pki').replace('data: { v: new }', 'type: pki'),
     'bench',
@@ -81,13 +83,13 @@ test('beside CSV, standard error names what is left out or not valid', async () 
     2,
     expect.stringMatching(/^table,mitigation,.*\r\njobs,none,1m,60000,1,10,.*,false,false,.*\r\n$/),
   ])
-  expect(err).toMatch(/--jobs has no effect[^]*batch does not apply[^]*needs pki/)
+  expect(err).toMatch(/UNKNOWN +batch does not apply[^]*needs pki/)
 })
 
 test('each size and client has its own rows, and the clients of a run share its check', async () => {
   const flags = '--seed 7 --standbys 1,2 --lags 60000ms --mitigation none --by-client --check'
   const { code, out, files } = await runOn(GATED, 'bench', ...flags.split(' '), '--json', '--out', 'o')
-  const { rows, command, complete } = JSON.parse(out)
+  const { rows, command: printed, complete } = JSON.parse(out)
   expect(
     rows.map((row) => [row.standbys, row.client, row.jobs, row.failed_share, countActivePerJob(row), row.passed]),
   ).toEqual(
@@ -96,28 +98,28 @@ test('each size and client has its own rows, and the clients of a run share its 
       [standbys, 'reader', 2, 0, 0, false],
     ]),
   )
-  expect([code, complete, command]).toEqual([
-    rows.some(({ valid }) => valid) ? 3 : 2,
-    true,
-    `fourtwelve bench a.yaml ${flags}`,
-  ])
-  expect(files.get(join('o', 'jobs.txt')).match(/Client \w+ at|none at 1m with \d/g)).toHaveLength(6)
+  expect([code, complete, printed]).toEqual([3, true, `fourtwelve bench a.yaml ${flags}`])
+  expect(
+    files.get(join('o', 'jobs.txt')).match(/Client \w+ at|(?<!warning: )none at 1m with \d standbys?: \d/g),
+  ).toHaveLength(6)
 })
 
 test('--check gives 2 for a named mitigation that does not apply', async () => {
   const text = `${STALE}expect: { thresholds: { failed_jobs: [count==0] } }`
   const { code, out } = await runOn(text, 'bench', '--mitigation', 'batch', '--check')
-  expect([code, out]).toEqual([2, expect.stringContaining('? batch does not apply\nUNKNOWN')])
+  expect([code, out]).toEqual([2, expect.stringMatching(/^UNKNOWN +batch does not apply/m)])
 })
 
-test('the rows and the hint on --check are printed although --out is full', async () => {
+test('the rows and the note on --check are printed although --out is full', async () => {
   const io = memoryIo({ files: { 'a.yaml': GATED } })
   const createFile = () => {
     throw new UserError('the disk is full')
   }
   expect(await main('bench a.yaml --mitigation none --csv'.split(' '), { ...io, createFile })).toBe(4)
-  expect(io.out()).toMatch(/,duration_ms,active_requests_per_second,wal_entries_per_job\r\njobs,none,/)
-  expect(io.err()).toMatch(/add --check\n.*the disk is full/)
+  expect(io.out()).toMatch(
+    /,duration_ms,active_requests_per_second,wal_entries_per_job,p95_valid,job_time_p95_ms\r\njobs,none,/,
+  )
+  expect(io.err()).toMatch(/Only --check applies[^]*the disk is full/)
 })
 
 test('an error in the second row keeps the first, and the check does not pass', async () => {
@@ -139,7 +141,7 @@ test.each([
   [`${STALE}runtime: simulation`, [], 'runtime: simulation'],
   [STALE, ['--mitigation', 'batch'], 'batch does not apply'],
   [STALE, ['--mitigation', 'go,bach'], 'bach'],
-  [STALE, ['--check'], 'has no thresholds'],
+  [STALE, ['--jobs', '3'], '--jobs is only for bench without a file'],
   [STALE.replace('{ rate: 4/s }', 'once'), ['--rate', '5'], '--rate 5: no client has'],
   [STALE, ['--only', 'go', '--mitigation', 'batch'], 'To choose rows, use --mitigation'],
   [STALE, ['--json', '--csv'], 'cannot be used with'],
@@ -156,6 +158,45 @@ clients:
   - { name: reader, arrival: { rate: 4/s }, flow: [{ get: secret/data/a, node: n1, pause: 1s }] }
 given: { secrets: { secret/data/a: { v: old } } }`
   const { err } = await runOn(text, 'bench', '--mitigation', 'none', '--csv')
-  expect(err.match(/hint: \d stale reads? .* hand_over/g)).toHaveLength(1)
+  expect(err.match(/note: \d stale reads? /g)).toHaveLength(1)
   expect(err).toContain('did not test its spikes of 5s')
+})
+
+test('--check fails stale jobs although the file has no threshold', async () => {
+  const { code, out } = await runOn(STALE, 'bench', '--mitigation', 'none', '--check', '--json')
+  expect([code, JSON.parse(out).findings[0].code]).toEqual([3, 'wrong-jobs'])
+})
+
+test('a job has as many log entries as in `run`, also for each client', async () => {
+  const text = `duration: 1s
+clients:
+  - name: app
+    arrival: { rate: 4/s }
+    routing: active-only
+    flow: [{ get: sys/mounts, wrap_ttl: 1m, save: { w: wrap_info.token } }, { post: sys/wrapping/unwrap, token: w }]`
+  const { counters } = await runJson(text)
+  for (const flags of [[], ['--by-client']]) {
+    const { out } = await runOn(text, 'bench', '--mitigation', 'none', '--json', ...flags)
+    expect(JSON.parse(out).rows[0].wal_entries_per_job).toBe(counters.wal_entries / counters.jobs)
+  }
+})
+
+test('a baseline names what has measured it, and new harm fails in the text and on the page', async () => {
+  const files = { 'a.yaml': STALE.replace('4/s', '10/s') }
+  const bench = (flags) => command(`bench a.yaml --mitigation none ${flags}`.split(' '), { files })
+  const saved = JSON.parse((await bench('--json --set clients.app.flow.1.node=n0')).out)
+  expect(saved).toMatchObject({
+    version: VERSION,
+    seed: 1,
+    date: expect.any(String),
+    machine: { cores: cpus().length },
+  })
+  files['main.json'] = JSON.stringify(saved)
+  const { code, out, files: written } = await bench('--baseline main.json --report a.html')
+  // A machine that did not keep up has no figures to compare.
+  if (/not\s+valid/.test(out)) return expect(code).toBe(2)
+  expect([code, out]).toEqual([3, expect.stringMatching(/^stale jobs +0% +100% +new +worse$/m)])
+  expect(written.get('a.html')).toMatch(
+    /<h1>FAIL none at 1m: Worse[^]*<img src="data:image[^]*<tr class="bad"><td>stale/,
+  )
 })

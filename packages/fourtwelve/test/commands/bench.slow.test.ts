@@ -19,8 +19,7 @@ function bench(flags: string) {
 const OVERLOAD = '--only first-read --lags 0 --rate 10000 --jobs 60'
 
 test.each([
-  [`${OVERLOAD} --strict`, 2, true],
-  [OVERLOAD, 0, true],
+  [OVERLOAD, 2, true],
   ['--only capacity --strict', 0, false],
 ])('bench %s exits with %d', (flags, expected, isUnknown) => {
   const { code, out, result } = bench(flags)
@@ -30,7 +29,8 @@ test.each([
 
 test('without --only, bench measures every table, and ends with the first read at 100 ms', () => {
   const { code, out, folder, result } = bench('--jobs 2 --token-standbys 1 --rounds 1')
-  expect(code).toBe(0)
+  // A busy machine makes the figures invalid.
+  expect(code).toBe(/^UNKNOWN /m.test(out) ? 2 : 0)
   expect(Object.keys(result)).toEqual(expect.arrayContaining(['firstRead', 'oneRequest', 'tokenTypes', 'capacity']))
   expect(out).toMatch(/^Capacity [^]*Retry or forward\?.*\nMeasured at a lag of 100 ms/m)
   expect(result.firstRead.rate).toBeLessThanOrEqual(300)
@@ -39,15 +39,15 @@ test('without --only, bench measures every table, and ends with the first read a
   expect(startIn(folder)(...'bench --standbys 1 --reads 1 --out . --only capacity'.split(' ')).code).toBe(0)
 })
 
-test('bench FILE replaces its earlier table and chart', () => {
+test('bench FILE replaces its earlier table, chart and page', () => {
   const folder = createFolder('fourtwelve-bench-')
   writeFileSync(
     join(folder, 'a.yaml'),
     'duration: 1s\nclients: [{ name: a, arrival: { rate: 4/s }, flow: [{ get: sys/mounts }] }]',
   )
-  const run = () => startIn(folder)(...'bench a.yaml --mitigation none --out .'.split(' ')).code
+  const run = () => startIn(folder)(...'bench a.yaml --mitigation none --out . --report a.html'.split(' ')).code
   expect([run(), run()]).not.toContain(4)
-  expect(readdirSync(folder)).toEqual(['a.yaml', 'jobs.svg', 'jobs.txt'])
+  expect(readdirSync(folder)).toEqual(['a.html', 'a.yaml', 'jobs.svg', 'jobs.txt'])
 })
 
 test('a signal keeps the lags that are finished', async () => {

@@ -301,7 +301,14 @@ test('the CSV has a row for each of the four tables, with the names that --mitig
 test('in Markdown, each table has a line for each of its rows, and keeps its marks', () => {
   const result = changeStored(/^hasStalled$/, true)
   const { firstRead, oneRequest, tokenTypes } = result
-  const [[text]] = summarizeForwarding(result, { lagMs: 100, isVerbose: false, isMarkdown: true }, PLAIN).results
+  const parts = {
+    result: decideResult([]),
+    passed: 'Done.',
+    subject: '',
+    origin: { version: '1', seed: null },
+    command: '',
+  }
+  const text = sheetMarkdown(createSheet({ ...parts, tables: listFixedTables(result) }))
   const tables = text.match(/^(\|.*\n)+/gm).map((table) => table.trim().split('\n'))
   expect(tables.map(({ length }) => length - 2)).toEqual(
     [firstRead.rows, oneRequest, tokenTypes, CAPACITY_MITIGATIONS].map(({ length }) => length),

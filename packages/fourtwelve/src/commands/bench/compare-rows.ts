@@ -30,7 +30,11 @@ export const compareRows = (baseline: Baseline, rows: readonly MeasuredRow[], or
     const isVaried = (at: number): boolean => rows.some((other) => listKeys(other)[at] !== keys[at])
     return {
       label: `${labelRun(row, rows)}${row.client === null ? '' : ` for ${row.client}`}`,
-      comparison: compareWithBaseline(baseline, { keys, origin, sample: row.sample }, isVaried),
+      comparison: compareWithBaseline(
+        baseline,
+        { keys, origin, sample: row.sample, simulated_sample: row.simulated },
+        isVaried,
+      ),
     }
   })
 

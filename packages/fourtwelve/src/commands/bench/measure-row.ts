@@ -3,7 +3,7 @@
 import type { FileRow } from '@fourtwelve/benchmark'
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
-import { describeOverload, takeSample, type LiveReport, type Sample } from '@fourtwelve/verdict'
+import { describeOverload, simulateForSample, takeSample, type LiveReport, type Sample } from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
 import { getWrittenName, type CountName, type Warn } from '@fourtwelve/scenario'
 import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
@@ -14,6 +14,8 @@ import { listLagModels, type PlannedRow } from './plan-rows.ts'
 
 export interface MeasuredRow extends FileRow {
   readonly sample: Sample
+  /** Only `--json` and `--baseline` need a simulation. */
+  readonly simulated: Sample | null
 }
 
 /** Returns one row for all clients, or with `--by-client` a row for each. */
@@ -27,10 +29,17 @@ export async function measureRow(
   const report = await runLive(scenario, { ...traffic, warn }, signal)
   const whyInvalid = explainInvalidRun(report)
   const check = flags.check && checkRun(report, source)
+  const simulation = flags.json === true || flags.baseline !== undefined ? simulateForSample(scenario) : null
   const clients = flags.byClient === true ? [...new Set(scenario.clients.map(getWrittenName))] : [null]
   return {
     report,
-    rows: clients.map((client) => ({ name, whyInvalid, check, ...summarizeRun(report, traffic, client) })),
+    rows: clients.map((client) => ({
+      name,
+      whyInvalid,
+      check,
+      simulated: simulation && takeSample(simulation, client),
+      ...summarizeRun(report, traffic, client),
+    })),
   }
 }
 
@@ -46,7 +55,7 @@ function summarizeRun(
   report: LiveRun,
   traffic: Traffic,
   client: string | null,
-): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check'> {
+): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check' | 'simulated'> {
   const { scenario, run, live } = report
   const { measurements } = run
   const names = scenario.clients

@@ -172,7 +172,11 @@ function summarizeRows(
     origin,
     result,
     rows: listFileRows(jobs),
-    samples: rows.map(({ sample }, at) => ({ sample, baseline: compared[at]?.comparison })),
+    samples: rows.map(({ sample, simulated }, at) => ({
+      sample,
+      simulated_sample: simulated,
+      baseline: compared[at]?.comparison,
+    })),
     whyInvalid,
     notApplicable,
     unmet,

@@ -4,7 +4,7 @@ import { DEFAULT_RATE } from '@fourtwelve/real-run/load'
 import { junitXml } from '@fourtwelve/report'
 import { convertFlag } from '@fourtwelve/scenario'
 import { openHistory } from '@fourtwelve/files/history'
-import { count, truncate, UserError } from '@fourtwelve/text'
+import { count, PLAIN, truncate, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import { basename, extname } from 'node:path'
 import { addBaselineOptions, readBaseline } from '../../inputs/baseline.ts'
@@ -144,9 +144,11 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   junit?.write(junitXml(suites, files))
   junit?.close()
   const codes = results.map(({ code }) => code)
-  if ((files.length > 1 || isList) && options.json !== true && options.markdown !== true) {
+  if ((files.length > 1 || isList) && options.json !== true) {
     const start = `${count(files.length, 'file')} in ${((io.now() - began) / 1000).toFixed(1)}s: `
-    io.stdout.write(`\n${formatFilesVerdict(codes, start, textStyle(io.stdout, io.env))}`)
+    io.stdout.write(
+      `\n${formatFilesVerdict(codes, start, options.markdown === true ? PLAIN : textStyle(io.stdout, io.env))}`,
+    )
   }
   return worstExitCode(codes)
 }

@@ -4,6 +4,7 @@ import type { ConditionResult, CountName } from '@fourtwelve/scenario'
 import { formatNumber } from '@fourtwelve/text'
 import { formatCondition, type Origin, type RunReport } from '@fourtwelve/verdict'
 import { tabulateChanges } from '../baseline-table.ts'
+import { escapeMarkdown } from '../escape.ts'
 import { createSheet, sheetMarkdown, type FigureTable } from '../sheet.ts'
 import { formatLatency } from './clients-table.ts'
 import { describePass } from './pass-text.ts'
@@ -48,6 +49,7 @@ export function runMarkdown(report: RunReport, origin: Origin, command: string, 
     tabulateConditions(report),
   ]
   const passed = `PASS ${describePass(report)}`
-  const subject = `${scenario.name}: ${describeRun(report, mitigation)}.`
-  return sheetMarkdown(createSheet({ result, passed, subject, origin, tables, command }))
+  const subject = `Setup: ${describeRun(report, mitigation)}.`
+  const sheet = createSheet({ result, passed, subject, origin, tables, command })
+  return `### ${escapeMarkdown(scenario.name)}\n\n${sheetMarkdown(sheet)}`
 }

@@ -161,7 +161,10 @@ function listHints(report: RunReport, { compare, isVerbose = false }: RunTextOpt
   // For failed or stale jobs, suggest `compare` only if lag or a fault may be the cause, because no mitigation fixes a
   // mistake in the file, such as a wrong password. A 412 that was retried successfully does not count as a cause.
   const hasCause = counts.failed_412 + counts.stale_reads + counts.faults + counts.wrong_jobs - counts.failed_jobs > 0
-  const needsFix = result.verdict === 'threshold-missed' && scenario.clients.length > 0
+  const needsFix =
+    scenario.clients.length > 0 &&
+    result.findings.some(({ code, severity }) => severity === 'threshold-missed' && code !== 'worse-than-baseline') &&
+    result.verdict !== 'fail'
   return [
     ...(isVerbose ? [] : listRejectionHints(report)),
     ...(repeat === null ? [] : [`see the repeat: ${repeat}`]),

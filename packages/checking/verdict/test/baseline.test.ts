@@ -1,0 +1,73 @@
+/** Chance and noise leave a change undecided. */
+
+import { compareWithBaseline, SAMPLED_PERCENTS } from '@fourtwelve/verdict'
+import { expect, test } from 'vitest'
+
+const writeTimes = (findTime: (percent: number) => number) => ({
+  job_time_ms: Object.fromEntries(SAMPLED_PERCENTS.map((percent) => [`p${percent}`, findTime(percent)])),
+})
+const COUNTS = { failed_jobs: 0, stale_jobs: 0, forwarded_jobs: 0, active_requests: 0, active_squares: 0 }
+const SAMPLE = {
+  valid: true,
+  jobs: 100,
+  draws: null,
+  seed: 1,
+  noise_ms: 0,
+  noise_share: 0,
+  ...COUNTS,
+  ...writeTimes(() => 60),
+}
+const origin = { version: '1', seed: 1 }
+const SLOWER = writeTimes(() => 100)
+const SLOW_TAIL = writeTimes((percent) => (percent >= 97 ? 900 : 60))
+
+function listOutcomes(before: object, after: object, simulated?: object): string {
+  const writeRow = (changes: object, inSimulation: object) => ({
+    keys: [],
+    origin,
+    sample: { ...SAMPLE, ...changes },
+    simulated_sample: simulated && { ...SAMPLE, ...inSimulation },
+  })
+  const baseline = { path: 'a', tolerance: 0.1, rows: [writeRow(before, {})] }
+  const { changes } = compareWithBaseline(baseline, writeRow(after, simulated), () => false)
+  return changes.map(({ outcome }) => ({ ok: '.', undecided: '?', worse: 'W' })[outcome]).join('')
+}
+
+test.each([
+  ['slower jobs', {}, SLOWER, 'WWW....'],
+  ['jobs within the tolerance', {}, writeTimes(() => 66), '.......'],
+  ['a slow tail of a few jobs', {}, SLOW_TAIL, '..?....'],
+  ['a slow tail of many jobs', { jobs: 1000 }, { jobs: 1000, ...SLOW_TAIL }, '..W....'],
+  ['little new harm', {}, { failed_jobs: 3 }, '...?...'],
+  ['much new harm', {}, { failed_jobs: 12, stale_jobs: 12 }, '...WW..'],
+  ['three lags with the same seed', { draws: 3 }, { draws: 3, ...SLOWER }, 'WWW....'],
+  ['three lags with another seed', { draws: 3 }, { draws: 3, seed: 2, ...SLOWER }, '???....'],
+  ['further lags of the same seed', { draws: 3 }, { draws: 4, ...SLOWER }, '???....'],
+  ['many lags with another seed', { draws: 40 }, { draws: 40, seed: 2, ...SLOWER }, 'WWW....'],
+  ['a live election', { draws: 1, seed: null }, { draws: 1, seed: null, failed_jobs: 30 }, '...?...'],
+  ['a change below the noise', {}, { noise_ms: 40, ...SLOWER }, '???....'],
+  ['a change above the noise', {}, { noise_ms: 15, noise_share: 0.2, ...SLOWER }, 'WWW....'],
+  ['harm in as many jobs as were disturbed', {}, { noise_share: 0.3, failed_jobs: 30 }, '...?...'],
+  [
+    'one more request in every job',
+    { active_requests: 100, active_squares: 100 },
+    { active_requests: 200, active_squares: 400 },
+    '......W',
+  ],
+  [
+    'one job with 100 more requests',
+    { active_requests: 100, active_squares: 100 },
+    { active_requests: 200, active_squares: 10_300 },
+    '......?',
+  ],
+])('%s', (_, before, after, outcomes) => {
+  expect(listOutcomes(before, after)).toBe(outcomes)
+})
+
+test.each([
+  [SLOWER, SLOWER, 'WWW....'],
+  [SLOWER, {}, '???....'],
+  [{}, SLOWER, '.......'],
+])('on a noisy machine, a change counts only if the simulations show it too (%#)', (live, simulated, outcomes) => {
+  expect(listOutcomes({}, { noise_share: 0.9, ...live }, simulated)).toBe(outcomes)
+})
