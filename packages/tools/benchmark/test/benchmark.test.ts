@@ -1,5 +1,8 @@
 /** The benchmark's arithmetic, and the causes that it names where the simulation differs. */
 
+import { listFixedTables } from '@fourtwelve/benchmark'
+import { decideResult } from '@fourtwelve/checker'
+import { createSheet, sheetMarkdown } from '@fourtwelve/report'
 import { parseMitigation } from '@fourtwelve/comparison'
 import { formatScreen, PLAIN } from '@fourtwelve/text'
 import { readFileSync } from 'node:fs'

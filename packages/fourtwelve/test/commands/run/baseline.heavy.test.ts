@@ -97,7 +97,7 @@ test.each([
   ['a.yaml steps.yaml', 'b.yaml', 2],
   ['steps.yaml', 'steps.yaml', 2],
 ])('a baseline of %s gives %s the exit code %i', async (before, after, expected) => {
-  const steps = 'steps: [{ get: sys/mounts, expect: 200 }]'
+  const steps = 'steps: [{ get: sys/mounts, node: n0, expect: 200 }]'
   const files = {
     'a.yaml': writeJob('60ms'),
     'b.yaml': writeJob('100ms'),
@@ -133,7 +133,7 @@ test.each([
 test('Markdown has a section for each file, with its failed steps and its conditions', async () => {
   const files = {
     'a.yaml': writeJob('60ms', 'name: <b>\nexpect: { thresholds: { job_time: [p(95)<1s] } }'),
-    'b.yaml': 'steps: [{ get: sys/mounts, expect: 404 }]',
+    'b.yaml': 'steps: [{ get: sys/mounts, node: n0, expect: 404 }]',
   }
   const { code, out } = await run('a.yaml b.yaml --markdown', files)
   expect(code).toBe(1)
