@@ -11,7 +11,7 @@ import { BIN, startIn } from '../start-process.ts'
 
 function bench(flags: string) {
   const folder = createFolder('fourtwelve-bench-')
-  const ended = startIn(folder)(...`bench --standbys 1 --reads 1 --out . ${flags}`.split(' '))
+  const ended = startIn(folder)(...`bench --standbys 1 --out . ${flags}`.split(' '))
   return { ...ended, folder, result: JSON.parse(readFileSync(join(folder, 'forwarding.json'), 'utf8')) }
 }
 
@@ -20,7 +20,7 @@ const OVERLOAD = '--only first-read --lags 0 --rate 10000 --jobs 60'
 
 test.each([
   [OVERLOAD, 2, true],
-  ['--only capacity --strict', 0, false],
+  ['--only capacity --reads 1 --strict', 0, false],
 ])('bench %s exits with %d', (flags, expected, isUnknown) => {
   const { code, out, result } = bench(flags)
   expect([code, /^UNKNOWN /m.test(out)]).toEqual([expected, isUnknown])
@@ -28,7 +28,7 @@ test.each([
 })
 
 test('without --only, bench measures every table, and ends with the first read at 100 ms', () => {
-  const { code, out, folder, result } = bench('--jobs 2 --token-standbys 1 --rounds 1')
+  const { code, out, folder, result } = bench('--reads 1 --jobs 2 --token-standbys 1 --rounds 1')
   // A busy machine makes the figures invalid.
   expect(code).toBe(/^UNKNOWN /m.test(out) ? 2 : 0)
   expect(Object.keys(result)).toEqual(expect.arrayContaining(['firstRead', 'oneRequest', 'tokenTypes', 'capacity']))

@@ -3,7 +3,6 @@
 import type { Finding } from '@fourtwelve/checker'
 import {
   compareWithBaseline,
-  isCompared,
   listBaselineFindings,
   type Baseline,
   type BaselineComparison,
@@ -39,8 +38,7 @@ export const compareRows = (baseline: Baseline, rows: readonly MeasuredRow[], or
   })
 
 /** Each finding begins with the name of its row. If no row was compared, equal reasons are left to be merged. */
-export function listChangeFindings(rows: readonly ComparedRow[]): readonly Finding[] {
-  const hasCompared = rows.some(({ comparison }) => isCompared(comparison))
+export function listChangeFindings(rows: readonly ComparedRow[], hasCompared: boolean): readonly Finding[] {
   return rows.flatMap(({ label, comparison }) =>
     listBaselineFindings(comparison, hasCompared).map((one) =>
       hasCompared ? { ...one, text: `${label}: ${one.text}` } : one,

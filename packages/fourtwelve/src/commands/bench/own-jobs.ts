@@ -20,7 +20,7 @@ import {
 } from '@fourtwelve/scenario'
 import { count, countOutOf, formatVerdict, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
-import { describeNotApplied, warnOfUnmet, type Baseline, type LiveReport } from '@fourtwelve/verdict'
+import { describeNotApplied, isCompared, warnOfUnmet, type Baseline, type LiveReport } from '@fourtwelve/verdict'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
 import { listBaselineFlags, readBaseline } from '../../inputs/baseline.ts'
 import { checkLiveTime } from '../../runners/live-run.ts'
@@ -119,6 +119,7 @@ function summarizeRows(
   const isVerbose = flags.verbose === true
   const origin = findOrigin(scenario.seed, true)
   const compared = baseline === null ? [] : compareRows(baseline, rows, origin)
+  const hasCompared = compared.some(({ comparison }) => isCompared(comparison))
   const runs = listRuns(rows).length
   const passed = [
     ...(flags.check ? [`${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`] : []),
@@ -138,8 +139,8 @@ function summarizeRows(
   const findings = [
     ...plan.findings,
     ...listFindings('delayed-jobs', 'warning', plain.warnings ?? []),
-    ...(flags.check === true ? listRowFindings(rows) : listPlainFindings(scenario, whyInvalid, unmet)),
-    ...listChangeFindings(compared),
+    ...(flags.check === true ? listRowFindings(rows) : listPlainFindings(scenario, whyInvalid, unmet, hasCompared)),
+    ...listChangeFindings(compared, hasCompared),
   ]
   const result = decideResult([...new Map(findings.map((one) => [one.text, one])).values()], flags.strict)
   const command = formatCommand(file, flags, plan)
@@ -185,15 +186,19 @@ function summarizeRows(
   }
 }
 
-/** Without `--check`, `bench` only measures, so only figures that are not valid prevent a pass. */
+/**
+ * Without `--check`, `bench` only measures, so only figures that are not valid prevent a pass. A comparison with a
+ * baseline needs only one valid row, because noise must not fail a pull request.
+ */
 function listPlainFindings(
   scenario: Scenario,
   whyInvalid: string | undefined,
   unmet: readonly Unmet[],
+  hasCompared: boolean,
 ): readonly Finding[] {
   const keys = unmet.flatMap(({ kind, name }) => (kind === 'setting' ? name : []))
   return [
-    ...listFindings('not-valid', 'inconclusive', whyInvalid ?? null),
+    ...listFindings('not-valid', hasCompared ? 'warning' : 'inconclusive', whyInvalid ?? null),
     ...listFindings(
       'not-tested',
       'warning',
