@@ -66,10 +66,14 @@ export function compareWithBaseline(
     saved.simulated_sample?.valid && simulated?.valid
       ? compareSamples(saved.simulated_sample, simulated, tolerance)
       : []
-  // Noise does not explain a change that the simulations show too.
-  const changes = compareSamples(saved.sample, sample, tolerance).map((change, at): FigureChange =>
-    change.outcome === 'undecided' && inSimulation[at]?.outcome === 'worse' ? { ...change, outcome: 'worse' } : change,
-  )
+  const invalid = [saved.sample, sample].flatMap((one) => one.invalid_percentiles.map((at) => `job_time_p${at}_ms`))
+  const changes = compareSamples(saved.sample, sample, tolerance).map((change, at): FigureChange => {
+    if (invalid.includes(change.figure)) return { ...change, outcome: 'undecided' }
+    // Noise does not explain a change that the simulations show too.
+    return change.outcome === 'undecided' && inSimulation[at]?.outcome === 'worse'
+      ? { ...change, outcome: 'worse' }
+      : change
+  })
   return { origin: saved.origin, tolerance, changes }
 }
 
@@ -93,7 +97,7 @@ export function listBaselineFindings(comparison: BaselineComparison, hasOthers: 
   )
   const undecided = changes.flatMap(({ figure, outcome }) => (outcome === 'undecided' ? FIGURES[figure] : []))
   const failure = `Worse than the baseline by over ${formatPercent(tolerance)}: ${joinWords(worse)}.`
-  const doubt = `Undecided, because chance or noise may be the cause: ${joinWords(undecided)}. More jobs with the same seed may decide.`
+  const doubt = `Chance or noise leaves undecided: ${joinWords(undecided)}. More jobs with the same seed may decide.`
   return [
     ...listFindings('worse-than-baseline', 'threshold-missed', worse.length === 0 ? null : failure),
     ...listFindings('undecided-change', 'note', undecided.length === 0 ? null : doubt),

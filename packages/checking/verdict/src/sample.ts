@@ -1,7 +1,7 @@
 /** Summarizes the jobs of a run, so that a later run can be compared with it. docs/reference/json.md has the format. */
 
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
-import { listVaryingLags, type CountName, type Scenario } from '@fourtwelve/scenario'
+import { listVaryingLags, type CountName, type Scenario, type Threshold } from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
 import { describeOverload } from './live-findings.ts'
 import type { MeasuredRun } from './run-report.ts'
@@ -24,6 +24,8 @@ export interface Sample {
   readonly active_squares: number
   /** Maps a name such as `p50` to the time of that percentile, or to null if it falls on a failed job. */
   readonly job_time_ms: Readonly<Record<string, number | null>>
+  /** The stalls of the machine have distorted these of the percentiles 95 and 99. */
+  readonly invalid_percentiles: readonly number[]
   /** The machine may have added `noise_ms` to every job, and may have changed anything in `noise_share` of them. */
   readonly noise_ms: number
   readonly noise_share: number
@@ -35,7 +37,9 @@ const LIVE_NOISE_MS = 10
 /** A simulation beside a live run may have this many events, which take a few seconds. */
 const SIMULATED_EVENTS_MAX = 2_000_000
 
-type SampledRun = Pick<MeasuredRun, 'scenario' | 'run' | 'live'>
+type SampledRun = Pick<MeasuredRun, 'scenario' | 'run' | 'live'> & {
+  readonly isDisturbed?: (figure: Pick<Threshold, 'metric' | 'aggregate'>) => boolean
+}
 
 /** Returns null if the simulation is too long, or rejects `given`, as it does a JWT that is valid only today. */
 export function simulateForSample(scenario: Scenario): SampledRun | null {
@@ -72,6 +76,12 @@ export function takeSample(report: SampledRun, client: string | null = null): Sa
     active_requests: load.activeRequests,
     active_squares: load.activeSquares,
     job_time_ms: Object.fromEntries(SAMPLED_PERCENTS.map((percent) => [`p${percent}`, findTime(percent)])),
+    invalid_percentiles: [95, 99].filter(
+      (percent) =>
+        findTime(percent) !== null &&
+        report.isDisturbed?.({ metric: { name: 'job_time', client }, aggregate: { kind: 'percentile', percent } }) ===
+          true,
+    ),
     noise_ms: live === undefined ? 0 : Math.round(LIVE_NOISE_MS + requestsPerJob * live.pings.medianDelayMs),
     noise_share: live === undefined ? 0 : 1 - (1 - live.pings.lateShare) ** requestsPerJob,
   }

@@ -48,6 +48,7 @@ function createReader(command: 'run' | 'bench'): z.ZodType<readonly SampledRow[]
     active_requests: amount,
     active_squares: amount,
     job_time_ms: z.object(Object.fromEntries(SAMPLED_PERCENTS.map((percent) => [`p${percent}`, amount.nullable()]))),
+    invalid_percentiles: z.array(amount),
     noise_ms: amount,
     noise_share: amount.max(1),
   })

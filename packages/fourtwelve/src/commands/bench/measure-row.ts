@@ -97,7 +97,7 @@ function summarizeRun(
     walEntries: divideByJobs(client === null ? measurements.counts().wal_entries : sumBy(names, traffic.countEntries)),
     activeCpuMicros: null,
     isOverloaded: live.overload !== null,
-    isP95Disturbed: report.isDisturbed({ metric, aggregate: { kind: 'percentile', percent: 95 } }),
+    isP95Disturbed: sample.invalid_percentiles.includes(95),
     isP99Disturbed: report.isDisturbed({ metric, aggregate: P99 }),
   }
 }

@@ -93,7 +93,7 @@ const formatTime = (ms: number | null): string =>
 
 const chooseColumns = ({ behindStatus }: FileJobs, isVerbose: boolean): Columns<FileRow> => ({
   p50: ({ p50Ms }) => formatTime(p50Ms),
-  p95: ({ p95Ms, isP95Disturbed }) => (isP95Disturbed && p95Ms !== null ? 'invalid' : formatTime(p95Ms)),
+  p95: ({ p95Ms, isP95Disturbed }) => (isP95Disturbed ? 'invalid' : formatTime(p95Ms)),
   p99: (row) => formatP99(row, formatTime),
   fail: MEASURED_COLUMNS.failed,
   stale: ({ stale }) => formatShare(stale),
