@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { RunReport } from '@fourtwelve/report'
+import type { RunReport } from '@fourtwelve/verdict'
 import { interpretScenario, type Setting } from '@fourtwelve/scenario'
 import { loadScenario, realCryptoFor, simulateScenario } from 'fourtwelve/commands'
 
@@ -26,10 +26,11 @@ export async function runScenario(path: string, options: RunScenarioOptions = {}
 }
 
 /** The verdict and, unless it is `pass`, a line for each cause. */
-export function explainVerdict({ run, evaluation }: RunReport): readonly string[] {
-  const { verdict, invariants, thresholds, mustHappen } = evaluation
+export function explainVerdict({ run, evaluation, result }: RunReport): readonly string[] {
+  const { invariants, thresholds, mustHappen } = evaluation
   return [
-    verdict,
+    result.verdict,
+    ...result.findings.flatMap(({ severity, text }) => (['note', 'warning'].includes(severity) ? [] : text)),
     ...run.steps.flatMap(({ step, failures }) => failures.map((failure) => `step ${step}: ${failure}`)),
     ...invariants.flatMap(({ name, counterexample }) =>
       counterexample === undefined ? [] : [`${name}: ${counterexample.explanation}`],

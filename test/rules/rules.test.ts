@@ -1,7 +1,6 @@
 /** Runs the scenarios in this folder. Each one checks the rules of docs/vault/ that its comments cite. */
 
 import { fileURLToPath } from 'node:url'
-import { isUncheckedStep } from '@fourtwelve/scenario'
 import { expect, test } from 'vitest'
 import { listRepositoryFiles } from '../kit/repository-files.ts'
 import { explainVerdict, runScenario } from '../kit/run-scenario.ts'
@@ -11,6 +10,4 @@ const files = listRepositoryFiles('test/rules').filter((path) => path.endsWith('
 test.each(files)('%s passes', async (path) => {
   const report = await runScenario(fileURLToPath(new URL(`../../${path}`, import.meta.url)))
   expect(explainVerdict(report)).toEqual(['pass'])
-  // A step without `expect` does not fail a run, even if it gets an error.
-  expect(report.run.steps.filter(isUncheckedStep)).toEqual([])
 })

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isUnchecked, runText, startTranscript } from '@fourtwelve/report'
+import { runText, startTranscript } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import { expectedFile } from 'fourtwelve/commands'
 import { expect, test } from 'vitest'
@@ -32,7 +32,7 @@ test.each(files)('%s passes, and happens as its transcript says', async (file) =
   expect(runText(report, { style: { ...PLAIN, columns: 80 }, repro: '' })).not.toMatch(/^.{81}/m)
   // A scenario teaches: it names what must happen, and answers its question.
   expect(report.evaluation.mustHappen).not.toEqual([])
-  expect(isUnchecked(report)).toBe(false)
+  expect(report.result.findings.filter(({ severity }) => severity === 'warning')).toEqual([])
   expect(report.scenario.answer).not.toBeNull()
   const share = SHARES[file.slice(0, 2)]
   if (share === undefined) return

@@ -20,16 +20,13 @@ export const FAILS: string = PASSES.replace('expect: 412', 'expect: 200')
 /** The must-happen condition is not met. */
 export const IS_INCONCLUSIVE: string = PASSES.replace('http_412 >= 1', 'http_503 >= 1')
 
-export const WITHOUT_EXPECTATIONS: string = PASSES.replaceAll(/, expect: \d+ }/g, ' }').replace(
-  /expect: { must_happen.*\n/,
-  '',
-)
+export const WITHOUT_EXPECTATIONS = 'steps: [{ node: n0, get: sys/mounts }]\n'
 
-/** The table of what its clients saw is all that it wants. */
-export const ONLY_CLIENTS = `question: How often do clients read a health check?
+/** Only the implied threshold checks these jobs. */
+export const ONLY_CLIENTS = `question: How often do clients list the mounts?
 seed: 42
 duration: 1s
-clients: [{ name: ci, arrival: { rate: 10/s }, flow: [{ get: sys/health }] }]
+clients: [{ name: ci, arrival: { rate: 10/s }, flow: [{ get: sys/mounts }] }]
 `
 
 export const MISSES_A_THRESHOLD: string = PASSES.replace(

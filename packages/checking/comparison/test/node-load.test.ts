@@ -33,11 +33,11 @@ const createWith = (body) => ({ ...CREATE, body: { ...CREATE.body, ...body } })
 
 it.each([
   ['outlives the run', [CREATE], 0],
-  ['expires during the run', [createWith({ ttl: '1s' }), { ...asRoot(READ), pause: '2s' }], 1],
+  ['expires during the run', [createWith({ ttl: '1s' }), { ...READ, token: 'root', pause: '2s' }], 1],
   ['revokes itself', [CREATE, REVOKE_SELF], 1],
   [
     'is revoked by its accessor',
-    [CREATE, { post: 'auth/token/revoke-accessor', body: { accessor: '${accessor}' } }],
+    [CREATE, { post: 'auth/token/revoke-accessor', token: 'root', body: { accessor: '${accessor}' } }],
     1,
   ],
   ['is revoked twice', [CREATE, REVOKE_SELF, { post: 'auth/token/revoke', body: { token: '${child}' } }], 2],

@@ -18,5 +18,5 @@ test('conditions whose repeats the budget cannot load are unknown', () => {
     findHarm: () => null,
   })
   expect(loads).toBeLessThanOrEqual(4)
-  expect(tried.filter(({ why }) => why === 'Its repeats would take too long.').length).toBeGreaterThan(195)
+  expect(tried.filter(({ why }) => why?.startsWith('Its repeats would take too long')).length).toBeGreaterThan(195)
 })

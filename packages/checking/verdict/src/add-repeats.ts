@@ -108,7 +108,7 @@ function isMissedAtAllLags(report: MeasuredRun, file: RepeatedFile): boolean {
   )
 }
 
-/** A run that ends before its lag changes can have any constant lag, so a count that one of them misses is a failure. */
+/** A run that ends before its lag changes can have any constant lag, so a count that is missed at one is a failure. */
 function judgeCountDoubt(scenario: Scenario, range: RangeCheck): RangeCheck {
   const { doubt, failure } = range
   const isConstant = listVaryingLags(scenario).every(({ stated }) => stated.changesEvery >= (scenario.duration ?? 0))

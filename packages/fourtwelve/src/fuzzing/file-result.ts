@@ -3,13 +3,11 @@
  * merging the results of all shards gives the same result as running all seeds on one machine.
  */
 
-import { addFileTotals, type FileTotals } from '@fourtwelve/fuzzer'
+import { type FileTotals } from '@fourtwelve/fuzzer'
 import { PLANNED_FAULTS } from '@fourtwelve/scenario'
 import { z } from 'zod'
-import { type Finding, type Result, type Verdict } from '@fourtwelve/checker'
-import { findOldestVersion, PART_FIELDS, UNMET_LIST, type Part, type PartFormat } from '../shards/part.ts'
-import { SEEDS_LISTED_MAX } from './seed-range-json.ts'
-import { judgeSearch } from './judge-search.ts'
+import { type Finding, type Verdict } from '@fourtwelve/checker'
+import { PART_FIELDS, UNMET_LIST, type Part, type PartFormat } from '../shards/part.ts'
 
 /** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
 export const FILE_RESULT_VERSION = 10
@@ -60,34 +58,6 @@ export interface FileResult extends Part, FileTotals {
   readonly failing_seeds: readonly number[]
   /** The shrunk counterexample of the lowest seed that failed, if any. It is set only when the search has finished. */
   readonly finding: FileFinding | null
-}
-
-export type SeedCounts = FileTotals & Pick<FileResult, 'seeds_run' | 'seeds_failed' | 'failing_seeds'>
-
-export function addSeeds(result: FileResult, more: SeedCounts): FileResult {
-  const totals = addFileTotals(result, more)
-  const failed = result.seeds_failed + more.seeds_failed
-  return addVerdict({
-    ...result,
-    ...totals,
-    seeds_run: result.seeds_run + more.seeds_run,
-    seeds_failed: failed,
-    failing_seeds: [...result.failing_seeds, ...more.failing_seeds]
-      .toSorted((a, b) => a - b)
-      .slice(0, SEEDS_LISTED_MAX),
-  })
-}
-
-export const addVerdict = (result: FileResult, isStrict?: boolean): FileResult & Result => ({
-  ...result,
-  ...judgeSearch(result, isStrict),
-})
-
-export function joinFileResults([first, ...others]: readonly [FileResult, ...(readonly FileResult[])]): FileResult {
-  const findings = [first, ...others].flatMap(({ finding }) => finding ?? [])
-  const finding = findings.toSorted((a, b) => a.seed - b.seed)[0] ?? null
-  const version = findOldestVersion(first, others)
-  return addVerdict({ ...others.reduce(addSeeds, first), version, shard: null, finding })
 }
 
 const count = z.int().min(0)

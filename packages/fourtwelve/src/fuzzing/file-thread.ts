@@ -20,9 +20,10 @@ import { GivenError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
 import type { Mitigate } from '../inputs/load-mitigation.ts'
-import { limitPatterns } from '../runners/limit-patterns.ts'
+import { limitPatterns } from '../inputs/limit-patterns.ts'
 import { simulateScenario } from '../runners/simulate-scenario.ts'
-import type { FileFinding, SeedCounts } from './file-result.ts'
+import type { SeedCounts } from './add-seeds.ts'
+import type { FileFinding } from './file-result.ts'
 
 export interface FileTask extends SeedPlan {
   readonly file: JsonObject

@@ -7,7 +7,7 @@ import { describePass } from '@fourtwelve/report'
 import type { RunReport } from '@fourtwelve/verdict'
 import { resultData } from './result-data.ts'
 
-export interface RunSource {
+export interface RunOrigin {
   readonly file: string
   readonly recording: RunData['recording']
   readonly command: string
@@ -15,7 +15,7 @@ export interface RunSource {
   readonly isChanged?: boolean
 }
 
-export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunSource): RunData {
+export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunOrigin): RunData {
   const { scenario, seed, runtime, evaluation } = report
   const violated = evaluation.invariants.find(({ verdict }) => verdict === 'violated')
   const lag = medianLag(scenario.lag)

@@ -3,7 +3,7 @@
 import { totalsOf, type JobTotals, type Workload } from '@fourtwelve/comparison'
 import { listUnmet } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
-import { limitPatterns } from './limit-patterns.ts'
+import { limitPatterns } from '../inputs/limit-patterns.ts'
 
 /** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }

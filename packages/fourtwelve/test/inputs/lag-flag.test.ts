@@ -28,8 +28,8 @@ describe.each(
     'compare and sweep': (lag, set, warn) =>
       loadWorkload('a.yaml', { lag: '5s', set }, open(`${JOBS}\nlag: ${lag}`).readText, warn).written.lag,
     bench(lag, set, warn) {
-      const { rows, warnings } = planRows('a.yaml', { lags: [5000], set }, open(`${JOBS}\nlag: ${lag}`))
-      warnings.filter((text) => text.includes('lag')).forEach(warn)
+      const { rows, findings } = planRows('a.yaml', { lags: [5000], set }, open(`${JOBS}\nlag: ${lag}`))
+      for (const { text } of findings) if (text.includes('lag')) warn(text)
       return rows[0].scenario.lag
     },
     'serve and exec': (lag, set, warn) =>

@@ -108,7 +108,7 @@ const io = memoryIo({ files: { 'a.yaml': FILE } })
 const loadForRun = (set) => keepSimulated(loadRun('a.yaml', { set }, io.readText).scenario)
 
 function loadForFuzz(set) {
-  const [{ file, ownLag }, simulator] = [loadFile('a.yaml', set, io), createSimulator()]
+  const [{ file, ownLag }, simulator] = [loadFile('a.yaml', set, io.readText), createSimulator()]
   return keepSimulated(simulator.mitigate(parsePrepared({ ...file, lag: ownLag }, simulator)))
 }
 

@@ -2,8 +2,8 @@
 
 import type { InvariantResult } from '@fourtwelve/checker'
 import { micros, type NodeId, type WalIndex } from '@fourtwelve/protocol'
-import type { RunReport } from '@fourtwelve/report'
 import { evaluateRun, parseScenario, type Scenario, type StepReply, type StepResult } from '@fourtwelve/scenario'
+import { judgeRun, type RunReport } from '@fourtwelve/verdict'
 import { Measurements } from '../../../checking/scenario/dist/evaluate/measurements.js'
 
 export function scenarioOf(text: string): Scenario {
@@ -143,7 +143,7 @@ export function handMadeRun({
 }: HandMade = {}): RunReport {
   const run = { steps, measurements: rest.measurements ?? threeStepMeasurements(), ended: micros(11_000_000) }
   const runtime = rest.runtime ?? 'simulation'
-  return {
+  return judgeRun({
     scenario,
     seed: scenario.seed,
     runtime,
@@ -151,7 +151,7 @@ export function handMadeRun({
     events: 421,
     run,
     evaluation: evaluateRun(scenario, run, invariants, runtime === 'live'),
-  }
+  })
 }
 
 /** A scenario with this `expect`. */

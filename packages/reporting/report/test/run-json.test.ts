@@ -14,7 +14,7 @@ describe('the JSON of a run', () => {
       'runtime',
       'fingerprint',
       'verdict',
-      'unchecked',
+      'findings',
       'unsupported',
       'steps',
       'invariants',

@@ -65,7 +65,7 @@ expect: { thresholds: { http_412: [count==0] } }
 `)
     const run = handMadeRun({ scenario, steps: [], measurements: threeStepMeasurements() })
     const text = runText(run, { ...plain, compare: 'npx fourtwelve compare a.yaml' })
-    expect(text).toContain(`find a fix: npx fourtwelve compare a.yaml\nhint: repeat it: ${repro}`)
+    expect(text).toContain('hint: find a fix: npx fourtwelve compare a.yaml\n\n')
     expect(lastLine(text)).toMatch(/^FAIL /)
   })
 
@@ -79,10 +79,9 @@ expect: { thresholds: { http_412: [count==0] } }
     }
   })
 
-  it('prints the command that repeats the run, unless it passed', () => {
-    expect(runText(handMadeRun({ steps: [FAILED_STEP] }), plain)).toContain(repro)
-    expect(runText(handMadeRun({ scenario: expecting("{ must_happen: ['lost >= 1'] }") }), plain)).toContain(repro)
-    expect(runText(handMadeRun({ scenario: expecting('{}') }), plain)).not.toContain(repro)
+  it('gives no hint that the result does not call for', () => {
+    const runs = [handMadeRun(), handMadeRun({ steps: [FAILED_STEP] })]
+    for (const run of runs) expect(runText(run, { ...plain, compare: 'compare' })).not.toContain('hint:')
   })
 
   it('prints the failures of a step below it', () => {
@@ -104,7 +103,7 @@ expect: { thresholds: { http_412: [count==0] } }
     const silent = handMadeRun({ scenario: expecting('{}'), steps: [], measurements: new Measurements([]) })
     expect(runText(silent, plain)).toContain('inconclusive: no request was sent')
     const missing = handMadeRun({ scenario: expecting("{ must_happen: ['lost >= 1'] }") })
-    expect(runText(missing, plain)).toContain('inconclusive: lost >= 1 (got 0) must happen')
+    expect(runText(missing, plain)).toContain('UNKNOWN  lost >= 1 (got 0) must happen')
     expect(runText(missing, plain)).toContain('must happen  ✗ lost >= 1  0')
   })
 

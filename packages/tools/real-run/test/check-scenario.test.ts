@@ -26,10 +26,10 @@ const backup = (text: string) => `post: transit/restore/k, body: { backup: "${Bu
 
 test.each([
   ['get: "secret/data/${up}/${up}/x"', 'a path must not have'],
-  ['get: secret/%2e%2e/x', 'a path must not have'],
-  ['get: "secret//x"', 'a path must not have'],
-  ['get: "secret/..;/x"', 'a path must not have'],
-  ["get: 'secret/..\\x'", 'a path must not have'],
+  ['get: secret/data/%2e%2e/x', 'a path must not have'],
+  ['get: "secret/data//x"', 'a path must not have'],
+  ['get: "secret/data/..;/x"', 'a path must not have'],
+  ["get: 'secret/data/..\\x'", 'a path must not have'],
   ['get: team/secret/data/x', 'no mount there'],
   ['get: secret/data/x, query: { namespace: a }', 'query parameter "namespace"'],
   ['get: secret/data/x, remote_address: 10.0.0.1', 'remote_address'],

@@ -15,7 +15,7 @@ export interface ConditionResult {
   /** The measured value, which is a count, a rate from 0 to 1, or a time in microseconds. */
   readonly value: number
   readonly holds: boolean
-  /** This field is set if the condition holds only because the run has none of the jobs or requests that it is about. */
+  /** This field is set if the condition holds only because the run has no job or request that it is about. */
   readonly unchecked?: 'no-jobs' | 'no-requests'
 }
 

@@ -24,7 +24,7 @@ import { startRun } from './start-run.ts'
  * every machine gets the same verdict.
  */
 const TRIAL_EVENTS_MAX = { factor: 6, spare: 200_000 }
-/** The trials after the first are planned for this many events in all, so that the command takes about twice as long. */
+/** The trials after the first are planned for this many events in all, which about doubles the time of a run. */
 const PLANNED_EVENTS = { factor: 0.7, spare: 20_000 }
 /** The trials after the first share at least this part of each client's jobs. */
 const JOBS_SHARE = 0.3

@@ -34,9 +34,8 @@ import { runInOrder } from './run-in-order.ts'
 import type { Seeds } from './seed-range.ts'
 import { runFuzzThread, startFuzzThread } from '../../fuzzing/threads.ts'
 import { loadFile } from './load-file.ts'
+import { addSeeds, addVerdict } from '../../fuzzing/add-seeds.ts'
 import {
-  addSeeds,
-  addVerdict,
   FILE_RESULT_FORMAT,
   FILE_RESULT_VERSION,
   type FileFinding,

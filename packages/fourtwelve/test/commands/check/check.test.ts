@@ -73,7 +73,7 @@ describe('fourtwelve check', () => {
     const { skipped } = JSON.parse((await check(text, 'h.ndjson', '--json')).out)
     expect(skipped).toContainEqual({ invariant: 'token-index-applied', reason: 'no-response', cases: 1 })
     const sum = (rows: readonly { cases: number }[]): number => rows.reduce((all, { cases }) => all + cases, 0)
-    expect((await check(text)).out).toContain(`${sum(skipped)} cases could not be judged\n\nhint: --verbose says why`)
+    expect((await check(text)).out).toContain(`${sum(skipped)} cases could not be judged\n\nPASS`)
     const { out } = await check(text, 'h.ndjson', '--verbose')
     const unanswered = sum(skipped.filter(({ reason }: { reason: string }) => reason === 'no-response'))
     expect(out.replaceAll(/\s+/g, ' ')).toContain(

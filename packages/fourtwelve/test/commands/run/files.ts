@@ -30,6 +30,12 @@ clients:
 
 export const NO_WRONG_JOBS = 'expect: { thresholds: { wrong_jobs: [count==0] } }'
 
+export const flatten = (text: string): string => text.replaceAll(/\s+/g, ' ')
+
+/** Returns the findings of a run's JSON with this code, as `severity: text`. */
+export const listFound = ({ findings }, code: string): string[] =>
+  findings.filter((one) => one.code === code).map(({ severity, text }) => `${severity}: ${text}`)
+
 export const runOn = (text: string, name: string, ...flags: string[]) =>
   command([name, 'a.yaml', ...flags], { files: { 'a.yaml': text } })
 

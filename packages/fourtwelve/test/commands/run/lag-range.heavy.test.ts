@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'
-import { NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
+import { flatten, listFound, NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
 const LUCKY = 'lag: 50ms..400ms\nduration: 4s\nseed: 2'
 
@@ -10,7 +10,7 @@ test('a lucky run fails in its text, JSON and JUnit, and keeps its figures', asy
   const text = writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`)
   const { code, out, files } = await runOn(text, 'run', '--junit', 'a.xml')
   expect([code, out.includes('PASS')]).toEqual([3, false])
-  expect(out).toContain('repeat it: npx fourtwelve run a.yaml --seed 2 --lag 400ms')
+  expect(out).toContain('see the repeat: npx fourtwelve run a.yaml --seed 2 --lag 400ms')
   expect(files.get('a.xml')).toMatch(/<failure [^>]*At a lag of 400ms, a job of billing.*--lag 400ms/)
   const { fingerprint, counters } = await runJson(writeRotation(LUCKY))
   expect(await runJson(text)).toMatchObject({ verdict: 'threshold-missed', fingerprint, counters })
@@ -64,15 +64,15 @@ test('further seeds run enough jobs to find a failure that one job in thirteen h
   expect(await repeat(text, lag_range.failure.repro)).toMatchObject({ code: 3, thresholds: [{ holds: false }] })
 })
 
-test('steps and must-happen conditions do not fail a run at other lags', async () => {
+test('steps are repeated at other lags beside jobs, but must-happen conditions are not', async () => {
   const text = `${writeRotation(LUCKY).replace('330ms', '500ms')}
 steps:
   - { put: secret/data/own, node: n0, body: { data: { v: 1 } }, save: { written: index } }
   - { wait: 330ms }
   - { get: secret/data/own, node: n1, index: written, expect: 200 }
 expect: { thresholds: { http_412: [count==0] }, must_happen: [unexpected == 0] }`
-  expect(await runJson(text)).toMatchObject({ code: 0, lag_range: { checked_up_to_ms: 400 } })
-  expect((await runJson(text, '--lag', '400ms')).code).toBe(1)
+  expect(await runJson(text)).toMatchObject({ code: 1, lag_range: { checked_up_to_ms: 400 } })
+  expect((await runJson(text, '--set', 'steps.1.wait=500ms')).code).toBe(0)
 })
 
 test.each([
@@ -82,13 +82,9 @@ test.each([
   [LUCKY, 'jobs: [count>=1], wrong_jobs: [rate<=1]', false],
   ['lag: raft\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   ['lag: { dist: uniform, min: 1ms, max: 9ms, changes_every: 100ms }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
-])('%j with %s warns of the lags that it saw: %s', async (keys, thresholds, warns) => {
+])('%j with %s needs a longer run: %s', async (keys, thresholds, isLonger) => {
   const { code, out } = await runOn(writeRotation(`${keys}\nexpect: { thresholds: { ${thresholds} } }`), 'run')
-  expect([code, /warning: This run saw lags of \S+ms to \S+ms/.test(out), out.includes('warning')]).toEqual([
-    0,
-    warns,
-    warns,
-  ])
+  expect([code, /A run of \S+ met the thresholds/.test(flatten(out))]).toEqual([0, isLonger])
 })
 
 test('a lucky run writes no golden file', async () => {
@@ -97,39 +93,43 @@ test('a lucky run writes no golden file', async () => {
   expect(err).toContain('not written, because the verdict is threshold-missed')
 })
 
-const MISSED = "8 of 8 jobs of billing missed another job's write"
-
 test.each([
-  ['{}', MISSED],
-  ['{ thresholds: { failed_jobs: [count==0] } }', MISSED],
-  ['{ thresholds: { "wrong_jobs{client:rotator}": [rate<=1] } }', MISSED],
-  ['{ must_happen: [wrong_jobs == 0] }', MISSED],
-  ['{ thresholds: { wrong_jobs: [rate<0.1] } }', 'the jobs missed wrong_jobs rate<0.1'],
-  ['{ thresholds: { wrong_jobs: [count<3] } }', 'the jobs missed wrong_jobs count<3'],
-  ['{ thresholds: { wrong_jobs: [rate<=0.5] } }', undefined],
-  ['{ must_happen: [wrong_jobs >= 0] }', undefined],
-])('a lucky run that expects %s is unchecked if a repeat shows: %s', async (expected, doubt) => {
-  const text = writeRotation(`${LUCKY}\nexpect: ${expected}`)
-  const { code, verdict, unchecked, lag_range } = await runJson(text)
-  expect([code, verdict, unchecked, lag_range.doubt?.text]).toEqual([0, 'pass', doubt !== undefined, doubt])
-  expect((await runJson(text, '--strict')).code).toBe(unchecked ? 3 : 0)
+  ['{}', 3],
+  ['{ thresholds: { failed_jobs: [count==0] } }', 3],
+  ['{ thresholds: { "wrong_jobs{client:rotator}": [rate<=1] } }', 3],
+  ['{ must_happen: [wrong_jobs == 0] }', 3],
+  ['{ thresholds: { wrong_jobs: [count<3] } }', 3],
+  ['{ thresholds: { wrong_jobs: [rate<=0.5] } }', 0],
+  ['{ must_happen: [wrong_jobs >= 0] }', 0],
+])('a lucky run that expects %s exits with %i', async (expected, code) => {
+  expect(await runJson(writeRotation(`${LUCKY}\nexpect: ${expected}`))).toMatchObject({
+    code,
+    counters: { wrong_jobs: 0 },
+  })
 })
 
-test('a repeat judges a percentile', async () => {
-  const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { latency: [p(90)<350ms] } }`, 'n1')
-  const { lag_range } = await runJson(text)
-  expect(lag_range.doubt.text).toBe('the jobs missed latency p(90)<350ms')
-  expect((await repeat(text, lag_range.doubt.repro)).code).toBe(3)
+test('a longer run judges a percentile, and its command repeats the failure', async () => {
+  const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { latency: [p(99)<350ms] } }`, 'n1')
+  const { code, out } = await runOn(text, 'run')
+  expect([code, flatten(out)]).toEqual([3, expect.stringContaining('the jobs missed latency p(99)<350ms')])
+  expect(await repeat(text, /see the repeat: (.*)/.exec(out)[1])).toMatchObject({ thresholds: [{ holds: false }] })
 })
 
 // The lag is above the pause for a fifth of the time, so a tenth of the writers and readers together are stale.
 test.each([
   [0.05, 3],
   [0.15, 0],
-])('the printed duration decides a share of %d', async (share, code) => {
+])('a share of %d gets the same verdict with every seed', async (share, code) => {
   const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { wrong_jobs: [rate<${share}] } }`)
-  const [, setting] = /UNCHECKED[^]*--set\s+(duration=\S+)/.exec((await runOn(text, 'run')).out)
-  expect(await runJson(text, '--set', setting, '--strict')).toMatchObject({ code, unchecked: false })
+  const results = await Promise.all([1, 2, 3, 4, 5, 6].map((seed) => runJson(text, '--seed', String(seed))))
+  expect(new Set(results.map(({ thresholds }) => thresholds[0].holds))).toEqual(new Set([true, false]))
+  expect(results.map((one) => one.code)).toEqual(results.map(() => code))
+})
+
+test('jobs that cannot run for longer leave a share undecided, and the finding names the change', async () => {
+  const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { wrong_jobs: [rate<0.15] } }`)
+  const result = await runJson(text, '--set', 'clients.rotator.flows_max=8')
+  expect(listFound(result, 'not-tested')).toEqual([expect.stringMatching(/^inconclusive: .*without flows_max/)])
 })
 
 test('a limit on a count is judged for all jobs, also at lags that only the first jobs try', async () => {
@@ -149,9 +149,9 @@ test.each([
   ['lag=5s', true],
   ['lag=1ms', false],
   ['lag={links: {n0->n1: 2ms}}', false],
-])('--lag 1ms beside --set %s gets a warning: %s', async (setting, warns) => {
-  const { err } = await runJson(writeRotation('duration: 1s'), '--lag', '1ms', '--set', setting)
-  expect(err.includes('--lag 1ms overrides the value from --set lag')).toBe(warns)
+])('--lag 1ms beside --set %s gets a note: %s', async (setting, hasNote) => {
+  const result = await runJson(writeRotation('duration: 1s'), '--lag', '1ms', '--set', setting)
+  expect(listFound(result, 'replaced').join().includes('--lag 1ms overrides the value from --set lag')).toBe(hasNote)
 })
 
 test('an overridden number of standbys removes no slow link', async () => {

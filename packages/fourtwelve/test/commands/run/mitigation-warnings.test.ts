@@ -28,7 +28,7 @@ test.each([
   const { code, out, err } = await start([FREE, client], 'run', '--mitigation', mitigation, '--json')
   expect([code, JSON.parse(out).verdict]).toEqual([0, 'pass'])
   expect(err).toBe(
-    `a.yaml: warning: --mitigation ${subject}, which the file sends straight to ${node}. To use the load balancer, remove ${key} there.`,
+    `warning: --mitigation ${subject}, which the file sends straight to ${node}. To use the load balancer, remove ${key} there.`,
   )
 })
 

@@ -1,7 +1,7 @@
 /** `run` reads `client`, `balancing` and `--lag` as the other commands do. */
 
 import { expect, test } from 'vitest'
-import { NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
+import { flatten, listFound, NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
 const SHORT = 'lag: 500ms\nduration: 1s'
 
@@ -29,7 +29,7 @@ test.each([
   'arrival: { closed: true, think: 400ms }, sessions: 5',
 ])('three programs share the jobs of %s, and a threshold counts them all', async (client) => {
   const { jobs } = (await runJson(writeLogins('duration: 1s', client))).counters
-  const check = `expect: { thresholds: { 'jobs{client:ci}': [count==${jobs}] } }`
+  const check = `expect: { thresholds: { 'jobs{client:ci}': [count==${jobs}], failed_jobs: [rate<=1] } }`
   const split = await runJson(writeLogins(`client: [hvac, cli, curl]\nduration: 1s\n${check}`, client))
   expect([split.code, split.counters.jobs, split.clients.length]).toEqual([0, jobs, 3])
 })
@@ -54,7 +54,7 @@ test('a threshold for a client fails for the jobs of its second program', async 
 })
 
 test('run warns of a replaced mitigation and of a program without jobs', async () => {
-  const warn = async (keys: string, client: string) => (await runJson(writeLogins(`${keys}\n${SHORT}`, client))).err
+  const warn = async (keys: string, client: string) => flatten((await runJson(writeLogins(`${keys}\n${SHORT}`, client))).err)
   const own = 'arrival: once, mitigation: fast-retry'
   expect(await warn('client: hvac', own)).toContain('the mitigation fast-retry of ci with none for the program hvac')
   expect(await warn('client: go', own)).toBe('')
@@ -77,15 +77,15 @@ test.each([
   ['', ['--lag', '5s'], 3, false],
   ['lag: { default: 1ms }', ['--lag', '5s'], 3, false],
   ['', ['--set', 'lag=5s'], 3, false],
-  ['', ['--set', 'lag.default=5s'], 0, true],
-  ['lag: 5s', [], 0, true],
+  ['', ['--set', 'lag.default=5s'], 2, true],
+  ['lag: 5s', [], 2, true],
   ['lag: { links: { east->west: 0s } }', ['--lag', '5s'], 3, false],
   ['', ['--lag', '5s', '--set', 'lag.links.east->west=0s'], 0, false],
 ])(
   'two clusters with %j and %j exit with %i, and the printed command repeats the run',
   async (lag, flags, code, warns) => {
     const result = await runJson(writeClusters(lag), ...flags)
-    expect([result.code, result.err.includes('the link east->west has no lag')]).toEqual([code, warns])
+    expect([result.code, listFound(result, 'link-without-lag').length > 0]).toEqual([code, warns])
     expect((await repeat(writeClusters(lag), result.repro)).fingerprint).toBe(result.fingerprint)
   },
 )

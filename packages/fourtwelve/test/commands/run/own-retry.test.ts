@@ -1,15 +1,13 @@
 /** A client's `retry` is what runs, and `run` shows its waits or warns that it has no effect. */
 
 import { expect, test } from 'vitest'
-import { runJson, runOn } from './files.ts'
+import { flatten, listFound, runJson, runOn } from './files.ts'
 
 const NEW_TOKEN = `{ post: auth/token/create, node: n0, body: { policies: [default] }, save: { mine: auth.client_token } },
   { get: auth/token/lookup-self, node: n1, token: mine }`
 
 const writeFile = (client: string, keys = '', flow = NEW_TOKEN): string =>
   `${keys}\nduration: 1s\nclients: [{ name: app, arrival: once, ${client}, flow: [${flow}] }]`
-
-const joinLines = (text: string): string => text.replaceAll(/\s+/g, ' ')
 
 test.each([
   ['mitigation: fast-retry, retry: { max: 5, min: 10ms }', '300ms', '400ms'],
@@ -28,7 +26,7 @@ test.each([
   ['mitigation: java-retry, retry: { min: 20s }', 'waits of 20s (2 times). It times out after 1m'],
   ['mitigation: go, retry: { max: 100, min: 9000d }', 'before its first retry.'],
 ])('--verbose shows the waits of %s', async (client, text) => {
-  expect(joinLines((await runOn(writeFile(client), 'run', '--verbose')).out)).toContain(text)
+  expect(flatten((await runOn(writeFile(client), 'run', '--verbose')).out)).toContain(text)
 })
 
 test.each([
@@ -53,8 +51,9 @@ test.each([
   ['hvac-retry waits at most 400ms', writeFile('mitigation: hvac-retry, retry: { max_wait: 30s }')],
   ['every wait is 1s', writeFile('mitigation: go, retry: { min: 2s, max_wait: 1s }')],
 ])('a `retry` without effect gets the warning %j', async (warning, text) => {
-  const { code, err } = await runJson(text)
-  expect([code, joinLines(err)]).toEqual([0, expect.stringContaining(warning)])
+  const found = listFound(await runJson(text), 'retry-without-effect')
+  expect(found).toEqual([expect.stringMatching(/^warning: a\.yaml:\d/)])
+  expect(found[0]).toContain(warning)
 })
 
 test.each([
@@ -72,8 +71,9 @@ test.each([
   expect((await runJson(writeFile(client, keys))).err).toBe('')
 })
 
-test('--mitigation warns only if it replaces a `retry`', async () => {
-  const warn = async (name: string) => (await runJson(writeFile('retry: { max: 3 }'), '--mitigation', name)).err
-  expect(await warn('go')).toContain('--mitigation go replaces the `retry` of app')
-  expect(await warn('new-token-forwarding')).toBe('')
+test('--mitigation has a note only if it replaces a `retry`', async () => {
+  const note = async (name: string) =>
+    listFound(await runJson(writeFile('retry: { max: 3 }'), '--mitigation', name), 'replaced')
+  expect(await note('go')).toEqual([expect.stringContaining('note: --mitigation go replaces the `retry` of app')])
+  expect(await note('new-token-forwarding')).toEqual([])
 })

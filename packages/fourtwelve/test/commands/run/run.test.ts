@@ -13,6 +13,7 @@ import {
   PASSES,
   IS_INCONCLUSIVE,
 } from '../../scenarios.ts'
+import { flatten } from './files.ts'
 
 const files = {
   'a.yaml': PASSES,
@@ -36,14 +37,14 @@ describe('fourtwelve run', () => {
     ['fails.yaml', 1, 'FAIL'],
     ['silent.yaml', 2, 'UNKNOWN'],
     ['no-expectations.yaml', 2, 'UNKNOWN'],
-    ['only-clients.yaml', 0, 'UNCHECKED'],
+    ['only-clients.yaml', 0, 'PASS'],
     ['slow.yaml', 3, 'FAIL'],
   ])('%s exits with %i and prints %s', async (file, code, verdict) => {
     const ended = await run(file)
     expect(ended.code).toBe(code)
     expect(ended.out).toMatch(new RegExp(`^${verdict}  `, 'm'))
     expect(ended.err).toBe('')
-    if (code !== 0) expect(ended.out).toContain(`hint: repeat it: npx fourtwelve run ${file} --seed 42\n`)
+    expect(ended.out).not.toContain('hint:')
   })
 
   it('suggests n1 for node: 1', async () => {
@@ -90,17 +91,17 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
   })
 
   it('prints the warnings of Vault for `given` data, with their place', async () => {
-    const { code, err } = await run('warns.yaml')
+    const { code, out } = await run('warns.yaml', '--strict')
     expect(code).toBe(0)
-    expect(err).toBe(
-      'warns.yaml:9:7: given.requests.1: warning for PUT auth/approle/role/app: Endpoint ignored these unrecognized parameters: [token_policy]\n',
+    expect(flatten(out)).toContain(
+      'note: warns.yaml:9:7: given.requests.1: warning for PUT auth/approle/role/app: Endpoint ignored these unrecognized parameters: [token_policy] ',
     )
   })
 
   it('prints that a field in `given` has no effect, although the response has no body', async () => {
     const given = 'given={ requests: [{ put: sys/rotate/config, body: { interval: 48h } }] }'
-    const { err } = await run('warns.yaml', '--set', given)
-    expect(err).toContain('given.requests.0: warning for PUT sys/rotate/config: not simulated: interval has no effect')
+    const { out } = await run('warns.yaml', '--set', given)
+    expect(flatten(out)).toContain('given.requests.0: warning for PUT sys/rotate/config: not simulated: interval has no effect')
   })
 
   it('says how to enable a mount that `given` data needs', async () => {
@@ -126,7 +127,7 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     )
     expect(out).toContain('npx fourtwelve run fails.yaml --seed 42\n')
     expect((await run('a.yaml', 'fails.yaml', 'slow.yaml')).code).toBe(1)
-    expect((await run('a.yaml', 'silent.yaml', 'slow.yaml')).code).toBe(2)
+    expect((await run('a.yaml', 'silent.yaml', 'slow.yaml')).code).toBe(3)
   })
 
   it('with --steps, prints every response and no answer', async () => {
@@ -350,7 +351,7 @@ describe('colors', () => {
 it.each([
   [2, false],
   [1, true],
-])('with %i standbys and one node down for good, a pass says whether liveness is unchecked', async (standbys, says) => {
+])('with %i standbys and one node down for good, a pass says whether liveness was checked', async (standbys, says) => {
   const text = `question: q
 topology: { standbys: ${standbys} }
 steps: [{ post: auth/token/create, node: n0, expect: 200 }, { kill: n0, for: forever }]`
@@ -358,7 +359,7 @@ steps: [{ post: auth/token/create, node: n0, expect: 200 }, { kill: n0, for: for
   expect([code, /liveness\s+was\s+not\s+checked/.test(out)]).toEqual([0, says])
 })
 
-test("a line break in a scenario's name does not begin a line of the output", async () => {
+it("a line break in a scenario's name does not begin a line of the output", async () => {
   const files = { 'a.yaml': 'name: "a\\nPASS b"\nsteps: [{ node: n0, get: sys/health, expect: 200 }]' }
   expect((await command(['run', 'a.yaml', '--verbose'], { files })).out).toMatch(/^a PASS b/)
 })

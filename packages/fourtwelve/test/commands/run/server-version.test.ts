@@ -90,7 +90,8 @@ test.each(['read-your-writes', 'read-your-writes-retry-5', 'agent-retry'])(
 
 test('a setting that the version lacks gets a warning', async () => {
   const keys = 'version: 1.9.4+ent, replication: { allow_forwarding_via_token: new_token }'
-  expect((await runJson(writeJobs(`server: { ${keys} }`))).err).toContain('allow_forwarding_via_token has no effect')
+  const { err } = await runJson(writeJobs(`server: { ${keys} }`))
+  expect(err).toMatch(/allow_forwarding_via_token has no\s+effect/)
 })
 
 test('a version with a leading v behaves like the same version without it', async () => {

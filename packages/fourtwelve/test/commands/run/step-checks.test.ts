@@ -3,30 +3,26 @@
 import { expect, test } from 'vitest'
 import { readTextFile } from '@fourtwelve/files'
 import { command } from '../../memory-io.ts'
-import { runJson, runOn, writeLogins } from './files.ts'
+import { flatten, runJson, runOn, writeLogins } from './files.ts'
 import { readScenario } from '../../../dist/inputs/shipped-scenarios.js'
 
 const CHECKED = '{ node: n0, get: sys/mounts, expect: 200 }'
 const REFUSED = '{ node: n0, put: secret/data/a, body: { color: red } }'
-const flatten = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 test.each([
-  [REFUSED, 'Step 31 got 400', /! .*PUT secret\/data\/a +400/],
-  ['{ node: n0, get: secret/data/a, expect: { within: 1s } }', 'Step 31 got 404', /! .*GET secret\/data\/a +404/],
-  ['{ kill: n1 }, { node: n1, get: sys/auth }', 'Step 32 got no response', /! .*GET sys\/auth +no response/],
-])('a long run with %s is unchecked, and shows that step', async (steps, verdict, row) => {
+  [REFUSED, /✗ .*PUT secret\/data\/a +400/],
+  ['{ node: n0, get: secret/data/a, expect: { within: 1s } }', /✗ .*GET secret\/data\/a +404/],
+  ['{ kill: n1 }, { node: n1, get: sys/auth }', /✗ .*GET sys\/auth +no response/],
+])('a long run with %s fails, and shows that step', async (steps, row) => {
   const text = `steps: [${`${CHECKED}, `.repeat(30)}${steps}]`
-  const { code, out } = await runOn(text, 'run')
-  expect([code, out, out]).toEqual([0, expect.stringContaining(`UNCHECKED  ${verdict}`), expect.stringMatching(row)])
-  const strict = await runOn(text, 'run', 'a.yaml', '--strict', '--junit', 'r.xml')
-  expect([strict.code, strict.out]).toEqual([3, expect.stringMatching(row)])
-  expect(strict.files.get('r.xml')).toMatch(/name="unchecked steps".*\n.*<failure/)
-  expect(await runJson(text)).toMatchObject({ verdict: 'pass', unchecked: true })
+  const { code, out, files } = await runOn(text, 'run', '--junit', 'r.xml')
+  expect([code, out, out]).toEqual([1, expect.stringMatching(/^FAIL {2}1 of 3\d steps/m), expect.stringMatching(row)])
+  expect(files.get('r.xml')).toMatch(/name="step 3\d.*\n.*<failure/)
 })
 
 test('an expected error, and a success without `expect`, pass a strict run', async () => {
   const text = 'steps: [{ node: n0, get: secret/data/a, expect: 404 }, { node: n0, get: sys/mounts }]'
-  expect(await runJson(text, '--strict')).toMatchObject({ code: 0, unchecked: false })
+  expect(await runJson(text, '--strict')).toMatchObject({ code: 0, findings: [] })
 })
 
 test.each([

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'
-import { NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
+import { flatten, listFound, NO_WRONG_JOBS, repeat, runJson, runOn, writeLogins, writeRotation } from './files.ts'
 
 const GO = 'mitigation: go, arrival: { rate: 2/s }'
 const spikes = (add, more = '') => `lag: { default: 10ms, spikes: { every: 5m, add: ${add}, for: 3s${more} } }`
@@ -16,7 +16,7 @@ steps:
   - { wait: 900ms }
   - { get: auth/token/lookup-self, node: n1, token: mine, expect: ${status} }`
 const afterWait = (text) => text.replace('steps:', 'steps:\n  - { wait: 100s }')
-const readText = async (text, ...flags) => (await runOn(text, 'run', ...flags)).out.replaceAll(/\s+/g, ' ')
+const readText = async (text, ...flags) => flatten((await runOn(text, 'run', ...flags)).out)
 
 const LATE_WRITE = `lag: { default: 1ms, spikes: { every: 1h, add: 1s, for: 1ms } }
 duration: 1s
@@ -54,21 +54,22 @@ test.each([
   ['a range in a step', 'fault-range', rotation('steps: [{ lag: 1ms..335ms, link: n0->n1 }]')],
   ['steps at a high lag', 'step-range', steps('lag: 1ms..910ms')],
   ['steps at a low lag', 'step-range', steps('lag: 890ms..5s', 412)],
-])('%s leaves a run unchecked, and the printed command shows the harm', async (_, kind, file) => {
-  const text = file.includes('clients') ? `${file}\n${NO_WRONG_JOBS}` : file
-  const { code, verdict, unchecked, unmet_conditions } = await runJson(text)
-  expect([code, verdict, unchecked]).toEqual([0, 'pass', true])
+])('%s fails a run in a repeat, and the printed command shows the harm', async (_, kind, text) => {
+  const first = await runJson(text)
+  const { unmet_conditions } = first
+  const code = text.includes('clients') ? 3 : 1
+  expect([first.code, listFound(first, 'harm-in-repeat').length]).toEqual([code, 1])
   const harmful = unmet_conditions.filter(({ harm }) => harm !== null)
   expect(harmful.map((one) => one.kind)).toEqual([kind])
-  expect((await repeat(text, harmful[0].repro)).code).toBe(text === file ? 1 : 3)
+  expect((await repeat(text, harmful[0].repro)).code).toBe(code)
 })
 
-test('the text and JUnit name the condition and the command, and --strict fails', async () => {
-  const { code, out, files } = await runOn(logins(spikes('20s')), 'run', '--strict', '--junit', 'a.xml')
+test('the text and JUnit name the condition and the command', async () => {
+  const { code, out, files } = await runOn(logins(spikes('20s')), 'run', '--junit', 'a.xml')
   expect(code).toBe(3)
   for (const text of [out, files.get('a.xml')]) {
     expect(text).toContain('This run did not test its spikes of 20s.')
-    expect(text).toContain('npx fourtwelve run a.yaml --seed 1 --set lag.spikes.first=0s --strict')
+    expect(text).toContain('npx fourtwelve run a.yaml --seed 1 --set lag.spikes.first=0s')
   }
 })
 
@@ -89,7 +90,7 @@ test.each([
   ],
 ])('a run passes without a warning if %s', async (_, text, flags) => {
   const unmet_conditions = [{ harm: null, repro: null, warning: null }]
-  expect(await runJson(text, '--strict', ...flags)).toMatchObject({ code: 0, unchecked: false, unmet_conditions })
+  expect(await runJson(text, '--strict', ...flags)).toMatchObject({ code: 0, unmet_conditions })
 })
 
 test.each([
@@ -105,12 +106,10 @@ test.each([
 test.each([
   [0.01, 3],
   [0.05, 0],
-])('a share of %d gets a warning with the duration that decides', async (share, code) => {
+])('a longer run decides a share of %d', async (share, code) => {
   const text = rotation(`${spikes('1s').replace('5m', '1m')}\nexpect: { thresholds: { wrong_jobs: [rate<${share}] } }`)
-  const first = await runJson(text, '--strict')
-  expect(first).toMatchObject({ code: 0, unchecked: false })
-  const [, setting] = /To judge wrong_jobs .* --set (duration=\S+)/.exec(first.err)
-  expect(await runJson(text, '--set', setting, '--strict')).toMatchObject({ code, err: '' })
+  const { code: exited, out } = await runOn(text, 'run', '--strict')
+  expect([exited, flatten(out)]).toEqual([code, expect.stringMatching(/[Aa] run of \d\S+ /)])
 })
 
 test('a repeat judges a limit on the maximum', async () => {
@@ -120,7 +119,7 @@ test('a repeat judges a limit on the maximum', async () => {
 
 test('a repeat keeps the quorum, as its row does', async () => {
   const text = rotation(faults('{ every: 5m, for: 1s, do: kill, target: n1 }'))
-  expect(await runJson(text, '--strict')).toMatchObject({ code: 0, err: expect.stringContaining('keep_quorum') })
+  expect(await runJson(text, '--strict')).toMatchObject({ code: 2, err: expect.stringContaining('keep_quorum') })
   expect((await runJson(text, '--strict', '--set', 'faults.0.keep_quorum=false')).code).toBe(3)
 })
 
@@ -130,7 +129,7 @@ test('a spike is not blamed for a job that fails with another seed anyway', asyn
   const lucky = results.filter(({ counters }) => counters.wrong_jobs === 0)
   expect(lucky).not.toEqual([])
   for (const one of lucky)
-    expect(one).toMatchObject({ unchecked: false, err: expect.stringContaining('has another cause') })
+    expect([one.code, listFound(one, 'not-tested')]).toEqual([2, [expect.stringContaining('has another cause')]])
 })
 
 test.each([
@@ -142,12 +141,12 @@ test.each([
   ['do: shipper-buffer, entries: 1, target: n1', 'n1 was a standby'],
   ['do: release, target: n0->n1', 'its target had no such fault to end'],
   ['do: restore', 'there was no backup'],
-])('the fault { %s } gets a warning, and indeed changes nothing', async (fault, reason) => {
+])('the fault { %s } is inconclusive, and indeed changes nothing', async (fault, reason) => {
   const [calm, result] = [
     await runJson(logins('lag: 5ms')),
     await runJson(logins(`lag: 5ms\n${faults(`{ at: 1s, ${fault} }`)}`)),
   ]
-  expect(result.err).toContain(`had no effect, because ${reason}.`)
+  expect([result.code, flatten(result.err)]).toEqual([2, expect.stringContaining(`had no effect, because ${reason}.`)])
   expect(result.clients).toEqual(calm.clients)
 })
 
@@ -155,11 +154,11 @@ test.each([
   '{ at: 1s, for: 1s, do: condition, condition: overloaded, target: active }',
   '{ at: 1s, do: hold, target: n1->n2 }, { at: 2s, do: step-down }',
   '{ at: 1s, do: hold, target: n0->n1 }, { at: 2s, do: release, target: n0->n1 }',
-])('%s gets no such warning', async (rows) => {
+])('%s has an effect', async (rows) => {
   expect((await runJson(logins(faults(rows)))).err).toBe('')
 })
 
-test('a fault after the last step gets a warning', async () => {
+test('a fault after the last step is named', async () => {
   expect(await readText(steps(faults('{ at: 5s, do: kill, target: n1 }')))).toContain(
     'The fault `kill n1` is due at 5s, after the last request.',
   )
@@ -170,14 +169,14 @@ test('the first spike cannot be later than the interval', async () => {
   expect([code, err]).toEqual([4, expect.stringContaining('first must be at most every (5m)')])
 })
 
-test('stale reads that no job depends on get a hint, and keep the verdict', async () => {
+test('stale reads that no job depends on get a note, and keep the verdict', async () => {
   const text = `lag: 340ms
 duration: 1s
 given: { secrets: { secret/data/db: { password: old } } }
 steps: [{ put: secret/data/db, node: active, body: { data: { password: new } } }]
 clients: [{ name: app, arrival: { rate: 10/s }, routing: n1, flow: [{ get: secret/data/db, pause: 1ms }] }]`
-  expect(await readText(text, '--strict')).toMatch(/hint: 4 stale reads .* hand_over .* PASS/)
-  expect(await readText(text, '--steps')).toContain('hint: 4 stale reads')
+  expect(await readText(text, '--strict')).toMatch(/note: 4 stale reads .* hand_over .* PASS/)
+  expect(await readText(text, '--steps')).toContain('note: 4 stale reads')
   for (const other of [text.replace('340ms', '0s'), rotation('lag: 1s')])
     expect(await readText(other)).not.toContain('hand_over')
 })
@@ -200,28 +199,28 @@ test('`first` moves only the spikes, and not the lag below them', async () => {
 test.each([
   ['until: 5s, do: hold, target: n0->n1', 'can never come'],
   ['do: condition, condition: overloaded, target: n1', 'had no effect in a repeat, because n1 was a standby'],
-])('a rare fault with %s only gets a warning', async (fault, warning) => {
+])('a rare fault with %s is inconclusive', async (fault, warning) => {
   const result = await runJson(rotation(faults(`{ every: 5m, for: 1s, ${fault} }`)), '--strict')
-  expect(result).toMatchObject({ code: 0, err: expect.stringContaining(warning) })
+  expect([result.code, flatten(result.err)]).toEqual([2, expect.stringContaining(warning)])
 })
 
-test('JUnit has a skipped case for a fault without effect', async () => {
+test('JUnit has a failure for a fault without effect', async () => {
   const { files } = await runOn(logins(faults('{ at: 1s, do: hold, target: n1->n2 }')), 'run', '--junit', 'a.xml')
-  expect(files.get('a.xml')).toMatch(/<skipped [^>]*had no effect/)
+  expect(files.get('a.xml')).toMatch(/<failure [^>]*had no effect/)
 })
 
 test('a step-down that came between two jobs is repeated at a job', async () => {
   const keys = `duration: 60s\n${faults('{ every: 30s, do: step-down, target: active }')}\n${NO_WRONG_JOBS}`
   const text = writeLogins(keys, 'arrival: { rate: 3/min }').replace('random', 'n0')
-  const { counters, unchecked, unmet_conditions } = await runJson(text)
-  expect([counters.elections > 0, unchecked]).toEqual([true, true])
+  const { counters, code, unmet_conditions } = await runJson(text)
+  expect([counters.elections > 0, code]).toEqual([true, 3])
   expect((await repeat(text, unmet_conditions[0].repro)).code).toBe(3)
 })
 
 test.each([
   ['10 10 10 10 10 900 10', ['--strict'], 3],
   ['10 10 10 10 10 300 10', ['--strict'], 0],
-  ['10 10 10 10 10 900 10', [], 0],
+  ['10 10 10 10 10 900 10', [], 3],
 ])('the late peak of the trace %s is repeated, and with %j gives %d', async (lags, flags, code) => {
   const text = `${rotation('lag: { dist: trace, file: a.csv, column: lag_ms, changes_every: 1s }')}\n${NO_WRONG_JOBS}`
   const files = { 'a.yaml': text, [resolve('a.csv')]: `lag_ms ${lags}`.replaceAll(' ', '\n') }
@@ -230,25 +229,18 @@ test.each([
     return { code: result.code, ...JSON.parse(result.out) }
   }
   const first = await run(...flags)
-  expect(first).toMatchObject({ code, unchecked: lags.includes('900'), unmet_conditions: [{ kind: 'trace' }] })
+  expect(first).toMatchObject({ code, unmet_conditions: [{ kind: 'trace' }] })
   const { repro } = first.unmet_conditions[0]
   expect(repro === null ? 3 : (await run(...repro.split(' ').slice(4))).code).toBe(3)
 })
 
 test.each([
-  [
-    'at: 9s, for: 20s',
-    'a.yaml:3:25: warning: the fault hold is cut short after 1s of its 20s: raise `duration` to 29s',
-  ],
-  ['at: 9s, for: 1s', ''],
-  ['at: 9s', ''],
-])('a hold with %s in a run of 10s gets the warning %j', async (times, warning) => {
-  const { err } = await runJson(
-    logins(faults(`{ ${times}, do: hold, target: n0->n1 }`), 'arrival: once'),
-    '--set',
-    'cooldown=1s',
-  )
-  expect(err.split(' or more')[0]).toBe(warning)
+  ['at: 9s, for: 20s', 3, [{ kind: 'fault', harm: expect.stringContaining('failed') }]],
+  ['at: 9s, for: 2s', 0, [{ kind: 'fault', harm: null }]],
+  ['at: 9s, for: 1s', 0, undefined],
+])('a hold with %s in a run of 10s is tested to its end, and exits with %i', async (times, code, unmet) => {
+  const result = await runJson(logins(faults(`{ ${times}, do: hold, target: n0->n1 }`), 'mitigation: go, arrival: { rate: 1/s }').replace('random', 'n1'))
+  expect([result.code, result.unmet_conditions]).toMatchObject([code, unmet])
 })
 
 test('the verdict counts the faults that repeats have tried', async () => {
@@ -265,5 +257,5 @@ test('compare advises the command that finds the harm of a rare step-down', asyn
   const text = logins(`${faults('{ every: 10m, do: step-down }')}\n${NO_WRONG_JOBS}`, 'arrival: { rate: 2/s }')
   const { out } = await runOn(text, 'compare', '--only', 'active-only', '--jobs', '1')
   const [, printed] = /Test it with `(.*?)`/.exec(out.replaceAll(/\s+/g, ' '))
-  expect(await repeat(text, printed)).toMatchObject({ unchecked: true })
+  expect(await repeat(text, printed)).toMatchObject({ code: 3 })
 })

@@ -1,9 +1,7 @@
 /** `run` makes a check, or says that it has not. */
 
 import { expect, test } from 'vitest'
-import { runJson, runOn, writeLogins } from './files.ts'
-
-const flatten = (text: string) => text.replaceAll(/\s+/g, ' ')
+import { flatten, runJson, runOn, writeLogins } from './files.ts'
 
 test.each([
   ['{ body: { data.data.a: { exists: false } } }', 'fail'],
@@ -40,17 +38,17 @@ test.each([
   expect((await runOn(writeLogins(`duration: 1s\n${keys}`, client), 'run')).err).toContain(fix)
 })
 
-const limitJobs = (thresholds: string, keys = '') =>
-  writeLogins(`lag: 5s\nduration: 2s\nexpect: { thresholds: { ${thresholds} } }\n${keys}`)
+const limitJobs = (thresholds: string) =>
+  writeLogins(`lag: 5s\nduration: 2s\nexpect: { thresholds: { ${thresholds} } }`)
 
 test.each([
   ['failed_jobs: [rate<5%]', 3, /^$/, /FAIL .*rate<5% \(got [\d.]+%\)/],
   ['failed_jobs: [rate<=100%]', 0, /^$/, /PASS .* which the file allows/],
   ['failed_jobs: [rate<=1]', 0, /^$/, /PASS .* which the file allows/],
-  ['failed_jobs: [rate<5]', 0, /^a\.yaml:4:.*write rate<5%/, /Not checked: failed_jobs rate<5 .*UNCHECKED/],
-  ['failed_jobs: [rate>5]', 3, /write rate>5%/, /FAIL/],
+  ['failed_jobs: [rate<5]', 4, /^a\.yaml:4:.*write rate<5%/, /^$/],
+  ['failed_jobs: [rate>5]', 4, /write rate>5%/, /^$/],
   ['failed_jobs: [count<5%]', 4, /write rate<5%/, /^$/],
-  ["failed_jobs: [rate<=1], latency: ['p(0.95)<1h']", 0, /write p\(95\)/, /PASS/],
+  ["failed_jobs: [rate<=1], latency: ['p(0.95)<1h']", 4, /write p\(95\)/, /^$/],
 ])('with failed jobs, %s exits with %i', async (thresholds, code, err, out) => {
   const ended = await runOn(limitJobs(thresholds), 'run')
   expect([ended.code, ended.err, flatten(ended.out)]).toEqual([
@@ -58,15 +56,6 @@ test.each([
     expect.stringMatching(err),
     expect.stringMatching(out),
   ])
-})
-
-test('a rate above 1 is not counted as passed', async () => {
-  const { out } = await runOn(
-    limitJobs('failed_jobs: [rate<5], jobs: [count>0]', 'server: { disable_performance_standby: true }'),
-    'run',
-    '--strict',
-  )
-  expect(flatten(out)).toMatch(/PASS .* 1 of 1 expectation passed/)
 })
 
 /** The write fails, so no job of `idle` runs. */
@@ -92,12 +81,12 @@ test.each([
   expect([holds, unchecked]).toEqual([true, reason])
 })
 
-test('a threshold of a client without jobs is named, and is a skipped test case', async () => {
+test('a threshold of a client without jobs is named, and fails in JUnit', async () => {
   const text = `${IDLE}expect: { thresholds: { 'failed_jobs{client:idle}': [count==0], failed_jobs: [rate<=1] } }`
   const { code, out, files } = await runOn(text, 'run', '--junit', 'r.xml')
   expect([code, flatten(out)]).toEqual([
-    0,
-    expect.stringContaining('UNCHECKED failed_jobs{client:idle} count==0 was not'),
+    2,
+    expect.stringContaining('UNKNOWN failed_jobs{client:idle} count==0 was not'),
   ])
-  expect(files.get('r.xml')).toMatch(/name="threshold failed_jobs.*\n.*<skipped/)
+  expect(files.get('r.xml')).toMatch(/name="threshold failed_jobs.*\n.*<failure/)
 })

@@ -16,8 +16,8 @@ test('the starter is short, and a failure fits one screen with its requests', as
 
 test.each(['vault', 'openbao'] as const)('run takes every mitigation of compare for %s', async (dialect) => {
   for (const { name } of MITIGATIONS[dialect]) {
-    const { err } = await run('--dialect', dialect, '--set', 'duration=1s', '--mitigation', name)
-    const warning = name === 'none' ? /keeps the retries/ : /^$/
+    const { err } = await run('--dialect', dialect, '--set', 'duration=1s', '--mitigation', name, '--json')
+    const warning = name === 'none' ? /keeps the\s+retries/ : /^$/
     // These two need a client that already waits, or a hand-over, and the starter has neither.
     expect(err, name).toMatch(['longer-wait', 'writers-index'].includes(name) ? /^$|does not apply/ : warning)
   }

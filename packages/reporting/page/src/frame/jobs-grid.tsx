@@ -3,7 +3,7 @@
 import { joinWords } from '@fourtwelve/text'
 import type { JSX } from 'preact'
 import { countFates } from './fates.ts'
-import { Jump } from '../report/jump.tsx'
+import { Jump } from './jump.tsx'
 import { listOutdated } from './wrong-words.ts'
 
 const COLUMNS = 25

@@ -12,7 +12,7 @@ import { KnownClients, OtherRows, Progress, TableLegend } from './comparison-par
 import type { ComparisonState } from './comparison-store.ts'
 import { groupOf, writeCommand } from './comparison-data.ts'
 import { ComparisonTable } from './comparison-table.tsx'
-import { Jump } from './jump.tsx'
+import { Jump } from '../frame/jump.tsx'
 import { OpenedRunView } from './opened-run-view.tsx'
 import type { OpenedRun } from './opened-run.ts'
 

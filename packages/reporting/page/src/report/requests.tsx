@@ -8,7 +8,7 @@ import { explainMarks } from '../timeline/steps.ts'
 import { isMarked, isRefused, type RecordedRequest } from '../recording/recording.ts'
 import { Exchange } from './exchange.tsx'
 import type { JobPart } from './job-part.ts'
-import { Jump } from './jump.tsx'
+import { Jump } from '../frame/jump.tsx'
 import type { RunState } from './run-store.ts'
 
 export function Requests({ state, part }: { readonly state: RunState; readonly part: JobPart }): JSX.Element {

@@ -1,7 +1,7 @@
 import { Script } from 'node:vm'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { testPattern } from '../../../checking/scenario/dist/evaluate/patterns.js'
-import { limitPatterns } from '../../dist/runners/limit-patterns.js'
+import { limitPatterns } from '../../dist/inputs/limit-patterns.js'
 
 /** Checks the result of a match, and returns whether the match ran under a timeout. */
 function usesTimeout(pattern: string, text: string): boolean {
