@@ -8,7 +8,7 @@ import type { RunReport } from '@fourtwelve/verdict'
 import { findOrigin } from '../terminal/origin.ts'
 import { resultData } from './result-data.ts'
 
-export interface RunSource {
+export interface RunOrigin {
   readonly file: string
   readonly recording: RunData['recording']
   readonly command: string
@@ -16,7 +16,7 @@ export interface RunSource {
   readonly isChanged?: boolean
 }
 
-export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunSource): RunData {
+export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunOrigin): RunData {
   const { scenario, seed, runtime, evaluation } = report
   const violated = evaluation.invariants.find(({ verdict }) => verdict === 'violated')
   const lag = medianLag(scenario.lag)
