@@ -28,4 +28,5 @@ export {
   type SampledRow,
 } from './baseline.ts'
 export { FIGURES, type FigureChange } from './compare-samples.ts'
-export { SAMPLED_PERCENTS, simulateForSample, takeSample, type Sample } from './sample.ts'
+export { SAMPLED_PERCENTS, type Sample } from './sample.ts'
+export { simulateForSample, takeSample } from './take-sample.ts'

@@ -16,7 +16,7 @@ const BASELINE_BYTES_MAX = 64 * 1024 * 1024
 
 export const addBaselineOptions = (command: Command): Command =>
   command
-    .option('--baseline <file>', 'compare with the saved --json of this command, and exit with 3 if a figure is worse')
+    .option('--baseline <file>', 'compare with a saved --json of this command')
     .option(
       '--tolerance <percent>',
       `with --baseline: how much worse a figure may be (default: ${100 * DEFAULT_TOLERANCE}%)`,

@@ -6,10 +6,10 @@ import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { startIn } from '../start-process.ts'
 
-test('bench suggests comparing at the highest given lag', () => {
+test('bench shows the highest given lag, without a hint', () => {
   const folder = createFolder('fourtwelve-bench-')
   const { out } = startIn(folder)(...'bench --only capacity --standbys 1 --reads 1 --lags 3s,50ms --out .'.split(' '))
-  expect(out).toContain('npx fourtwelve compare --lag 3s\n')
+  expect([out.includes('The lag is 3 s'), out.includes('hint:')]).toEqual([true, false])
   expect(readFileSync(join(folder, 'forwarding.svg'), 'utf8')).toContain('and reads once.')
 })
 

@@ -30,7 +30,7 @@ interface SheetParts extends Pick<Sheet, 'tables' | 'command'> {
   readonly origin: Origin
 }
 
-/** Returns a text such as `fourtwelve 2.0.0, seed 1`, which for live figures continues with the date and the machine. */
+/** Returns a text such as `fourtwelve 2.0.0, seed 1`. Live figures add the date and the machine. */
 export const describeOrigin = (origin: Origin): string =>
   [
     `fourtwelve ${origin.version}`,

@@ -27,35 +27,16 @@ import {
 import { rejectionReason } from './check-reply.ts'
 import { FlowSteps } from './flow-steps.ts'
 import { ResponseMarker } from './mark-responses.ts'
-import { Latencies } from './latencies.ts'
+import type { Latencies } from './latencies.ts'
 import type { FinishedJob, JobRecord } from './jobs.ts'
 import type { Aggregate, MetricReference } from '../model/metric-expression.ts'
-import { COUNT_NAMES, METRICS, type CountName, type MetricName } from '../model/metrics.ts'
+import { METRICS, type MetricName } from '../model/metrics.ts'
 import type { ClientLoad, PlannedFault } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import type { Attempt, OperationEnd } from '../requests/operation.ts'
 import { ReplicationLag } from './replication-lag.ts'
+import { newTally, type Counts, type JobLoad, type Tally } from './tally.ts'
 import { WriteOutages } from './write-outages.ts'
-
-export type Counts = Record<CountName, number>
-
-const noCounts = (): Counts => Object.fromEntries(COUNT_NAMES.map((name) => [name, 0])) as Counts
-
-interface Tally {
-  readonly counts: Counts
-  readonly latencies: Latencies
-  /** A job's time leaves out its wait for a hand-over, and is Infinity if the job failed. */
-  readonly jobTimes: Latencies
-  readonly load: JobLoad
-}
-
-/** Counts what the finished jobs have sent to the active node. */
-interface JobLoad {
-  forwardedJobs: number
-  activeRequests: number
-  /** This is the sum of the squares of each job's `activeRequests`. */
-  activeSquares: number
-}
 
 /** A request of a client, and its position in the flow. */
 interface FlowPlace {
@@ -349,10 +330,3 @@ const isOfNode = (
   record.kind === 'entry' || record.kind === 'commit' || record.kind === 'lead' || record.kind === 'resign'
 
 const isOnActiveNode = ({ served }: ServedReply): boolean => served.forwarded !== null || served.isActive === true
-
-const newTally = (): Tally => ({
-  counts: noCounts(),
-  latencies: new Latencies(),
-  jobTimes: new Latencies(),
-  load: { forwardedJobs: 0, activeRequests: 0, activeSquares: 0 },
-})
