@@ -35,7 +35,7 @@ import type { ClientLoad, PlannedFault } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import type { Attempt, OperationEnd } from '../requests/operation.ts'
 import { ReplicationLag } from './replication-lag.ts'
-import { newTally, type Counts, type JobLoad, type Tally } from './tally.ts'
+import { countJob, newTally, type Counts, type JobLoad, type Tally } from './tally.ts'
 import { WriteOutages } from './write-outages.ts'
 
 /** A request of a client, and its position in the flow. */
@@ -175,22 +175,12 @@ export class Measurements {
     }
   }
 
-  job({ client, outcome, harm, began, ended }: FinishedJob, record: JobRecord): void {
-    const { waited, missedWrites, activeRequests, isForwarded } = record
-    this.#missedWrites += missedWrites
+  job(job: FinishedJob, record: JobRecord): void {
+    const { client, harm, ended } = job
+    this.#missedWrites += record.missedWrites
     this.#lastJobEnd = ended
     if (harm !== undefined) this.harms(client).set(harm, (this.harms(client).get(harm) ?? 0) + 1)
-    for (const { counts, jobTimes, load } of this.#tallies(client)) {
-      counts.jobs += 1
-      load.forwardedJobs += Number(isForwarded)
-      load.activeRequests += activeRequests
-      load.activeSquares += activeRequests * activeRequests
-      if (outcome === 'failed') counts.failed_jobs += 1
-      jobTimes.add(outcome === 'failed' ? Infinity : ended - began - waited)
-      if (outcome === 'old-value') counts.old_value_jobs += 1
-      if (outcome === 'missed-hand-over') counts.missed_hand_over_jobs += 1
-      if (outcome !== 'right') counts.wrong_jobs += 1
-    }
+    for (const tally of this.#tallies(client)) countJob(tally, job, record)
   }
 
   /** Splits the `old_value_jobs` of a client by what has happened to them. */

@@ -1,6 +1,7 @@
 /** A tally has the figures of one client, or of all clients together. */
 
 import { COUNT_NAMES, type CountName } from '../model/metrics.ts'
+import type { FinishedJob, JobRecord } from './jobs.ts'
 import { Latencies } from './latencies.ts'
 
 export type Counts = Record<CountName, number>
@@ -29,3 +30,19 @@ export const newTally = (): Tally => ({
   jobTimes: new Latencies(),
   load: { forwardedJobs: 0, activeRequests: 0, activeSquares: 0 },
 })
+
+export function countJob(
+  { counts, jobTimes, load }: Tally,
+  { outcome, began, ended }: FinishedJob,
+  { waited, activeRequests, isForwarded }: JobRecord,
+): void {
+  counts.jobs += 1
+  if (outcome === 'failed') counts.failed_jobs += 1
+  if (outcome === 'old-value') counts.old_value_jobs += 1
+  if (outcome === 'missed-hand-over') counts.missed_hand_over_jobs += 1
+  if (outcome !== 'right') counts.wrong_jobs += 1
+  jobTimes.add(outcome === 'failed' ? Infinity : ended - began - waited)
+  load.forwardedJobs += Number(isForwarded)
+  load.activeRequests += activeRequests
+  load.activeSquares += activeRequests * activeRequests
+}
