@@ -3,6 +3,7 @@
 import { faultSpec } from '@fourtwelve/runtime-contract'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { expect } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 
 const CREATE = {
@@ -28,13 +29,7 @@ const PACES = { dense: ['30/min', '19500ms'], sparse: ['1/min', '170s'] }
 function writeJobs(flow = 'direct', pace = 'dense') {
   const [rate, duration] = PACES[pace]
   const clients = [{ name: 'app', arrival: { rate }, flow: FLOWS[flow] }]
-  return {
-    topology: { standbys: 2 },
-    lag: '10ms',
-    duration,
-    clients,
-    expect: { thresholds: { wrong_jobs: ['count==0'] } },
-  }
+  return { topology: { standbys: 2 }, lag: '10ms', duration, clients }
 }
 
 export const CONTROLS = Object.keys(FLOWS).flatMap((flow) =>
@@ -112,14 +107,55 @@ export const ROWS = [
   createLagRow('spikes between jobs', 'spike', { lag: writeSpikes({ every: '77s' }) }, 'sparse'),
 ]
 
-/** Runs a command on a file. `unmet` has the names in `unmet_conditions`, and the faults that are cut short. */
-export async function ask(file, line) {
+const FAILING = { name: 'app', arrival: 'once', flow: [{ get: 'secret/data/missing' }] }
+const WORKING = { name: 'fine', arrival: 'once', flow: [{ ...CREATE, node: 'n0' }, { ...USE, node: 'n0', pause: '1ms' }] }
+const writeHarm = (keys) => ({ duration: '1s', clients: [FAILING], ...keys })
+
+/** Every run of these files shows harm, which no threshold of the file counts. */
+export const UNCOUNTED = Object.entries({
+  'no threshold': writeHarm({}),
+  'a threshold on another metric': writeHarm({ expect: { thresholds: { http_412: ['count==0'] } } }),
+  'a threshold on another client': writeHarm({
+    clients: [FAILING, WORKING],
+    expect: { thresholds: { 'wrong_jobs{client:fine}': ['count==0'] } },
+  }),
+  'a condition that did not happen': writeHarm({ expect: { must_happen: ['elections >= 1'] } }),
+  'a step without expect': writeHarm({ clients: [WORKING], steps: [{ node: 'n0', get: 'secret/data/missing' }] }),
+}).map(([name, file]) => ({ name, file }))
+
+function start(file, line, ...more) {
   const [name, ...flags] = line.split(' ')
   const files = { 'a.yaml': JSON.stringify(file), [TRACE_PATH]: readFileSync(TRACE_PATH, 'utf8') }
-  const { code, out, err } = await command([name, 'a.yaml', '--json', ...flags], { files })
+  return command([name, 'a.yaml', ...flags, ...more], { files })
+}
+
+/** Runs a command on a file. `unmet` has the names in `unmet_conditions`. */
+export async function ask(file, line) {
+  const { code, out, err } = await start(file, line, '--json')
   if (out === '') throw new Error(`${line} exited with ${code}: ${err}`)
   const json = JSON.parse(out)
-  // A repeat of `run` that shows no harm and gives no warning has passed the condition.
-  const open = (json.unmet_conditions ?? []).filter(({ warning }) => warning !== null)
-  return { code, json, err, unmet: [...open.map((one) => one.name), ...(err.match(/fault \S+ is cut short/g) ?? [])] }
+  return { code, json, err, unmet: (json.unmet_conditions ?? []).map((one) => one.name) }
+}
+
+const RENDERINGS = {
+  pass: { code: 0, word: 'PASS', hasFailure: false },
+  fail: { code: 1, word: 'FAIL', hasFailure: true },
+  inconclusive: { code: 2, word: 'UNKNOWN', hasFailure: true },
+  'threshold-missed': { code: 3, word: 'FAIL', hasFailure: true },
+}
+const flatten = (text) => text.replaceAll(/\s+/g, ' ')
+
+/** Returns the verdict of a deterministic command, after it has checked that text, JSON, JUnit and exit code agree. */
+export async function judge(file, line) {
+  const { code, json } = await ask(file, line)
+  const printed = await start(file, line, '--junit', 'a.xml')
+  const xml = printed.files.get('a.xml')
+  const word = printed.out.match(/^(?:PASS|FAIL|UNKNOWN)\b/gm)?.at(-1)
+  expect({ code, word, hasFailure: xml.includes('<failure') }, line).toEqual(RENDERINGS[json.verdict])
+  expect(printed.code, line).toBe(code)
+  for (const finding of json.findings) {
+    expect(flatten(printed.out), line).toContain(flatten(finding.text))
+    expect(xml, line).toContain(`${finding.severity} (${finding.code})`)
+  }
+  return json.verdict
 }

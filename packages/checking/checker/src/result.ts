@@ -10,7 +10,7 @@ const WORST_FIRST = ['fail', 'threshold-missed', 'inconclusive'] as const
 export type Verdict = 'pass' | (typeof WORST_FIRST)[number]
 
 export interface Finding {
-  /** The code names the kind of finding for programs, as in `step-failed`. docs/reference/json.md lists all codes. */
+  /** The code names the kind of finding for programs, as in `step-failed`. */
   readonly code: string
   /**
    * The severity is the verdict that the finding causes, unless a worse one outranks it. A `warning` counts only with

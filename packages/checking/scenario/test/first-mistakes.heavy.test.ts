@@ -35,13 +35,13 @@ test.each([
     writeFile(`${CREATE.replace('save', 'hand_over: made, save')}, ${READ}`) +
       '  - { name: app, arrival: { per_hand_over: 1 }, flow: [{ get: a, after: made, token: mine }] }',
   ],
-])('a flow that saves a token and %s gets no warning', (_, text) => expect(listMessages(text)).toEqual([]))
+])('a flow that saves a token and %s is valid', (_, text) => expect(listMessages(text)).toEqual([]))
 
 test.each(['run', 'compare --only none --runs 1 --jobs 1', 'fuzz --seeds 1..1 --jobs 1'])(
-  '%s warns of an unused token',
+  '%s refuses an unused token',
   async (words) => {
     const files = { 'f.yaml': writeFile(`${CREATE}, ${READ}`) }
-    const { err } = await command([...words.split(' '), 'f.yaml'], { files })
-    expect(err.match(/^f\.yaml:3:\d+: warning: .*"mine"/gm)).toHaveLength(1)
+    const { code, err } = await command([...words.split(' '), 'f.yaml'], { files })
+    expect([code, err.match(/^f\.yaml:3:\d+: .*"mine"/gm)?.length]).toEqual([4, 1])
   },
 )

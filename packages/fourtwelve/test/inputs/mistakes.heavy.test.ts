@@ -8,8 +8,11 @@ import { command } from '../memory-io.ts'
 const writeJobs = (request = 'get: sys/mounts', arrival = '{ rate: 5/s }'): string =>
   `duration: 1s\nclients: [{ name: app, arrival: ${arrival}, flow: [{ ${request} }] }]\n`
 const type = (words: string, text = writeJobs()) => runOn(text, ...words.split(' '))
-const listOverrides = (err: string) =>
-  Array.from(err.matchAll(/warning: (.*) overrides the value from --set (.*)/g), ([, flag, key]) => `${flag} > ${key}`)
+const listOverrides = (text: string) =>
+  Array.from(
+    text.matchAll(/(?:warning|note): (.*) overrides the value from --set (.*?)\.?$/gm),
+    ([, flag, key]) => `${flag} > ${key}`,
+  )
 
 const SPIKES = '{"add":2s,"every":9s,"for":1s}'
 
@@ -35,8 +38,8 @@ describe('a flag beside --set', () => {
     ['compare --only none --stalls 1s/1m --set lag=1ms', []],
     ['sweep --only none --over standbys=2,1 --set topology.standbys=2', ['--over standbys > topology.standbys']],
   ])('%s', async (words, overrides) => {
-    const { code, err } = await type(words)
-    expect([code, listOverrides(err)]).toEqual([0, overrides])
+    const { code, out, err } = await type(words)
+    expect([code, listOverrides(out + err)]).toEqual([0, overrides])
   })
 
   test('gets the warning with a built-in workload', async () => {
@@ -47,7 +50,7 @@ describe('a flag beside --set', () => {
 
   test.each([
     [{ lag: '1000ms', standbys: 1 }, []],
-    [{ lag: '2s', standbys: 3 }, ['--standbys 3 > standbys', '--lag 2s > lag']],
+    [{ lag: '2s', standbys: 3 }, ['--lag 2s > lag', '--standbys 3 > standbys']],
   ])('of a live cluster: %j', (flags, overrides) => {
     const warnings: string[] = []
     const set = Object.entries({ lag: '1s', standbys: '1' })
@@ -91,7 +94,7 @@ test('the commands that run prints keep --standbys', async () => {
     printed.push(
       ...((await type(`run --standbys 3 --lag ${lag} --verbose`, text)).out.match(/npx fourtwelve .*/g) ?? []),
     )
-  expect(printed.map((line) => line.split(' ')[2])).toEqual(expect.arrayContaining(['compare', 'fuzz']))
+  expect(printed.map((line) => line.split(' ')[2])).toEqual(['compare'])
   for (const line of printed) expect(line).toContain('--set standbys=3')
   const { repro, fingerprint } = await runJson(text, '--standbys', '3')
   expect(await repeat(text, repro)).toMatchObject({ fingerprint })
@@ -102,8 +105,9 @@ describe('a path of KV version 2 without data/', () => {
   const mount = (body: string) => `given: { requests: [{ put: sys/mounts/team/kv, body: { ${body} } }] }`
   const listPaths = async (text: string) => {
     const { code, err } = await type('run', text)
-    expect(code).not.toBe(4)
-    return err.match(/(?<=KV version 2: use the path ).*/g) ?? []
+    const paths = err.match(/(?<=KV version 2: use the path )[^,]*/g) ?? []
+    expect(code === 4).toBe(paths.length > 0)
+    return paths
   }
 
   test.each([
@@ -120,7 +124,7 @@ describe('a path of KV version 2 without data/', () => {
     expect(await listPaths(`steps: [{ node: n0, ${request} }]\n${given}`)).toEqual(paths)
   })
 
-  test('gets no warning if the file replaces the mount', async () => {
+  test('is valid if the file replaces the mount', async () => {
     const steps = ['delete: sys/mounts/secret', 'put: sys/mounts/secret, body: { type: kv }', 'get: secret/app']
     expect(await listPaths(`steps: [${steps.map((step) => `{ node: n0, ${step} }`).join()}]`)).toEqual([])
   })

@@ -55,7 +55,7 @@ it('shows a run, its scenario, and the jobs that failed', async () => {
   expect(data).toMatchObject({
     title: 's.yaml',
     question: 'Does it work?',
-    verdict: 'unchecked',
+    verdict: 'threshold-missed',
     lag: 500,
     scenario: { question: 'Does it work?', seed: 1 },
   })

@@ -42,13 +42,13 @@ test.each(['rate: 2000/s', 'executor: poisson, rate: 500/s', 'executor: poisson,
 )
 
 test.each([
-  ['wrong_jobs: [count==0]', 'unchecked'],
-  ['job_time: [p(95)<1s]', 'fail'],
+  ['wrong_jobs: [count==0]', 'inconclusive'],
+  ['job_time: [p(95)<1s]', 'inconclusive'],
 ])('a stall counts for the jobs that it delays, and a run with %s is %s', async (threshold, status) => {
   const scenario = parse(writeReads('rate: 50/s', `duration: 3s\nexpect: { thresholds: { ${threshold} } }`))
   const report = await runLive(scenario, { onJob: stallOnce() })
   const { counters, job_time_ms, live } = toJson(report, '')
-  expect([judgeRun(report).status, counters.jobs]).toEqual([status, 150])
+  expect([report.result.verdict, counters.jobs]).toEqual([status, 150])
   expect(live).toMatchObject({ overloaded: true, arrivals_stopped: false })
   expect(job_time_ms.p95).toBeGreaterThan(1500)
 })

@@ -96,7 +96,7 @@ test('a read that is not simulated is a gap within the lag, and lowers the limit
 })
 
 test('a verdict says that it rests on few samples, and that a saved token was never sent', async () => {
-  expect(await advise({ flow: [LOGIN, ...READER.flow] }, { lag_samples: 8 })).toMatch(
+  expect(await advise({ flow: [LOGIN, ...READER.flow.map((request) => ({ ...request, token: 'root' }))] }, { lag_samples: 8 })).toMatch(
     /only 8 samples.*Not tested: new tokens/,
   )
 })

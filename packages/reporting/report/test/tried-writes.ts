@@ -38,7 +38,7 @@ export const TRIED_WRITES = [
 ]
 
 export function createFile(flow, rest = {}) {
-  const file = jobs(flow, { lag: '300ms', ...rest })
+  const file = jobs(flow.map((request) => ({ token: 'root', ...request })), { lag: '300ms', ...rest })
   const ci = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete"] }'
   return { ...file, given: { ...file.given, policies: { ci } } }
 }

@@ -1,5 +1,6 @@
 /** Tests how `compare` finds the writes that a request depends on. */
 
+import { ROOT_WRITE } from '@fourtwelve/scenario'
 import { describe, expect, it } from 'vitest'
 import { needsAccessChange } from '../../dist/lag-limits/access-changes.js'
 import { findDependencies, findSharedReads } from '../../dist/lag-limits/dependencies.js'
@@ -85,7 +86,7 @@ describe('dependencies', () => {
 
   it('take a write below sys/ in a namespace for a change of access, but no secret with such a name', () => {
     const { given } = workload()
-    const requests = [{ path: 'sys/namespaces/team', body: {} }]
+    const requests = [{ ...ROOT_WRITE, path: 'sys/namespaces/team', body: {} }]
     const needsWrite = (write, request) => {
       const clients = [reader([{ ...WRITE, ...request, after: 'done' }]), writer([{ ...HANDING_WRITE, ...write }])]
       return needsAccessChange(workload({ clients, given: { ...given, requests } }), clients[0], [clients[1]])

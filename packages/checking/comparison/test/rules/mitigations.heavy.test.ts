@@ -1,5 +1,6 @@
 /** Tests what a mitigation changes in a workload, and what its advice says about that workload. */
 
+import { ROOT_WRITE } from '@fourtwelve/scenario'
 import { describe, expect, it } from 'vitest'
 import { listMitigations, parseMitigation } from '../../dist/mitigations/all-mitigations.js'
 import { CHANGES } from '../../dist/mitigations/changes.js'
@@ -125,7 +126,7 @@ it.each([
 })
 
 it.each(['ci', 'CI'])("child-batch keeps a user's policies if `given` later updates another field of %s", (name) => {
-  const update = { place: 'given.requests[0]', path: `auth/userpass/users/${name}`, body: { token_ttl: '1h' } }
+  const update = { ...ROOT_WRITE, place: 'given.requests[0]', path: `auth/userpass/users/${name}`, body: { token_ttl: '1h' } }
   const { given } = workload()
   const changed = apply(
     'child-batch',
@@ -139,6 +140,7 @@ it.each([
   ['batch', ['ci']],
 ])('%s applies if `given` replaces the policies of a user by their own path', (name, policies) => {
   const update = {
+    ...ROOT_WRITE,
     place: 'given.requests[0]',
     path: 'auth/userpass/users/ci/policies',
     body: { token_policies: ['ci'] },

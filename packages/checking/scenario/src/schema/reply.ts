@@ -52,7 +52,7 @@ export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpecta
     within: duration
       .optional()
       .describe(
-        'The response must take at most this long. In a live run, a slower response is unchecked, and does not fail.',
+        'The response must take at most this long. In a live run, a slower response makes the verdict UNKNOWN.',
       ),
   }).transform((raw, zod): ReplyExpectation => {
     if (Object.keys(raw).length === 0 && zod.issues.length === 0)

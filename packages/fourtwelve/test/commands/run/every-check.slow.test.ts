@@ -70,7 +70,7 @@ describe.each(Object.entries(COMMANDS))('%s', (command, run) => {
     const text = out.replaceAll(/\s+/g, ' ')
     if (code !== 0) return 'violated'
     expect(text).not.toMatch(/PASS .*all expectations were met/)
-    return /(?:Not checked|UNCHECKED).*/.exec(text)?.[0] ?? 'a plain pass'
+    return /Not checked.*/.exec(text)?.[0] ?? 'a plain pass'
   }
 
   test.for([...SHARING, ...OF_RUNS].map((one) => [one.title, one] as const))('%s is no plain pass', async ([, one]) => {
@@ -79,9 +79,9 @@ describe.each(Object.entries(COMMANDS))('%s', (command, run) => {
 
   test('checks that hold are a plain pass', async () => {
     const { code, out } = await run(writeScenario(SATISFIED))
-    // A busy machine may make a live run unchecked, but no check may.
-    const text = out.replace(/^UNCHECKED +This machine did not keep up[^.]*\.[^.]*\.\n$/m, 'PASS')
-    expect([code, text]).toEqual([0, expect.stringMatching(/^PASS/m)])
-    expect(text).not.toMatch(/not checked|unchecked/i)
+    // A busy machine may make a live run inconclusive, but no check may.
+    const isBusy = /^UNKNOWN +This machine did not keep up/m.test(out)
+    expect([code, out]).toEqual(isBusy ? [2, out] : [0, expect.stringMatching(/^PASS/m)])
+    expect(out).not.toMatch(/not checked/i)
   })
 })

@@ -7,7 +7,7 @@ const WRITE = (within: string) => `{ node: n0, put: secret/data/a, body: { data:
 const writeJobs = (request: string) =>
   `duration: 200ms\nclients: [{ name: app, arrival: { rate: 10/s }, flow: [${request}] }]\nexpect: { thresholds: { failed_jobs: [count==0] } }`
 
-test('a live step that misses `within` is unchecked, and shows both times', async () => {
+test('a live step that misses `within` is inconclusive, and shows both times', async () => {
   const { code, out, files } = await runOn(
     `steps: [${WRITE('1h')}, ${WRITE('1us')}]`,
     'run',
@@ -16,15 +16,15 @@ test('a live step that misses `within` is unchecked, and shows both times', asyn
     'r.xml',
   )
   expect([code, out]).toEqual([
-    0,
-    expect.stringMatching(/^✓ .*\n! [^]*^UNCHECKED {2}Step 2 took [\d.]+\w?s, but `within` is 1us/m),
+    2,
+    expect.stringMatching(/^✓ .*\n! [^]*^UNKNOWN {2}Step 2 took [\d.]+\w?s, but `within` is 1us/m),
   ])
-  expect(files.get('r.xml')).toMatch(/name="step 2: .*\n.*<skipped/)
+  expect(files.get('r.xml')).toMatch(/name="step 2: .*\n.*<failure/)
 })
 
-test('a live job that misses `within` does not fail, but a strict run does', async () => {
-  const json = await runJson(writeJobs(WRITE('1us')), '--live', '--strict')
-  expect(json).toMatchObject({ code: 3, verdict: 'pass', unchecked: true, counters: { jobs: 2, failed_jobs: 0 } })
+test('a live job that misses `within` does not fail, and the run is inconclusive', async () => {
+  const json = await runJson(writeJobs(WRITE('1us')), '--live')
+  expect(json).toMatchObject({ code: 2, counters: { jobs: 2, failed_jobs: 0 } })
 })
 
 const match = (pattern: string) =>
@@ -44,8 +44,8 @@ test.for([
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(verdict)
 })
 
-test('beside another threshold, fuzz still fails for jobs that only a rate above 1 limits', async () => {
-  const text = writeLogins("duration: 2s\nexpect: { thresholds: { failed_jobs: [rate<5], latency: ['max<1h'] } }")
+test('beside another threshold, fuzz still fails for jobs that nothing counts', async () => {
+  const text = writeLogins("duration: 2s\nexpect: { thresholds: { latency: ['max<1h'] } }")
   const { code, out } = await runOn(text, 'fuzz', '--seeds', '1..1', '--jobs', '1', '--lag', '1s..1s')
   expect([code, out.replaceAll(/\s+/g, ' ')]).toEqual([1, expect.stringContaining('breaks wrong_jobs count==0')])
 })

@@ -47,6 +47,7 @@ import { ownClientTable } from './own-clients.ts'
 import { formatCounterexample } from './counterexample.ts'
 import { explainQuestionMarks, listRowReasons } from './row-reasons.ts'
 import { STALLS_REMARK } from './advice-warnings.ts'
+import { explainInvalidComparison } from './invalid-figures.ts'
 
 export interface ComparisonView {
   /**
@@ -56,13 +57,12 @@ export interface ComparisonView {
   readonly rows: 'main' | 'named' | 'all'
   readonly isVerbose: boolean
 }
-import { explainInvalidComparison } from './invalid-figures.ts'
 
 /**
  * The target height of the output in lines, not counting the code to paste. Optional table rows and hints are added
  * only if they fit.
  */
-const LINES_MAX = 30
+const LINES_MAX = 29
 /** A terminal of 24 lines shows this many above its prompt. */
 const SCREEN_LINES = 23
 const HOW_TO_HINT = 'how to apply the recommendation is shown above the table'
