@@ -31,7 +31,7 @@ export interface BenchDeps {
   readonly onRows: (summarize: () => Outcome) => void
 }
 
-export interface RowSample extends Pick<SampledRow, 'sample' | 'simulated_sample'> {
+interface RowSample extends Pick<SampledRow, 'sample' | 'simulated_sample'> {
   readonly baseline: BaselineComparison | undefined
 }
 

@@ -109,7 +109,12 @@ test.each([
 
 test.each([
   ['is formatted', (json) => JSON.stringify(json, null, 2), 0, 'No figure is worse'],
-  ['has no samples', ({ version: _, sample: __, ...json }) => JSON.stringify(json), 2, 'an older release'],
+  [
+    'has no samples',
+    (json) => JSON.stringify({ ...json, version: undefined, sample: undefined }),
+    2,
+    'an older release',
+  ],
   ['is live', (json) => JSON.stringify({ ...json, machine: { cpu: 'Z80', cores: 2, platform: 'linux' } }), 2, 'Z80'],
   ['is not valid', (json) => JSON.stringify({ ...json, sample: { ...json.sample, valid: false } }), 2, 'not valid'],
   ['is damaged', (json) => JSON.stringify({ ...json, sample: {} }), 4, 'run FILE --json > baseline.json'],
