@@ -18,12 +18,14 @@ const OUT_OF_REACH = {
   'sys/replication/performance/secondary/update-primary': 'token primary_api_addr update_primary_addrs',
   'sys/replication/performance/primary/paths-filter/:id': 'mode paths',
 }
+/** The default version ignores these, as the real one does. `transit.test.ts` covers the versions that do not. */
+const OF_LATER_VERSIONS = ['sign', 'verify'].map((action) => `transit/${action}/:name/:urlalgorithm? signature_context`)
 
 test('every declared field has an effect, or is marked as having none', { timeout: extendTimeout(120_000) }, () => {
   const known = Object.entries(OUT_OF_REACH).flatMap(([path, names]) =>
     names.split(' ').map((name) => `${path} ${name}`),
   )
-  const idle = findIdleFields(CATALOG, TOUR).filter(({ name }) => !known.includes(name))
+  const idle = findIdleFields(CATALOG, TOUR).filter(({ name }) => ![...known, ...OF_LATER_VERSIONS].includes(name))
   const advice = 'Show the effect with a step in test/fields/tour.ts, or declare the field with `withoutEffect`'
   expect(
     idle.map(({ name, reason }) => `${name} ${reason}`),

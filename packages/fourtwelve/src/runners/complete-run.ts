@@ -50,6 +50,9 @@ export function checkLoggedReads(report: RunReport, source: RunSource): readonly
     const plain: RunSource = { file, options: flags, readText, mitigate: (scenario) => scenario }
     return 'scenario' in loaded && hasHarm(simulateWithRepeats(loaded.scenario, plain))
   })
-  const text = `The audit log has ${count(logged, 'stale or missing read')}, but no job of this file has one. Raise \`lag\` until some do, or remove \`observed\` if the file now has your fix.`
+  const advice = report.result.findings.some(({ code }) => code === 'stale-reads')
+    ? 'no job of this file depends on such a read. Add `hand_over` if jobs need the write, or else remove `observed`'
+    : 'no job of this file has one. Raise `lag` until some do, or remove `observed` if the file now has your fix'
+  const text = `The audit log has ${count(logged, 'stale or missing read')}, but ${advice}.`
   return listFindings('not-reproduced', 'inconclusive', isReproduced ? null : text)
 }

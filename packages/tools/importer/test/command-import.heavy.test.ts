@@ -43,6 +43,30 @@ test('import writes a scenario for which compare names the mount and the role', 
   expect(out).toContain('ns=admin\nrole=auth/approle/role/builder')
 })
 
+/** Imports a log without a probe, and runs the scenario as it was written. */
+async function importAndRun(log: readonly string[]) {
+  const imported = await command(['import', '-', '-o', 'mine.yaml'], { input: log.join('\n') })
+  const { code, out } = await command(['run', 'mine.yaml'], { files: Object.fromEntries(imported.files) })
+  return { code, out: oneLine(out) }
+}
+
+test('run passes the scenario of a harmless log', async () => {
+  const reader = makeToken('poller')
+  const log = repeat(20, (nth) => readSecret(reader, nth * 1000, 'flags', 9))
+  expect(await importAndRun(log)).toEqual({ code: 0, out: expect.stringContaining('PASS') })
+})
+
+test('run asks for a hand-over, not for more lag, if only a poller has stale reads', async () => {
+  const [writer, reader] = [makeToken('editor'), makeToken('poller')]
+  const log = [
+    ...repeat(60, (nth) => readSecret(reader, nth * 1000, 'flags', 9)),
+    ...repeat(3, (nth) => writeSecret(writer, 5400 + nth * 17_000, 'flags', nth + 1)),
+    ...writeSecret(writer, 61_100, 'flags', 10),
+    ...readSecret(reader, 61_200, 'flags', 9),
+  ]
+  expect(await importAndRun(log)).toEqual({ code: 2, out: expect.stringContaining('depends on such a read. Add') })
+})
+
 test('invalid bytes are replaced in a log, but are an error in a configuration', async () => {
   const folder = createFolder('latin1-')
   const run = (name: 'audit.log' | 'vault.hcl') => {
@@ -108,7 +132,7 @@ test('a file is overwritten only with --force, and an input never', async () => 
   expect(await run('audit.log')).toMatchObject({ code: 4, err: expect.stringContaining('--force') })
   expect(await run(path, '--force')).toMatchObject({
     code: 4,
-    err: expect.stringContaining('one of the files to import'),
+    err: expect.stringContaining('is an input of this command'),
   })
   expect(readFileSync(path, 'utf8')).toBe(files['vault.hcl'])
   expect((await run('audit.log', '--force')).files.get(path)).toContain('name: builder')

@@ -61,7 +61,7 @@ export function describeImport(imported: Imported, { output, isVerbose }: Import
 /** Formats a warning. An indented line in it is a command to paste, which is not wrapped. */
 function formatWithCommand(warning: string, style: TextStyle): Section {
   const [text = '', ...commands] = warning.split(/\n(?= )/)
-  return [...formatWarning(text, style), ...commands]
+  return [...formatWarning(text.replaceAll('\n', ' '), style), ...commands]
 }
 
 /**
