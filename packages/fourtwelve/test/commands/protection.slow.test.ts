@@ -54,12 +54,14 @@ function createProject({ onTestFinished }: TestContext, files: Record<string, st
     const child = spawn(process.execPath, [BIN, ...words], {
       cwd,
       env: { ...env, ...variables },
-      stdio: ['ignore', 'ignore', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe'],
     })
     return {
       child,
-      ended: Promise.all([text(child.stderr), once(child, 'exit')]).then(([err, [code]]) => ({
+      ended: Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]).then(([out, err, [code]]) => ({
         code,
+        // `BASELINE` injects no fault, so it exits with 2 for a program that works.
+        works: code === 0 || (code === 2 && out.includes('No fault was injected')),
         err: unwrap(err),
       })),
     }
@@ -125,8 +127,8 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     const listChanged = () => folders.filter((folder) => read(`${folder}/terraform.tfstate`) !== mine)
     const TOFU = (await shell('command -v tofu')).trim()
     const setup = `${TOFU} -chdir=path ${APPLY} value=test && sh script/up.sh && make apply`
-    const { code, err } = await run([...BASELINE, '--setup', setup, '--', 'sh', '-c', READ], { TOFU })
-    context.expect([code, listChanged()]).toEqual([0, ['unseen']])
+    const { works, err } = await run([...BASELINE, '--setup', setup, '--', 'sh', '-c', READ], { TOFU })
+    context.expect([works, listChanged()]).toEqual([true, ['unseen']])
     await shell(findPrintedCommands(err))
     context.expect(listChanged()).toEqual([])
   })
@@ -141,8 +143,8 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     const [TOFU, PATH] = (await shell('command -v tofu; echo "$PWD/bin:/usr/bin:/bin"')).split('\n')
     const program = `cd "$(echo ../inf)ra" && tofu ${APPLY} value=test && ${READ}`
     const words = command === 'grade' ? BASELINE : ['exec', ...ONE_NODE]
-    const { code, err } = await run([...words, '--setup', setup, '--', 'sh', '-c', program], { TOFU, PATH })
-    context.expect([code, read('../infra/terraform.tfstate')], err).toEqual([0, mine])
+    const { works, err } = await run([...words, '--setup', setup, '--', 'sh', '-c', program], { TOFU, PATH })
+    context.expect([works, read('../infra/terraform.tfstate')], err).toEqual([true, mine])
   })
 
   test('after SIGKILL, an apply fails with a message, and other calls run', async (context) => {
@@ -209,8 +211,8 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     await shell(`tofu init -plugin-dir=${installed}/plugins`)
     const readSecret = ['--', 'sh', '-c', READ.replace('sys/mounts', 'secret/data/app')]
     for (const words of [['exec', ...ONE_NODE], BASELINE]) {
-      const { code, err } = await run([...words, '--setup', 'tofu apply -auto-approve', ...readSecret])
-      context.expect([code, await shell('ls')], err).toEqual([0, 'main.tf\n'])
+      const { works, err } = await run([...words, '--setup', 'tofu apply -auto-approve', ...readSecret])
+      context.expect([works, await shell('ls')], err).toEqual([true, 'main.tf\n'])
     }
     // The database names Vault's provider, because no other provider is installed.
     const provider = 'provider["registry.terraform.io/hashicorp/vault"]'
@@ -220,7 +222,7 @@ describe.concurrent.skipIf(lacks('tofu', 'version'))('OpenTofu', () => {
     const runWith = (setup: string) => run(['exec', ...ONE_NODE, '--setup', setup, ...readSecret])
     context
       .expect(await runWith('tofu apply -auto-approve'))
-      .toEqual({ code: 4, err: context.expect.stringContaining('aws_db_instance.main') })
+      .toMatchObject({ code: 4, err: context.expect.stringContaining('aws_db_instance.main') })
     const { code, err } = await runWith('tofu apply -auto-approve -target=vault_kv_secret_v2.app')
     context.expect([code, read('terraform.tfstate')], err).toEqual([0, mine])
   })
@@ -301,8 +303,8 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     })
     await shell(`ln -s "$PWD/token" ~/.vault-token; echo "token_helper = \\"$PWD/helper\\"" | tee ~/.vault > ~/.bao`)
     const program = 'vault login root && vault token lookup && "$BAO" login root'
-    const { code } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program])
-    context.expect([code, read('../home/.vault-token')]).toEqual([0, 'mine'])
+    const { works } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program])
+    context.expect([works, read('../home/.vault-token')]).toEqual([true, 'mine'])
     await shell('test -L ~/.vault-token; test ! -e ~/helper.log')
   })
 
@@ -312,8 +314,8 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     const printTokens = 'echo "[$(vault print token)$("$BAO" print token)]" >> seen'
     const program = `env > env; ${printTokens}; vault login root; ${printTokens}; ${READ.replace('$VAULT_TOKEN', 'root')}`
     const variables = { VAULT_MFA: 'totp:my-code', VAULT_HEADERS: '{"Cookie":"my-cookie"}', TF_VAR_token: mine }
-    const { code } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program], variables)
-    context.expect([code, read('../home/.vault-token')]).toEqual([0, mine])
+    const { works } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program], variables)
+    context.expect([works, read('../home/.vault-token')]).toEqual([true, mine])
     context.expect(read('seen')).toMatch(/^\[\]\n\[rootroot\]\n/)
     context.expect(read('env')).not.toMatch(/my-code|my-cookie|TheUsersOwnToken/)
   })
@@ -343,7 +345,7 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     const program = `vault token lookup && "$BAO" token lookup && ${READ}`
     const { run } = createProject(context)
     for (const words of [BASELINE, ['exec', ...ONE_NODE]])
-      context.expect([(await run([...words, '--', 'sh', '-c', program], variables)).code, seen]).toEqual([0, []])
+      context.expect([(await run([...words, '--', 'sh', '-c', program], variables)).works, seen]).toEqual([true, []])
   })
 })
 
@@ -353,8 +355,8 @@ test.concurrent.for([[BASELINE], [['exec', ...ONE_NODE, '--set', 'given.users.ci
     const { run } = createProject(context)
     const runWith = (setup: string) => run([...words, '--setup', setup, '--', 'sh', '-c', READ])
     const [idle, busy] = [await runWith('curl -s "$VAULT_ADDR/v1/sys/health"'), await runWith(READ)]
-    context.expect([idle.code, idle.err]).toEqual([0, context.expect.stringContaining('--setup sent no request')])
-    context.expect([busy.code, busy.err]).toEqual([0, context.expect.not.stringContaining('--setup')])
+    context.expect([idle.works, idle.err]).toEqual([true, context.expect.stringContaining('--setup sent no request')])
+    context.expect([busy.works, busy.err]).toEqual([true, context.expect.not.stringContaining('--setup')])
   },
 )
 
