@@ -124,7 +124,7 @@ async function post(path: string, body: JsonObject, flags: CtlFlags, { io, finis
 }
 
 const RESET_HELP = `
-The new cluster has the \`given\` data again. It has a new root token, unless serve has --root-token. The ready file is written again.
+All data is erased, also in the --data-dir of serve. The new cluster has the \`given\` data again. It has a new root token, unless serve has --root-token. The ready file is written again.
 `
 
 function addReset(ctl: Command, context: CommandContext): void {

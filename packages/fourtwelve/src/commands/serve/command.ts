@@ -45,7 +45,7 @@ Configuration file (all keys are optional):
     policies: { app: 'path "secret/data/app" { capabilities = ["read"] }' }
     users: { alice: { password: wonderland, token_policies: [app] } }
     secrets: { secret/data/app: { color: blue } }
-    requests:                      # any other writes, in this order
+    requests:                      # any other requests, in this order
       - { put: sys/auth/approle, body: { type: approle } }
       - put: auth/approle/role/app
         body: { role_id: app, token_policies: [app] }

@@ -41,7 +41,9 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
       <Bar actions={<CopyLink />}>
         <span>{title}</span>
         <span>seed {seed}</span>
-        {verdict === null ? null : <span class={VERDICTS[verdict]}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>}
+        {verdict === null ? null : (
+          <span class={`outcome ${VERDICTS[verdict]}`}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>
+        )}
       </Bar>
       <main>
         <RunDetails state={state} />
