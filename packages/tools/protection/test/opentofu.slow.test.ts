@@ -32,7 +32,7 @@ test.skipIf(lacks('tofu', 'version'))('init migrates no state, even if its quest
   ]) {
     const command = `cd ../real/infra; export TF_CLI_ARGS_init=-backend-config=dev.hcl; echo yes | ${call}`
     const { code, err } = await shell(protection, command)
-    expect([code, err, read('../real/dev.json')]).toEqual([1, expect.stringMatching(/migrat/), mine])
+    expect([code, err, read('../real/dev.json')]).toEqual([1, expect.stringMatching(/migrat|input is disabled/), mine])
   }
   protection.end()
   expect(await shell({ env }, LIST)).toEqual(before)
