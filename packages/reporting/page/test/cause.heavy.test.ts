@@ -33,7 +33,7 @@ function run(text: string, mitigation: string | null = null, lag = '300ms') {
   const { scenario, problems } = parseScenario(GIVEN.replace('300ms', lag) + text, { file: 's' })
   expect(problems).toBeUndefined()
   const result = simulate({ scenario, mitigation, needsCause: mitigation === null })
-  const data = { view: 'run', unit: 'job', verdict: null, violation: null, hasClients: true }
+  const data = { view: 'run', unit: 'job', verdict: null, violation: null, hasClients: true, command: null }
   return { ...result, ...data, scenario, lag: getHandleLag(scenario.lag).time }
 }
 

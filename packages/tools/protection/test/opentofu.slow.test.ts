@@ -26,7 +26,7 @@ test.skipIf(lacks('tofu', 'version'))('init migrates no state, even if its quest
   const protection = protect('make')
   for (const call of [
     'tofu init -input=true',
-    'TF_CLI_ARGS=init tofu',
+    'TF_CLI_ARGS="init -backend-config=dev.hcl" tofu',
     'tofu -chdir=. init',
     'tofu init -force-copy',
   ]) {
