@@ -49,8 +49,8 @@ describe.skipIf(!hasBrowser())('the advice', () => {
     const { out } = await command(['compare', ...workload, '--runs', '1', '--verbose'], { files: FILES })
     const { page, problems } = await open('playground', ...workload, '--out', PAGE)
     await page
-      .locator('.answer > code')
-      .getByText(workload.join(' ').replace('hvac', 'scenario') || 'compare')
+      .locator('figure', { hasText: 'The same run on' })
+      .getByText(workload.join(' ') || 'compare')
       .waitFor()
     await page.locator('.advice[open]').waitFor()
     const squeeze = (text: string) => text.replaceAll(/\s+/g, ' ')
