@@ -316,7 +316,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     it('scales a random lag, and prints the command for it', async () => {
       const random = OWN_SCENARIO.replace('lag: 500ms', 'lag: { dist: uniform, min: 300ms, max: 700ms }')
       const { page } = await open('playground', await addressOf(random))
-      const line = page.locator('.answer > code')
+      const line = page.locator('figure:visible', { hasText: 'The same' }).locator('pre')
       await line.getByText('"min":"300ms"').waitFor()
       await page.locator('.knob').press('Shift+ArrowRight')
       await settled(page)
@@ -353,7 +353,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
   describe('with a comparison', () => {
     /** Each row has the figures that the command below the table prints. */
     async function expectRowsAsPrinted(page: Page): Promise<void> {
-      const line = (await page.locator('main > code').innerText()).replaceAll("'", '')
+      const line = (
+        await page.locator('figure:visible', { hasText: 'The same' }).locator('pre').innerText()
+      ).replaceAll("'", '')
       const { out } = await command([...line.split(' ').slice(2), '--json'])
       for (const row of (JSON.parse(out) as ComparisonJson).rows) {
         const shown = page.locator('.group tr').filter({ has: page.getByText(row.mitigation, { exact: true }) })
@@ -401,7 +403,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
   describe('with the run of a row', () => {
     /** The sentence names as many failed jobs as the command below it prints. */
     async function expectAsPrinted(page: Page, mitigation: string, flags: string): Promise<void> {
-      const line = await page.locator('.columns section > code').innerText()
+      const line = await page.locator('figure:visible', { hasText: 'The same' }).locator('pre').innerText()
       expect(line).toContain(flags)
       const { out } = await command([...line.split(' ').slice(2), '--json'])
       const row = (JSON.parse(out) as ComparisonJson).rows.find((one) => one.mitigation === mitigation)
