@@ -42,6 +42,6 @@ test.each(['run', 'compare --only none --runs 1 --jobs 1', 'fuzz --seeds 1..1 --
   async (words) => {
     const files = { 'f.yaml': writeFile(`${CREATE}, ${READ}`) }
     const { code, err } = await command([...words.split(' '), 'f.yaml'], { files })
-    expect([code, err.match(/^f\.yaml:3:\d+: .*"mine"/gm)?.length]).toEqual([4, 1])
+    expect([code, err.match(/f\.yaml:3:\d+: .*"mine"/gm)?.length]).toEqual([4, 1])
   },
 )

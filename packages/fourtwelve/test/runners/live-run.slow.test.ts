@@ -1,6 +1,6 @@
 /** A live run keeps the schedule and the delays of its file. Times have only lower bounds, which any machine keeps. */
 
-import { judgeRun, runJson as toJson } from '@fourtwelve/report'
+import { runJson as toJson } from '@fourtwelve/report'
 import { parseScenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { once } from 'node:events'

@@ -50,8 +50,9 @@ test('the report names a renewal that a standby has refused', async () => {
 
 describe('a token that a standby builds (docs/vault/requests.md#rpc)', () => {
   const ROLE = { put: 'auth/token/roles/app', body: { allowed_policies: ['ci'], token_explicit_max_ttl: '1m' } }
+  const OLD_ROLE = { ...ROLE, body: { ...ROLE.body, token_explicit_max_ttl: '2m' } }
   const FROM_ROLE = { post: 'auth/token/create/app' }
-  const withRole = (file) => ({ ...file, given: { ...file.given, requests: [ROLE] } })
+  const withRole = (file) => ({ ...file, given: { ...file.given, requests: [OLD_ROLE] } })
 
   test('is stale if the job has just changed its role', async () => {
     const { verdicts } = await judgeRows(withRole(createFile([ROLE, FROM_ROLE])), 'active-only,new-token-forwarding')

@@ -77,7 +77,7 @@ expect: { thresholds: { http_412: [count==0] }, must_happen: [unexpected == 0] }
 
 test.each([
   ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'wrong_jobs: [rate<0.1]', true],
-  ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'latency: [p(99)<1s]', true],
+  ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'latency: [p(99)<1s], wrong_jobs: [rate<=1]', true],
   ['lag: 50ms..300ms\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   [LUCKY, 'jobs: [count>=1], wrong_jobs: [rate<=1]', false],
   ['lag: raft\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
@@ -136,7 +136,7 @@ test('a limit on a count is judged for all jobs, also at lags that only the firs
   const keys =
     'topology: { standbys: 2 }\nlag: 0s..350ms\nduration: 8s\nexpect: { thresholds: { wrong_jobs: [count<10] } }'
   const { lag_range } = await runJson(writeRotation(keys, 'n2'))
-  expect(lag_range.doubt).toMatchObject({ lag: '350ms on n0->n1 and 0s on n0->n2' })
+  expect(lag_range.failure).toMatchObject({ lag: '350ms on n0->n1 and 0s on n0->n2' })
 })
 
 test('a long run with few jobs is repeated too', async () => {

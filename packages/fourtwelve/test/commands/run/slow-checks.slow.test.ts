@@ -19,7 +19,7 @@ test('a live step that misses `within` is inconclusive, and shows both times', a
     2,
     expect.stringMatching(/^✓ .*\n! [^]*^UNKNOWN {2}Step 2 took [\d.]+\w?s, but `within` is 1us/m),
   ])
-  expect(files.get('r.xml')).toMatch(/name="step 2: .*\n.*<failure/)
+  expect(files.get('r.xml')).toMatch(/<failure message="Step 2 took/)
 })
 
 test('a live job that misses `within` does not fail, and the run is inconclusive', async () => {

@@ -175,7 +175,7 @@ duration: 1s
 given: { secrets: { secret/data/db: { password: old } } }
 steps: [{ put: secret/data/db, node: active, body: { data: { password: new } } }]
 clients: [{ name: app, arrival: { rate: 10/s }, routing: n1, flow: [{ get: secret/data/db, pause: 1ms }] }]`
-  expect(await readText(text, '--strict')).toMatch(/note: 4 stale reads .* hand_over .* PASS/)
+  expect(await readText(text, '--strict')).toMatch(/note: 4 stale reads .*hand_over.* PASS/)
   expect(await readText(text, '--steps')).toContain('note: 4 stale reads')
   for (const other of [text.replace('340ms', '0s'), rotation('lag: 1s')])
     expect(await readText(other)).not.toContain('hand_over')

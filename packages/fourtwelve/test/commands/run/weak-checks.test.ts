@@ -88,5 +88,5 @@ test('a threshold of a client without jobs is named, and fails in JUnit', async 
     2,
     expect.stringContaining('UNKNOWN failed_jobs{client:idle} count==0 was not'),
   ])
-  expect(files.get('r.xml')).toMatch(/name="threshold failed_jobs.*\n.*<failure/)
+  expect(files.get('r.xml')).toMatch(/<failure message="failed_jobs\{client:idle\} count==0 was not/)
 })
