@@ -42,7 +42,9 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
       <Bar actions={<CopyLink />}>
         <span>{title}</span>
         <span>{origin ?? `seed ${seed}`}</span>
-        {verdict === null ? null : <span class={VERDICTS[verdict]}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>}
+        {verdict === null ? null : (
+          <span class={`outcome ${VERDICTS[verdict]}`}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>
+        )}
       </Bar>
       <main>
         <RunDetails state={state} />
