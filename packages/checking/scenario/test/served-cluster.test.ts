@@ -43,6 +43,7 @@ describe('the configuration file of `serve`', () => {
         replication: { ...DEFAULT_SERVER_CONFIG.replication, replication_canary_write_interval_seconds: 1 },
       },
       lag: { default: { kind: 'raft' }, links: [] },
+      isLagStated: false,
       given: { policies: [], users: [], secrets: [], requests: [] },
     })
   })

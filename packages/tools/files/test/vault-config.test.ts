@@ -54,6 +54,8 @@ test.each([HCL, HCL.replaceAll('\n', '\r\n'), JSON_FORM])('HCL and JSON give the
     replicas: null,
     platform: null,
     activeAddress: null,
+    helmKey: null,
+    noCluster: null,
     server: {
       election_timeout: '1s',
       max_lease_ttl: '168h',

@@ -38,6 +38,35 @@ test('shows the requests, the fix and the command of a failure in every form, an
   for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
 })
 
+test.each([
+  ['pass', 0, ['--only', 'own-write'], ['left-out']],
+  ['inconclusive', 2, ['--only', 'own-write', '--strict'], ['strict', 'left-out']],
+  ['fail', 1, ['--only', 'step-down'], ['trial-failed', 'left-out']],
+])('every form shows the verdict %s, and the same findings', async (verdict, code, chosen, codes) => {
+  const folder = createFolder('fourtwelve-grade-')
+  const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
+  const script = `for (const method of ['POST', 'GET']) {
+    const headers = { 'X-Vault-Token': process.env.VAULT_TOKEN, 'X-Vault-Forward': 'active-node' }
+    const body = method === 'POST' ? '{"data":{"color":"green"}}' : null
+    if (!(await fetch(process.env.VAULT_ADDR + '/v1/secret/data/app', { method, headers, body })).ok) process.exit(1)
+  }`
+  const words = [process.execPath, '--input-type=module', '-e', script]
+  const flags = ['--standbys', '1', '--set', 'replication.allow_forwarding_via_header=true', ...chosen]
+  const json = await startGrade([...flags, '--json', '--junit', junit, '--report', page], words).ended
+  const text = await startGrade(flags, words).ended
+  const markdown = await startGrade([...flags, '--markdown'], words).ended
+  const report = JSON.parse(json.out)
+  expect([report.verdict, json.code, text.code, markdown.code]).toEqual([verdict, code, code, code])
+  expect(report.findings.map((finding) => finding.code)).toEqual(expect.arrayContaining([...codes, 'only-root-token']))
+  const xml = readFileSync(junit, 'utf8')
+  expect(/<failure|<error/.test(xml)).toBe(verdict !== 'pass')
+  // The page also contains its data, which must not count as shown.
+  const shown = /<main[^]*?<\/main>/.exec(readFileSync(page, 'utf8'))?.[0] ?? ''
+  const keepWords = (form: string): string => form.replaceAll(/&#?\w+;|\W/g, '')
+  for (const form of [text.out, markdown.out, xml, shown])
+    for (const finding of report.findings) expect(keepWords(form)).toContain(keepWords(finding.text))
+})
+
 test('keeps secrets out of Markdown, JSON, JUnit and the page, and a path in raw UTF-8 readable', async () => {
   const folder = createFolder('fourtwelve-grade-')
   const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]

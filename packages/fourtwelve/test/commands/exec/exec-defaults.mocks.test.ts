@@ -27,6 +27,9 @@ test.each([
   ['lag: 5s', [], 'worst-case'],
   ['lag: 5s', ['--balancer', 'plain'], 'plain'],
   ['lag: 5s', ['--lag', '0s'], undefined],
+  ['lag: { default: 0s, links: { n0->n1: 5s } }', [], 'worst-case'],
+  ['lag: { default: 0s, links: { n0->n1: 5s } }', ['--lag', '0s'], undefined],
+  ['{}', ['--lag', '0s', '--set', 'lag.links.n0->n1=5s'], 'worst-case'],
   ['{}', [], undefined],
 ])('with %s and %j, the load balancer is %s', async (config, flags, mode) => {
   await command(['exec', '--config', 'cluster.yaml', ...flags, '--', 'true'], { files: { 'cluster.yaml': config } })
