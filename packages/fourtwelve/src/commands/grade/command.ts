@@ -14,6 +14,7 @@ import { addClusterOptions } from '../../cluster/cluster-options.ts'
 import { oneOf, readPort } from '../../cluster/options.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
 import type { CommandContext } from '../../terminal/command.ts'
+import { STRICT_HELP } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
 import type { WithServer } from './grade-server.ts'
@@ -75,7 +76,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
       `long-lag, bad-login and long-outage test a quarter of this number of requests (default: ${POSITIONS_DEFAULT})`,
       readPositions,
     )
-    .option('--strict', 'exit with 2 instead of 0 if there is a warning')
+    .option('--strict', STRICT_HELP)
     .option('--only <trials>', 'run only these trials after the baseline (repeatable, or with commas)', readTrials)
     .option('--skip <trials>', 'leave out these trials (repeatable, or with commas)', readSkipped)
     .option(
