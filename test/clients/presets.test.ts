@@ -11,6 +11,7 @@ const SLACK_MS = 500
 const TIMER_PRECISION_MS = 2
 /** The waits that `rate-limit` and `overload` ask for. */
 const PUSHBACK_MS = 1_000
+const CRASH_MS = 12_000
 
 /** In milliseconds, if every attempt gets this status. `unit` chooses between the shortest and the longest. */
 function listWaits(preset: ClientPolicy, method: 'GET' | 'POST', status: number, unit = 0) {
@@ -38,7 +39,7 @@ describe.each(CASES)('$name is the preset $preset', ({ preset, row }) => {
       'long-lag': passIf(sum(listWaits(policy, 'GET', 412)) >= LONG_LAG_MS),
       'own-write': passIf(policy.index.kind === 'remember'),
       'step-down': passIf(listWaits(policy, 'POST', 500).length > 0),
-      crash: passIf(listWaits(policy, 'POST', 502).length > 0),
+      crash: passIf(sum(listWaits(policy, 'POST', 502)) >= CRASH_MS),
       'rate-limit': passIf(sum(listWaits(policy, 'GET', 429)) >= PUSHBACK_MS),
       overload: passIf(sum(listWaits(policy, 'POST', 503)) >= PUSHBACK_MS),
     })

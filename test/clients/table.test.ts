@@ -17,7 +17,7 @@ function describeFailures(row) {
   const select = (result) => TRIALS.filter((name) => (results[name] ?? 'not-exercised') === result)
   const format = (names) => names.map((name) => `\`${name}\``).join(', ')
   const [failed, skipped] = [select('fail'), select('not-exercised')]
-  const note = skipped.length === 0 ? '' : ` (${format(skipped)} was not exercised)`
+  const note = skipped.length === 0 ? '' : ` (not tested: ${format(skipped)})`
   return { count: failed.length, text: `${format(failed) || 'none'}${note}` }
 }
 

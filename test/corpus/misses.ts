@@ -11,14 +11,8 @@ interface Reasons {
 const NEVER_GIVES_UP: Reasons = { simulate: 'With the default bounds, faults end before the last retry.' }
 
 export const MISSES: Readonly<Partial<Record<string, Reasons>>> = {
-  'full-jitter': {
-    grade: 'The trial `long-lag` lasts 2.5 s, and the random waits of this client rarely add up to less.',
-  },
   'short-deadline': {
     simulate: '`simulate` cannot replace a clock function that was copied at import, so the deadline never passes.',
-  },
-  'never-resets-retries': {
-    grade: '`grade` confirms a failure with faults in one request only, and eight retries are enough for that.',
   },
   'repeats-bad-login': { simulate: 'The property never gives the client a wrong password.' },
   'no-timeout': {
