@@ -108,7 +108,14 @@ export const ROWS = [
 ]
 
 const FAILING = { name: 'app', arrival: 'once', flow: [{ get: 'secret/data/missing' }] }
-const WORKING = { name: 'fine', arrival: 'once', flow: [{ ...CREATE, node: 'n0' }, { ...USE, node: 'n0', pause: '1ms' }] }
+const WORKING = {
+  name: 'fine',
+  arrival: 'once',
+  flow: [
+    { ...CREATE, node: 'n0' },
+    { ...USE, node: 'n0', pause: '1ms' },
+  ],
+}
 const writeHarm = (keys) => ({ duration: '1s', clients: [FAILING], ...keys })
 
 /** Every run of these files shows harm, which no threshold of the file counts. */

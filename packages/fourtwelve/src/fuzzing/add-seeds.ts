@@ -34,4 +34,3 @@ export function joinFileResults([first, ...others]: readonly [FileResult, ...(re
   const version = findOldestVersion(first, others)
   return addVerdict({ ...others.reduce(addSeeds, first), version, shard: null, finding })
 }
-

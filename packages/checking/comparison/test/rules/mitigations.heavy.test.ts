@@ -126,7 +126,12 @@ it.each([
 })
 
 it.each(['ci', 'CI'])("child-batch keeps a user's policies if `given` later updates another field of %s", (name) => {
-  const update = { ...ROOT_WRITE, place: 'given.requests[0]', path: `auth/userpass/users/${name}`, body: { token_ttl: '1h' } }
+  const update = {
+    ...ROOT_WRITE,
+    place: 'given.requests[0]',
+    path: `auth/userpass/users/${name}`,
+    body: { token_ttl: '1h' },
+  }
   const { given } = workload()
   const changed = apply(
     'child-batch',

@@ -77,7 +77,11 @@ expect: { thresholds: { http_412: [count==0] }, must_happen: [unexpected == 0] }
 
 test.each([
   ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'wrong_jobs: [rate<0.1]', true],
-  ['lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s', 'latency: [p(99)<1s], wrong_jobs: [rate<=1]', true],
+  [
+    'lag: { dist: lognormal, median: 40ms, sigma: 1 }\nduration: 4s',
+    'latency: [p(99)<1s], wrong_jobs: [rate<=1]',
+    true,
+  ],
   ['lag: 50ms..300ms\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
   [LUCKY, 'jobs: [count>=1], wrong_jobs: [rate<=1]', false],
   ['lag: raft\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],

@@ -54,7 +54,8 @@ test('a threshold for a client fails for the jobs of its second program', async 
 })
 
 test('run warns of a replaced mitigation and of a program without jobs', async () => {
-  const warn = async (keys: string, client: string) => flatten((await runJson(writeLogins(`${keys}\n${SHORT}`, client))).err)
+  const warn = async (keys: string, client: string) =>
+    flatten((await runJson(writeLogins(`${keys}\n${SHORT}`, client))).err)
   const own = 'arrival: once, mitigation: fast-retry'
   expect(await warn('client: hvac', own)).toContain('the mitigation fast-retry of ci with none for the program hvac')
   expect(await warn('client: go', own)).toBe('')

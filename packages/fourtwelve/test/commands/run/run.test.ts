@@ -101,7 +101,9 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
   it('prints that a field in `given` has no effect, although the response has no body', async () => {
     const given = 'given={ requests: [{ put: sys/rotate/config, body: { interval: 48h } }] }'
     const { out } = await run('warns.yaml', '--set', given)
-    expect(flatten(out)).toContain('given.requests.0: warning for PUT sys/rotate/config: not simulated: interval has no effect')
+    expect(flatten(out)).toContain(
+      'given.requests.0: warning for PUT sys/rotate/config: not simulated: interval has no effect',
+    )
   })
 
   it('says how to enable a mount that `given` data needs', async () => {

@@ -239,7 +239,12 @@ test.each([
   ['at: 9s, for: 2s', 0, [{ kind: 'fault', harm: null }]],
   ['at: 9s, for: 1s', 0, undefined],
 ])('a hold with %s in a run of 10s is tested to its end, and exits with %i', async (times, code, unmet) => {
-  const result = await runJson(logins(faults(`{ ${times}, do: hold, target: n0->n1 }`), 'mitigation: go, arrival: { rate: 1/s }').replace('random', 'n1'))
+  const result = await runJson(
+    logins(faults(`{ ${times}, do: hold, target: n0->n1 }`), 'mitigation: go, arrival: { rate: 1/s }').replace(
+      'random',
+      'n1',
+    ),
+  )
   expect([result.code, result.unmet_conditions]).toMatchObject([code, unmet])
 })
 
