@@ -1,4 +1,4 @@
-/** Tests redirects and broken connections with real clients, and the code and configuration that only `grade` prints. */
+/** Tests redirects and broken connections with real clients, and the snippets that only `grade` prints. */
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'

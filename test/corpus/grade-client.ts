@@ -17,7 +17,7 @@ const HAS_PASSWORD = 'grep -q new-db-password password'
 const HELP = execFileSync(process.execPath, [...GRADE, '--help'], { encoding: 'utf8' })
 
 /** The corpus can be copied into an earlier release to compare the results, so it uses only flags that exist. */
-export const hasFlag = (flag: string): boolean => HELP.includes(`  ${flag} `)
+const hasFlag = (flag: string): boolean => HELP.includes(`  ${flag} `)
 
 function listFlags({ output, dialect, ignoredFields = [] }: CorpusClient): readonly string[] {
   const flags = ['--json', '--no-token', '--config', locate('vault.yaml')]

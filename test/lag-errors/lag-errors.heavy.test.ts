@@ -20,6 +20,8 @@ const NOT_PERFORMED = {
   'They have the handlers of auth/jwt.': / auth\/oidc\//,
 }
 
+const ONLY_IN_VAULT = /^POST (?:sys\/(?:renew|revoke)|\S+\/bind-secret-id:).*unsupported path/
+
 /** Only lag causes these errors in a healthy cluster, so `explain` calls lag their usual cause. */
 const USUALLY_LAG = new Set(['index-not-present', 'lease-missing'])
 
@@ -52,7 +54,8 @@ describe.each(['vault', 'openbao'] as const)('in the dialect %s', (dialect) => {
   }, extendTimeout(300_000))
 
   test('every request of the tours succeeds on the active node', () => {
-    expect(collected[dialect].slice(0, TOURS.length).flatMap(({ failures }) => failures)).toEqual([])
+    const failed = collected[dialect].slice(0, TOURS.length).flatMap(({ failures }) => failures)
+    expect(failed.filter((line) => dialect === 'vault' || !ONLY_IN_VAULT.test(line))).toEqual([])
   })
 
   test.each(Object.keys(FORMATS))('explain knows each error as %s shows it', (format) => {

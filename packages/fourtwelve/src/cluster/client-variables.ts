@@ -3,13 +3,15 @@
 import { clusterOf, type Dialect } from '@fourtwelve/protocol'
 import type { RunningCluster } from '@fourtwelve/test-cluster'
 
-/** These variables describe the user's real server or login, each with the prefix `VAULT_` and with OpenBao's `BAO_`. */
-const REMOVED_VARIABLES = [
-  ...['ADDR', 'NAMESPACE', 'AGENT_ADDR', 'PROXY_ADDR', 'HTTP_PROXY', 'SRV_LOOKUP'],
-  ...['CACERT', 'CACERT_BYTES', 'CAPATH', 'TLS_SERVER_NAME'],
-  ...['CLIENT_CERT', 'CLIENT_CERT_BYTES', 'CLIENT_KEY', 'CLIENT_KEY_BYTES'],
-  ...['TOKEN', 'MFA', 'HEADERS', 'LDAP_PASSWORD', 'AUTH_GITHUB_TOKEN'],
-].flatMap((name) => [`VAULT_${name}`, `BAO_${name}`])
+const OF_SERVER = ['ADDR', 'NAMESPACE', 'AGENT_ADDR', 'PROXY_ADDR', 'HTTP_PROXY', 'SRV_LOOKUP']
+const OF_TRUST = ['CACERT', 'CACERT_BYTES', 'CAPATH', 'TLS_SERVER_NAME']
+const OF_CERTIFICATE = ['CLIENT_CERT', 'CLIENT_CERT_BYTES', 'CLIENT_KEY', 'CLIENT_KEY_BYTES']
+const OF_LOGIN = ['TOKEN', 'MFA', 'HEADERS', 'LDAP_PASSWORD', 'AUTH_GITHUB_TOKEN']
+/** These variables describe the user's real server or login. */
+const REMOVED_VARIABLES = [...OF_SERVER, ...OF_TRUST, ...OF_CERTIFICATE, ...OF_LOGIN].flatMap((name) => [
+  `VAULT_${name}`,
+  `BAO_${name}`,
+])
 
 type Variables = Readonly<Record<string, string | undefined>>
 

@@ -49,8 +49,11 @@ test('the report names a renewal that a standby has refused', async () => {
 })
 
 describe('a token that a standby builds (docs/vault/requests.md#rpc)', () => {
-  const ROLE = { put: 'auth/token/roles/app', body: { allowed_policies: ['ci'], token_explicit_max_ttl: '1m' } }
-  const OLD_ROLE = { ...ROLE, body: { ...ROLE.body, token_explicit_max_ttl: '2m' } }
+  const ROLE = {
+    put: 'auth/token/roles/app',
+    body: { allowed_policies: ['ci'], token_explicit_max_ttl: '1m', path_suffix: 'by-${session}' },
+  }
+  const OLD_ROLE = { ...ROLE, body: { allowed_policies: ['ci'] } }
   const FROM_ROLE = { post: 'auth/token/create/app' }
   const withRole = (file) => ({ ...file, given: { ...file.given, requests: [OLD_ROLE] } })
 

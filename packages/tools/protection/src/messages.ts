@@ -1,11 +1,12 @@
 /** Reports what has happened to the protected files. */
 
-import { count, joinWords, shellQuote, showControlCharacters, systemError, UserError } from '@fourtwelve/text'
+import { count, joinWords, shellQuote, showControlCharacters, systemError, UserError, wrapText } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative } from 'node:path'
 import { hasSameContent, readEntry, type FileSnapshot } from './file-snapshot.ts'
 import { locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
 import { DIRECTORIES_MAX } from './state-files.ts'
+import type { TerraformCall } from './terraform-calls.ts'
 
 /** Prints a message. Paths and commands that the user may copy come separately, so that they are not wrapped. */
 export type Say = (message: string, ...verbatim: readonly string[]) => void
@@ -107,3 +108,11 @@ function nameFiles(paths: readonly string[]): string {
 
 export const describeError = (error: unknown): string =>
   error instanceof UserError ? error.message : systemError(error)
+
+/** The width to which an error message is wrapped, so that it fits into 80 columns after the prefix `fourtwelve: `. */
+const MESSAGE_COLUMNS = 68
+
+export function createRefusal({ words }: TerraformCall, reason: string): UserError {
+  const message = showControlCharacters(`Terraform's "${words[0]}" is refused: ${reason}`)
+  return new UserError(wrapText(message, MESSAGE_COLUMNS).join('\n'))
+}

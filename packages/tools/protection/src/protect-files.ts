@@ -8,7 +8,7 @@
  * - No content is replaced without a copy and a message.
  */
 
-import { showControlCharacters, UserError, wrapText } from '@fourtwelve/text'
+import { UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { CallCopier } from './call-copier.ts'
@@ -25,6 +25,7 @@ import {
 } from './file-snapshot.ts'
 import { inheritEnvironment } from './inherited-environment.ts'
 import {
+  createRefusal,
   describeError,
   describeShallowSearch,
   reportKilledRun,
@@ -51,9 +52,6 @@ interface ProtectionOptions {
   readonly env: Environment
   readonly say: Say
 }
-
-/** The width to which an error message is wrapped, so that it fits into 80 columns after the prefix `fourtwelve: `. */
-const MESSAGE_COLUMNS = 68
 
 /**
  * Saves copies of the token file and the local Terraform state, and returns the object that restores them. Throws
@@ -338,9 +336,4 @@ class Protection {
   #listOtherRuns(): readonly OtherRun[] {
     return listOtherRuns(this.#copies, this.#tokenFiles)
   }
-}
-
-function createRefusal({ words }: TerraformCall, reason: string): UserError {
-  const message = showControlCharacters(`Terraform's "${words[0]}" is refused: ${reason}`)
-  return new UserError(wrapText(message, MESSAGE_COLUMNS).join('\n'))
 }

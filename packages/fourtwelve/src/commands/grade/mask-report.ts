@@ -57,7 +57,7 @@ interface SecretSources {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
-/** Returns the report with its secrets masked. Only the terminal gets the unmasked report, whose commands run as they are. */
+/** Returns the report with its secrets masked. Only the terminal gets the unmasked one, so that its commands run. */
 export function maskReport(
   report: GradeReport,
   words: readonly string[],

@@ -46,7 +46,7 @@ test('run and compare give the same jobs the same time', async () => {
   expect((await runJson(text)).job_time_ms).toEqual(rows[0].job_time_ms)
 })
 
-test('a percentile stays open if the run sees only a part of the lags', async () => {
-  const text = writeFile("job_time: ['p(95)<10s']", 'lag: 1ms..1s\nduration: 1s')
-  expect(await compare(text, '--only', 'none')).toContain("But The file's job_time p(95)<10s may be missed")
+test('an average stays open if the run sees only a part of the lags', async () => {
+  const text = writeFile("job_time: ['avg<800ms']", 'lag: 1ms..1s\nduration: 1s')
+  expect(await compare(text, '--only', 'none')).toContain("But The file's job_time avg<800ms may be missed")
 })

@@ -60,14 +60,21 @@ function write(context: PluginContext, name: string): Outcome {
   const before = USERS.named(context, name)
   const { password = '', password_hash = '' } = fieldsOf(context.data, PASSWORD_FIELDS)
   if (password_hash !== '') return NO_PASSWORD_HASHES
-  if (before === undefined && password === '') return NO_PASSWORD
+  if (before === undefined && password === '') return refuseNoPassword(context)
   const read = readParameters(context.data, OLDER_NAMES, before ?? NO_PARAMETERS)
   if ('error' in read) return errorOutcome(400, read.error)
   const passwordHash = password === '' ? (before?.passwordHash ?? '') : hashPassword(context, name, password)
   return USERS.store(context, name, { ...read.value.named, passwordHash })
 }
 
-const NO_PASSWORD = errorOutcome(400, '"password" or "password_hash" must be supplied')
+const refuseNoPassword = ({ isAmong }: PluginContext): Outcome =>
+  errorOutcome(
+    400,
+    isAmong('openbao')
+      ? 'must provide either password or password_hash'
+      : '"password" or "password_hash" must be supplied',
+  )
+
 const NO_PASSWORD_HASHES = errorOutcome(400, 'password_hash is not simulated: give the password itself')
 
 function writePassword(context: PluginContext, name: string): Outcome {
@@ -75,7 +82,7 @@ function writePassword(context: PluginContext, name: string): Outcome {
   if (user === undefined) return wrappedErrorOutcome(500, 'username does not exist')
   const { password = '', password_hash = '' } = fieldsOf(context.data, PASSWORD_FIELDS)
   if (password_hash !== '') return NO_PASSWORD_HASHES
-  if (password === '') return NO_PASSWORD
+  if (password === '') return refuseNoPassword(context)
   const passwordHash = hashPassword(context, name, password)
   return USERS.store(context, name, { ...user, passwordHash })
 }
