@@ -6,12 +6,14 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
+import { createSharedFolder } from '../kit/folders.ts'
 import { launchForTest } from '../kit/programs.ts'
 import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { followAddresses } from './follow-addresses.js'
 
 const PROGRAM = [process.execPath, join(import.meta.dirname, 'follow-addresses.js')]
+const OUTPUT = join(createSharedFolder('fourtwelve-addresses-'), 'output')
 const listFlags = (tls: boolean): readonly string[] => (tls ? ['--tls'] : [])
 
 async function followServed(...flags: readonly string[]) {
@@ -35,9 +37,10 @@ const HOSTS = {
   },
   async grade(tls: boolean) {
     // Only a trial sends a request to a standby, so only its run has a redirect.
-    const trial = (await grade(['--only', 'own-write', ...listFlags(tls)], PROGRAM)).trials['own-write']
+    const words = ['sh', '-c', '"$@" >"$0"', OUTPUT, ...PROGRAM]
+    const trial = (await grade(['--only', 'own-write', ...listFlags(tls)], words)).trials['own-write']
     expect(trial.requests.map(({ status }) => status)).toEqual([200, 200, 200, 200, 200, 200, 307, 200, 200])
-    return JSON.parse(trial.output)
+    return JSON.parse(readFileSync(OUTPUT, 'utf8'))
   },
 }
 

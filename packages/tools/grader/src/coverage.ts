@@ -41,7 +41,11 @@ export function findCoverage(
     return partly('It is unknown whether it does harm when it gives up.')
   // `stuck-standby` is fully tested with one request, because the client never gets past a standby that is stuck.
   if (untested.length > 0 && name !== 'stuck-standby')
-    return partly(`${untested.length} of ${outcomes.length} requests were not tested: raise --positions.`)
+    return partly(
+      untested.length === outcomes.length
+        ? `The fault had no effect on the chosen requests, and ${untested.length} more went untried.`
+        : `${untested.length} of ${outcomes.length} requests were not tested: raise --positions.`,
+    )
   if (verdict.result === 'not-exercised') {
     const isPrevented =
       verdict.reason === NO_STANDBY || verdict.reason.startsWith(TOO_FEW_STANDBYS) || (run?.breakdown ?? null) !== null

@@ -16,7 +16,7 @@ import { runTrialPlan, type CompletedTrial } from './run-trial-plan.ts'
 import type { Run, RunSetup } from './run-trial.ts'
 import { summarize, type Grades, type SummaryOptions } from './summarize.ts'
 import { ALL_TRIALS } from './trials/all-trials.ts'
-import { listImpatient } from './trials/failover.ts'
+import { sortByPatience } from './trials/failover.ts'
 import type { TrialContext, TrialPlan, Verdict } from './trials/trial.ts'
 import { describeBadEnd } from './trials/verdicts.ts'
 import { explainUnrepeatable, explainUnusableRun } from './unusable-run.ts'
@@ -133,12 +133,20 @@ export async function runAllTrials(
     if (one === null) return stopAt(name)
     completed.set(name, one)
   }
-  const crash = completed.get('crash')?.verdict.result === 'pass' && !stage.isRealFailover && ALL_TRIALS.crash(context)
-  if (typeof crash === 'object' && !hasFailure()) {
-    const exposed = listImpatient(completed.get('long-outage')?.outcomes ?? [])
-    const again = await runPlan('crash', { ...crash, exposed, isOnePerRun: true })
+  const [crash, outage] = [completed.get('crash'), completed.get('long-outage')]
+  const crashPlan = ALL_TRIALS.crash(context)
+  if (crash?.verdict.result === 'pass' && !stage.isRealFailover && typeof crashPlan === 'object') {
+    const { patient, doubtful } = sortByPatience(crash.outcomes, outage?.outcomes ?? [])
+    const again = await runPlan('crash', { ...crashPlan, exposed: hasFailure() ? [] : doubtful, isOnePerRun: true })
     if (again === null) return stopAt('crash')
-    if (again.verdict.result === 'fail') completed.set('crash', { ...again, repeatedBy: ['crash', 'long-outage'] })
+    const tested = patient.length + again.outcomes.filter(({ result }) => result === 'pass').length
+    const limit = tested < crash.outcomes.length ? ` Only ${tested} had to outlast 12 s.` : ''
+    completed.set('crash', {
+      ...(again.verdict.result === 'fail'
+        ? { ...again, repeatedBy: outage === undefined ? ['crash'] : ['crash', 'long-outage'] }
+        : { ...crash, verdict: { ...crash.verdict, reason: crash.verdict.reason + limit } }),
+      durationMs: crash.durationMs + again.durationMs,
+    })
   }
   const blindSpots = listBlindSpots(baseline, [...completed.values()].slice(1), baselines.hasVisibleEffect())
   return summarize(completed, null, [...ofSetup, ...blindSpots], options)

@@ -72,9 +72,9 @@ async function runBatches(plan: TrialPlan, limit: number, runOnce: RunOnce): Pro
   const start = performance.now()
   const shares = { all: Infinity, few: Math.ceil(limit / SLOW_SHARE), first: 1 }
   const ranked = [plan.preferred ?? [], plan.exposed].flatMap((each) => choosePositions(each, shares[plan.share]))
-  const chosen: readonly Position[] = [...new Set(ranked)].slice(0, shares[plan.share])
+  const chosen = [...new Set(ranked)].slice(0, shares[plan.share])
   // A batch is the set of requests that get the fault in one run. A run only queues batches that are smaller than its
-  // own, so there are fewer than two runs per request.
+  // own or have untried requests, so there are fewer than two runs per request.
   const batches = plan.isOnePerRun === true ? chosen.map((each) => [each]) : [...(plan.divide?.(chosen) ?? [chosen])]
   const found = new Map<Position, RequestVerdict>()
   const runs = new Map<Verdict, Run>()
@@ -97,6 +97,14 @@ async function runBatches(plan: TrialPlan, limit: number, runOnce: RunOnce): Pro
     failure ??= unexplained ?? settled.find(({ result }) => result === 'fail')
     batches.unshift(...next)
     if (run.ending.code === null && settled.some(({ isUndecided }) => isUndecided)) abandoned = batches.splice(0).flat()
+    // A fault without effect, as on a forwarded request, takes no time, so other requests are tried in its place.
+    const isIdle = failure === undefined && batches.length === 0 && ![...found.values()].some(isAffected)
+    if (isIdle && plan.share === 'few' && plan.isOnePerRun !== true && chosen.length < limit) {
+      const untried = plan.exposed.filter((each) => !chosen.includes(each))
+      const more = choosePositions(untried, shares.few)
+      chosen.push(...more)
+      batches.push(...(plan.divide?.(more) ?? [more]))
+    }
   }
   const isChosen = new Set(plan.share === 'first' && found.size > 0 ? found.keys() : chosen)
   for (const position of abandoned) isChosen.delete(position)

@@ -125,10 +125,7 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
           )
         const [same, other] = await Promise.all([encryptAfterRotating('a'), encryptAfterRotating('b')])
         expect([same.results['own-write'], other.results['own-write']]).toEqual(['fail', 'not-exercised'])
-        expect([same.trials['baseline']?.output, same.trials['own-write']?.output]).toEqual([
-          expect.stringContaining('vault:v2:'),
-          expect.stringContaining('vault:v1:'),
-        ])
+        expect(same.trials['own-write']?.output).toContain('vault:v1:')
       }),
     )
 
@@ -208,13 +205,12 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
     )
 
     test('`vault write ssh/sign` with retries survives a step-down and a 503', async () => {
-      const { results, trials } = await gradeProgram(
+      const { results } = await gradeProgram(
         'sh ssh-setup.sh',
         ['--only', 'step-down,overload'],
-        'VAULT_MAX_RETRIES=2 vault write ssh/sign/ci public_key=@id.pub',
+        'VAULT_MAX_RETRIES=2 vault write ssh/sign/ci public_key=@id.pub | grep ssh-ed25519-cert-v01',
       )
       expect(results).toEqual({ baseline: 'pass', 'step-down': 'pass', overload: 'pass' })
-      expect(trials['step-down']?.output).toContain('ssh-ed25519-cert-v01')
     })
 
     test.skipIf(lacks('tofu', 'version'))('OpenTofu reads back its new PKI role, and gets a certificate', async () => {
@@ -224,13 +220,12 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
       const { results, trials } = await gradeProgram(
         setup,
         ['--only', 'own-write'],
-        'rm -f terraform.tfstate; tofu apply -auto-approve -no-color',
+        'rm -f terraform.tfstate; out=$(tofu apply -auto-approve -no-color) && echo "$out" | grep "END CERTIFICATE"',
       )
       expect(results).toEqual({ baseline: 'pass', 'own-write': 'pass' })
       expect(trials['own-write']?.requests).toContainEqual(
         expect.objectContaining({ path: 'pki/roles/db', met_fault: true }),
       )
-      expect(trials['own-write']?.output).toContain('END CERTIFICATE')
     })
   })
 

@@ -16,7 +16,7 @@ import {
 import { readVaultConfig, type VaultConfig } from '@fourtwelve/files/vault-config'
 import { readProbeResult, type SavedProbe } from '@fourtwelve/probe'
 import type { DialectName, JsonObject } from '@fourtwelve/protocol'
-import { UserError } from '@fourtwelve/text'
+import { UserError, wrapText } from '@fourtwelve/text'
 import { AuditReader } from './log/audit-reader.ts'
 import { digest } from './log/digest.ts'
 import { RequestLog } from './log/request-log.ts'
@@ -111,13 +111,20 @@ export async function readInputs(
   const known = stated ?? probe?.product
   const config =
     configs.length === 0 ? null : readVaultConfig(configs, known, files.length > unused.length + configs.length)
-  if (config?.noCluster != null) throw new UserError(`${config.noCluster}\n${IF_CLUSTER}`)
+  if (config?.noCluster != null) {
+    const paragraphs = [config.noCluster, ...(config.replicas === null ? [IF_SINGLE] : []), IF_CLUSTER]
+    throw new UserError(paragraphs.flatMap((text) => wrapText(text, MESSAGE_WIDTH)).join('\n'))
+  }
   const accessLog = useless === null ? counted : null
   // `log` may exist but be empty, if the only audit entries were in an access log and had no time.
   if (!files.some(({ kind }) => kind === 'audit-log')) log = null
   return { dialect: known ?? config?.dialect ?? 'vault', files, log, skippedLines, config, probe, accessLog }
 }
 
+/** With the prefix of an error, a line of this width fits into 80 columns. */
+const MESSAGE_WIDTH = 68
+const IF_SINGLE =
+  'The files do not state how many servers there are. If you run only one, it has no standbys to simulate.'
 const IF_CLUSTER =
   'If another file or a variable already turns on high availability, add that setting to the files that you import. ' +
   'To simulate a cluster that you plan, leave the configuration out.'

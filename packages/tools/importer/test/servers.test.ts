@@ -73,7 +73,10 @@ test.each([
   ['storage "gcs" { ha_enabled = "false" }', 'Set ha_enabled'],
   ['{"storage": {"s3": {"ha_enabled": true}}}', 'add an ha_storage'],
 ])('servers without high availability get no scenario: %s', async (text, advice) => {
-  await expect(importText(text)).rejects.toThrow(new RegExp(`are no cluster.*${advice}`))
+  const message = await importText(text).then(String, (error: Error) => error.message)
+  expect(message.replaceAll('\n', ' ')).toMatch(new RegExp(`are no cluster.*${advice}`))
+  expect(message.includes('do not state how many')).toBe(!text.includes('replicas'))
+  expect(`fourtwelve: ${message}`).not.toMatch(/.{81}/)
 })
 
 test.each([

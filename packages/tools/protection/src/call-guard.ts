@@ -1,10 +1,10 @@
 /** Decides which calls of Terraform must not run, because restoring files could not undo what they change. */
 
-import type { SavedEntry } from './file-snapshot.ts'
+import { resolvePath, type SavedEntry } from './file-snapshot.ts'
 import { showPath } from './messages.ts'
 import { readSavedPlan } from './saved-plan.ts'
-import { isOutside, readState, removeKeys, type Resource } from './state-resources.ts'
-import { listSettings, readBackend, readInitializedBackend } from './terraform-backend.ts'
+import { isOutside, mayProvision, readState, removeKeys, type Resource } from './state-resources.ts'
+import { listProvisioned, listSettings, readBackend, readInitializedBackend } from './terraform-backend.ts'
 import { hasFlag, listFlagValues, type TerraformCall } from './terraform-calls.ts'
 import { listWrittenPaths, locateDataDirectory } from './written-paths.ts'
 
@@ -15,6 +15,7 @@ const UNREADABLE: Resource = { address: 'unreadable', dependencies: [] }
 /** Matches a URL that has no interpolation, and is not on the loopback interface. */
 const OTHER_SERVER = /^https?:\/\/(?!(?:localhost|127\.[\d.]+|\[::1\])(?:[:/]|$))[^$]+$/
 const MODULE = /(?:^|\.)module\.[^.]+$/
+const TEST_FILE = /\.(?:tf|tofu)test\.(?:hcl|json)$/
 const WORK_IN_COPY = 'a copy of the configuration without its state'
 
 export class CallGuard {
@@ -30,6 +31,7 @@ export class CallGuard {
   findObjection(call: TerraformCall, read: ReadEntry): string | null {
     if (!call.changesState) return null
     const place = showPath(call.directory).replace(/^\.$/, 'this directory')
+    if (call.words[0] === 'test') return findOtherServer(call, place)
     const plan = readSavedPlan(call)
     if (plan === 'unreadable')
       return 'its saved plan is encrypted, damaged or too large, so fourtwelve cannot see what it changes. Apply without a saved plan.'
@@ -40,23 +42,31 @@ export class CallGuard {
     const remote = backends.find((backend) => backend !== null && backend.type !== 'local')
     if (remote && !this.#allowsRemoteState)
       return `${place} keeps its Terraform state in the backend "${remote.type}", which fourtwelve cannot restore. Work in a copy of the configuration without the backend block and without .terraform/, or pass --allow-remote-state if that state is only for tests.`
-    if (call.words[0] === 'init')
-      return `it would migrate the state of ${place} over another state. Use -reconfigure instead, or migrate before you start fourtwelve.`
+    // Without a former backend, and without a setting for the new one, the state has nowhere to move.
+    const [configured, recorded] = backends
+    const mayMove =
+      remote || recorded || configured?.paths.length || listFlagValues(call.words, 'backend-config').length
+    if (call.words[0] === 'init' && mayMove)
+      return `it could migrate the state of ${place} over another state. Use -reconfigure instead, or migrate before you start fourtwelve.`
     if (!changesResources(call)) return null
-    const server = listSettings(call.directory, ['provider', 'vault'], 'address').find((url) => OTHER_SERVER.test(url))
-    if (server !== undefined)
-      return `a provider "vault" block in ${place} has the address ${server}, so the call would change that server. Remove the address, so that the provider reads VAULT_ADDR.`
+    const otherServer = findOtherServer(call, place)
+    if (otherServer !== null) return otherServer
+    const provisioned = listProvisioned(call.directory)
     const resources = this.#listResources(call, read)
     const affected = plan?.changed ?? listAffected(call, resources)
     const isAffected = (address: string): boolean =>
       address === UNREADABLE.address ? affected.some(isOutside) : affected.includes(address)
     const real = resources.find(
-      ({ id, address }) => isOutside(address) && !this.#created.has(id) && isAffected(address),
+      ({ id, address }) =>
+        (isOutside(address) || mayProvision(address, provisioned)) && !this.#created.has(id) && isAffected(address),
     )
     if (real === undefined) return null
     if (real.address === UNREADABLE.address)
       return `the state of ${place} is encrypted or unreadable, so it may have real resources outside Vault. Name the Vault resources with -target, or work in ${WORK_IN_COPY}.`
-    return `it could change ${real.address} in ${place}, a real resource outside Vault. Use -target to name only Vault resources that have no dependency on it or from it, or work in ${WORK_IN_COPY}.`
+    const danger = isOutside(real.address)
+      ? 'a real resource outside Vault'
+      : 'which may run a provisioner outside Vault'
+    return `it could change ${real.address} in ${place}, ${danger}. Use -target to name only Vault resources that have no dependency on it or from it, or work in ${WORK_IN_COPY}.`
   }
 
   /** Returns the function that notes, after an allowed call, which resources the call has created. */
@@ -79,6 +89,16 @@ export class CallGuard {
       ...imported.map((address) => ({ address, dependencies: [], id: address })),
     ]
   }
+}
+
+/** Returns an objection if the configuration, or a test that the call runs, has the address of another server. */
+function findOtherServer({ words, directory }: TerraformCall, place: string): string | null {
+  const list = (folder: string, files?: RegExp): readonly string[] =>
+    listSettings(resolvePath(directory, folder), ['provider', 'vault'], 'address', files)
+  const tests = words[0] === 'test' ? ['', listFlagValues(words, 'test-directory').at(-1) ?? 'tests'] : []
+  const server = [...list(''), ...tests.flatMap((each) => list(each, TEST_FILE))].find((url) => OTHER_SERVER.test(url))
+  if (server === undefined) return null
+  return `a provider "vault" block in ${place} has the address ${server}, so the call could change that server. Remove the address, so that the provider reads VAULT_ADDR.`
 }
 
 const changesResources = ({ words }: TerraformCall): boolean => words[0] === 'apply' || words[0] === 'destroy'

@@ -49,14 +49,40 @@ export function readBackend(directory: string): Backend | null {
   return { type, paths: type === 'local' ? paths.map((each) => makeAbsolute(directory, each)) : [] }
 }
 
-const listConfigurationFiles = (directory: string): readonly string[] =>
-  listNames(directory).filter((name) => CONFIGURATION_FILE.test(name))
+const listConfigurationFiles = (directory: string, files: RegExp = CONFIGURATION_FILE): readonly string[] =>
+  listNames(directory).filter((name) => files.test(name))
+
+/** Lists the resources of the root module that have a provisioner. A `removed` block is listed as `removed`. */
+export const listProvisioned = (directory: string): readonly string[] =>
+  listConfigurationFiles(directory).flatMap((name) => {
+    const text = readText(join(directory, name))
+    if (name.endsWith('.json'))
+      return listEntries(listFields(tryJson(text), 'resource')).flatMap(([type, resources]) =>
+        listEntries([resources]).flatMap(([label, body]) =>
+          JSON.stringify(body).includes('"provisioner":') ? [`${type}.${label}`] : [],
+        ),
+      )
+    const code = removeComments(text)
+    return [...code.matchAll(/^\s*(?:resource[\s"]+([\w-]+)[\s"]+([\w-]+)"?|removed)\s*\{/gm)]
+      .filter(({ index }) => /^\s*provisioner[\s"]/m.test(cutBlock(code.slice(index))))
+      .map(([, type, label]) => (type === undefined ? 'removed' : `${type}.${label}`))
+  })
+
+const listEntries = (values: readonly JsonValue[]): readonly (readonly [string, JsonValue])[] =>
+  values.flatMap((value) =>
+    Array.isArray(value) ? listEntries(value) : isJsonObject(value) ? Object.entries(value) : [],
+  )
 
 /** Lists the values of a setting in the blocks with this type and label. A string is returned without its quotes. */
-export function listSettings(directory: string, block: readonly string[], setting: string): readonly string[] {
+export function listSettings(
+  directory: string,
+  block: readonly string[],
+  setting: string,
+  files?: RegExp,
+): readonly string[] {
   const header = new RegExp(`^\\s*${block.join('\\s*"?')}"?\\s*\\{`, 'gm')
   const assignment = new RegExp(`\\b${setting}\\s*=\\s*(?:"([^"]*)"|([^\\s}]+))`)
-  return listConfigurationFiles(directory).flatMap((name) => {
+  return listConfigurationFiles(directory, files).flatMap((name) => {
     const text = readText(join(directory, name))
     if (name.endsWith('.json'))
       return block

@@ -24,6 +24,8 @@ const PROGRAM = /^(?:terraform|tofu)(?:[-_]?v?\d[\d.]*)?$/
 export const STATE_CHANGES: readonly string[] = [
   ...['apply', 'destroy', 'import', 'refresh', 'taint', 'untaint', 'force-unlock'].map((name) => `${name} *`),
   ...['mv', 'move', 'rm', 'remove', 'push', 'replace-provider'].map((action) => `state ${action} *`),
+  // A test has a state of its own, in memory.
+  'test *',
   'workspace new *',
   'workspace delete *',
   'workspace select *-or-create*',
@@ -56,9 +58,10 @@ export function findTerraformCall({ words, directory, env, followsPath }: Progra
     const hasAction = subcommand === 'state' || subcommand === 'workspace'
     const allWords = rest.slice(subcommandAt).toSpliced(hasAction ? 2 : 1, 0, ...extraWords)
     const asksForHelp = rest.some((each) => /^--?h(?:elp)?$/.test(each))
+    const isPlainInit = subcommand === 'init' && !hasFlag(allWords, 'migrate-state') && !hasFlag(allWords, 'force-copy')
     return {
       directory: resolvePath(directory, chdir?.slice('-chdir='.length) ?? ''),
-      changesState: !asksForHelp && STATE_CHANGE.test(`${allWords.join(' ')} `),
+      changesState: !asksForHelp && !isPlainInit && STATE_CHANGE.test(`${allWords.join(' ')} `),
       program: word,
       followsPath: followsPath && keepsPath(words.slice(0, at)),
       words: allWords,

@@ -54,10 +54,13 @@ function installHelper(folder: string, name: string, tokenFile: string): string 
   const helper = join(folder, name)
   // Some versions of Vault pass the path to a shell without quotes.
   if (!/^\/[\p{L}\w/.@+-]+$/u.test(helper)) return null
+  // A login is recognized by its token, because some shells compare the times of files in whole seconds. The time only
+  // matters for a file that the command has written itself.
   const script = `#!/bin/sh
-file="${tokenFile}"
-if [ "$1" = store ]; then umask 077; cat >"$file.$$" && mv -f "$file.$$" "$file"; exit; fi
-[ "$file" -nt "$0" ] || exit 0
+file="${tokenFile}" stored="${join(folder, 'stored')}"
+if [ "$1" = store ]; then umask 077; tee "$stored" >"$file.$$" && mv -f "$file.$$" "$file"; exit; fi
+[ -f "$file" ] || exit 0
+[ "$(cat "$file")" = "$(cat "$stored" 2>/dev/null)" ] || [ -n "$(find -H "$file" -newer "$0")" ] || exit 0
 if [ "$1" = erase ]; then rm -f "$file"; else printf %s $(cat "$file"); fi
 `
   mkdirSync(folder, { recursive: true })

@@ -106,6 +106,7 @@ const formatPrepareCall = ({ name }: WrapperSettings): string => `prepare_call()
   if [ "$1" = env ]; then shift; set -- workspace "$@"; fi
   case "$1 $2" in
     'init '*) extra=$TF_CLI_ARGS_init ;;
+    'test '*) TF_CLI_ARGS="$TF_CLI_ARGS $TF_CLI_ARGS_test" ;;
     'state replace-provider') TF_CLI_ARGS="$TF_CLI_ARGS $TF_CLI_ARGS_state_replace_provider" ;;
     *[!a-z\\ ]* | *' '*' '*) ;;
     'state '* | 'workspace '*) eval "TF_CLI_ARGS=\\"\\$TF_CLI_ARGS \\$TF_CLI_ARGS_$1_$2\\"" ;;

@@ -60,6 +60,7 @@ const resolveParent = (path: string): string => join(resolveLinks(dirname(path))
 function listStatePaths(call: TerraformCall): readonly string[] {
   const { words, directory, env } = call
   const [subcommand] = words
+  if (subcommand === 'test') return []
   if (subcommand === 'workspace') return listWorkspacePaths(locateCurrent(call), findWorkspaceArgument(call))
   const named = listStateFlagFiles(words, directory)
   if (listFlagValues(words, 'state').length > 0) return named

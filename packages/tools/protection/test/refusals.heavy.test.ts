@@ -25,6 +25,11 @@ const MIXED = {
 const HARMLESS = formatState(resource('random_id', 'a'), resource('aws_region', 'here', [], { mode: 'data' }))
 const ENCRYPTED = { 'terraform.tfstate': '{"lineage":"mine","encrypted_data":"AAAA"}' }
 const S3 = { 'main.tf': 'terraform {\n backend "s3" {}\n}' }
+const MOVED = { 'main.tf': 'terraform {\n backend "local" { path = "a" }\n}' }
+const provision = (type: string, name = 'a') => ({
+  'main.tf': `resource "${type}" "${name}" {\n provisioner "local-exec" {}\n}`,
+  'terraform.tfstate': formatState(resource(type, 'a')),
+})
 const withAddress = (address: string) => ({ 'main.tf': `provider "vault" {\n address = ${address}\n}` })
 
 /** Runs a script that fourtwelve cannot read, and returns the wrapper's message. */
@@ -43,7 +48,29 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     ['tofu state push a', S3, 'backend "s3"'],
     ['tofu env delete a', S3, 'backend "s3"'],
     ['TF_DATA_DIR=data tofu refresh', { 'data/terraform.tfstate': '{"backend":{"type":"pg"}}' }, 'backend "pg"'],
-    ['TF_CLI_ARGS_init=-force-copy tofu init', {}, 'would migrate'],
+    ['TF_CLI_ARGS_init=-force-copy tofu init', MOVED, 'could migrate'],
+    ['tofu init -migrate-state', { '.terraform/terraform.tfstate': '{"backend":{"type":"local"}}' }, 'could migrate'],
+    ['tofu init -force-copy -backend-config=path=a', {}, 'could migrate'],
+    ['tofu destroy', provision('terraform_data'), 'which may run a provisioner'],
+    ['tofu destroy -target=vault_mount.a', provision('vault_mount'), 'vault_mount.a'],
+    ['tofu apply', provision('null_resource', 'renamed'), 'null_resource.a'],
+    [
+      'tofu destroy',
+      { 'terraform.tfstate': HARMLESS, 'a.tf.json': '{"resource":{"random_id":{"a":{"provisioner":[]}}}}' },
+      'random_id.a',
+    ],
+    [
+      'tofu destroy',
+      { 'terraform.tfstate': formatState(resource('null_resource', 'a', [], { module: 'module.m' })) },
+      'module.m.null_resource.a',
+    ],
+    ['tofu test', withAddress('"https://vault.invalid"'), 'https://vault.invalid'],
+    ['tofu test', { 'tests/a.tftest.hcl': withAddress('"http://a.invalid"')['main.tf'] }, 'http://a.invalid'],
+    [
+      'TF_CLI_ARGS_test=-test-directory=t tofu test',
+      { 't/a.tofutest.hcl': withAddress('"http://a.invalid"')['main.tf'] },
+      'http://a.invalid',
+    ],
     ['tofu apply plan', { plan: '{"encrypted_data":"AAAA"}' }, 'saved plan is encrypted'],
     ['tofu apply', MIXED, 'aws_db_instance.main'],
     ['tofu apply -refresh-only -refresh-only=false', MIXED, 'aws_db_instance.main'],
@@ -68,6 +95,11 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
   test.each([
     ['tofu init; tofu plan; tofu output', S3],
     ['tofu destroy', S3, true],
+    ['tofu init -force-copy; tofu init -migrate-state', {}],
+    ['tofu init -force-copy=false; tofu test', { ...S3, ...MIXED }],
+    ['tofu destroy', { 'terraform.tfstate': formatState(resource('terraform_data', 'a')) }],
+    ['tofu destroy', provision('random_id', 'other')],
+    ['tofu destroy -target=vault_mount.a', provision('null_resource')],
     ['tofu apply; tofu destroy', { 'terraform.tfstate': HARMLESS }],
     ['tofu plan; tofu refresh; tofu apply -refresh-only; tofu state rm aws_db_instance.main', MIXED],
     ['tofu apply -target=vault_kv_secret_v2.password -target random_id.new', MIXED],

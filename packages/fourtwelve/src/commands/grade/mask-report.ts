@@ -103,7 +103,7 @@ export function maskReport(
   }
 }
 
-/** Drops the output of the trials that did not fail. The HTML page does not show it, but embeds the whole report. */
+/** Drops the output of the trials that did not fail. A program that works may print secrets that no mask knows. */
 export const dropUnshownOutput = (report: GradeReport): GradeReport => ({
   ...report,
   trials: report.trials.map((trial) => (trial.result === 'fail' ? trial : { ...trial, output: '' })),

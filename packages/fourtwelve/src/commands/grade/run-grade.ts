@@ -48,9 +48,10 @@ export async function runGrade(
   if (grades === null) return EXIT.interrupted
   const real = flags.realServer === undefined ? {} : { real_server: flags.realServer }
   const report: GradeReport = { version: 1, command: joinWords(words), ...real, ...grades }
-  const masked = maskReport(report, words, flags, { given: plan.served.given, variables, env: io.env })
-  const shown = dropUnshownOutput(masked)
-  if (flags.json === true) io.stdout.write(`${JSON.stringify(masked, null, 2)}\n`)
+  const shown = dropUnshownOutput(
+    maskReport(report, words, flags, { given: plan.served.given, variables, env: io.env }),
+  )
+  if (flags.json === true) io.stdout.write(`${JSON.stringify(shown, null, 2)}\n`)
   else
     io.stdout.write(
       flags.markdown === true ? gradeMarkdown(shown) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),

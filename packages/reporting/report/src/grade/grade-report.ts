@@ -147,7 +147,7 @@ export interface GradedTrial {
    * fault, or the last ones if no fault was injected.
    */
   readonly requests: readonly GradedRequest[]
-  /** The last part of what the client printed. */
+  /** The last part of what the client printed. Only the terminal gets it for a trial that did not fail. */
   readonly output: string
   /**
    * The line of the output that states the error, or null. Only a failed trial whose exit code is not 0 can have one.

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Exchange, Position } from '../gateway/exchanges.ts'
+import { isRenewal, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
 import { WAITED_MS } from './pushback.ts'
 import { createSurvivalRun } from './survival.ts'
@@ -90,8 +90,19 @@ export const crash: Trial = createTrial(2, CRASH_WAIT_MS, async (stage, send, is
 })
 
 /**
- * Lists the requests that the client gave up on in `long-outage` sooner than a failover ends. `crash` gives only its
- * first request the whole outage, to save time, so it has to test each of these again.
+ * `crash` gives only its first request the whole outage, to save time. `patient` has that request, and those that the
+ * client retried for as long in `long-outage`. `doubtful` has the requests that `crash` must test again: those that the
+ * client gave up on sooner, and a login, a read and a write if neither trial has measured one.
  */
-export const listImpatient = (outages: readonly RequestVerdict[]): readonly Position[] =>
-  outages.flatMap(({ position, met }) => ((met.at(-1)?.waitedMs ?? Infinity) < CRASH_WAIT_MS ? [position] : []))
+export function sortByPatience(
+  crashes: readonly RequestVerdict[],
+  outages: readonly RequestVerdict[],
+): Record<'patient' | 'doubtful', readonly Position[]> {
+  const candidates = crashes.map(({ position }) => position).filter(({ usual }) => !isRenewal(usual))
+  const waits = new Map(outages.map(({ position, met }) => [position, met.at(-1)?.waitedMs]))
+  const patient = candidates.filter((each, at) => at === 0 || (waits.get(each) ?? 0) >= CRASH_WAIT_MS)
+  const impatient = candidates.filter((each) => waits.get(each) !== undefined && !patient.includes(each))
+  const measured = new Set([...patient, ...impatient].map(({ usual }) => usual.kind))
+  const unmeasured = candidates.filter(({ usual }) => !measured.has(usual.kind) && measured.add(usual.kind))
+  return { patient, doubtful: [...impatient, ...unmeasured] }
+}
