@@ -98,7 +98,7 @@ async function runBatches(plan: TrialPlan, limit: number, runOnce: RunOnce): Pro
     batches.unshift(...next)
     if (run.ending.code === null && settled.some(({ isUndecided }) => isUndecided)) abandoned = batches.splice(0).flat()
     // A fault without effect, as on a forwarded request, takes no time, so other requests are tried in its place.
-    const isIdle = failure === undefined && batches.length === 0 && ![...found.values()].some(isAffected)
+    const isIdle = failure === undefined && batches.flat().length === 0 && ![...found.values()].some(isAffected)
     if (isIdle && plan.share === 'few' && plan.isOnePerRun !== true && chosen.length < limit) {
       const untried = plan.exposed.filter((each) => !chosen.includes(each))
       const more = choosePositions(untried, shares.few)
