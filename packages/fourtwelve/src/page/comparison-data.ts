@@ -117,15 +117,15 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     command,
     lag,
     ...(lag.kind === 'random' && { randomLag: describeWholeLag(scenario) }),
-    again: runtime === 'live' ? null : againOf(scenario, commandWithLag),
+    again: runtime === 'live' ? null : prepareOtherLags(scenario, commandWithLag),
   }
 }
 
 /** The page draws stale reads apart from failures, so its limit is that of failures alone. */
 const neverFails = (result?: ComparedMitigation): boolean => result?.limit === 'any' && result.isUnconfirmed !== true
 
-/** For the default workload, the charts reuse the playground's precomputed results. */
-const againOf = (scenario: Scenario, command: string): ComparedAgain => ({
+/** Collects what the page needs to compare at other lags. Only the default workload has precomputed results. */
+const prepareOtherLags = (scenario: Scenario, command: string): ComparedAgain => ({
   scenario,
   command,
   sweep: isUsualJob(scenario) ? sweepOfPlayground(scenario) : {},

@@ -67,7 +67,7 @@ function createBatchTokens(scenario: Scenario): Scenario | NotApplicable {
 /** Returns why the file rules out batch tokens even if every job would succeed with them, or null. */
 function findStatedNeed(scenario: Scenario, creations: readonly FlowRequest[]): string | null {
   const { given, steps, clients } = scenario
-  // In the imports of earlier releases, only `observed` marks a client.
+  // A client with `observed` comes from an audit log, even if the file does not mark it as imported.
   const imported = clients.filter(({ isImported, observed }) => isImported === true || observed !== undefined)
   if (imported.some(({ flow }) => flow.some((one) => creations.includes(one))))
     return 'imported jobs lack the settings and the later uses of the tokens that they create'

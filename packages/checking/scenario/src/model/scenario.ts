@@ -91,7 +91,7 @@ export interface LoggedLagError {
   readonly isCertain: boolean
   /** True if standbys accepted the requests, but may have lost them or returned stale data. */
   readonly isSilent: boolean
-  /** The change before silent requests, and the shortest time since it. Imports before 1.6.0 have neither. */
+  /** The change before silent requests, and the shortest time since it. A file may omit both. */
   readonly after?: string | undefined
   readonly pause?: Micros | undefined
   /** Whether one program sent both the write and the request that needs it, and got an index for the write. */
@@ -128,10 +128,7 @@ export interface Situation {
   readonly balancing: 'request' | 'connection' | null
   /** The share of its time that the active node spends on other traffic. */
   readonly activeBusy: number
-  /**
-   * The platform is omitted unless the file states it, because the partial results of earlier releases have a digest of
-   * the parsed scenario.
-   */
+  /** The platform is absent unless the file states it, so that the digests in saved parts stay valid. */
   readonly platform?: Platform
   /** The address of the Kubernetes Service for the active node. */
   readonly activeAddress?: string

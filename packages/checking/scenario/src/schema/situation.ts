@@ -133,8 +133,7 @@ export function refusePlatform(zod: z.RefinementCtx, { platform }: WrittenSituat
 
 /**
  * Collects the keys that describe the user's situation, and `version`, into a `situation` field with defaults. If none
- * of them is set, the field is left out, because the partial results of earlier releases have a digest of the parsed
- * scenario.
+ * of them is set, the field is left out, so that the digests in saved parts stay valid.
  */
 export function readSituation(
   written: WrittenSituation,

@@ -81,8 +81,12 @@ export interface Row {
 const ROW_FORMAT = 3
 
 export type PackedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: readonly RowPart[]]
-/** A row that contains tokens also stores its number of entries, so that the disk check need not decode its parts. */
+/**
+ * A row that creates tokens is stored in this form, with its parts encoded separately and its number of entries, so
+ * that the disk check need not decode the parts. Any other row is stored as a `PackedRow`. Both have the same `format`.
+ */
 type CountedRow = readonly [format: number, cluster: ClusterId, first: WalIndex, parts: Uint8Array, entries: number]
+type StoredRow = PackedRow | CountedRow
 type RowPart = PackedEntry | PackedCreation
 type PackedEntry = readonly [
   term: Term,
@@ -110,7 +114,7 @@ export function packRow(entries: readonly WalEntry[]): Row {
     packed.push(part)
     at += countEntries(part)
   }
-  const row: PackedRow | CountedRow = packed.some(isCreation)
+  const row: StoredRow = packed.some(isCreation)
     ? [ROW_FORMAT, first.cluster, first.index, pack(packed), entries.length]
     : [ROW_FORMAT, first.cluster, first.index, packed]
   return { first: first.index, last: last.index, bytes: pack(row) }
@@ -124,6 +128,7 @@ const packEntry = ({ term, time, request, changes, digest }: WalEntry): PackedEn
   digest,
 ]
 
+const isCounted = (row: StoredRow): row is CountedRow => !Array.isArray(row[3])
 export const isCreation = (part: RowPart): part is PackedCreation => Array.isArray(part[0])
 export const countEntries = (part: RowPart): number => (isCreation(part) ? part[3].length : 1)
 
@@ -133,21 +138,23 @@ export const unpackRow = (bytes: Uint8Array): readonly WalEntry[] => toEntries(d
 /** Decodes a row without building its `WalEntry` objects. Throws for a row in another format. */
 export function decodeRow(bytes: Uint8Array): PackedRow {
   const row = requireFormat(unpack(bytes), ROW_FORMAT)
-  return row.length === 4 ? row : [row[0], row[1], row[2], unpack(row[3]) as RowPart[]]
+  if (!isCounted(row)) return row
+  const [format, cluster, first, encodedParts] = row
+  return [format, cluster, first, unpack(encodedParts) as RowPart[]]
 }
 
 export type RowSpan = Pick<Row, 'first' | 'last'>
 
 export function readSpan(bytes: Uint8Array): RowSpan {
   const row = requireFormat(unpack(bytes), ROW_FORMAT)
-  const entries = row.length === 5 ? row[4] : sumBy(row[3], countEntries)
+  const entries = isCounted(row) ? row[4] : sumBy(row[3], countEntries)
   return { first: row[2], last: walIndex(row[2] + entries - 1) }
 }
 
-export function requireFormat(row: unknown, rowFormat: number): PackedRow | CountedRow {
+export function requireFormat(row: unknown, rowFormat: number): StoredRow {
   if ((row as PackedRow)[0] !== rowFormat)
     throw new Error(`a row of the log does not have format ${rowFormat} of this version: use another data directory`)
-  return row as PackedRow | CountedRow
+  return row as StoredRow
 }
 
 export function toEntries([, cluster, first, parts]: PackedRow): readonly WalEntry[] {
@@ -191,10 +198,13 @@ export function packSlice(slice: Slice): Uint8Array {
   return pack(slice.map((part) => (isToken(part) ? tokens.pack(part) : part)))
 }
 
+/** A stored slice has no tags. A pair is a key and a value, and a packed token has more fields than that. */
+const isPair = (part: StoredPair | PackedToken): part is StoredPair => part.length === 2
+
 export function unpackSlice(bytes: Uint8Array): Slice {
   const tokens = new TokenPacker()
   const parts = unpack(bytes) as readonly (StoredPair | PackedToken)[]
-  return parts.map((part) => (part.length === 2 ? part : tokens.unpack(part)))
+  return parts.map((part) => (isPair(part) ? part : tokens.unpack(part)))
 }
 
 export const packMeta = (value: unknown): Uint8Array => pack(value)

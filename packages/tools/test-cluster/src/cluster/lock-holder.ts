@@ -32,7 +32,7 @@ export function findLockHolder(lock: string): LockHolder | 'missing' | 'stale' {
   const files = listOpenFiles(pid)
   if (files === null)
     return pid === process.pid || hasStartedAfter(pid, writtenAt) ? 'stale' : { pid, isCertain: false }
-  // Earlier releases of fourtwelve close their lock file, so an open LMDB file in the directory also counts.
+  // A process that has an LMDB file of the directory open holds the lock, even if it has closed the lock file.
   const directory = `${realpathSync(dirname(lock))}/`
   const isHolder = files.some(
     ({ link, path }) => isSameFile(link, lock) || (path.startsWith(directory) && path.endsWith('/data.mdb')),

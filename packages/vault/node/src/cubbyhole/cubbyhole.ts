@@ -39,7 +39,7 @@ function checked(
     if (tokenOf(context).entry.type !== 'service')
       return errorOutcome(400, 'cubbyhole operations are only supported by "service" type tokens')
     const relative = refuseRelativePath(operation, pathBelowMount(context))
-    // Earlier releases accepted relative paths, so a value that is already stored at one stays accessible.
+    // A relative path is rejected only if nothing is stored there, so that all stored data stays accessible.
     return relative === null || context.turn.node.store.has(keyOf(context)) ? handle(context) : relative
   }
 }

@@ -57,10 +57,13 @@ function handOver(turn: Turn): void {
   node.failover.sleepsUntil = micros(monotonicNow + STEP_DOWN_PERIOD)
 }
 
-/** Writes the first entry of the term of a leader that sleeps. Raft needs that entry to commit the earlier ones. */
+/**
+ * Handles the election of a node that has just stepped down, and so must stay a standby until `sleepsUntil`. It writes
+ * only the first entry of its term, which Raft needs to commit the earlier ones.
+ */
 export const leadAsStandby = (turn: Turn): void => writeLeader(turn, false)
 
-/** Returns when a leader's transition or sleep ends, in monotonic time, or null if there is neither. */
+/** Returns the monotonic time at which a leader ends its setup, its teardown or its sleep after a step-down, or null. */
 export const nextFailoverStep = ({ failover, raft }: NodeState): Micros | null =>
   raft.role === 'leader' ? (failover.transition?.endsAt ?? failover.sleepsUntil) : null
 

@@ -24,8 +24,8 @@ const FORMAT = 3
 const FORMATS: readonly JsonValue[] = [1, 2, FORMAT]
 
 /**
- * Limits new snapshots, because a restore needs several copies on each node. A restore accepts larger ones, because
- * release 1.0.0 saved without a limit.
+ * Limits new snapshots, because a restore needs several copies on each node. A restore accepts larger ones, so that
+ * every stored snapshot opens.
  */
 export const SAVED_MIB_MAX = 256
 

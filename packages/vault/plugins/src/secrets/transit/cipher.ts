@@ -71,7 +71,7 @@ export function decrypt(crypto: CryptoPort, key: Key, ciphertext: string, option
   // Version 0 means version 1, because early releases of Vault counted from 0.
   const number = given === 0 ? 1 : given
   checkVersion(key, number, 'ciphertext')
-  const sealed = decodeBase64(encoded, 'invalid ciphertext: could not decode base64')
+  const sealed = decodeBase64(encoded, () => 'invalid ciphertext: could not decode base64')
   if (type.kind !== 'symmetric') {
     const block = applyRsaPrivate(findVersion(key, number).rsa ?? {}, sealed, crypto.rsa)
     const plain = block === null ? null : options.isPkcs1 === true ? unpadPkcs1(block) : unpadOaep(block, sha256)

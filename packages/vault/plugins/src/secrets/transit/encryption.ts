@@ -24,7 +24,7 @@ import {
 } from './batch.ts'
 import { decrypt, encrypt, type CipherOptions } from './cipher.ts'
 import { isUpsertDisabled } from './config.ts'
-import { attempt, decodeBase64, fail, Failure, reject } from './failure.ts'
+import { attempt, decodeBase64, decodeContext, fail, Failure, reject } from './failure.ts'
 import { canEncrypt, DEFAULT_KEY_TYPE, isKeyType, KEY_TYPES, rsaBitsOf } from './key-types.ts'
 import { chooseVersion, type Key } from './key.ts'
 import { createKey, findKey, isRotationDue, rsaBitsIfDue, usingKey } from './rotation.ts'
@@ -172,8 +172,8 @@ function createDataKey({ data, crypto }: PluginContext, key: Key | undefined): O
   const given = fieldsOf(data, DATA_KEY_FIELDS)
   const { plaintext: form, bits = 256, key_version: version = 0 } = given
   if (form !== 'plaintext' && form !== 'wrapped') reject("Invalid path, must be 'plaintext' or 'wrapped'")
-  const derivation = decodeBase64(given.context, 'failed to base64-decode context')
-  const hasNonce = decodeBase64(given.nonce, 'failed to base64-decode nonce').length > 0
+  const derivation = decodeContext(given.context)
+  const hasNonce = decodeBase64(given.nonce, () => 'failed to base64-decode nonce').length > 0
   if (key === undefined) reject(NO_KEY)
   if (!DATA_KEY_BITS.has(bits)) reject('invalid bit length')
   const plain = crypto.random(bits / 8)

@@ -41,9 +41,9 @@ export const respondingToFailure =
 export const valueOr = <T>(result: Result<T>, onError: (error: string) => never): T =>
   'error' in result ? onError(result.error) : result.value
 
-/**
- * Decodes base64, or throws a 400. If `prefix` is empty or ends in a space, Go's error is appended to it. Otherwise
- * `prefix` is the whole message.
- */
-export const decodeBase64 = (text: string | undefined, prefix = ''): Uint8Array =>
-  valueOr(decodeGoBase64(text ?? ''), (error) => reject(/^$| $/.test(prefix) ? prefix + error : prefix))
+/** Decodes base64, or throws a 400. `describe` makes the message from Go's error, which is the default message. */
+export const decodeBase64 = (text: string | undefined, describe = (error: string): string => error): Uint8Array =>
+  valueOr(decodeGoBase64(text ?? ''), (error) => reject(describe(error)))
+
+export const decodeContext = (text: string | undefined): Uint8Array =>
+  decodeBase64(text, () => 'failed to base64-decode context')

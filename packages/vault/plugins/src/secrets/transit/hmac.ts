@@ -29,7 +29,7 @@ export const HMAC_PATH: PathSpec = {
 
 const NO_KEY = 'encryption key not found'
 const TOO_OLD = 'HMAC: version is too old (disallowed by policy)'
-const NOT_BASE64 = 'unable to decode input as base64: '
+const describeBadInput = (error: string): string => `unable to decode input as base64: ${error}`
 
 /** Vault's message has the number of the algorithm that it did not find, in place of the name. */
 const findHash = (name: string): Hash => HASHES.get(name) ?? reject("unsupported algorithm '\\x00'")
@@ -55,7 +55,7 @@ function generate({ data }: PluginContext, key: Key | undefined): Outcome {
   const hash = findHash(urlalgorithm ?? algorithm)
   const items: readonly LooseItem[] = batch === undefined ? [{ input }] : readLooseItems(batch)
   const results = runItems(items, (item) => {
-    const message = decodeBase64(item['input'] ?? reject('missing input for HMAC'), NOT_BASE64)
+    const message = decodeBase64(item['input'] ?? reject('missing input for HMAC'), describeBadInput)
     return { hmac: withVersion(number, base64(hmac(hash, secret, message))) }
   })
   return batch === undefined ? showOnlyResult(results) : { kind: 'data', data: showResults(items, results) }
@@ -72,9 +72,9 @@ export function verifyHmacs(
   const isBatch = batch !== undefined
   const items = isBatch ? readLooseItems(batch) : [single]
   const results = runItems(items, (item) => {
-    const message = decodeBase64(item['input'] ?? reject('missing input'), NOT_BASE64)
+    const message = decodeBase64(item['input'] ?? reject('missing input'), describeBadInput)
     const [number, encoded] = splitVersion(item['hmac'] ?? '', 'HMAC')
-    const given = decodeBase64(encoded, 'unable to decode verification HMAC as base64: ')
+    const given = decodeBase64(encoded, (error) => `unable to decode verification HMAC as base64: ${error}`)
     if (number > key.latest) reject('invalid HMAC: version is too new')
     if (number < key.minDecryption) reject(`cannot verify ${TOO_OLD}`)
     const valid = constantTimeEqual(hmac(hash, findHmacKey(key, number), message), given)

@@ -11,7 +11,7 @@ import {
   type PathSpec,
   type PluginContext,
 } from '@fourtwelve/vault-sdk'
-import { decodeBase64, reject } from './failure.ts'
+import { decodeContext, reject } from './failure.ts'
 import { DEFAULT_KEY_TYPE, isKeyType, rsaBitsOf } from './key-types.ts'
 import { KEYS, nameOf, type Key } from './key.ts'
 import {
@@ -72,7 +72,7 @@ export const KEY_PATHS: readonly PathSpec[] = [
 
 function read(context: PluginContext, key: Key | undefined): Outcome {
   if (key === undefined) return { kind: 'missing' }
-  const derivation = decodeBase64(fieldsOf(context.data, FIELDS).context, 'failed to base64-decode context')
+  const derivation = decodeContext(fieldsOf(context.data, FIELDS).context)
   return showKey(context, key, { derivation })
 }
 

@@ -23,7 +23,7 @@ import {
   showResults,
   type LooseItem,
 } from './batch.ts'
-import { attempt, decodeBase64, fail, Failure, reject, valueOr } from './failure.ts'
+import { attempt, decodeBase64, decodeContext, fail, Failure, reject, valueOr } from './failure.ts'
 import { DEFAULT_HASH, verifyHmacs } from './hmac.ts'
 import { canSign, KEY_TYPES } from './key-types.ts'
 import { parseInteger, type Key } from './key.ts'
@@ -82,8 +82,8 @@ function signItems(request: PluginContext, key: Key | undefined): Outcome {
     batch === undefined ? [{ input, context, signature_context }] : readLooseItems(batch)
   checkBatchSize(items, key)
   const results = runItems(items, (item) => {
-    const input = decodeBase64(item['input'] ?? reject('missing input'), 'unable to decode input: ')
-    const derivation = decodeBase64(item['context'], 'failed to base64-decode context')
+    const input = decodeBase64(item['input'] ?? reject('missing input'), (error) => `unable to decode input: ${error}`)
+    const derivation = decodeContext(item['context'])
     checkPure(request, key, item, options, '')
     const signed = attempt(() => sign(crypto, key, version, { input, derivation }, options))
     const { signature, number, publicKey } = signed instanceof Failure ? fail(signed.message) : signed
@@ -118,8 +118,8 @@ function verifyItems(request: PluginContext, key: Key | undefined): Outcome {
         reject(`${start}failed to parse ${name}: ${error}`),
       )
     const message = {
-      input: decodeBase64(item['input'], `${start}failed to parse input: `),
-      derivation: decodeBase64(item['context'], `${start}failed to parse context: `),
+      input: decodeBase64(item['input'], (error) => `${start}failed to parse input: ${error}`),
+      derivation: decodeBase64(item['context'], (error) => `${start}failed to parse context: ${error}`),
     }
     checkPure(request, key, item, options, start)
     return { valid: verify(key, item['signature'] ?? '', message, options) }
