@@ -53,7 +53,7 @@ export interface Io {
    * no partial result.
    */
   readonly watchSignals?: () => AbortSignal
-  /** Ends `watchSignals`, for a program that goes on after `main`. */
+  /** Ends `watchSignals`, so that a signal can end a command that only waits for the reader of its output. */
   readonly close?: () => void
   /** Prints a question to standard error, and reads a line. Absent unless standard input is a terminal. */
   readonly ask?: (question: string) => Promise<string>

@@ -6,14 +6,14 @@ import { isatty } from 'node:tty'
 import type { Output, Io } from './io.ts'
 import { createFile } from './result-file.ts'
 import { InterruptedError, listenForSignals } from './signals.ts'
-import { ignoreErrorsOf, openStandardOutput } from './standard-output.ts'
+import { openStandardOutput } from './standard-output.ts'
 
 export function nodeIo(): Io {
   const { write, flush } = openStandardOutput()
   const interruption = new AbortController()
   let stopWatching: (() => void) | undefined
   // A closed terminal must not end a command that still has to clean up, such as `probe --write`.
-  ignoreErrorsOf(process.stderr)
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
   return {
     stdout: { ...outputOf(process.stdout), write },
     flush,

@@ -41,9 +41,10 @@ beforeEach(() => {
   mkdirSync(at('out'))
 })
 
+const { readText, readChunks, createFile, dirError } = nodeIo()
+
 /** Runs a command on real files. A word that begins with `./` names a file in the test's folder. */
 async function run(line: string) {
-  const { readText, readChunks, createFile, dirError } = nodeIo()
   const io = { ...memoryIo(), readText, readChunks, createFile, dirError }
   const words = line.split(' ').map((word) => (word.startsWith('./') ? at(word) : word))
   return { code: await main(words, io), out: io.out(), err: io.err() }
@@ -160,7 +161,7 @@ test.skipIf(lacksOnWindows('devices'))('a device takes several results', async (
 
 test.runIf(process.platform === 'linux')('preparing a result adds no name that a signal could leave behind', () => {
   utimesSync(at('out'), 0, 0)
-  nodeIo().createFile(at('out/a'), 'replace').discard()
+  createFile(at('out/a'), 'replace').discard()
   expect([readdirSync(at('out')), statSync(at('out')).mtimeMs]).toEqual([[], 0])
 })
 
