@@ -8,7 +8,6 @@ export { systemError, tryOr, UserError } from './errors.ts'
 export { exactJson } from './exact-json.ts'
 export { readJson, tryJson } from './input/read-json.ts'
 export {
-  choosePaint,
   countOutOf,
   formatHint,
   formatLabeled,

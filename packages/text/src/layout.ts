@@ -5,11 +5,8 @@
 
 import { count, oneLine, textWidth, wrapText, type Paint, type TextStyle, formatNumber } from './text.ts'
 
-/**
- * The result of a command or of one check. `unchecked` means that something failed, but the user did not ask to check
- * for it. `unknown` means that the command could not decide between `pass` and `fail`.
- */
-export type Status = 'pass' | 'fail' | 'unchecked' | 'unknown'
+/** The result of a command or of one check. `unknown` means that it could not decide between `pass` and `fail`. */
+export type Status = 'pass' | 'fail' | 'unknown'
 
 /** A group of output lines that belong together. Sections are printed with a blank line between them. */
 export type Section = readonly string[]
@@ -32,7 +29,7 @@ export interface Screen {
   readonly verdict: Section
 }
 
-const MARKS: Readonly<Record<Status, string>> = { pass: '✓', fail: '✗', unchecked: '!', unknown: '?' }
+const MARKS: Readonly<Record<Status, string>> = { pass: '✓', fail: '✗', unknown: '?' }
 const INDENT = '  '
 const GAP = '  '
 
@@ -54,7 +51,7 @@ export const joinSections = (sections: readonly Section[]): string =>
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n')
 
-export function choosePaint(status: Status, style: TextStyle): Paint {
+function choosePaint(status: Status, style: TextStyle): Paint {
   if (status === 'pass') return style.green
   return status === 'fail' ? style.red : style.yellow
 }

@@ -38,10 +38,6 @@ export function decideResult(found: readonly Finding[], isStrict: boolean = fals
   return { verdict: worst === 'warning' || worst === 'note' ? 'pass' : worst, findings }
 }
 
-/** Returns the verdict of several results together, such as those of several files. */
-export const findWorstVerdict = (verdicts: readonly Verdict[]): Verdict =>
-  WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? 'pass'
-
 /** Makes a finding of each text. A null stands for nothing found. */
 export const listFindings = (
   code: string,

@@ -19,7 +19,7 @@ export {
   type Change,
   type Mitigation,
 } from './mitigations/mitigation.ts'
-export { ALL_MITIGATIONS, listMitigations, MITIGATIONS, parseMitigation } from './mitigations/all-mitigations.ts'
+export { listMitigations, MITIGATIONS, parseMitigation } from './mitigations/all-mitigations.ts'
 export { compareAcrossClusters, type AcrossClusters } from './recommending/across-clusters.ts'
 export { clientResults, type ClientResult } from './recommending/known-clients.ts'
 export { isUncertain, rank, TIME_PERCENT, type MitigationResult } from './recommending/rank.ts'
@@ -42,13 +42,12 @@ export { compareMitigations, startComparison, type Comparison } from './compare.
 export { RUNS_MAX } from './steps/simulate-candidates.ts'
 export { findReadOnlyFix } from './recommending/read-only-fix.ts'
 export { findRequirement } from './mitigations/requirement.ts'
-export type { Counterexample, Weakness } from './lag-limits/limit-test.ts'
+export { SCHEDULES_MAX, type Counterexample, type Weakness } from './lag-limits/limit-test.ts'
 export { thinSample } from './measuring/thin-sample.ts'
 export { shareRuns } from './measuring/share-runs.ts'
 export { measureShortlist } from './recommending/shortlist.ts'
 export { countRunsInRound, simulateRun, type RunWorkload } from './measuring/sample.ts'
 export { findLagLimit } from './lag-limits/lag-limit.ts'
-export { SCHEDULES_MAX } from './lag-limits/limit-test.ts'
 export { losesVersionWithoutLag } from './lag-limits/write-peaks.ts'
 export { SEARCHED_LAG_MAX } from './lag-limits/search-lags.ts'
 export { findWorstLag } from './workloads/worst-lag.ts'
@@ -58,7 +57,15 @@ export { findPlatform, listPrograms } from './workloads/situation.ts'
 export { estimateBusy, estimateCapacity, isOverloaded } from './measuring/node-load.ts'
 export { listDefaultMitigations } from './steps/choose-candidates.ts'
 export { isForHaproxy } from './snippets/haproxy.ts'
-export type { Snippet } from './snippets/index.ts'
+export {
+  SNIPPETS,
+  writeBatchCreationSnippet,
+  writeBatchRoleSnippet,
+  writeChildBatchSnippet,
+  writeSidecarSnippet,
+  writeWalWaitSnippet,
+  type Snippet,
+} from './snippets/index.ts'
 export {
   breakPoints,
   isSampleTooSmall,
@@ -102,20 +109,12 @@ export {
 } from './measuring/results.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
 export { hasStep, dryRun, removeLag } from './measuring/dry-run.ts'
-export {
-  SNIPPETS,
-  writeBatchCreationSnippet,
-  writeBatchRoleSnippet,
-  writeChildBatchSnippet,
-  writeSidecarSnippet,
-  writeWalWaitSnippet,
-} from './snippets/index.ts'
 export { CLUSTER_COSTS, type ClusterCosts } from './measuring/service-times.ts'
 export { findDependencies, findSharedReads } from './lag-limits/dependencies.ts'
 export { findUnforwardedWrite } from './measuring/tried-writes.ts'
 export { needsAccessChange } from './lag-limits/access-changes.ts'
 export { checkLagErrors, type LagErrorCheck } from './evidence/lag-error-check.ts'
-export { hasStandbyReads } from './mitigations/standby-reads.ts'
+export { hasStandbyReads, bypassesStandbys, leavesReadsToStandbys } from './mitigations/standby-reads.ts'
 export { isCovered } from './evidence/covered-requests.ts'
 export { checkEvidence } from './steps/check-evidence.ts'
 export { applyGaps, findGaps, listRemainingRisks, type Gap, type RemainingRisk } from './evidence/gaps.ts'
@@ -124,7 +123,6 @@ export { assumesOneClient } from './evidence/own-writes.ts'
 export type { LogCheck } from './evidence/log-check.ts'
 export type { ReadOutage } from './steps/read-outage.ts'
 export { listNamedNodes } from './mitigations/named-nodes.ts'
-export { bypassesStandbys, leavesReadsToStandbys } from './mitigations/standby-reads.ts'
 export { explainForwarding } from './workloads/versions.ts'
 export { strandsClients } from './workloads/kept-connections.ts'
 export { describeRead, listReadsWithinLag } from './evidence/unsimulated-reads.ts'

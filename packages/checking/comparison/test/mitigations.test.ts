@@ -1,10 +1,10 @@
 import {
-  ALL_MITIGATIONS,
   applyMitigation,
   CHANGES,
   fitJobs,
   lineOf,
   listMitigations,
+  MITIGATIONS,
   parseMitigation,
   WORKLOADS,
   type Mitigation,
@@ -43,7 +43,7 @@ describe('mitigations', () => {
     // The table wraps a long command at its option.
     for (const [name, { line }] of Object.entries(CHANGES))
       for (const part of line.split(' -')) expect(part.length, name).toBeLessThanOrEqual(27)
-    for (const { name } of ALL_MITIGATIONS) expect(name.length, name).toBeLessThanOrEqual(27)
+    for (const { name } of MITIGATIONS.vault) expect(name.length, name).toBeLessThanOrEqual(27)
   })
 
   it('can be combined if they decide different things', () => {

@@ -3,9 +3,8 @@
  * fail. This package does no I/O.
  */
 
-export { generateScenario, withFailover, DRAFT_KINDS, type Draft, type DraftKind } from './generate-scenario.ts'
+export { generateScenario, withFailover, type Draft, type DraftKind } from './generate-scenario.ts'
 export type { Streams } from './dice.ts'
-export type { Forgery } from './forge.ts'
 export {
   addTotals,
   NO_TOTALS,
@@ -34,7 +33,7 @@ export {
   writeScenarioFile,
   type ScenarioFile,
 } from './scenario-file.ts'
-export { shrink, type Shrunk, type ShrinkOptions } from './shrink.ts'
+export { shrink, type Shrunk } from './shrink.ts'
 export type { Bounds } from './file/conditions.ts'
 export {
   addFileTotals,

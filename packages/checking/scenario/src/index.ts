@@ -25,7 +25,6 @@ export {
   type LoggedLagError,
   type Observed,
   type Scenario,
-  type ServiceTimes,
   type Step,
   type TimedFault,
 } from './model/scenario.ts'
@@ -34,7 +33,6 @@ export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
 export { describeFault, describeFaultRow, listPlannedFaults } from './run/describe-fault.ts'
 export {
-  checksContent,
   EXPECT_KEYS,
   listStatedKeys,
   NOTHING_EXPECTED,
@@ -49,7 +47,6 @@ export {
   isAbsolute,
   isUpperLimit,
   isWithinLimit,
-  limitsShare,
   parseMetricReference,
   parseThreshold,
   parseCountCondition,
@@ -68,7 +65,7 @@ export { MITIGATIONS } from './schema/clients.ts'
 export type { NodeWork } from './evaluate/flow-steps.ts'
 export { CORES_MAX, keepOpenParts } from './schema/situation.ts'
 export { Latencies } from './evaluate/latencies.ts'
-export type { Measurements } from './evaluate/measurements.ts'
+export type { Measurements, Rejection } from './evaluate/measurements.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
 export { findHighestTried, listLagTrials, listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export {
@@ -90,7 +87,6 @@ export {
 export { type StepReply, type StepResult } from './run/steps.ts'
 export { rejectionReason, joinErrors, notSimulated, type MissedLimit } from './evaluate/check-reply.ts'
 export { setPatternTest } from './evaluate/patterns.ts'
-export type { Rejection } from './evaluate/measurements.ts'
 export { collectSharedValues, initialValues, requestOf, valueAt } from './requests/request.ts'
 export { evaluateRun, listThresholds, type ConditionResult, type RunEvaluation } from './run/evaluate-run.ts'
 export {

@@ -291,7 +291,6 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
     },
     clock,
     startLag: () => startLag(sharedClock),
-    detailsOf: (id) => threads.of(id).details,
     status: (id) => threads.status(id),
     command: (id, command) => threads.of(id).send(command),
     watchReleases: (listener) => void (onRelease = listener),

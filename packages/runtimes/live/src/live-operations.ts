@@ -42,8 +42,6 @@ export interface LiveCluster {
   readonly clock: Clock
   /** Makes spikes, traces and random lags count their time from now, and returns that time. */
   startLag(): Micros
-  /** Returns the value that the node's thread passed to `NodeHost.ready`. */
-  detailsOf(node: NodeId): unknown
   /** Returns null if the node is not running, or exits before it replies. */
   status(node: NodeId): Promise<LiveStatus | null>
   command(node: NodeId, command: NodeCommand): Promise<LiveStatus>

@@ -2,6 +2,7 @@
 
 import { JSON_DEPTH_MAX, JSON_VALUES_MAX } from './limits.ts'
 import type { PlainValue } from './plain-value.ts'
+import { tryOr } from '../errors.ts'
 
 interface JsonProblem {
   /** The error message. It never quotes the input, which may contain a credential. */
@@ -30,11 +31,7 @@ export function readJson(text: string): { readonly value: PlainValue } | JsonPro
 /** Parses a text that may or may not be JSON. Returns undefined if the text is not JSON or exceeds a limit. */
 export function tryJson(text: string): PlainValue | undefined {
   if (findExcess(text) !== null) return undefined
-  try {
-    return JSON.parse(text) as PlainValue
-  } catch {
-    return undefined
-  }
+  return tryOr(undefined, () => JSON.parse(text) as PlainValue)
 }
 
 /**

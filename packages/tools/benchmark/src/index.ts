@@ -3,7 +3,7 @@
  * directly.
  */
 
-export { findGroup, formatCapacity } from './forwarding/capacity-text.ts'
+export { formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
 export {
   drawFileJobs,

@@ -1,5 +1,6 @@
 /** Finds the files in which Terraform keeps local state, and those that select its workspace and its backend. */
 
+import { tryOr } from '@fourtwelve/text'
 import { readdirSync, type Dirent } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { listNames } from './file-snapshot.ts'
@@ -117,11 +118,6 @@ const listWorkspaces = (parent: string): readonly string[] => [
   }),
 ]
 
-function listEntries(directory: string): readonly Dirent[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true })
-  } catch {
-    // A missing or unreadable directory can be skipped, because the user's command cannot change state in it either.
-    return []
-  }
-}
+/** A missing or unreadable directory can be skipped, because the user's command cannot change state in it either. */
+const listEntries = (directory: string): readonly Dirent[] =>
+  tryOr([], () => readdirSync(directory, { withFileTypes: true }))

@@ -22,7 +22,6 @@ export {
   renumberLog,
   startTogether,
   type Bootstrap,
-  type PrimarySource,
 } from './bootstrap.ts'
 export type { NodeEvent } from './event.ts'
 export { areIdle, skipCanaries, skipEchoes, skipPolls, writesCanaries } from './idle.ts'
@@ -30,7 +29,7 @@ export { isPermitted } from './is-permitted.ts'
 export { judgeDenial, type Denial, type DenialCause } from './judge-denial.ts'
 export { convertFormat2State } from './format-2-state.ts'
 export { laneOf, type PeerMessage } from './messages/peer-message.ts'
-export { NO_REQUEST, type RequestId } from './messages/resolved-request.ts'
+export { type RequestId } from './messages/resolved-request.ts'
 export { decodePolicyText, parsePolicy } from './policy/parse-policy.ts'
 export { byPriority, matchesPath, pathPattern } from './policy/path-pattern.ts'
 export type { PathRule } from './policy/policy.ts'
@@ -40,7 +39,6 @@ export { epochIn, epochOf } from './records/consistent-token.ts'
 export {
   followedPrimary,
   isSecondary,
-  primaryIndex,
   replicationRole,
   type OtherCluster,
   type ReplicationRole,
@@ -61,7 +59,7 @@ export { findNewRsaBits } from './router/new-rsa-bits.ts'
 export { listApiPaths } from './router/registry.ts'
 export { listStateParts, type StateLoader, type StatePart } from './state/load-state.ts'
 export { reportedRole } from './state/node-condition.ts'
-export type { NodeAddress, NodeCondition, NodeOptions, NodeState, Role } from './state/node-state.ts'
+export type { NodeAddress, NodeCondition, NodeOptions, NodeState } from './state/node-state.ts'
 export type { Effect } from './state/turn.ts'
 export { createHealthCheck } from './sys/health.ts'
 export { startSealed } from './sys/seal/seal.ts'

@@ -5,8 +5,9 @@ export interface JsonObject {
   readonly [key: string]: JsonValue
 }
 
-export const isJsonObject = (value: JsonValue | undefined): value is JsonObject =>
+export const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
+export const isJsonObject = (value: JsonValue | undefined): value is JsonObject => isMapping(value)
 
 /** Matches an escape in JSON: a surrogate pair, a lone surrogate (captured), or the start of any other escape. */
 const ESCAPE = /\\(?:u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(u[dD][89a-fA-F][\da-fA-F]{2})|.)/g

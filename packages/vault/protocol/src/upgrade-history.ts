@@ -2,6 +2,7 @@
 
 import { HISTORY_VERSION } from './history.ts'
 import type { Switches } from './switches.ts'
+import { isMapping } from './json.ts'
 
 export const OLDEST_HISTORY_VERSION = 2
 
@@ -55,9 +56,6 @@ const RECORD: Renames = {
     },
   },
 }
-
-const isMapping = (value: unknown): value is Mapping =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const findOwn = <T>(table: Readonly<Record<string, T>> | undefined, key: string): T | undefined =>
   table !== undefined && Object.hasOwn(table, key) ? table[key] : undefined

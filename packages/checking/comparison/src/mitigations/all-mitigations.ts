@@ -86,9 +86,6 @@ export const MITIGATIONS: Readonly<Record<DialectName, readonly Mitigation[]>> =
   openbao: ALL.filter((mitigation) => isFor(mitigation, 'openbao')),
 }
 
-/** The mitigations for Vault, without those for OpenBao. */
-export const ALL_MITIGATIONS: readonly Mitigation[] = MITIGATIONS.vault
-
 /** Lists the named mitigations, without those that would only repeat others for these clients. */
 export function listMitigations(workload: Workload): readonly Mitigation[] {
   return MITIGATIONS[dialectOf(workload.server).name].filter(({ name }) => {

@@ -3,8 +3,7 @@
  * faults between two requests.
  */
 
-import { clusterOf, micros, MICROS_PER_MS, milliseconds, nodeId } from '@fourtwelve/protocol'
-import type { Micros, NodeId } from '@fourtwelve/protocol'
+import { clusterOf, micros, MICROS_PER_MS, milliseconds, nodeId, type Micros, type NodeId } from '@fourtwelve/protocol'
 import {
   getWrittenName,
   isAbsolute,

@@ -7,14 +7,7 @@ import { formatDuration, micros } from '@fourtwelve/protocol'
 import { findAwaited, listWriters, measureLead } from '../model/hand-overs.ts'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { closestMatch } from '../problems/closest-match.ts'
-import type { Finding, Path } from '../problems/problem.ts'
-
-const problem = (path: Path, message: string, suggestion: string | null = null): Finding => ({
-  path,
-  message,
-  suggestion,
-  at: 'value',
-})
+import { problem, type Finding, type Path } from '../problems/problem.ts'
 
 export function checkHandOvers(clients: readonly ClientLoad[]): Finding[] {
   const written = clients.flatMap(({ flow }, at) =>

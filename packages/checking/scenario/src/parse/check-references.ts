@@ -8,7 +8,7 @@ import { explainMissingFault } from '@fourtwelve/runtime-contract'
 import { dialectOf, formatDuration, micros, MICROS_PER_SECOND, sumBy, type Method } from '@fourtwelve/protocol'
 import type { MetricReference } from '../model/metric-expression.ts'
 import { closestMatch } from '../problems/closest-match.ts'
-import type { Finding, Path } from '../problems/problem.ts'
+import { problem, type Finding, type Path } from '../problems/problem.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
 import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
 import type { Given, PlannedFault, Scenario } from '../model/scenario.ts'
@@ -210,10 +210,3 @@ function unknownName(path: Path, message: string, name: string, known: readonly 
   const list = suggestion !== null || names.length === 0 ? '' : `: use ${names.join(', ')}`
   return problem(path, `${message}${list}`, suggestion)
 }
-
-const problem = (path: Path, message: string, suggestion: string | null = null): Finding => ({
-  path,
-  message,
-  suggestion,
-  at: 'value',
-})

@@ -26,6 +26,13 @@ export interface Finding {
   readonly at: 'key' | 'value'
 }
 
+export const problem = (path: Path, message: string, suggestion: string | null = null): Finding => ({
+  path,
+  message,
+  suggestion,
+  at: 'value',
+})
+
 /** A remark is about a valid file, and becomes a finding of the command's result. */
 export type Remark = Omit<Finding, 'suggestion'> & Pick<ResultFinding, 'code' | 'severity'>
 

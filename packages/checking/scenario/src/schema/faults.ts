@@ -11,7 +11,7 @@
  */
 
 import { FAULT_NAMES, faultSpec, type FaultName } from '@fourtwelve/runtime-contract'
-import { micros, milliseconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import { isMapping, micros, milliseconds, type JsonObject, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type {
   FaultRow,
@@ -26,7 +26,7 @@ import { duration, positiveDuration } from './durations.ts'
 import { parameterShape, plannedFault, type ParameterShape } from './fault-parameters.ts'
 import { lagModel } from './lag.ts'
 import type { SchemaContext } from './context.ts'
-import { addIssue, isMapping, jsonValue, strictObject } from './strict-object.ts'
+import { addIssue, jsonValue, strictObject } from './strict-object.ts'
 import { linkTarget, nodeTarget } from './targets.ts'
 import { parseWith, union, unionByTag, type UnionError, unionMembers } from './union.ts'
 

@@ -17,7 +17,7 @@ import {
   type Topology,
   type LagPlan,
 } from '@fourtwelve/runtime-contract'
-import { formatDuration, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
+import { formatDuration, isMapping, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { duration, positiveDuration } from './durations.ts'
 import { explainRange, RANGE } from './lag-range.ts'
@@ -25,7 +25,7 @@ import { clusterLinks, linkName } from './names.ts'
 import type { SchemaContext, Trace } from './context.ts'
 
 import { parseWith, union, unionByTag } from './union.ts'
-import { isMapping, addIssue, strictObject } from './strict-object.ts'
+import { addIssue, strictObject } from './strict-object.ts'
 
 /** The lag of every link of a cluster. */
 export function lagPlan(context: SchemaContext): z.ZodType<LagPlan> {

@@ -3,9 +3,8 @@
  * `$${name}` is the literal text `${name}`.
  */
 
-import { getOrCreate, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { getOrCreate, isMapping, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { RequestTemplate } from '../model/request-template.ts'
-import { isMapping } from './strict-object.ts'
 
 const PLACEHOLDER = /\$(\$?)\{([A-Za-z0-9][A-Za-z0-9_-]*)\}/g
 const WHOLE_PLACEHOLDER = /^\$\{([A-Za-z0-9][A-Za-z0-9_-]*)\}$/

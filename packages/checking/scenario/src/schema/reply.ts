@@ -1,6 +1,6 @@
 /** The `expect` of a request: a status, or a mapping. */
 
-import { FORWARD_CAUSES, type ForwardCause, type JsonValue } from '@fourtwelve/protocol'
+import { FORWARD_CAUSES, isMapping, type ForwardCause, type JsonValue } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { duration } from './durations.ts'
 import { nodeName } from './names.ts'
@@ -8,7 +8,7 @@ import type { SchemaContext } from './context.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { union } from './union.ts'
 import { NOTHING_EXPECTED, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
-import { isMapping, jsonValue, addIssue, strictObject } from './strict-object.ts'
+import { jsonValue, addIssue, strictObject } from './strict-object.ts'
 
 export function replyExpectation(context: SchemaContext): z.ZodType<ReplyExpectation> {
   const short = status.transform((code): ReplyExpectation => ({ ...NOTHING_EXPECTED, status: [code] }))

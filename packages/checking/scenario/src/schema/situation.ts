@@ -1,7 +1,7 @@
 /** Defines the keys of a workload file that describe the user's programs, platform and constraints. */
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
-import type { DialectName } from '@fourtwelve/protocol'
+import { isMapping, type DialectName } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import {
   GUESSES,
@@ -15,7 +15,7 @@ import {
   type Platform,
   type Situation,
 } from '../model/scenario.ts'
-import { addIssue, isMapping, markImported } from './strict-object.ts'
+import { addIssue, markImported } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 
 /**

@@ -3,6 +3,7 @@
  * step's kind.
  */
 
+import { isMapping } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { mitigation } from './clients.ts'
 import { duration } from './durations.ts'
@@ -13,7 +14,7 @@ import { allowCrashStep, faultSteps, type FaultFields } from './faults.ts'
 import { note, ONE_VERB, requestShape, requestTemplate } from './request.ts'
 import { nodeOrLeader } from './targets.ts'
 import { union, unionByKey } from './union.ts'
-import { isMapping, strictObject } from './strict-object.ts'
+import { strictObject } from './strict-object.ts'
 
 const DEFAULT_CLIENT = 'client'
 

@@ -51,7 +51,3 @@ export function addIssue(
   context.issues.push({ code: 'custom', message, input, params: { suggestion } })
   return z.NEVER
 }
-
-export function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}

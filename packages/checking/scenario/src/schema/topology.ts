@@ -1,10 +1,10 @@
 /** The `topology` of a scenario: one cluster with its standbys, or several with performance replication. */
 
 import { oneCluster, type ClusterSize, type Topology } from '@fourtwelve/runtime-contract'
-import { clusterName } from '@fourtwelve/protocol'
+import { clusterName, isMapping } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { NODE_ROLES } from '../model/scenario.ts'
-import { addIssue, isMapping, strictObject } from './strict-object.ts'
+import { addIssue, strictObject } from './strict-object.ts'
 
 /** With its active node, a cluster has at most 16 nodes. */
 export const STANDBYS_MAX = 15

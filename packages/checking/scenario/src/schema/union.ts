@@ -3,10 +3,11 @@
  * The union of zod reports the errors of all its members. These select a member first, and report only its errors.
  */
 
+import { isMapping } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { explainIssues } from './explain-issues.ts'
 import { closestMatch } from '../problems/closest-match.ts'
-import { isMapping, PARSE_OPTIONS, addIssue } from './strict-object.ts'
+import { PARSE_OPTIONS, addIssue } from './strict-object.ts'
 
 /** The error to report when a value fits no member of a union. */
 export interface UnionError {

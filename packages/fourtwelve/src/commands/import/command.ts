@@ -10,7 +10,7 @@ import {
   type Input,
 } from '@fourtwelve/importer'
 import { sum } from '@fourtwelve/protocol'
-import { UserError } from '@fourtwelve/text'
+import { tryOr, UserError } from '@fourtwelve/text'
 import type { Command } from 'commander'
 import { statSync, type Stats } from 'node:fs'
 import { dialectOption, type DialectFlag } from '../../inputs/dialect-option.ts'
@@ -77,14 +77,8 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
 
 const readClients = (text: string): number => readInteger(text, { min: 1, max: CLIENTS_MAX })
 
-function findStats(path: string): Stats | null {
-  try {
-    return path === STANDARD_INPUT ? null : statSync(path)
-  } catch {
-    // The error is ignored, because the later attempt to read or write the file reports it.
-    return null
-  }
-}
+/** An error is ignored, because the later attempt to read or write the file reports it. */
+const findStats = (path: string): Stats | null => (path === STANDARD_INPUT ? null : tryOr(null, () => statSync(path)))
 
 /** Refuses an existing file without `--force`, before a long log is read. */
 function checkOutput({ output, force }: ImportOptions): 'replace' | 'refuse' {

@@ -54,8 +54,8 @@ export interface NumberedCommand {
 
 /** A message of the thread to the cluster. */
 export type NodeReport =
-  /** The thread now accepts commands. `details` is the value that was passed to `NodeHost.ready`. */
-  | { readonly kind: 'ready'; readonly details: unknown }
+  /** The thread now accepts commands. */
+  | { readonly kind: 'ready' }
   | { readonly kind: 'done'; readonly order: number; readonly status: LiveStatus }
   | { readonly kind: 'failed'; readonly order: number; readonly why: string }
   /** A hold has ended because it has reached its `rejections` limit. */

@@ -41,7 +41,7 @@ export interface NodeHost {
   readonly clock: Clock
   readonly record: Recorder['record']
   /** Starts the node, and reports that to the cluster. Commands are executed from then on. */
-  ready(details: unknown, hooks: ThreadHooks): Promise<void>
+  ready(hooks: ThreadHooks): Promise<void>
 }
 
 interface ThreadHooks {
@@ -219,7 +219,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
     isPermitted: (request) => current().isPermitted(request),
     clock,
     record: recorder.record,
-    async ready(details, threadHooks) {
+    async ready(threadHooks) {
       hooks = threadHooks
       // The first leader of a reopened cluster can be deposed at once, so no client may see it as healthy.
       const awaitsElection = setup.isClusterStart && !setup.awaitsStart
@@ -227,7 +227,7 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
       port.on('message', receive)
       begin(setup)
       publisher?.start()
-      report({ kind: 'ready', details })
+      report({ kind: 'ready' })
     },
   }
 }

@@ -13,7 +13,7 @@ import { readJson, tryOr } from '@fourtwelve/text'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import zlib from 'node:zlib'
-import { clusterOf, type ClusterId, type JsonValue, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, isMapping, type ClusterId, type JsonValue, type NodeId } from '@fourtwelve/protocol'
 import { readSavedKeys, type SavedKeys } from '@fourtwelve/vault-node'
 import { decodeKeys, encodeKeys } from '../machine/real-crypto.ts'
 import { flushDirectory, removeClosed, renameClosed } from '../storage/file-system.ts'
@@ -65,7 +65,7 @@ export function readClusterDir(folder: string, nodes: readonly NodeId[]): Stored
       `${fileOf(folder)} cannot be read (${error instanceof Error ? error.message : String(error)}): restore a copy, or use another data directory`,
     )
   }
-  if (!isObject(read))
+  if (!isMapping(read))
     throw new DataDirError(`${fileOf(folder)} is invalid: restore a copy, or use another data directory`)
   const { format, checksum } = read
   if (typeof format !== 'number' || !Number.isInteger(format) || format < FORMAT_MIN || format > FORMAT)
@@ -222,13 +222,11 @@ function clusterIn(file: Readonly<Record<string, unknown>>, format: number): Clu
 }
 
 function namesIn(value: unknown): ClusterNames | null {
-  if (!isObject(value)) return null
+  if (!isMapping(value)) return null
   const { cluster, clusterName } = value
   if (typeof cluster !== 'string' || typeof clusterName !== 'string') return null
   return { cluster: cluster as ClusterId, clusterName }
 }
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 const isTexts = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'string')

@@ -1,12 +1,11 @@
 /** Writes the disks of an earlier release in today's format, into another directory. The old ones are only read. */
 
 import { mixNumber, term, type Micros, type NodeId, type StoredValue, type Term } from '@fourtwelve/protocol'
-import { convertFormat2State } from '@fourtwelve/vault-node'
+import { convertFormat2State, type LogPosition } from '@fourtwelve/vault-node'
 import { databaseFile, nodeDir } from './cluster-dir.ts'
 import { addChecksum } from '../storage/checksum.ts'
 import { EARLIER_DISK_FORMATS } from '../storage/disk-formats-2-and-3.ts'
 import { openLmdbStorage } from '../storage/lmdb-storage.ts'
-import type { LogPosition } from '../storage/node-storage.ts'
 import { loadState } from '../storage/load-state.ts'
 import { openTables, TABLE_NAMES } from '../storage/tables.ts'
 

@@ -11,11 +11,11 @@
 
 import { join } from 'node:path'
 import type { WalIndex } from '@fourtwelve/protocol'
-import { countTokenKeys } from '@fourtwelve/vault-node'
+import { countTokenKeys, type LogPosition } from '@fourtwelve/vault-node'
 import { writeGuarded, type ExitGuard } from '../machine/exit-guard.ts'
 import { addChecksum } from './checksum.ts'
 import { loadState } from './load-state.ts'
-import type { CheckpointWriter, NodeStorage, LogPosition, StorageMode } from './node-storage.ts'
+import type { CheckpointWriter, NodeStorage, StorageMode } from './node-storage.ts'
 import { packMeta, isToken, packSlice, type StoredPair } from './rows.ts'
 import {
   DISK_FORMAT,

@@ -1,10 +1,10 @@
 /** Reads the state of a node from its tables. */
 
 import { mixNumber, NO_INDEX, walIndex, type WalEntry, type WalIndex } from '@fourtwelve/protocol'
-import { copyOf, type HardState, type StateLoader, type WholeToken } from '@fourtwelve/vault-node'
+import { copyOf, type HardState, type LogPosition, type StateLoader, type WholeToken } from '@fourtwelve/vault-node'
 import { isNativeAccelerationEnabled } from 'msgpackr'
 import { DiskDamage } from './checksum.ts'
-import type { LoadedState, LogPosition } from './node-storage.ts'
+import type { LoadedState } from './node-storage.ts'
 import { TokenPacker } from './packed-tokens.ts'
 import {
   countEntries,

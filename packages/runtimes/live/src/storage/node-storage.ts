@@ -3,8 +3,8 @@
  * after any crash, `load` returns a complete checkpoint and the whole log after it, as far as it was flushed.
  */
 
-import type { Term, WalEntry, WalIndex } from '@fourtwelve/protocol'
-import type { HardState, PersistedLog, StateLoader } from '@fourtwelve/vault-node'
+import type { WalEntry, WalIndex } from '@fourtwelve/protocol'
+import type { HardState, LogPosition, PersistedLog, StateLoader } from '@fourtwelve/vault-node'
 import type { Row, Slice, StoredPair } from './rows.ts'
 
 /** `durable` survives a power loss, `nosync` a crash of the process, `memory` nothing. */
@@ -32,14 +32,6 @@ export interface NodeStorage {
   install(at: LogPosition, pairs: Iterable<StoredPair>): Promise<void>
   clear(): Promise<void>
   close(): Promise<void>
-}
-
-/** The position of a state in the log. */
-export interface LogPosition {
-  readonly index: WalIndex
-  readonly term: Term
-  /** The running hash of all entries up to `index`. */
-  readonly chain: number
 }
 
 export interface CheckpointWriter {

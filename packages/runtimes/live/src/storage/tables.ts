@@ -1,12 +1,12 @@
 /** The tables in the LMDB file of a node, and their formats. */
 
+import type { LogPosition } from '@fourtwelve/vault-node'
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { DiskDamage, verifyChecksum } from './checksum.ts'
 import { describeMissingRoom } from './disk-room.ts'
 import { restrictToOwner } from './file-system.ts'
-import type { LogPosition } from './node-storage.ts'
 import { decodeRow, readSpan, unpackMeta, unpackSlice } from './rows.ts'
 
 export const TABLE_NAMES = ['log', 'state-a', 'state-b', 'meta'] as const

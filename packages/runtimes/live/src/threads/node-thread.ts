@@ -17,8 +17,6 @@ import { returnThread, takeThread } from './spare-threads.ts'
 export class NodeExited extends Error {}
 
 export interface NodeThread {
-  /** The value that the thread passed to `NodeHost.ready`. */
-  readonly details: unknown
   /** Resolves when the command is executed. Rejects if it fails, with NodeExited if the thread has exited. */
   send(command: NodeCommand, transfer?: readonly TransferListItem[]): Promise<LiveStatus>
   /** Ends the thread after the current turn of its event loop, or in the middle of one that takes too long. */
@@ -80,7 +78,7 @@ export async function startNodeThread(
     if (!isKilled) onExit(reason)
   }
 
-  const details = await new Promise<unknown>((resolve, reject) => {
+  await new Promise<void>((resolve, reject) => {
     const cancelTimeout = realTime.after(START_SECONDS_MAX * 1000, () =>
       fail(new UserError(`${data.setup.id} did not start within ${START_SECONDS_MAX} s. ${BUSY_MACHINE_HINT}`)),
     )
@@ -96,7 +94,7 @@ export async function startNodeThread(
       switch (report.kind) {
         case 'ready':
           cancelTimeout()
-          return resolve(report.details)
+          return resolve()
         case 'records':
           return observe(report.records, report.isCut)
         case 'released':
@@ -159,5 +157,5 @@ export async function startNodeThread(
     returnThread(thread)
   }
 
-  return { details, send, kill, stop }
+  return { send, kill, stop }
 }

@@ -4,7 +4,13 @@
  */
 
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
-import { createHistoryUpgrader, DEFAULT_SERVER_CONFIG, type HistoryRecord, type RunRecord } from '@fourtwelve/protocol'
+import {
+  createHistoryUpgrader,
+  DEFAULT_SERVER_CONFIG,
+  isMapping,
+  type HistoryRecord,
+  type RunRecord,
+} from '@fourtwelve/protocol'
 import { readJson, UserError } from '@fourtwelve/text'
 import { Unpackr } from 'msgpackr'
 import { isUtf8 } from 'node:buffer'
@@ -13,7 +19,6 @@ import { historyFormat, isBlank } from './format.ts'
 import { CALLS_TRACKED, HistoryOrder } from './order.ts'
 import { FRAME_HEADER_BYTES } from './writer.ts'
 import { validateRecord } from './validate-record.ts'
-import { isObject } from './record-checks.ts'
 import { createDecoder, INVALID_BYTES } from '../decode-text.ts'
 
 /** The size limit of a record is high, because the bootstrap entries of a log can be large. */
@@ -150,13 +155,13 @@ const nextFrame: NextChunk = (bytes) => {
 
 /** In JSON, numbers above 2^53-1 are text (`exactJson`). Only the index and the epoch of a token can be so large. */
 function restoreNumbers(record: unknown): void {
-  if (!isObject(record) || (record['kind'] !== 'call' && record['kind'] !== 'reply')) return
+  if (!isMapping(record) || (record['kind'] !== 'call' && record['kind'] !== 'reply')) return
   restoreToken(record['token'])
   restoreToken(record['bodyToken'])
 }
 
 function restoreToken(token: unknown): void {
-  if (!isObject(token) || token['type'] !== 'service') return
+  if (!isMapping(token) || token['type'] !== 'service') return
   const { index, epoch } = token
   if (isDecimal(index) || isDecimal(epoch)) Object.assign(token, { index: exact(index), epoch: exact(epoch) })
 }

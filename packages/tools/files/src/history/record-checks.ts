@@ -3,6 +3,8 @@
  * memory for a valid value.
  */
 
+import { isMapping } from '@fourtwelve/protocol'
+
 interface FieldError {
   /**
    * The path of the invalid field within the checked value, such as `facts[0].what`. It is empty for the value itself.
@@ -85,9 +87,6 @@ export const listOf =
 
 export type Fields = Readonly<Record<string, Check>>
 
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
 const NOT_AN_OBJECT: FieldError = { path: '', expected: 'an object' }
 
 /** Unknown fields are ignored, because a newer version may add some. */
@@ -95,7 +94,7 @@ export function objectOf(fields: Fields): Check {
   const names = Object.keys(fields)
   const checks = Object.values(fields)
   return (value) => {
-    if (!isObject(value)) return NOT_AN_OBJECT
+    if (!isMapping(value)) return NOT_AN_OBJECT
     for (let at = 0; at < names.length; at++) {
       const name = names[at] ?? ''
       const error = checks[at]?.(value[name]) ?? null
@@ -110,7 +109,7 @@ export function strictObjectOf(fields: Fields, expected: string): Check {
   const known = objectOf(fields)
   return (value) => {
     const error = known(value)
-    if (error !== null || !isObject(value)) return error
+    if (error !== null || !isMapping(value)) return error
     const unknown = Object.keys(value).find((name) => !Object.hasOwn(fields, name))
     return unknown === undefined ? null : { path: unknown, expected }
   }
@@ -121,7 +120,7 @@ export function byTag(tag: string, rows: Readonly<Record<string, Fields>>): Chec
   const known = oneOf(Object.keys(rows))
   const checks = new Map<unknown, Check>(Object.entries(rows).map(([word, fields]) => [word, objectOf(fields)]))
   return (value) => {
-    if (!isObject(value)) return NOT_AN_OBJECT
+    if (!isMapping(value)) return NOT_AN_OBJECT
     const inner = checks.get(value[tag])
     if (inner !== undefined) return inner(value)
     const error = known(value[tag])

@@ -9,6 +9,7 @@ import {
   FALLBACK_BEHAVIORS,
   FORWARD_CAUSES,
   HISTORY_VERSION,
+  isMapping,
   OLDEST_HISTORY_VERSION,
   SWITCHES,
   type EntryFact,
@@ -30,7 +31,6 @@ import {
   FLAG,
   INTEGER,
   integer,
-  isObject,
   listOf,
   NUMBER,
   objectOf,
@@ -207,7 +207,7 @@ const CHECKS = new Map<unknown, Check>(Object.entries(ROWS).map(([kind, fields])
 
 /** Returns what is wrong with a record, or null. `isFirst` is true for the first record of the file. */
 export function validateRecord(record: unknown, isFirst: boolean): string | null {
-  if (!isObject(record)) return 'a record must be an object'
+  if (!isMapping(record)) return 'a record must be an object'
   const { kind, version } = record
   const row = CHECKS.get(kind)
   if (row === undefined) return `unknown kind of record: ${describeValue(kind)}`
@@ -224,5 +224,5 @@ export function validateRecord(record: unknown, isFirst: boolean): string | null
 
 function describeValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 40))
-  return Array.isArray(value) ? 'a list' : isObject(value) ? 'an object' : String(value)
+  return Array.isArray(value) ? 'a list' : isMapping(value) ? 'an object' : String(value)
 }

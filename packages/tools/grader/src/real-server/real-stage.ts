@@ -12,10 +12,9 @@ import {
   type ServerConfig,
   type VaultReply,
 } from '@fourtwelve/protocol'
-import { stringify } from 'node:querystring'
+import { stringify, unescape } from 'node:querystring'
 import type { Given } from '@fourtwelve/scenario'
 import { checkGivenReplies, givenRequests } from '@fourtwelve/scenario/simulated'
-import { unescape } from 'node:querystring'
 import { parseBody } from '../gateway/exchanges.ts'
 import { setRateLimit } from '../gateway/rate-limit.ts'
 import type { Stage } from '../gateway/stage.ts'

@@ -3,6 +3,7 @@
  * same ways.
  */
 
+import { groupBy } from '@fourtwelve/protocol'
 import type { ProgramName } from '@fourtwelve/client'
 import type { Link } from '../reads/links.ts'
 import { addObserved, NOT_OBSERVED, type Observed } from '../reads/observed.ts'
@@ -257,8 +258,7 @@ const LATE_PAUSE = 5_000
  * wrongly offer batch tokens for the role.
  */
 function addLateSteps(kinds: readonly Kind[]): readonly Kind[] {
-  const kindsOfRole = new Map<string, Kind[]>()
-  for (const kind of kinds) kindsOfRole.set(kind.role, [...(kindsOfRole.get(kind.role) ?? []), kind])
+  const kindsOfRole = groupBy(kinds, ({ role }) => role)
   return kinds.map((kind) => {
     if (kind.isBatch || findLogin(kind.steps) === null) return kind
     const ofRole = kindsOfRole.get(kind.role) ?? []

@@ -64,7 +64,7 @@ async function hostNextNode(): Promise<boolean> {
     limits: { response: setup.config.max_request_duration },
     ...(tls === null ? {} : { tls }),
   })
-  await node.ready(null, {
+  await node.ready({
     listen: () => server.listen(port, host),
     close: () => server.close(0),
     onVacant() {

@@ -5,7 +5,7 @@
  * left.
  */
 
-import type { HistoryRecord } from '@fourtwelve/protocol'
+import { isMapping, type HistoryRecord } from '@fourtwelve/protocol'
 import { throwIfAborted } from '../fixture/abort.ts'
 import { findAddress } from '../fixture/read-cluster-options.ts'
 import { testControl } from '../fixture/test-control.ts'
@@ -33,11 +33,12 @@ import { watchRealIo } from './process/real-io.ts'
 import { catchUncaught, isInRunningProgram, keepOutputOutside, runInScope, type Undo } from './process/scope.ts'
 import { interceptSockets, waitForClosingSockets } from './process/sockets.ts'
 import { createTimers } from './process/timers.ts'
-import { isObject, readOptions, type Settings } from './options/read-options.ts'
+import { readOptions, type Settings } from './options/read-options.ts'
 import { runInTurn } from './take-turns.ts'
 
 export async function queueProgram<Result>(options: SimulateOptions, program: Program<Result>): Promise<Result> {
-  if (!isObject(options) || typeof program !== 'function')
+  const given: unknown = options
+  if (!isMapping(given) || typeof program !== 'function')
     throw new Error('simulate: it takes options and a function, as in simulate({}, async ({ url }) => { ... })')
   if (isInRunningProgram())
     throw new Error('simulate: it was called inside a simulated program: run several clients in one program instead')

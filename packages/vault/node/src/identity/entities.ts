@@ -18,12 +18,12 @@ import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
 import {
   aliasData,
+  aliasSummary,
   copyEntity,
   createEntity,
   entitiesIn,
   entityOf,
   hasName,
-  mountOfAlias,
   type Alias,
   type Entity,
   type MergedEntity,
@@ -96,12 +96,7 @@ function listNames({ turn: { node }, mount }: RequestContext): Outcome {
 
 function listIds({ turn: { node }, mount }: RequestContext): Outcome {
   const rows = entitiesIn(node, mount.namespace).map((entity) => {
-    const aliases = entity.aliases.map((alias) => ({
-      id: alias.id,
-      mount_accessor: alias.mountAccessor,
-      name: alias.name,
-      ...mountOfAlias(node, alias),
-    }))
+    const aliases = entity.aliases.map((alias) => aliasSummary(node, alias))
     const info = { ...(aliases.length === 0 ? {} : { aliases }), name: entity.name }
     return { key: entity.id, info }
   })

@@ -14,7 +14,7 @@ import { put, putAll, type Change, type RequestContext } from '../backend/contex
 import type { PathSpec } from '../backend/path-spec.ts'
 import { listWithInfo, type Outcome } from '../messages/outcome.ts'
 import { shownNamespaceId } from '../namespaces/namespace.ts'
-import { aliasData, entityOf, hasName, mountOfAlias, nullIfEmpty, randomName } from '../records/entity.ts'
+import { aliasData, aliasSummary, entityOf, hasName, nullIfEmpty, randomName } from '../records/entity.ts'
 import { changedGroup, groupIndex, withoutDuplicates, type Group } from '../records/group.ts'
 import { groupKey } from '../storage/keys.ts'
 
@@ -67,17 +67,7 @@ function listIds(context: RequestContext): Outcome {
   const { node } = context.turn
   const rows = groupsIn(context).map((group) => {
     const { alias } = group
-    const shown =
-      alias === null
-        ? {}
-        : {
-            alias: {
-              id: alias.id,
-              mount_accessor: alias.mountAccessor,
-              name: alias.name,
-              ...mountOfAlias(node, alias),
-            },
-          }
+    const shown = alias === null ? {} : { alias: aliasSummary(node, alias) }
     const info = {
       ...shown,
       name: group.name,

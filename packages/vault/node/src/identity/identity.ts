@@ -1,7 +1,6 @@
 /** `identity/`: who the users are, whatever they log in with (docs/vault/system.md#identity). */
 
-import type { Backend } from '../backend/path-table.ts'
-import { compilePaths } from '../backend/path-table.ts'
+import { compilePaths, type Backend } from '../backend/path-table.ts'
 import { ALIASES_PATHS } from './aliases.ts'
 import { ENTITIES_PATHS } from './entities.ts'
 import { GROUP_ALIASES_PATHS } from './group-aliases.ts'

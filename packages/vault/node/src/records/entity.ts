@@ -160,6 +160,14 @@ export function mountOfAlias(node: MountSource, { mountAccessor }: Pick<Alias, '
   return mount === undefined ? {} : { mount_path: pathWithin(mount.namespace, mount.path), mount_type: mount.type }
 }
 
+/** Describes an alias within a list of entities or groups. */
+export const aliasSummary = (node: MountSource, alias: Alias): JsonObject => ({
+  id: alias.id,
+  mount_accessor: alias.mountAccessor,
+  name: alias.name,
+  ...mountOfAlias(node, alias),
+})
+
 /** Describes an alias for a list response. `canonicalId` is the id of its entity or group. */
 export const aliasInfo = (node: MountSource, alias: Alias, canonicalId: string): JsonObject => ({
   canonical_id: canonicalId,

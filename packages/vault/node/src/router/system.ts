@@ -2,8 +2,7 @@
 
 import { defineToolPaths } from '@fourtwelve/vault-sdk'
 import type { RequestContext } from '../backend/context.ts'
-import type { Backend } from '../backend/path-table.ts'
-import { compilePaths, type PathTable } from '../backend/path-table.ts'
+import { compilePaths, type Backend, type PathTable } from '../backend/path-table.ts'
 import { AUDIT_PATHS } from '../sys/audit/devices.ts'
 import { AUDITED_HEADERS_PATHS } from '../sys/audit/headers.ts'
 import { CAPABILITIES_PATHS } from '../sys/capabilities.ts'

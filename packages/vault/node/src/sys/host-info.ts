@@ -7,6 +7,7 @@ import { rfc3339Nano } from '@fourtwelve/vault-sdk/formats'
 import type { RequestContext } from '../backend/context.ts'
 import type { PathSpec } from '../backend/path-spec.ts'
 import type { Outcome } from '../messages/outcome.ts'
+import { setAll } from './sanitized-config.ts'
 
 export const HOST_INFO: PathSpec = {
   path: 'host-info',
@@ -14,22 +15,14 @@ export const HOST_INFO: PathSpec = {
   operations: { read: { on: 'any', handle: readHost } },
 }
 
-const all = <V extends number | string>(names: string, value: V): Readonly<Record<string, V>> =>
-  Object.fromEntries(
-    names
-      .trim()
-      .split(/\s+/)
-      .map((name) => [name, value]),
-  )
-
 const HOST: JsonObject = {
-  ...all('bootTime procs uptime', 0),
-  ...all('hostid kernelArch kernelVersion platform platformFamily platformVersion', ''),
-  ...all('virtualizationRole virtualizationSystem', ''),
+  ...setAll('bootTime procs uptime', 0),
+  ...setAll('hostid kernelArch kernelVersion platform platformFamily platformVersion', ''),
+  ...setAll('virtualizationRole virtualizationSystem', ''),
   os: 'linux',
 }
 
-const MEMORY = all(
+const MEMORY = setAll(
   `
   active available buffers cached commitlimit committedas dirty free highfree hightotal hugepagesfree hugepagesize
   hugepagestotal inactive laundry lowfree lowtotal mapped pagetables shared slab sreclaimable sunreclaim swapcached

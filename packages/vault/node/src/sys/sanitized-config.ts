@@ -19,7 +19,8 @@ export const SANITIZED_CONFIG: PathSpec = {
   operations: { read: { on: 'any', handle: read } },
 }
 
-const setAll = (names: string, value: string | number | boolean): JsonObject =>
+/** Gives the same value to each field. `names` separates the fields by white space. */
+export const setAll = (names: string, value: string | number | boolean): JsonObject =>
   Object.fromEntries(
     names
       .trim()

@@ -1,6 +1,6 @@
 /** Validates the options of `simulate`, and fills in the defaults. */
 
-import { explainUnknownUnit, micros, parseDuration, seconds, type Micros } from '@fourtwelve/protocol'
+import { explainUnknownUnit, isMapping, micros, parseDuration, seconds, type Micros } from '@fourtwelve/protocol'
 import { nodesOfCluster, nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { createLagParser, normalizeFaultName, type ParsedLag, type ServeConfig } from '@fourtwelve/scenario'
 import { oneOfText, unknownKeys } from '../../cluster/validation.ts'
@@ -75,7 +75,7 @@ export function readOptions(options: SimulateOptions): Settings {
   const readList = <Item>(place: string, list: readonly Item[] = []): readonly Item[] =>
     check(Array.isArray(list), place, 'must be a list') ? list : []
   const readObject = <Fields extends object>(place: string, value: Fields, keys: readonly string[]): boolean =>
-    check(isObject(value), place, `must be an object with the keys ${keys.join(', ')}`) &&
+    check(isMapping(value), place, `must be an object with the keys ${keys.join(', ')}`) &&
     unknownKeys(value, keys).every((problem) => check(false, place, problem))
   const readCount = (place: string, count: number, min: number, max = Infinity): number => {
     check(
@@ -154,9 +154,6 @@ export function readOptions(options: SimulateOptions): Settings {
   if (problems.length > 0) throw new Error(problems.join('\n'))
   return settings
 }
-
-export const isObject = (value: unknown): boolean =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 function chooseRoute(
   balancer: SimulateOptions['balancer'],
