@@ -8,6 +8,7 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import { CLOSE_GRACE_MS } from './options.ts'
 import { createTlsHandshake } from './tls-handshake.ts'
+import { listen } from './listen.ts'
 
 export interface HttpServer {
   /** Starts listening, and resolves with the port. Port 0 picks a free port. Rejects if the port cannot be bound. */
@@ -61,19 +62,7 @@ export function createHttpServer({ tls, ...options }: HttpServerOptions): HttpSe
   }, interval).unref()
 
   return {
-    listen: (port, host) =>
-      new Promise((resolve, reject) => {
-        server.once('error', reject)
-        server.listen(port, host, BACKLOG_MAX, () => {
-          server.off('error', reject)
-          // A connection that could not be accepted does not affect the others.
-          server.on('error', () => undefined)
-          const address = server.address()
-          if (typeof address !== 'object' || address === null)
-            throw new Error(`a server on ${host} has no port: listen on TCP`)
-          resolve(address.port)
-        })
-      }),
+    listen: (port, host) => listen(server, port, host, BACKLOG_MAX),
     close: (graceMs = CLOSE_GRACE_MS) =>
       new Promise((resolve) => {
         const grace = setTimeout(() => {
