@@ -31,6 +31,12 @@ export function formatCodeSpan(text: string): string {
   return `${delimiter}${padding}${line}${padding}${delimiter}`
 }
 
+/** The fence is longer than any run of backticks in the text, so that the text cannot end the block. */
+export function formatCodeBlock(text: string): string {
+  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1)
+  return `${fence}\n${text}\n${fence}`
+}
+
 export function formatMarkdownTable(
   columns: readonly { readonly title: string; readonly align?: 'left' | 'right' }[],
   rows: readonly (readonly string[])[],

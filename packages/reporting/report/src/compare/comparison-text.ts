@@ -15,7 +15,7 @@ import {
   type ComparisonReport,
 } from './comparison-report.ts'
 import { comparisonRow } from './comparison-rows.ts'
-import { escapeMarkdown, formatCodeSpan, formatMarkdownTable } from '../escape.ts'
+import { escapeMarkdown, formatCodeBlock, formatCodeSpan, formatMarkdownTable } from '../escape.ts'
 import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { isRefutedByLog, ownClientTable } from './own-clients.ts'
 import { listRowReasons } from './row-reasons.ts'
@@ -123,13 +123,4 @@ export function comparisonMarkdown(report: ComparisonReport): string {
     '</details>',
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
-}
-
-/**
- * Formats a Markdown code block. The fence is made longer than any run of backticks in the text, which can contain user
- * input such as a role name.
- */
-function formatCodeBlock(text: string): string {
-  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length)) + 1)
-  return `${fence}\n${text}\n${fence}`
 }

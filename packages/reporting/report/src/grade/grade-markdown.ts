@@ -1,7 +1,7 @@
 /** A grade as Markdown, for a ticket or a pull request. */
 
 import { showControlCharacters } from '@fourtwelve/text'
-import { escapeMarkdown, formatCodeSpan } from '../escape.ts'
+import { escapeMarkdown, formatCodeBlock, formatCodeSpan } from '../escape.ts'
 import { STATUSES } from '../result-text.ts'
 import { buildGradeGrid, GRID_MARKS } from './grade-grid.ts'
 import type { GradedTrial, GradeReport } from './grade-report.ts'
@@ -74,8 +74,4 @@ const writeTable = (titles: readonly string[], rows: readonly (readonly string[]
     .map((cells) => `| ${cells.join(' | ')} |`)
     .join('\n')
 
-/** The fence is longer than any run of backticks in the text, so that the text cannot end the block. */
-function writeCodeBlock(text: string): string {
-  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1)
-  return `${fence}\n${showControlCharacters(text)}\n${fence}`
-}
+const writeCodeBlock = (text: string): string => formatCodeBlock(showControlCharacters(text))
