@@ -28,7 +28,7 @@ export interface Draft {
   readonly forgeries: readonly Forgery[]
 }
 
-export const DRAFT_KINDS = ['script', 'load'] as const
+const DRAFT_KINDS = ['script', 'load'] as const
 export type DraftKind = (typeof DRAFT_KINDS)[number]
 
 /**

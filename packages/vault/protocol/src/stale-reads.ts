@@ -50,7 +50,7 @@ export const missesWrite = (read: StorageAccess, write: StorageAccess): boolean 
  * in another cluster is judged by how much of the primary's log it had applied. Different epochs are not compared,
  * because a promotion restarts the log.
  */
-export const lacksIndex = (read: StorageAccess, write: StorageAccess): boolean =>
+const lacksIndex = (read: StorageAccess, write: StorageAccess): boolean =>
   clusterOf(read.servedBy) === clusterOf(write.servedBy)
     ? read.epoch === write.epoch && read.applied < write.lastWritten
     : (read.primaryApplied ?? Infinity) < write.lastWritten

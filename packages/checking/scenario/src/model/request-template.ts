@@ -137,7 +137,7 @@ export const listStatedKeys = (
   expect === null ? [] : ALL_KEYS.filter((key) => EXPECT_KEYS[key].kind === kind && isStated(expect[key]))
 
 /** Returns whether `expect` checks the status, the body, an error or a warning, and not only a node or a duration. */
-export const checksContent = (expect: ReplyExpectation | null): boolean => listStatedKeys(expect, 'content').length > 0
+const checksContent = (expect: ReplyExpectation | null): boolean => listStatedKeys(expect, 'content').length > 0
 
 /**
  * Returns whether `expect` names a status, or requires something that a response must contain. A field that must be

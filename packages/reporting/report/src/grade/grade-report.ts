@@ -59,7 +59,7 @@ export type TrialResult = 'pass' | 'fail' | 'not-exercised'
  * program, and `partial` that it can, but was not fully tested. A failed trial always counts as `full`, because more
  * testing could not change its result.
  */
-export type TrialCoverage = 'full' | 'partial' | 'not-applicable'
+type TrialCoverage = 'full' | 'partial' | 'not-applicable'
 
 /** The title of the fix for a client that stays at a crashed node's address. No client has code for this fix. */
 export const ASK_FOR_LEADER = 'Ask VAULT_ADDR for the leader again before each retry'
