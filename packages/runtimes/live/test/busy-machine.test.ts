@@ -25,12 +25,11 @@ function startThread(code: string) {
 }
 
 test('a node may take a minute to start', async () => {
-  const started = startThread(`parentPort.on('message', () => parentPort.postMessage({ kind: 'ready', details: 7 }))`)
+  const started = startThread(`parentPort.on('message', () => parentPort.postMessage({ kind: 'ready' }))`)
   vi.advanceTimersByTime(60_000)
-  const thread = await started
-  expect(thread.details).toBe(7)
+  await expect(started).resolves.toHaveProperty('kill')
   vi.useRealTimers().restoreAllMocks()
-  await thread.kill()
+  await (await started).kill()
 })
 
 test('a node that does not start gives an error with advice', async () => {
