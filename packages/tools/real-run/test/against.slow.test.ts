@@ -194,7 +194,7 @@ describe.concurrent('run --against', () => {
 
   test('shows the first job that failed, on one screen', async () => {
     await using cluster = await startCluster({ standbys: 1, lag: '0s' })
-    const file = writeJobs('200ms').replace('{ get: plain/key }', '{ get: plain/missing, expect: 200 }')
+    const file = writeJobs('200ms').replace('get: plain/key', 'get: plain/missing, expect: 200')
     const env = { VAULT_TOKEN: cluster.token, COLUMNS: '80' }
     const { code, out } = await against(file, [`${cluster.url},${cluster.address('n1')}`, ...FAST], env)
     expect(code, out).toBe(3)

@@ -121,7 +121,7 @@ clients:
     arrival: { rate: ${rate} }
     flow:
       - { post: auth/approle/login, token: none, body: { role_id: ci, secret_id: s3cret }, save: { tok: auth.client_token } }
-      - { post: plain/key, body: { v: '\${session}' } }
-      - { get: plain/key }
+      - { post: plain/key, token: root, body: { v: '\${session}' } }
+      - { get: plain/key, token: root }
 expect: { thresholds: { failed_jobs: [count==0], old_value_jobs: [count==0] } }
 `
