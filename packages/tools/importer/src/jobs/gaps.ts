@@ -17,7 +17,7 @@ const STEP_FACTOR = 4
  * at least this long. A smaller part may be a burst of jobs that a timer has started.
  */
 const SAMPLE = { jobsMin: 10, timeMin: 5_000 }
-/** A part of the log that is below `SAMPLE` still counts as steady traffic if it has this share of all the log's jobs. */
+/** A part of the log below `SAMPLE` still counts as steady traffic if it has this share of all the log's jobs. */
 const MAIN_PART = { jobsMin: 3, share: 0.75 }
 
 /** Returns the gaps in order of time. The times of the requests and the start times of the jobs must be sorted. */

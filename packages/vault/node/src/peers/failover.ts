@@ -63,7 +63,7 @@ function handOver(turn: Turn): void {
  */
 export const leadAsStandby = (turn: Turn): void => writeLeader(turn, false)
 
-/** Returns the monotonic time at which a leader ends its setup, its teardown or its sleep after a step-down, or null. */
+/** Returns when a leader ends its setup, teardown or sleep after a step-down, in monotonic time, or null. */
 export const nextFailoverStep = ({ failover, raft }: NodeState): Micros | null =>
   raft.role === 'leader' ? (failover.transition?.endsAt ?? failover.sleepsUntil) : null
 
