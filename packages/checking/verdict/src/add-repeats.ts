@@ -1,9 +1,11 @@
 /** Repeats a simulated run that has not met all lags and faults of its file, so that luck decides no verdict. */
 
 import { formatDuration, micros, MICROS_PER_SECOND, type JsonObject } from '@fourtwelve/protocol'
+import { constantLag } from '@fourtwelve/runtime-contract'
 import {
   assessRange,
   findMissedJobLimit,
+  isUpperLimit,
   isWithinLimit,
   listJobLimits,
   listLagTrials,
@@ -42,6 +44,8 @@ export interface RepeatedFile {
  */
 const LONGER_EVENTS_MAX = { factor: 8, spare: 2_000_000 }
 
+const COUNT = { aggregate: { kind: 'count' } } as const
+
 export const addRepeats = <Run extends MeasuredRun>(report: Run, file: RepeatedFile): Run => ({
   ...report,
   ...repeatRun(report, file),
@@ -64,8 +68,11 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   const unmet = repeatConditions(report, file)
   if (unmet.some(({ outcome }) => outcome === 'harm')) return { range, unmet }
   const hasLimits = listJobLimits(scenario).length > 0
+  const isAwaiting = scenario.expect.mustHappen.some(
+    (one, at) => !isUpperLimit({ ...one, ...COUNT }) && evaluation.mustHappen[at]?.holds === false,
+  )
   const isRangeOpen =
-    range !== undefined && (isMissed || range.checkedUpTo === null || (hasLimits && !range.hasMetLimits))
+    range !== undefined && (isMissed || isAwaiting || range.checkedUpTo === null || (hasLimits && !range.hasMetLimits))
   const needed = [
     ...(isRangeOpen ? [range.needed] : []),
     ...unmet.flatMap((one) =>
@@ -126,7 +133,12 @@ function repeatConditions({ scenario, run, events }: MeasuredRun, file: Repeated
     written: file.readWritten(),
     load: (repeat: Repeat) => file.load(vary(repeat)),
     findHarm: (condition: UnmetCondition, result: RepeatResult) =>
-      findRepeatHarm(scenario, result, isForced(condition, scenario)),
+      findRepeatHarm(
+        scenario,
+        result,
+        isForced(condition, scenario),
+        ['spike', 'repeated-fault'].includes(condition.kind),
+      ),
   }
   return tryConditions(conditions, deps).map((tried) => ({
     ...tried,
@@ -141,15 +153,30 @@ function runLonger({ scenario, events }: MeasuredRun, needed: number, file: Repe
   const set = [...file.set.filter(([path]) => path !== 'duration'), ['duration', formatDuration(duration)] as const]
   const variant = { set, seed: scenario.seed }
   const isAffordable = events * scale <= LONGER_EVENTS_MAX.factor * events + LONGER_EVENTS_MAX.spare
-  const result = isAffordable && !mayEndEarly(scenario) ? simulate(file.load(variant), events) : null
-  if (result === null) return { duration, hasRun: false, harm: null, repro: null }
-  const missed = findMissedJobLimit(scenario, result.measurements, scale)
-  const describe = ({ text, metric, aggregate }: NonNullable<typeof missed>): string => {
-    const value = result.measurements.valueOfWhole(metric, aggregate)
-    return `the jobs missed ${text} (got ${formatCondition(scenario, { text, value })})`
+  const longer = isAffordable && !mayEndEarly(scenario) ? file.load(variant) : null
+  const result = simulate(longer, events)
+  const undecided = { duration, happened: [], harm: null, repro: null }
+  if (longer === null || result === null) return { ...undecided, outcome: 'skipped' }
+  const findHarm = (one: RepeatResult): string | null => {
+    const missed = findMissedJobLimit(scenario, one.measurements, scale)
+    const harm = findRepeatHarm(scenario, one)
+    if (harm !== null || missed === undefined) return harm
+    const value = one.measurements.valueOfWhole(missed.metric, missed.aggregate)
+    return `the jobs missed ${missed.text} (got ${formatCondition(scenario, { text: missed.text, value })})`
   }
-  const harm = findRepeatHarm(scenario, result) ?? (missed === undefined ? null : describe(missed))
-  return { duration, hasRun: true, harm, repro: harm === null ? null : file.writeCommand(variant) }
+  const harm = findHarm(result)
+  if (harm === null) {
+    const held = scenario.expect.mustHappen.filter(({ metric, comparator, limit }) =>
+      isWithinLimit(result.measurements.valueOfWhole(metric, COUNT.aggregate), comparator, limit),
+    )
+    return { ...undecided, outcome: 'ran', happened: held.map(({ text }) => text) }
+  }
+  const hasCalmHarm = (one: Scenario): boolean => {
+    const calm = simulate({ ...one, faults: [], lag: { default: constantLag(micros(0)), links: [] } }, events)
+    return calm !== null && findRepeatHarm(scenario, calm) !== null
+  }
+  if (hasCalmHarm(longer) && !hasCalmHarm(scenario)) return { ...undecided, outcome: 'spoiled' }
+  return { ...undecided, outcome: 'ran', harm, repro: file.writeCommand(variant) }
 }
 
 function createVariant(

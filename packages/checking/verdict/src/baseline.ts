@@ -23,6 +23,8 @@ export interface SampledRow {
   readonly sample: Sample
   /** A row of `bench` also has the sample of its simulation, which no machine disturbs. */
   readonly simulated_sample?: Sample | null | undefined
+  /** Returns whether other seeds give the same sample, so that chance explains no change. */
+  readonly isSteady?: () => boolean
 }
 
 export interface Baseline {
@@ -46,7 +48,7 @@ export const describeMachine = ({ machine }: Origin): string =>
  */
 export function compareWithBaseline(
   { path, rows, tolerance }: Baseline,
-  { keys, origin, sample, simulated_sample: simulated }: SampledRow,
+  { keys, origin, sample, simulated_sample: simulated, isSteady }: SampledRow,
   isVaried: (key: number) => boolean,
 ): BaselineComparison {
   if (rows === null) return { why_not: `${path} has no samples, because an older release saved it. Save it again.` }
@@ -67,10 +69,12 @@ export function compareWithBaseline(
       ? compareSamples(saved.simulated_sample, simulated, tolerance)
       : []
   const invalid = [saved.sample, sample].flatMap((one) => one.invalid_percentiles.map((at) => `job_time_p${at}_ms`))
-  const changes = compareSamples(saved.sample, sample, tolerance).map((change, at): FigureChange => {
+  const measured = compareSamples(saved.sample, sample, tolerance)
+  const isCertain = measured.some(({ outcome }) => outcome === 'undecided') && isSteady?.() === true
+  const changes = measured.map((change, at): FigureChange => {
     if (invalid.includes(change.figure)) return { ...change, outcome: 'undecided' }
     // Noise does not explain a change that the simulations show too.
-    return change.outcome === 'undecided' && inSimulation[at]?.outcome === 'worse'
+    return change.outcome === 'undecided' && (isCertain || inSimulation[at]?.outcome === 'worse')
       ? { ...change, outcome: 'worse' }
       : change
   })

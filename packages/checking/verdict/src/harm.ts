@@ -56,11 +56,20 @@ export function listDecisiveJobs(report: MeasuredRun): readonly JobGroup[] {
   return counted.length + evaluation.uncounted.length === 0 ? wrong : [...counted, ...evaluation.uncounted]
 }
 
+/** Only the steps before the position `end` count. */
+export function listStepFailures(steps: MeasuredRun['run']['steps'], end: number = steps.length): readonly Finding[] {
+  const failed = steps.slice(0, end).filter(({ verdict }) => verdict === 'fail').length
+  return listFindings(
+    'step-failed',
+    'fail',
+    failed === 0 ? null : `${countOutOf(failed, steps.length, 'step')} failed.`,
+  )
+}
+
 /** Lists the harm of the first run, apart from the missed thresholds in `excused`. */
 export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []): readonly Finding[] {
   const { scenario, run, evaluation } = report
   const describe = (groups: readonly JobGroup[]): string => `${describeJobGroups(groups, scenario, run.measurements)}.`
-  const failed = run.steps.filter(({ verdict }) => verdict === 'fail').length
   const missed = listMissed(report).filter((one) => !excused.includes(one))
   const results = evaluation.thresholds.filter(({ text }) => missed.some((one) => one.text === text))
   const jobs = listWrongJobs(scenario, run.measurements).filter((group) =>
@@ -69,11 +78,7 @@ export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []
   const expected = `${jobs.length === 0 ? '' : `${describe(jobs)} `}The file expects ${describeMissed(scenario, results)}.`
   const { uncounted } = evaluation
   return [
-    ...listFindings(
-      'step-failed',
-      'fail',
-      failed === 0 ? null : `${countOutOf(failed, run.steps.length, 'step')} failed.`,
-    ),
+    ...listStepFailures(run.steps),
     ...listFindings('threshold-missed', 'threshold-missed', missed.length === 0 ? null : expected),
     ...listFindings(
       'wrong-jobs',
@@ -91,20 +96,25 @@ export const rateRepeatHarm = (harm: string): Finding['severity'] =>
 
 /**
  * Returns a clause such as `3 of 20 jobs failed`, or null if the file allows all that a repeat shows. A forced
- * condition overstates every share, so only what a single job or step can violate is judged.
+ * condition overstates every share, so only what a single job or step can violate is judged. With `judgesCounts`, the
+ * condition has come only once, as it can in any run of the file, so the numbers of failed or stale jobs count too.
  */
 export function findRepeatHarm(
   scenario: Scenario,
   { measurements, run }: RepeatResult,
   judgesJobs: boolean = true,
+  judgesCounts: boolean = false,
 ): string | null {
   const step = run?.steps.find(({ verdict }) => verdict === 'fail')
   if (step !== undefined)
     return `step ${step.step} failed${step.reply === null ? '' : ` with ${step.reply.status || 'no response'}`}`
   if (!judgesJobs) return null
+  const counts = listJobLimits(scenario).filter(
+    ({ metric, aggregate }) => judgesCounts && aggregate.kind === 'count' && metric.name.endsWith('_jobs'),
+  )
   const missed = scenario.expect.thresholds.filter(
     (one) =>
-      isAbsolute(one) &&
+      (isAbsolute(one) || counts.includes(one)) &&
       !isWithinLimit(measurements.valueOfWhole(one.metric, one.aggregate), one.comparator, one.limit),
   )
   const held = scenario.expect.thresholds.filter((one) => !missed.includes(one))

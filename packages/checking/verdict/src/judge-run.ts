@@ -13,7 +13,7 @@ import {
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count } from '@fourtwelve/text'
 import { UNCHECKED_REASONS } from './condition-text.ts'
-import { describeMissed, listChanceLimits, listHarm, listViolations } from './harm.ts'
+import { describeMissed, listChanceLimits, listHarm, listStepFailures, listViolations } from './harm.ts'
 import { listLiveFindings } from './live-findings.ts'
 import { listRepeatFindings } from './repeat-findings.ts'
 import type { MeasuredRun, RunReport } from './run-report.ts'
@@ -34,6 +34,13 @@ export function listRunFindings(report: MeasuredRun): readonly Finding[] {
   // A response about a feature that is not simulated says nothing about Vault, and neither does the harm that follows.
   if (unsupported.length > 0)
     return [
+      ...listStepFailures(
+        run.steps,
+        Math.max(
+          0,
+          run.steps.findIndex(({ verdict }) => verdict === 'inconclusive'),
+        ),
+      ),
       ...always,
       ...listFindings('not-simulated', 'inconclusive', `The run is inconclusive: ${notSimulated(unsupported)}`),
     ]
@@ -48,7 +55,7 @@ export function listRunFindings(report: MeasuredRun): readonly Finding[] {
 function listUntested(report: MeasuredRun): readonly Finding[] {
   const { scenario, run, evaluation, unmet = [] } = report
   const { thresholds, mustHappen } = evaluation
-  const missed = mustHappen.filter(({ holds }) => !holds)
+  const missed = mustHappen.filter(({ holds, text }) => !holds && report.longer?.happened.includes(text) !== true)
   const absent = `${describeMissed(scenario, missed)} must happen, but did not. Change the file so that it does, or remove the condition.`
   const empty = [...thresholds, ...mustHappen].flatMap(({ text, unchecked }) =>
     unchecked === undefined

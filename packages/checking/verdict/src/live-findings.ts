@@ -115,7 +115,7 @@ function judgeLeftOut(names: readonly string[], ofSimulation: readonly Finding[]
     (finding) => isHarm(finding) || finding.code === 'not-tested' || finding.code === 'not-simulated',
   )
   if (first === undefined) return listFindings('simulated-instead', 'note', `${start} A simulation did, and passed.`)
-  return [{ ...first, text: `${start} In a simulation: ${first.text}` }, ...others]
+  return [{ ...first, text: `In a simulation of the same file: ${first.text}` }, ...others]
 }
 
 export const describeMissedLimit = ({ took, within }: MissedLimit): string =>

@@ -63,7 +63,7 @@ export function judgeCondition(condition: ReportedCondition): readonly Finding[]
   return listFindings('harm-in-repeat', rateRepeatHarm(harm), `${start} ${where[kind]}, ${harm}.`)
 }
 
-export function judgeLongerRun(report: MeasuredRun, { duration, hasRun, harm }: LongerRun): readonly Finding[] {
+export function judgeLongerRun(report: MeasuredRun, { duration, outcome, harm }: LongerRun): readonly Finding[] {
   const { scenario, evaluation } = report
   const time = formatDuration(duration)
   if (harm !== null)
@@ -76,26 +76,31 @@ export function judgeLongerRun(report: MeasuredRun, { duration, hasRun, harm }: 
   const missed = evaluation.thresholds.filter(({ text, holds }) => !holds && limits.includes(text))
   const byChance =
     missed.length === 0 ? null : `This run missed ${describeMissed(scenario, missed)} at the few lags that it saw.`
-  if (hasRun) return listFindings('missed-by-chance', 'note', byChance)
+  if (outcome === 'ran') return listFindings('missed-by-chance', 'note', byChance)
   const subject = joinWords(listJobLimits(scenario).map(({ text }) => text)) || 'the jobs'
   const isLimited = scenario.clients.some(({ flowsMax, arrival }) => flowsMax !== null || arrival.kind === 'once')
-  const advice = `let jobs run for longer${isLimited ? ', at a rate and without flows_max' : ''}: --set duration=${time}`
+  const advice =
+    outcome === 'spoiled'
+      ? `let the file's tokens and leases last ${time}. In so long a run, jobs now fail even without lag or faults.`
+      : `let jobs run for longer${isLimited ? ', at a rate and without flows_max' : ''}: --set duration=${time}`
   const text = `${byChance ?? 'This run was too short to cover the stated lags and faults.'} To judge ${subject}, ${advice}`
   return listFindings('not-tested', 'inconclusive', text)
 }
 
 /** Returns sentences about the repeats that have confirmed a pass. */
-export function describeRepeats({ range, unmet = [], longer }: MeasuredRun): readonly string[] {
+export function describeRepeats({ scenario, range, unmet = [], longer }: MeasuredRun): readonly string[] {
   const faults = unmet.filter(({ kind }) => kind === 'repeated-fault')
   const names =
     faults.length > 1
       ? [...unmet.filter((one) => !faults.includes(one)).map(nameUnmet), count(faults.length, 'repeated fault')]
       : unmet.map(nameUnmet)
   const limit = range?.doubt === null ? range.checkedUpTo : null
+  const hasCounts = listJobLimits(scenario).some(({ aggregate }) => aggregate.kind === 'count')
+  const how = hasCounts ? ', with its counts scaled to the length of this run' : ''
   return [
     ...(limit === null ? [] : [`Further runs found no violation at lags up to ${formatDuration(limit)}.`]),
     ...(names.length === 0 ? [] : [`Repeats of the run tried ${joinWords(names)}.`]),
-    ...(longer === undefined ? [] : [`A run of ${formatDuration(longer.duration)} met the thresholds.`]),
+    ...(longer === undefined ? [] : [`A run of ${formatDuration(longer.duration)} met the expectations${how}.`]),
   ]
 }
 

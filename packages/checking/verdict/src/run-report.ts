@@ -36,8 +36,13 @@ export type ReportedCondition = UnmetCondition & ConditionOutcome & { readonly r
 /** A longer run decides the limits on all jobs together, which a few lags or a forced condition cannot. */
 export interface LongerRun {
   readonly duration: Micros
-  /** This flag is false if the run would exceed the budget, or would have no more jobs than the first one. */
-  readonly hasRun: boolean
+  /**
+   * The run is `skipped` if it would exceed the budget, or would have no more jobs than the first one. It is `spoiled`
+   * if its length alone harms jobs, as when a token of `given` expires.
+   */
+  readonly outcome: 'ran' | 'skipped' | 'spoiled'
+  /** These must-happen conditions have held in the run. */
+  readonly happened: readonly string[]
   /** `harm` is a clause such as `3 of 20 jobs failed`, or null if the file allows all that the run has shown. */
   readonly harm: string | null
   readonly repro: string | null

@@ -6,6 +6,7 @@ import type { Scenario } from '@fourtwelve/scenario'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { count } from '@fourtwelve/text'
 import { addRepeats, judgeRun, needsSimulation, type MeasuredRun, type RunReport } from '@fourtwelve/verdict'
+import { isDeepStrictEqual } from 'node:util'
 import { loadRun } from '../inputs/load-run.ts'
 import { openRepeats, type RunSource } from '../inputs/repeated-file.ts'
 import { simulateScenario } from './simulate-scenario.ts'
@@ -17,8 +18,14 @@ export const simulateWithRepeats = (scenario: Scenario, source: RunSource): RunR
 export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSource): Run {
   if (report.runtime === 'simulation') return addRepeats(report, openRepeats(source))
   if (!needsSimulation(report)) return report
+  const { scenario } = report
+  const { thresholds, liveThresholds } = scenario.expect
+  // The jobs that `expect.live` allows to fail may fail in the simulation too.
+  const allowances = (liveThresholds ?? []).filter(({ metric }) => metric.name.endsWith('_jobs'))
+  const kept = thresholds.filter(({ metric }) => !allowances.some((one) => isDeepStrictEqual(one.metric, metric)))
+  const expect = { ...scenario.expect, thresholds: [...kept, ...allowances] }
   try {
-    return { ...report, simulated: simulateWithRepeats(report.scenario, source) }
+    return { ...report, simulated: simulateWithRepeats({ ...scenario, expect }, source) }
   } catch (error) {
     // A simulation has another date, so it can reject a JWT that the live run has accepted.
     if (error instanceof GivenError) return report

@@ -60,6 +60,7 @@ const WRITERS = [
   ['fuzz', '--junit', '--seeds 1..1'],
   ['fuzz', '--save', '--seeds 1..1'],
   ['playground', '--out', ''],
+  ['merge', '--junit', './part'],
   ['grade', '--junit', '-- node --version'],
   ['grade', '--report', '-- node --version'],
   ['serve', '--ready-file', '--port 0'],

@@ -106,12 +106,12 @@ const STATISTIC = /^(?:count|median|min(?:imum)?|max(?:imum)?|st\w*dev|p50|p9\d|
 
 /**
  * Finds a spreadsheet's summary row by its label. A word such as `max` could be a name, so it counts only if all
- * measurements have a digit in their label, as times do. A word after the value could be a note, unless it is a total.
+ * measurements have a digit in their label, as times do. After the value, such a word could be a note.
  */
 function findSummary(rows: readonly Row[]): Row | undefined {
   const kinds = rows.map(({ label, isLabelFirst }) => {
     const word = label.replace(SUBJECT, '')
-    return (isLabelFirst ? [TOTAL, AVERAGE, STATISTIC] : [TOTAL]).find((kind) => kind.test(word))
+    return (isLabelFirst ? [TOTAL, AVERAGE, STATISTIC] : [TOTAL, AVERAGE]).find((kind) => kind.test(word))
   })
   const measured = rows.filter((_, at) => kinds[at] === undefined)
   if (measured.length === 0) return undefined

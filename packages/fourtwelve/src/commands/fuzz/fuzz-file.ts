@@ -176,11 +176,14 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     if (canRun && seeds === undefined && result.seeds_run === 0) result = { ...result, gaps: [describeTimeUp(options)] }
     const [seed] = result.failing_seeds
     if (seed !== undefined) describeProgress = () => `shrinking the scenario of seed ${seed}`
-    result = addVerdict({
-      ...result,
-      finished: true,
-      finding: seed === undefined ? null : await shrinkSeed(seed, task),
-    })
+    result = addVerdict(
+      {
+        ...result,
+        finished: true,
+        finding: seed === undefined ? null : await shrinkSeed(seed, task),
+      },
+      options.strict,
+    )
   } finally {
     clearInterval(ticker)
     line.end()

@@ -2,11 +2,11 @@
 
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import type { Bounds } from '@fourtwelve/fuzzer'
-import { sumBy } from '@fourtwelve/protocol'
-import { convertFlag, describeFault, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { convertFlag, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
 import { findRepeatCommand, listSkippedChecks, listStepDownFindings } from '@fourtwelve/verdict'
 import type { FileResult } from '../../fuzzing/file-result.ts'
 import { loadRun } from '../../inputs/load-run.ts'
+import { listOwnLags } from '../../inputs/own-lags.ts'
 import { writeRunCommand, type RunSource } from '../../inputs/repeated-file.ts'
 import { checkLoggedReads, simulateWithRepeats } from '../../runners/complete-run.ts'
 
@@ -53,7 +53,7 @@ function repeatFile(
   file: Omit<RunSource, 'options'>,
   { set, lag, mitigation }: Flags,
 ): { readonly findings: readonly Finding[]; readonly command: string | null } {
-  const options = { set: [...set, ...convertFlag('lag', lag)], ...(lag && { lag }), ...(mitigation && { mitigation }) }
+  const options = { set: [...set, ...convertFlag('lag', lag)], ...(mitigation && { mitigation }) }
   const source = { ...file, options }
   const loaded = loadRun(file.file, options, file.readText)
   if (!('scenario' in loaded) || !needsRepeats(loaded.scenario)) return { findings: [], command: null }
@@ -73,26 +73,6 @@ const needsRepeats = (scenario: Scenario): boolean =>
   [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)].some(
     (model) => model.kind === 'sampled' && (model.spikes !== null || model.distribution.dist === 'trace'),
   )
-
-/** A `lag` fault or step replaces the random lag of its link. If it does so for the whole run, no random lag counts. */
-function listOwnLags(scenario: Scenario): readonly Finding[] {
-  const { steps, topology, clients, duration } = scenario
-  const own = listPlannedFaults(scenario).filter(({ fault }) => fault.kind === 'lag')
-  const [first] = own
-  if (first === undefined) return []
-  const firstUse = steps.findIndex(({ kind }) => kind !== 'fault')
-  const lasting = own.filter(({ row }) =>
-    row.kind === 'fault'
-      ? row.for === null && (firstUse < 0 ? clients.length > 0 : steps.indexOf(row) < firstUse)
-      : row.kind === 'once' && row.at === 0 && (row.for ?? Infinity) >= (duration ?? Infinity),
-  )
-  const targets = new Set(lasting.map(({ fault }) => describeFault(fault, null).split(' ')[1] ?? ''))
-  const coversAll =
-    [...targets].some((one) => /\b(?:all|standbys)$/.test(one)) ||
-    targets.size >= sumBy(topology, ({ standbys }) => standbys)
-  const text = `The file sets its own lag (${describeFault(first.fault, null)}), which replaces the random one. Remove it to test other lags there.`
-  return listFindings('own-lag', lasting.length > 0 && coversAll ? 'inconclusive' : 'note', text)
-}
 
 /** A request without `token` uses the root token, which never gets a 412, so it is easy to use no other by mistake. */
 const listRootWarnings = ({ clients }: Scenario): readonly Finding[] =>

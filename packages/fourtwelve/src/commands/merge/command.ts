@@ -4,7 +4,7 @@ import { explainMistake } from '@fourtwelve/files'
 import { joinWords, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
-import type { ExitCode } from '../../terminal/exit-codes.ts'
+import { STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
 import { joinFileResults } from '../../fuzzing/add-seeds.ts'
 import { FILE_RESULT_FORMAT, FILE_RESULT_VERSION } from '../../fuzzing/file-result.ts'
 import { printFileResult } from '../../fuzzing/file-text.ts'
@@ -31,6 +31,8 @@ Exit codes: the same as for sweep or fuzz, and 4 if a part is missing or not fin
 interface MergeOptions extends SweepOutput {
   readonly out: string
   readonly report?: string
+  readonly junit?: string
+  readonly strict?: true
 }
 
 export function addMergeCommand(program: Command, { io, finish }: CommandContext): void {
@@ -43,6 +45,8 @@ export function addMergeCommand(program: Command, { io, finish }: CommandContext
     .addOption(outOption())
     .option('--report <file>', 'write a page that shows the curves of a sweep, and works offline')
     .option('--verbose', 'also print the figures of each point of a sweep, and its assumptions')
+    .option('--strict', STRICT_HELP)
+    .option('--junit <file>', 'write the result of fuzz as JUnit XML')
     .option('--json', 'print JSON')
     .addOption(new Option('--csv', 'print a sweep as CSV').conflicts('json'))
     .addHelpText('after', EXAMPLES)
@@ -74,6 +78,8 @@ function mergeParts(
   const kind = kindOf(first)
   for (const flag of ['report', 'csv'] as const)
     if (kind !== 'sweep' && options[flag] !== undefined) throw new UserError(`--${flag} is for sweeps: remove it`)
+  for (const flag of ['junit', 'strict'] as const)
+    if (kind === 'sweep' && options[flag] !== undefined) throw new UserError(`--${flag} is for fuzz: remove it`)
   switch (kind) {
     case 'sweep': {
       const parts = parseAllParts(files, SWEEP_FORMAT)

@@ -146,3 +146,18 @@ test('Markdown has a section for each file, with its failed steps and its condit
     /^### \\<b\\>\n\n\*\*PASS [^]*\| app \| java-retry \| 15 \| 0 \|[^]*\| met \|\n[^]*### b\n\n\*\*FAIL [^]*\| 1 \| GET/,
   )
 })
+
+test('a few jobs decide a change if no seed makes a difference', async () => {
+  const flags = '--set clients.app.flows_max=2'
+  expect((await compare(`main.yaml ${flags}`, `pr.yaml ${flags}`)).code).toBe(3)
+})
+
+test('a saved row belongs to the file whose path ends like its own', async () => {
+  const files = { 'old/y/a.yaml': FILES['main.yaml'], 'y/a.yaml': FILES['main.yaml'], 'x/a.yaml': FILES['pr.yaml'] }
+  const { code, out } = await compare('old/y/a.yaml', 'x/a.yaml y/a.yaml --json', files)
+  const compared = out
+    .trim()
+    .split('\n')
+    .map((line) => 'changes' in JSON.parse(line).baseline)
+  expect([code, compared]).toEqual([0, [false, true]])
+})

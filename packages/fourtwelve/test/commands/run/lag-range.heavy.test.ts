@@ -88,7 +88,7 @@ test.each([
   ['lag: { dist: uniform, min: 1ms, max: 9ms, changes_every: 100ms }\nduration: 4s', 'wrong_jobs: [rate<0.1]', false],
 ])('%j with %s needs a longer run: %s', async (keys, thresholds, isLonger) => {
   const { code, out } = await runOn(writeRotation(`${keys}\nexpect: { thresholds: { ${thresholds} } }`), 'run')
-  expect([code, /A run of \S+ met the thresholds/.test(flatten(out))]).toEqual([0, isLonger])
+  expect([code, /A run of \S+ met the expectations/.test(flatten(out))]).toEqual([0, isLonger])
 })
 
 test('a lucky run writes no golden file', async () => {

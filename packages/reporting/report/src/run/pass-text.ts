@@ -17,10 +17,12 @@ export const countExpectations = (report: RunReport): number => countResponses(r
 
 export function describePass(report: RunReport): string {
   const expectations = countExpectations(report)
+  // A longer run has decided the conditions that this one has missed.
+  const missed = listConditions(report).filter(({ holds }) => !holds).length
   const met =
     expectations === 0
       ? 'No invariant was violated.'
-      : `${countOutOf(expectations, expectations, 'expectation')} passed, no invariant violated.`
+      : `${countOutOf(expectations - missed, expectations, 'expectation')} passed${missed === 0 ? '' : ' in this run'}, no invariant violated.`
   return [...describeJobs(report), met, ...describeRepeats(report), ...describeBaselinePass([report.baseline])].join(
     ' ',
   )
