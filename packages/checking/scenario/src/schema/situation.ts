@@ -1,7 +1,7 @@
 /** Defines the keys of a workload file that describe the user's programs, platform and constraints. */
 
 import { PROGRAM_NAMES, type ProgramName } from '@fourtwelve/client'
-import type { DialectName } from '@fourtwelve/protocol'
+import { isMapping, type DialectName } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import {
   GUESSES,
@@ -15,7 +15,7 @@ import {
   type Platform,
   type Situation,
 } from '../model/scenario.ts'
-import { addIssue, isMapping, markImported } from './strict-object.ts'
+import { addIssue, markImported } from './strict-object.ts'
 import { parseWith, union } from './union.ts'
 
 /**
@@ -133,8 +133,7 @@ export function refusePlatform(zod: z.RefinementCtx, { platform }: WrittenSituat
 
 /**
  * Collects the keys that describe the user's situation, and `version`, into a `situation` field with defaults. If none
- * of them is set, the field is left out, because the partial results of earlier releases have a digest of the parsed
- * scenario.
+ * of them is set, the field is left out, so that the digests in saved parts stay valid.
  */
 export function readSituation(
   written: WrittenSituation,
