@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isRenewal, type Exchange, type Position } from '../gateway/exchanges.ts'
 import type { Stage } from '../gateway/stage.ts'
+import { PREFLIGHT } from './long-outage.ts'
 import { WAITED_MS } from './pushback.ts'
 import { createSurvivalRun } from './survival.ts'
 import type { RequestVerdict, Send, Trial } from './trial.ts'
@@ -102,7 +103,11 @@ export function sortByPatience(
   const waits = new Map(outages.map(({ position, met }) => [position, met.at(-1)?.waitedMs]))
   const patient = candidates.filter((each, at) => at === 0 || (waits.get(each) ?? 0) >= CRASH_WAIT_MS)
   const impatient = candidates.filter((each) => waits.get(each) !== undefined && !patient.includes(each))
-  const measured = new Set([...patient, ...impatient].map(({ usual }) => usual.kind))
-  const unmeasured = candidates.filter(({ usual }) => !measured.has(usual.kind) && measured.add(usual.kind))
+  // A preflight has a retry loop of its own, so it says nothing about the program's reads.
+  const isTypical = ({ usual }: Position): boolean => !PREFLIGHT.test(usual.path)
+  const measured = new Set([...patient, ...impatient].filter(isTypical).map(({ usual }) => usual.kind))
+  const unmeasured = candidates
+    .filter(isTypical)
+    .filter(({ usual }) => !measured.has(usual.kind) && measured.add(usual.kind))
   return { patient, doubtful: [...impatient, ...unmeasured] }
 }

@@ -13,7 +13,7 @@ import type { Ending, RequestVerdict, RunContext, Trial, TrialRun } from './tria
 import { describeRetries, ONLY_STATUS } from './verdicts.ts'
 
 /** Matches the request with which `vault kv` asks for the version of the engine, before both reads and writes. */
-const PREFLIGHT = /(?:^|\/)sys\/internal\/ui\//
+export const PREFLIGHT: RegExp = /(?:^|\/)sys\/internal\/ui\//
 
 export const longOutage: Trial = ({ positions }) => ({
   exposed: positions,
