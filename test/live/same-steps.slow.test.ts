@@ -17,7 +17,7 @@ const write = (value, node = 'active') => ({ put: 'secret/data/a', node, body: {
 const read = (node, more = {}) => ({ get: 'secret/data/a', node, ...more })
 const ELECTED = { wait_until: 'active' }
 const CAUGHT_UP = { wait_until: 'applied', node: 'standby' }
-const ODD_PATHS = ['secret/data//a', 'secret/./data/a', 'secret/data/b/..', 'sys', 'secret/data/.a', 'secret/data/a\tb']
+const ODD_PATHS = ['secret/data//a', 'secret/data/./a', 'secret/data/b/..', 'sys', 'secret/data/.a', 'secret/data/a\tb']
 
 /** An active node also writes by itself as time passes, and a failover can take more than one election. */
 function countEvents({ measurements }) {
@@ -191,11 +191,11 @@ test('a restore without a backup changes nothing in either runtime', async () =>
   expect(both.map((run) => summarize(run).at(-1).data)).toEqual([{ value: 1 }, { value: 1 }])
 })
 
-test('a live run only warns of a spike that it has not met', async () => {
+test('a simulation tests a spike that a live run has not met', async () => {
   const lag = { spikes: { every: '1h', add: '20s', for: '1s' } }
   const steps = [write(1), { ...read('active'), expect: 200 }]
-  const { code, err } = await runJson(JSON.stringify({ lag, steps }), '--live', '--strict')
-  expect([code, err]).toEqual([0, expect.stringContaining('warning: This run did not test its spikes of 20s.')])
+  const { code, findings } = await runJson(JSON.stringify({ lag, steps }), '--live', '--strict')
+  expect([code, findings]).toMatchObject([0, [{ code: 'simulated-instead', text: expect.stringContaining('spikes of 20s') }]])
 })
 
 test('a repeated fault ends before the next one begins, so that none is skipped for the quorum', async () => {

@@ -223,8 +223,8 @@ describe.concurrent('run --against', () => {
   })
 
   test.each([
-    ['{ get: secret/config }, { get: secret/data/a }', 'old_value_jobs: [count==0]', 2, 'every job of a failed'],
-    ['{ get: secret/data/a }', 'http_404: [count==1]', 0, 'On Vault'],
+    ['{ get: secret/config }, { get: secret/data/a }', 'old_value_jobs: [count==0]', 3, '1 of 1 job failed'],
+    ['{ get: secret/data/a }', 'http_404: [count==1], failed_jobs: [count==1]', 0, 'On Vault'],
     [
       '{ post: secret/config, body: { max_versions: 2 } }, { get: secret/config }',
       'old_value_jobs: [count==0]',

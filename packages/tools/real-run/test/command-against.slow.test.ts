@@ -36,17 +36,17 @@ test.each([
   })
 })
 
-test('a pass names the lag errors of the log that the scenario does not cover', async () => {
+test('lag errors of the log that the scenario does not cover prevent a pass', async () => {
   const file = `${READ}\nlag_errors: [{ client: issuer, request: GET pki/cert/*, errors: 8, requests: 27 }]`
   const { code, json } = await against(file, [cluster.url, ...FAST, '--json'], env)
-  expect([code, json.lag_errors]).toMatchObject([0, [{ request: 'GET pki/cert/*', reproduced: false }]])
+  expect([code, json.lag_errors]).toMatchObject([2, [{ request: 'GET pki/cert/*', reproduced: false }]])
   expect(json.caveat).toMatch(/GET pki\/cert\/\* failed for issuer in 8 of 27 .* does not cover them/)
 })
 
 test.each([
   ['50ms', true],
   ['5s', false],
-])('a pass names a logged read that came %s after its change only within the lag', async (pause, isNamed) => {
+])('a logged read that came %s after its change prevents a pass only within the lag', async (pause, isNamed) => {
   const file = `
 duration: 1s
 lag: 300ms
@@ -54,7 +54,7 @@ clients: [{ name: app, arrival: { rate: 1/s }, routing: random, flow: [{ get: se
 expect: { thresholds: { failed_jobs: [count==0] } }
 unsimulated_reads: [{ client: app, request: GET config/b, after: POST config/b, pause: ${pause} }]`
   const { code, json } = await against(file, [cluster.url, ...FAST, '--json'], env)
-  expect([code, /app sent GET config\/b .* A pass does not show/.test(json.caveat)]).toEqual([0, isNamed])
+  expect([code, /app sent GET config\/b .* A pass does not show/.test(json.caveat)]).toEqual([isNamed ? 2 : 0, isNamed])
 })
 
 test('a file that is refused causes no request', async (context) => {
@@ -240,7 +240,7 @@ expect: { thresholds: { forwarded: [count==0] } }`
   const { code, text, files } = await against(file, [cluster.url, ...FAST, '--junit', 'r.xml'], env)
   expect([code, text]).toEqual([0, expect.stringContaining('within (step 1; client app), forwarded count==0.')])
   expect(text).toMatch(/PASS On .*: some expectations were not checked/)
-  expect(files.get('r.xml')).toMatch(/<testsuites .* skipped="3"/)
+  expect(files.get('r.xml')).toMatch(/<testsuite .* skipped="3"/)
 })
 
 test('a proxy that forces its own token gets no request of the scenario', async (context) => {

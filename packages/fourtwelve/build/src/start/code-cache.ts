@@ -8,12 +8,11 @@
  * - A file runs once in a thread, whether this module loads it or Node does.
  */
 
-import { accessSync, constants, mkdirSync, readFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire, Module } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
-import writeFileAtomic from 'write-file-atomic'
 
 const CHECKSUM_BYTES = 4
 const KEEP_AFTER_MS = 2_000
@@ -90,7 +89,10 @@ function readCache(file: string, computeChecksum: ComputeChecksum): Buffer | und
   }
 }
 
-/** Writes the cache atomically, because other threads and processes may use it at the same time. */
+/**
+ * A reader at the same time sees a wrong checksum, and does without the cache. `write-file-atomic` would swallow a
+ * signal that arrives meanwhile.
+ */
 function writeCache(file: string, script: Script, computeChecksum: ComputeChecksum): void {
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o755 })
@@ -99,7 +101,7 @@ function writeCache(file: string, script: Script, computeChecksum: ComputeChecks
     const code = script.createCachedData()
     const checksum = Buffer.alloc(CHECKSUM_BYTES)
     checksum.writeUInt32BE(computeChecksum(code))
-    writeFileAtomic.sync(file, Buffer.concat([checksum, code]), { mode: 0o644, fsync: false })
+    writeFileSync(file, Buffer.concat([checksum, code]), { mode: 0o644 })
   } catch {
     // Without a cache, the next start only takes longer.
   }

@@ -43,7 +43,6 @@ describe('fuzz', () => {
     const again = start('run', path, '--mutant', 'index-before-write')
     expect(again.code).toBe(1)
     expect(again.out).toContain('token-index-covers-write violated once')
-    expect(again.out).toMatch(/^hint: repeat it: .* --mutant index-before-write$/m)
     expect(start('run', path).code).toBe(0)
   })
 

@@ -23,7 +23,7 @@ async function fuzzJson(text: string, ...flags: string[]) {
 
 /** Returns the last message of a thread: the first finding, or else the result of the last seed. */
 function search(text: string, { faults = [], set = [], count = 30, lag } = {}) {
-  const { file, ownLag } = loadFile('a.yaml', set, memoryIo({ files: { 'a.yaml': text } }))
+  const { file, ownLag } = loadFile('a.yaml', set, memoryIo({ files: { 'a.yaml': text } }).readText)
   const plan = { first: 1, step: 1, count, milliseconds: null, mutant: null, shrinks: true }
   const messages = []
   fuzzFileSeeds({ ...plan, file, ownLag, bounds: readBounds({ faults, lag }) }, (message) => messages.push(message))
@@ -216,7 +216,7 @@ clients:
 
 describe('the verdict', () => {
   const retrying = (more: string) => writeJobs('mitigation: fast-retry', more)
-  const limited = 'expect: { thresholds: { http_500: [count==0] } }'
+  const limited = 'expect: { thresholds: { http_500: [count==0], failed_jobs: [rate<=1] } }'
   it.each([
     ['has no jobs and expects nothing', 'steps: [{ node: n1, get: sys/mounts }]', []],
     ['has no standby', retrying(''), ['--set', 'standbys=0']],
@@ -250,14 +250,14 @@ describe('the verdict', () => {
 })
 
 it('warns of a pass with the root token', async () => {
-  const { code, out } = await fuzz(writeJobs('').replaceAll(', token: tok', ''), '--seeds', '1..1')
+  const { code, out } = await fuzz(writeJobs('').replaceAll(', token: tok', ', token: root'), '--seeds', '1..1')
   expect([code, out]).toEqual([0, expect.stringContaining('ci uses only the root token')])
 })
 
-it('warns of a pass if a step replaces the drawn lag', async () => {
+it('does not pass if a step replaces the drawn lag', async () => {
   const text = 'steps: [{ lag: 100ms, link: n0->n1 }, { get: sys/mounts, node: n1, expect: 200 }]'
   const { code, out, err } = await fuzz(text, '--seeds', '1..8')
-  expect([code, out + err]).toEqual([0, expect.stringContaining('warning: The file sets its own lag')])
+  expect([code, out + err]).toEqual([2, expect.stringContaining('The file sets its own lag')])
 })
 
 describe('parts', () => {
@@ -295,7 +295,7 @@ describe('--mitigation', () => {
 
   it.each(['active-only', 'new-token-forwarding'])('passes with %s, which cures the jobs', async (mitigation) => {
     const result = await fuzzJson(text, '--seeds', '1..3', '--mitigation', mitigation)
-    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 9, mitigation })
+    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 10, mitigation })
   })
 
   it('refutes child-batch without lag, because the second request of its login can overtake the first', async () => {
@@ -329,18 +329,13 @@ describe('--mitigation', () => {
 
   it('names a client that it cannot affect', async () => {
     const fixed = '  - { name: fixed, arrival: once, routing: n1, flow: [{ get: sys/mounts }] }'
-    const { err } = await fuzz(writeJobs('', fixed), '--seeds', '1..1', '--mitigation', 'active-only')
-    expect(err).toContain('a.yaml: warning: --mitigation active-only cannot affect fixed')
+    const { out } = await fuzz(writeJobs('', fixed), '--seeds', '1..1', '--mitigation', 'active-only')
+    expect(out).toContain('warning: --mitigation active-only cannot affect fixed')
   })
 
-  it('warns that a pass of active-only leaves out the connections that Kubernetes keeps', async () => {
+  it('notes that active-only leaves out the connections that Kubernetes keeps', async () => {
     const { out } = await fuzz(`${text}platform: kubernetes`, '--seeds', '1..3', '--mitigation', 'active-only')
-    expect(out).toContain('warning: On this platform, open connections')
-  })
-
-  it('is suggested after a run that passes with a mitigation', async () => {
-    const { out } = await command(['run', 'a.yaml', '--mitigation', 'active-only'], { files: { 'a.yaml': text } })
-    expect(out).toContain('npx fourtwelve fuzz a.yaml --mitigation active-only\n')
+    expect(out).toContain('note: Not simulated: after a step-down, open connections')
   })
 
   it('stays with saved and merged parts, which do not mix with others', async () => {
@@ -354,7 +349,7 @@ describe('--mitigation', () => {
     const merge = (other: string) => command(['merge', 'one', other], { files })
     expect((await merge('two')).out).toContain('npx fourtwelve run failures/a-1.yaml --mitigation go\n')
     expect((await merge('plain')).err).toContain('different commands')
-    expect(JSON.parse(files.plain).version).toBe(9)
+    expect(JSON.parse(files.plain).version).toBe(10)
     expect((await fuzz(text, ...first, '--mitigation', 'go')).out).toBe(files.one)
     expect((await fuzz(text, ...first)).err).toContain('has another result')
   })

@@ -1,5 +1,7 @@
 /** `fourtwelve serve` with real processes, ports, files and signals. */
 
+import { dirError } from '@fourtwelve/files'
+import { main } from 'fourtwelve/commands'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -9,7 +11,7 @@ import { describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { send } from '../../../../../test/kit/requests.ts'
 import { serve } from '../../../../../test/kit/serve.ts'
-import { command } from '../../memory-io.ts'
+import { command, memoryIo } from '../../memory-io.ts'
 import { createToken, tokenStatus } from '../../vault-calls.ts'
 import { BIN } from '../../start-process.ts'
 
@@ -274,7 +276,7 @@ describe('invalid options of serve', () => {
     let started = 0
     const count = (): void => void (started += 1)
     process.on('worker', count)
-    expect((await command(['serve', ...flags])).code).toBe(code)
+    expect(await main(['serve', ...flags], { ...memoryIo(), dirError })).toBe(code)
     // The event of a thread arrives after its start.
     await new Promise((later) => setImmediate(later))
     process.off('worker', count)
