@@ -138,7 +138,8 @@ test.each(['vault', 'openbao'] as const)('jobs on %s come back from the audit lo
       expect(out).not.toContain('Edit the scenario')
       forwarded += log.forwarded_requests
       const run = await command(['run', 'mine.yaml', '--set', 'duration=1s'], { files: { 'mine.yaml': scenario } })
-      expect([0, 3], run.err).toContain(run.code)
+      // So short a run may not reproduce a stale read of the log.
+      expect(run.out.includes('The audit log has') ? [2, 3] : [0, 3], run.out + run.err).toContain(run.code)
     }),
     { numRuns: runs(6, 200), seed: 1, endOnFailure: true },
   )

@@ -195,7 +195,10 @@ test('a simulation tests a spike that a live run has not met', async () => {
   const lag = { spikes: { every: '1h', add: '20s', for: '1s' } }
   const steps = [write(1), { ...read('active'), expect: 200 }]
   const { code, findings } = await runJson(JSON.stringify({ lag, steps }), '--live', '--strict')
-  expect([code, findings]).toMatchObject([0, [{ code: 'simulated-instead', text: expect.stringContaining('spikes of 20s') }]])
+  expect([code, findings]).toMatchObject([
+    0,
+    [{ code: 'simulated-instead', text: expect.stringContaining('spikes of 20s') }],
+  ])
 })
 
 test('a repeated fault ends before the next one begins, so that none is skipped for the quorum', async () => {

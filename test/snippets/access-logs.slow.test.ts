@@ -68,7 +68,7 @@ async function sendThrough(start: (hosts: readonly string[]) => Promise<Balancer
   const { url, readLog } = await start(hosts)
   await cluster.hold('n1')
   const { auth } = await send(cluster.address('n0'), 'auth/token/create', {
-    token: cluster.rootToken,
+    token: cluster.token,
     body: { policies: ['default'] },
   })
   let refused = 0

@@ -14,7 +14,7 @@ let cluster: TestCluster
 const post = (path: 'users' | 'login', password: string) =>
   fetch(`${cluster.address(ACTIVE)}/v1/auth/userpass/${path}/alice`, {
     method: 'POST',
-    headers: { 'X-Vault-Token': cluster.rootToken },
+    headers: { 'X-Vault-Token': cluster.token },
     body: JSON.stringify({ password }),
   })
 

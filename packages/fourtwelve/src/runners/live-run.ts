@@ -66,7 +66,7 @@ export async function runLive(
   checkLiveTime(scenario)
   const records: HistoryRecord[] = []
   const ending = new AbortController()
-  const { topology, server: config, lag, given, network, clients } = scenario
+  const { topology, server: config, lag, given, values, network, clients } = scenario
   const names = new Map(clients.map((client) => [client.name, getWrittenName(client)]))
   const jobs: TimedJob[] = []
   const prepared = prepareRun(
@@ -87,7 +87,7 @@ export async function runLive(
   // Every request of the backlog can have its own connection, so that none waits behind a held response.
   const affordable = countAffordableConnections(nodesOfTopology(topology).length)
   const connectionsMax = Math.min(BACKLOG_MAX, affordable)
-  const serving = await startScenarioCluster({ topology, config, lag, given }, addRecords, {
+  const serving = await startScenarioCluster({ topology, config, lag, given, values }, addRecords, {
     seed: scenario.seed,
     forwardingDelay: isAppliedLive(network.forwarding) ? network.forwarding : undefined,
     onWarning: (line) => warn(line, noteVaultWarning(line)),

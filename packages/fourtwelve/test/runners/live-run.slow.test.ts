@@ -90,15 +90,7 @@ clients:
   - { name: rare, arrival: { rate: 2/min }, flow: [${READ}] }
   - { name: loop, arrival: { closed: true }, sessions: 1, flow: [${READ}] }
   - { name: flood, arrival: { rate: 100000/s }, flow: [${READ}] }`
-  const { code, out, files } = await runOn(
-    text,
-    'run',
-    '--live',
-    '--history',
-    'h.ndjson',
-    '--report',
-    'r.html',
-  )
+  const { code, out, files } = await runOn(text, 'run', '--live', '--history', 'h.ndjson', '--report', 'r.html')
   expect([code, out.replaceAll(/\s+/g, ' ')]).toEqual([
     expect.toBeOneOf([2, 3]),
     expect.stringMatching(/took .* not keep up.* backlog reached its limit/),

@@ -7,7 +7,7 @@ import { oneCluster, type Topology, type LagPlan } from '@fourtwelve/runtime-con
 import { clusterName, seconds, type ServerConfig } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type { SchemaContext } from './context.ts'
-import type { Given } from '../model/scenario.ts'
+import type { Given, Scenario } from '../model/scenario.ts'
 import { refuseClusters, refuseOtherDialect } from './dialect-settings.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { lagPlan, unlistedClusterLinks } from './lag.ts'
@@ -22,6 +22,8 @@ export interface ServeConfig {
   /** Whether `lag` comes from the user, and is not just the default. */
   readonly isLagStated?: boolean
   readonly given: Given
+  /** A scenario has values that its `given` requests can use. */
+  readonly values?: Scenario['values']
 }
 
 /** The default gives three nodes, the smallest cluster that survives the loss of one. */

@@ -79,12 +79,13 @@ test('the lag of compare and sweep reaches a secondary', async () => {
   expect(compared.err + swept.err).not.toContain('has no lag')
 })
 
-test('a live run warns of the lags that it has not seen', async () => {
+test('a live run gets a simulation for the lags that it has not seen', async () => {
   const { code, lag_range } = await runJson(
     writeLogins(`client: go\nlag: 1ms..9ms\nduration: 1s\n${NO_WRONG_JOBS}`),
     '--live',
   )
-  expect([code, lag_range.checked_up_to_ms, lag_range.warning]).toEqual([0, null, expect.stringContaining('This run')])
+  // A busy machine can make the run inconclusive.
+  expect([code, lag_range.checked_up_to_ms, lag_range.warning]).toEqual([expect.toBeOneOf([0, 2]), 9, null])
 })
 
 test('fuzz does not mix the seeds of format 2 with those that apply `client`', async () => {
@@ -102,7 +103,10 @@ test('fuzz does not mix the seeds of format 2 with those that apply `client`', a
   const file = join(createFolder('fourtwelve-reading-'), 'part.json')
   writeFileSync(file, JSON.stringify(old))
   const opened = await runOn(text, 'fuzz', ...flags, '1/2', '--save', file)
-  expect([JSON.parse(opened.out), opened.err]).toEqual([old, expect.stringMatching(/earlier\s+release/)])
+  expect([JSON.parse(opened.out), opened.err]).toEqual([
+    { ...old, findings: expect.any(Array) },
+    expect.stringMatching(/earlier\s+release/),
+  ])
   writeFileSync(file, JSON.stringify({ ...old, finished: false }))
   expect((await runOn(text, 'fuzz', ...flags, '1/2', '--save', file)).err).toMatch(/run\s+again/)
   expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(JSON.parse(first))

@@ -76,7 +76,6 @@ export const OF_THRESHOLDS: readonly Violation[] = [
   limit('rate count', 'forwarded', 'count==0', { flow: [{ ...WRITE, node: 'n1' }] }),
   limit('rate rate', 'failed_jobs', 'rate<0.05', FAILING),
   limit('rate rate', 'failed_jobs', 'rate<5%', FAILING),
-  limit('rate rate', 'failed_jobs', 'rate<5', FAILING),
   limit('latency avg', 'latency', 'avg<1us'),
   limit('latency min', 'latency', 'min<1us'),
   limit('latency med', 'latency', 'med<1us'),

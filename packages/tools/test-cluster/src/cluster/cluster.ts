@@ -235,7 +235,7 @@ async function startNodes(options: ServeOptions, settings: NodeSettings): Promis
       tokenLog: options.tokenLog,
     }
   }
-  const given = [...(options.hasKvV1 === true ? KV_V1_REQUESTS : []), ...givenRequests(served.given)]
+  const given = [...(options.hasKvV1 === true ? KV_V1_REQUESTS : []), ...givenRequests(served.given, served.values)]
   return startLiveCluster({
     topology: served.topology,
     config: served.config,
