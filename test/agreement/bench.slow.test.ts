@@ -17,6 +17,7 @@ describe('rare conditions', () => {
   })
 })
 
-test.each(UNCOUNTED)('harm fails a file with $name', async ({ file }) => {
-  expect([1, 3]).toContain((await ask(file, CHECK)).code)
+test.each(UNCOUNTED)('a file with $name does not pass', async ({ file }) => {
+  // `bench` judges only jobs, so a failed step makes it inconclusive.
+  expect((await ask(file, CHECK)).code).toBe('steps' in file ? 2 : 3)
 })

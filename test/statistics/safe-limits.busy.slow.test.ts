@@ -1,7 +1,7 @@
 /** For generated workloads, `run` and `fuzz` confirm the limits and the recommendations of `compare`. */
 
 import { compareMitigations, parseMitigation, shareRuns } from '@fourtwelve/comparison'
-import { prepareFile, simulateSeed } from '@fourtwelve/fuzzer'
+import { simulateSeed } from '@fourtwelve/fuzzer'
 import { milliseconds, seconds } from '@fourtwelve/protocol'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import fc from 'fast-check'
@@ -21,7 +21,7 @@ async function refute(written, max) {
     const scenario = parsePrepared({ ...written, seed, lag: `${max}us` }, simulator)
     const { failed, oldValue, missedHandOver, rejections } = await run(simulator.mitigate(scenario))
     if (failed + oldValue + missedHandOver > 0) return { command: 'run', seed, max, rejections }
-    const file = prepareFile(written, scenario)
+    const { lag: _, ...file } = written
     const bounds = { lag: { min: 0, max }, faults: [], outage: { min: 0, max: 0 } }
     const subject = { file, scenario: parsePrepared(file, simulator), bounds, simulator }
     const { last } = simulateSeed(subject, seed, (name) => createRandomStreams(seed).stream(name))

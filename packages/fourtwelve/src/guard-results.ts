@@ -121,7 +121,7 @@ function findProblem({ path, kind, isRenamed }: Target, uses: ReadonlyMap<string
   }
   try {
     if (kind !== null && holdsOtherContent(path, kind))
-      return `would replace a file that is no ${kind} of fourtwelve: choose another name, or delete the file`
+      return `would replace a file that is no ${kind} of fourtwelve: name a new file right after the flag`
     if (isRenamed !== true) accessSync(path, constants.W_OK)
     return null
   } catch (error) {

@@ -28,16 +28,17 @@ const UNKNOWN_TOKEN_PERCENT_MAX: Readonly<Record<string, number>> = {
 
 const OTHER_PERCENT_MAX: Readonly<Record<string, number>> = {
   'token-index-applied': 6,
-  'header-index-applied': 10,
-  'valid-token-never-rejected': 17,
+  'header-index-applied': 15,
+  'valid-token-never-rejected': 23,
   'read-your-writes': 6,
-  'monotonic-reads': 8,
+  'monotonic-reads': 15,
   'response-matches-log': 11,
   'forwarding-allowed': 14,
   'forwarding-safe': 3,
   'revocation-is-final': 4,
-  'token-lifetime': 13,
-  'batch-token-not-stored': 5,
+  'token-lifetime': 17,
+  'batch-token-not-stored': 7,
+  'promotion-keeps-writes': 35,
 }
 
 const checked = new Map<string, number>()

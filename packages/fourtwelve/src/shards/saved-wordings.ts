@@ -1,7 +1,7 @@
 /** Rebuilds a bundled scenario as an earlier release worded it, so that the digest of that release can be computed. */
 
 import { DEFAULT_SERVER_CONFIG } from '@fourtwelve/protocol'
-import { ROOT_WRITE, type Given, type Scenario } from '@fourtwelve/scenario'
+import { ROOT_WRITE, type Given, type Scenario, type Threshold } from '@fourtwelve/scenario'
 import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import SAVED_WORDINGS from './saved-wordings.json' with { type: 'json' }
@@ -54,6 +54,21 @@ export function listWordings(parsed: Scenario, path: string): readonly object[] 
     server,
   }))
 }
+
+const NO_WRONG_JOBS: Threshold = {
+  text: 'wrong_jobs count==0',
+  reference: 'wrong_jobs',
+  metric: { name: 'wrong_jobs', client: null },
+  aggregate: { kind: 'count' },
+  comparator: '==',
+  limit: 0,
+}
+
+/** Adds the form that `fuzz` gave to a file with jobs and without thresholds, and that its digests cover. */
+export const listFuzzedForms = (scenario: Scenario): readonly Scenario[] =>
+  scenario.clients.length === 0 || scenario.expect.thresholds.length > 0
+    ? [scenario]
+    : [scenario, { ...scenario, expect: { ...scenario.expect, thresholds: [NO_WRONG_JOBS] } }]
 
 function reword(scenario: Scenario, { question, answer, givenLines = [], addedCheck }: SavedWording): Scenario {
   const { expect } = scenario

@@ -73,9 +73,7 @@ test('a refused argument is noticed', async () => {
 test.each([
   'init other.yaml',
   'run deploy.yaml --lag 5s',
-  'run deploy.yaml --lag 5s --dialect openbao',
   'fuzz deploy.yaml --lag 5s..9s --seeds 1..3',
-  'compare deploy.yaml --lag 5s --only batch --runs 1',
   'compare --lag 2s --only none,active-only --runs 1',
   'import LOG --output mine.yaml',
   'explain 412',

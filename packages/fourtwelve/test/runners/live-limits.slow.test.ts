@@ -22,7 +22,7 @@ clients:
 const SMALL_HEAP = 'export NODE_OPTIONS=--max-old-space-size=64'
 
 test.each([
-  ['connections', 'ulimit -n 200', BURST, 2, /ulimit[^]*UNKNOWN .*could not keep up/],
+  ['connections', 'ulimit -n 200', BURST, 2, /UNKNOWN [^]*could not keep up[^]*ulimit/],
   ['files for its nodes', 'ulimit -n 100', `${BURST}\ntopology: { standbys: 15 }`, 4, /ulimit -Hn/],
   ['memory for its records', SMALL_HEAP, writeLoop("get: '${long}'"), 4, /max-old-space-size=256/],
   ...leaveRowsToLong([

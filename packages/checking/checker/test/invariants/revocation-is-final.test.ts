@@ -1,4 +1,10 @@
-import { DEFAULT_SWITCHES, walIndex, type CallRecord, type HistoryRecord, type ReplyRecord } from '@fourtwelve/protocol'
+import {
+  DEFAULT_SERVER_CONFIG,
+  walIndex,
+  type CallRecord,
+  type HistoryRecord,
+  type ReplyRecord,
+} from '@fourtwelve/protocol'
 import { describe, test } from 'vitest'
 import { checking } from '../checking.ts'
 import { call, clientReply, commit, entry, indexValue, N0, N1, N2, renumber, reply, run } from '../history.ts'
@@ -126,7 +132,7 @@ describe('revocation-is-final with replies only', () => {
     const inBody = (bodyToken: CallRecord['token'], more: Partial<CallRecord> = {}) =>
       revoke({}, { path: 'auth/token/revoke', ...OTHER_TOKEN, bodyToken, ...more }).slice(1)
     const SHORT = { type: 'short', id: 't1' } as const
-    const withSwitches = (switches: object) => run({ switches: { ...DEFAULT_SWITCHES, ...switches } })
+    const withSwitches = (switches: object) => run({ switches: { ...DEFAULT_SERVER_CONFIG.switches, ...switches } })
     const accepted = use(200, { ...FORWARD, token: SHORT })
 
     test('proves nothing for a token without an index, which the standby may lack', () => {

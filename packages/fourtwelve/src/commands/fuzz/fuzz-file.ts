@@ -21,7 +21,7 @@ import {
 import { count, shellQuote } from '@fourtwelve/text'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { digestOf, identifyScenario } from '../../shards/digest.ts'
-import { listWordings } from '../../shards/saved-wordings.ts'
+import { listFuzzedForms, listWordings } from '../../shards/saved-wordings.ts'
 import { listVersionedDigests } from '../../shards/renamed-presets.ts'
 import { listDigests } from '../../shards/part.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
@@ -95,7 +95,9 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   const lagless = {
     digest: digestOf(identity, SALT),
     // Format 1 had a digest of the parsed scenario with its prose, and with `given` as it is written.
-    earlier_digests: listWordings(scenario, path).map((one) => digestOf({ ...one, given: file['given'] }, SALT)),
+    earlier_digests: listFuzzedForms(scenario)
+      .flatMap((form) => listWordings(form, path))
+      .map((one) => digestOf({ ...one, given: file['given'] }, SALT)),
   }
   const head = {
     kind: 'fuzz-file',

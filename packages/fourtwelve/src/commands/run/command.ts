@@ -145,7 +145,11 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   junit?.close()
   const codes = results.map(({ code }) => code)
   if ((files.length > 1 || isList) && options.json !== true) {
-    const start = `${count(files.length, 'file')} in ${((io.now() - began) / 1000).toFixed(1)}s: `
+    const alone = suites.filter(
+      (suite) => suite.kind === 'run' && suite.report.result.findings.some(({ code }) => code === 'not-compared'),
+    )
+    const remark = alone.length === 0 ? '' : ` (${alone.length} not compared with the baseline)`
+    const start = `${count(files.length, 'file')} in ${((io.now() - began) / 1000).toFixed(1)}s${remark}: `
     io.stdout.write(
       `\n${formatFilesVerdict(codes, start, options.markdown === true ? PLAIN : textStyle(io.stdout, io.env))}`,
     )

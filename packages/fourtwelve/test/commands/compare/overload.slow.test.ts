@@ -17,7 +17,9 @@ it('compare gives an overloaded row no tick, until the servers have enough cores
   expect(text).not.toContain('would be safe')
   expect(JSON.parse(await print('compare --rate 400/s --cores 8 --json'))).toMatchObject({
     rows: [{ verdict: 'safe', active_busy: expect.closeTo(0.7), max_jobs_per_second: 572 }],
-    recommendation: { text: expect.stringContaining('With 8 cores (--cores), the active node is full at 572 jobs/s.') },
+    recommendation: {
+      text: expect.stringContaining('With 8 cores (--cores) and AppRole, the active node is full at 572 jobs/s.'),
+    },
     command: expect.stringContaining('--cores 8'),
   })
 })

@@ -2,7 +2,7 @@
 
 import type { ConditionResult, CountName } from '@fourtwelve/scenario'
 import { formatNumber } from '@fourtwelve/text'
-import { formatCondition, type Origin, type RunReport } from '@fourtwelve/verdict'
+import { findRepeatCommand, formatCondition, type Origin, type RunReport } from '@fourtwelve/verdict'
 import { tabulateChanges } from '../baseline-table.ts'
 import { escapeMarkdown } from '../escape.ts'
 import { createSheet, sheetMarkdown, type FigureTable } from '../sheet.ts'
@@ -50,6 +50,6 @@ export function runMarkdown(report: RunReport, origin: Origin, command: string, 
   ]
   const passed = `PASS ${describePass(report)}`
   const subject = `Setup: ${describeRun(report, mitigation)}.`
-  const sheet = createSheet({ result, passed, subject, origin, tables, command })
+  const sheet = createSheet({ result, passed, subject, origin, tables, command: findRepeatCommand(report) ?? command })
   return `### ${escapeMarkdown(scenario.name)}\n\n${sheetMarkdown(sheet)}`
 }
