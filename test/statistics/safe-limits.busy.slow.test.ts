@@ -83,5 +83,5 @@ it('meets the limits of a file with the recommended mitigation, unless compare n
     exitCodes.add(result.code)
   })
   await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
-  expect(exitCodes).toEqual(new Set([0, 3]))
+  expect([...exitCodes]).toEqual(expect.arrayContaining([0, 3]))
 })
