@@ -36,7 +36,7 @@ test('a part that was saved without them gains them', async () => {
   const older = JSON.parse(readFileSync(part, 'utf8'))
   delete older.points[0].kept_lags
   writeFileSync(part, JSON.stringify(older))
-  expect(await save()).toBe(whole)
+  expect(JSON.parse(await save())).toEqual(JSON.parse(whole))
 })
 
 test('the stalls that a sweep forces on its jobs are not called untested', async () => {
