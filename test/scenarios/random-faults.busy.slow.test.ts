@@ -22,8 +22,10 @@ const SEED_MS_MAX = 60_000
 async function wrongWith(seed: number): Promise<string | null> {
   const repeat = reproCommand({ file: FILE, seed, set: [], live: false })
   try {
-    const [verdict = '', ...why] = explainVerdict(await runScenario(PATH, { seed }))
-    return verdict === 'pass' ? null : `seed ${seed}: ${verdict} (${why.join('; ')})\n  ${repeat}`
+    const [verdict = '', ...reasons] = explainVerdict(await runScenario(PATH, { seed }))
+    // The command repeats the run for a random fault that has hit nothing.
+    const why = reasons.filter((text) => !text.includes('had no effect'))
+    return why.length === 0 ? null : `seed ${seed}: ${verdict} (${why.join('; ')})\n  ${repeat}`
   } catch (error) {
     return `seed ${seed}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n  ${repeat}`
   }

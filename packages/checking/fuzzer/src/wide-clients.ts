@@ -64,7 +64,7 @@ export function generateHandOver(dice: Dice, mitigations: readonly string[]): re
       // `ahead` must stay below 200ms, the time of the earliest generated fault, because no fault may precede the first
       // hand-over.
       arrival: { per_hand_over: dice.pick([0.5, 1, 2]), ahead: dice.pick(['0s', '150ms']) },
-      flow: [LOGIN, { ...read, after: 'write', pause: dice.pick(['0s', '20ms', '300ms']) }, ...others],
+      flow: [LOGIN, { token: 'root', ...read, after: 'write', pause: dice.pick(['0s', '20ms', '300ms']) }, ...others],
     },
   ]
 }

@@ -273,6 +273,8 @@ describe('invalid options of serve', () => {
     [['--port', '0', '--ready-file', `${BIN}/x`], 4, 0],
     [['--port', '0', '--storage', 'memory'], 0, 3],
   ])('%j exit with %d after starting %d threads', async (flags, code, threads) => {
+    // A thread that an earlier test has left would take the place of a new one.
+    await endSpareThreads()
     let started = 0
     const count = (): void => void (started += 1)
     process.on('worker', count)
