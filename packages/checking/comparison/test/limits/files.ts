@@ -12,6 +12,7 @@ const LOOP = { arrival: { closed: true, think: '1s' } }
 const ROTATOR = client('rotator', [{ post: 'transit/keys/k/rotate' }])
 const ENCRYPT = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: { c: 'data.ciphertext' } }
 const DECRYPT = { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }
+const asRoot = (flow) => flow.map((request) => ({ token: 'root', ...request }))
 const CREATE = [{ put: 'secret/data/${session}', body: { options: { cas: 0 }, data: { a: 'b' } } }]
 
 const IS_FREE = { get: 'secret/data/lock', expect: 404 }
@@ -63,7 +64,7 @@ const OTHER_LOCK = [{ ...TAKE, post: 'secret/data/other' }, { delete: 'secret/me
 const lockBeside = (flow) => together(client('app', [TAKE, RELEASE], EACH_MINUTE), client('other', flow, EACH_MINUTE))
 
 const TEMPORARY = [LOGIN, { put: IS_FREE.get, body: PUT.body }, { get: IS_FREE.get }, RELEASE]
-const quickly = (arrival) => ({ ...app(TEMPORARY, { arrival }), network: undefined })
+const quickly = (arrival) => ({ ...app(asRoot(TEMPORARY), { arrival }), network: undefined })
 
 /**
  * A standby that lacks a job's lock loses its release, which limits the lag to about the time for which the job holds
@@ -165,7 +166,7 @@ const SHARED_DATA = [
   ['a rotation beside a sticky job', besideRotation([ENCRYPT, DECRYPT], STICKY), 'any'],
   [
     'a rotation beside a sticky job with a new token',
-    besideRotation([LOGIN, ENCRYPT, DECRYPT], STICKY),
+    besideRotation([LOGIN, ...asRoot([ENCRYPT, DECRYPT])], STICKY),
     'unknown shared-data',
   ],
   ['a reader that accepts any version', together(client('app', [READ_VERSION]), client('writer', [PUT])), 'any'],
