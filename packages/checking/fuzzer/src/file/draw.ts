@@ -98,7 +98,10 @@ export function drawWorstCases(
   bounds: Bounds,
   balanced: readonly ClientLoad[],
 ): readonly Conditions[] {
-  if (balanced.length === 0 || !scenario.expect.thresholds.some(isAbsolute)) return []
+  const { thresholds, mustHappen } = scenario.expect
+  // A single job can also break the implied threshold.
+  const isImplied = ![...thresholds, ...mustHappen].some(({ metric }) => /^(?:wrong|failed)_jobs$/.test(metric.name))
+  if (balanced.length === 0 || !(isImplied || thresholds.some(isAbsolute))) return []
   return Array.from({ length: WORST_CASE_RUNS }, (_, nth) => {
     const routes = balanced.map((client) => [client.name, drawRoute(dice, scenario, client)] as const)
     return { ...drawLags(dice, scenario, bounds, nth % 2 === 0), routes: Object.fromEntries(routes) }
