@@ -4,6 +4,7 @@
  * waiting.
  */
 
+import { ROOT_WRITE } from '@fourtwelve/scenario'
 import { constantLag, oneCluster } from '@fourtwelve/runtime-contract'
 import { DEFAULT_SERVER_CONFIG, micros, type HistoryRecord } from '@fourtwelve/protocol'
 import { afterAll, beforeAll, describe, test } from 'vitest'
@@ -39,7 +40,12 @@ async function start({ name, spec }: ConformanceCase): Promise<Started> {
         policies: [],
         users: [],
         secrets: [],
-        requests: given.map(({ path, body }) => ({ place: name, path, body: body.kind === 'json' ? body.value : {} })),
+        requests: given.map(({ path, body }) => ({
+          ...ROOT_WRITE,
+          place: name,
+          path,
+          body: body.kind === 'json' ? body.value : {},
+        })),
       },
     },
     (heard) => void records.push(...heard),

@@ -3,6 +3,7 @@
  * Delays of the network, the disks and requests are those of the machine, not of the plan.
  */
 
+import { ROOT_WRITE } from '@fourtwelve/scenario'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -65,6 +66,7 @@ const serve = (plan: Plan, data: string, records: HistoryRecord[], exits: string
         users: [],
         secrets: [],
         requests: GIVEN.map(({ path, body }) => ({
+          ...ROOT_WRITE,
           place: 'plan',
           path,
           body: body.kind === 'json' ? body.value : {},
