@@ -1,4 +1,4 @@
-/** Finds the `lag` faults and steps of a file, which replace the lag that a flag or `fuzz` has chosen for their links. */
+/** Finds the `lag` faults and steps of a file. For their links, they replace the lag from a flag or from `fuzz`. */
 
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { sumBy } from '@fourtwelve/protocol'

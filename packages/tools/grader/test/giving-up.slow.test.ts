@@ -53,7 +53,7 @@ const HARMFUL = [
   ],
   [
     `await put('new', { url: 'pg://' + (await get('db'))?.password })`,
-    'url is "pg://undefined", but comes from secret/data/db',
+    'url is REDACTED, but comes from secret/data/db',
   ],
   [`await put(crypto.randomUUID(), { pin: (await get('db'))?.pin ?? '' })`, 'pin is ""'],
   [`await put('app', { password: (await get('db'))?.password, at: Date.now() })`, 'password is missing'],
@@ -72,7 +72,7 @@ const HARMFUL = [
   ],
   [
     `await put('new', { id: crypto.randomUUID() }); await put('new', { id: (await get('new'))?.id ?? 'unknown' })`,
-    'id is "unknown"',
+    'id is REDACTED, but comes from secret/data/new',
   ],
   [
     `await put('hosts', { text: [...(await get('hosts'))?.text.split(',') ?? [], 'b'].sort().join() })`,

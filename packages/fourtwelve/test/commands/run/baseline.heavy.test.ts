@@ -57,7 +57,13 @@ test.each([
   ['main.yaml', 'main.yaml --set clients.app.flow.1.node=n0', 3, { active_requests_per_job: 'worse' }],
   [
     'main.yaml --set duration=400ms',
-    'pr.yaml --set duration=400ms --strict',
+    'pr.yaml --set duration=400ms',
+    3,
+    { job_time_p50_ms: 'worse', job_time_p95_ms: 'worse', job_time_p99_ms: 'worse' },
+  ],
+  [
+    'main.yaml --set duration=400ms --lag 40ms..160ms',
+    'pr.yaml --set duration=400ms --lag 40ms..160ms --strict',
     0,
     { job_time_p50_ms: 'undecided', job_time_p95_ms: 'undecided', job_time_p99_ms: 'undecided' },
   ],
