@@ -211,8 +211,9 @@ export const ROWS: readonly Row[] = [
   { command: 'schema', code: 0 },
   { command: 'help', code: 0 },
   {
-    command: 'bench --only first --lags 50ms --rate 50 --standbys 1 --jobs $LENGTH --out results',
-    length: ['2', '600'],
+    command: 'bench $LENGTH --lags 50ms --standbys 1 --out results',
+    // The exit code for the table of first reads depends on whether the machine keeps up with their rate.
+    length: ['--only capacity --reads 1', '--only first --rate 50 --jobs 600'],
     code: 0,
     untilBusy: (started) => waitWhileRunning(started, () => started.output.err.includes('stage 2')),
   },
