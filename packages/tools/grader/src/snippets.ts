@@ -124,25 +124,32 @@ export const RETRY_SNIPPETS: Readonly<Record<DialectName, Partial<Record<GradedC
 
 /**
  * The remedy for the CLI, which cannot pass an index from one command to the next, and follows only one redirect. The
- * Proxy takes Vault's address and the TLS settings from the environment, and listens on a socket that only the user
- * can reach.
+ * Proxy takes Vault's address and the TLS settings from the environment. It follows the first redirect, and the CLI the
+ * second. Through a Unix socket, the CLI cannot follow a redirect to HTTPS, so the Proxy listens on a port, unless it
+ * has a client certificate that other users could then use.
  */
 export const CLI_PROXY: Snippet = {
   where:
     'with-proxy.sh, and run "sh with-proxy.sh YOUR_COMMAND", because the CLI needs a Vault Proxy for an index or a second redirect',
   text: `# ${MAY_RUN_TWICE}
 # Set VAULT_ADDR and TLS first: vault ignores what YOUR_COMMAND sets for them.
-d=$(mktemp -d) || exit
+d=$(mktemp -d) && touch "$d/log" || exit
+type=tcp at=127.0.0.1:0
+# A socket keeps other users from using your client certificate.
+[ -z "$VAULT_CLIENT_CERT" ] || type=unix at=$d/socket
 cat >"$d/proxy.hcl" <<END
-listener "unix" { address = "$d/socket", tls_disable = true }
+listener "$type" { address = "$at", tls_disable = true }
 # ${ONE_SIDECAR}
 api_proxy { enforce_consistency = "always", when_inconsistent = "retry" }
 END
 VAULT_MAX_RETRIES=6 vault proxy -config="$d/proxy.hcl" >"$d/log" 2>&1 &
 proxy=$!; trap 'kill "$proxy"; rm -r "$d"' EXIT; trap 'exit 130' INT TERM
-for _ in $(seq 300); do [ -S "$d/socket" ] || sleep 0.1; done
-[ -S "$d/socket" ] || { cat "$d/log" >&2; exit 1; }
-VAULT_AGENT_ADDR="unix://$d/socket" VAULT_MAX_RETRIES=0 "$@"`,
+for _ in $(seq 300); do
+  addr=$(sed -n 's/.*Api Address 1: //p' "$d/log")
+  [ -z "$addr" ] || break; sleep 0.1
+done
+[ -n "$addr" ] || { cat "$d/log" >&2; exit 1; }
+VAULT_AGENT_ADDR=$addr VAULT_MAX_RETRIES=0 "$@"`,
   tested: 'with Vault 1.19',
 }
 
