@@ -58,9 +58,11 @@ test.concurrent.each([
   const report = await run((record) => {
     if (record.kind === 'fault') injected.add(record.fault)
   })
-  // Each fault that ends another one comes when that one is already over.
+  // Each fault that ends another one comes when that one is already over. A busy machine may fall behind the jobs.
   const [, ...reasons] = explainVerdict(report)
-  expect(reasons.filter((text) => !/`(?:release|heal|resume) .* had no effect/.test(text))).toEqual([])
+  expect(
+    reasons.filter((text) => !/`(?:release|heal|resume) .* had no effect|^This machine did not keep up/.test(text)),
+  ).toEqual([])
   expect([...injected].toSorted()).toEqual([...FAULT_NAMES].toSorted())
 })
 

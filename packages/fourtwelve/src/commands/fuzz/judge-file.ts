@@ -74,10 +74,10 @@ const needsRepeats = (scenario: Scenario): boolean =>
     (model) => model.kind === 'sampled' && (model.spikes !== null || model.distribution.dist === 'trace'),
   )
 
-/** A request without `token` uses the root token, which never gets a 412, so it is easy to use no other by mistake. */
+/** A request without `token` uses the root token, which every standby has, so it is easy to use no other by mistake. */
 const listRootWarnings = ({ clients }: Scenario): readonly Finding[] =>
   clients.flatMap(({ name, flow }) => {
     const kinds = flow.map(({ token }) => token.kind)
-    const text = `${name} uses only the root token, which never gets a 412: set \`token\` in its requests`
+    const text = `${name} uses only the root token, so the 412 of a new token was not tested: set \`token\` in its requests`
     return listFindings('only-root-token', 'warning', kinds.includes('root') && !kinds.includes('saved') ? text : null)
   })
