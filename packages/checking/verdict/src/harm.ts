@@ -56,7 +56,7 @@ export function listDecisiveJobs(report: MeasuredRun): readonly JobGroup[] {
   return counted.length + evaluation.uncounted.length === 0 ? wrong : [...counted, ...evaluation.uncounted]
 }
 
-/** Only the steps before the position `end` count. */
+/** Returns a finding if a step has failed. Steps from the index `end` onward are ignored. */
 export function listStepFailures(steps: MeasuredRun['run']['steps'], end: number = steps.length): readonly Finding[] {
   const failed = steps.slice(0, end).filter(({ verdict }) => verdict === 'fail').length
   return listFindings(

@@ -64,7 +64,10 @@ const NO_WRONG_JOBS: Threshold = {
   limit: 0,
 }
 
-/** Adds the form that `fuzz` gave to a file with jobs and without thresholds, and that its digests cover. */
+/**
+ * Lists the scenarios from which the digest of a saved part may have been computed. If a file had jobs and no
+ * thresholds, the `fuzz` that saved the part added `wrong_jobs: [count==0]` first.
+ */
 export const listFuzzedForms = (scenario: Scenario): readonly Scenario[] =>
   scenario.clients.length === 0 || scenario.expect.thresholds.length > 0
     ? [scenario]

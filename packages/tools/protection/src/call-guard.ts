@@ -91,7 +91,10 @@ export class CallGuard {
   }
 }
 
-/** Returns an objection if the configuration, or a test that the call runs, has the address of another server. */
+/**
+ * Returns the reason to refuse a call of Terraform whose `provider "vault"` names a server other than the test cluster.
+ * It also checks the test files that the call runs.
+ */
 function findOtherServer({ words, directory }: TerraformCall, place: string): string | null {
   const list = (folder: string, files?: RegExp): readonly string[] =>
     listSettings(resolvePath(directory, folder), ['provider', 'vault'], 'address', files)

@@ -99,7 +99,7 @@ export function drawWorstCases(
   balanced: readonly ClientLoad[],
 ): readonly Conditions[] {
   const { thresholds, mustHappen } = scenario.expect
-  // A single job can also break the implied threshold.
+  // Without a condition on failed jobs, the file allows none, so one unlucky route is enough to fail it.
   const isImplied = ![...thresholds, ...mustHappen].some(({ metric }) => /^(?:wrong|failed)_jobs$/.test(metric.name))
   if (balanced.length === 0 || !(isImplied || thresholds.some(isAbsolute))) return []
   return Array.from({ length: WORST_CASE_RUNS }, (_, nth) => {

@@ -91,7 +91,9 @@ export interface LoggedLagError {
   readonly isCertain: boolean
   /** True if standbys accepted the requests, but may have lost them or returned stale data. */
   readonly isSilent: boolean
-  /** The change before silent requests, and the shortest time since it. A file may omit both. */
+  /**
+   * If `isSilent`, `after` is the write that preceded the requests, and `pause` is the shortest time between the two.
+   */
   readonly after?: string | undefined
   readonly pause?: Micros | undefined
   /** Whether one program sent both the write and the request that needs it, and got an index for the write. */

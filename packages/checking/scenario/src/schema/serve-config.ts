@@ -22,7 +22,7 @@ export interface ServeConfig {
   /** Whether `lag` comes from the user, and is not just the default. */
   readonly isLagStated?: boolean
   readonly given: Given
-  /** A scenario has values that its `given` requests can use. */
+  /** The requests of `given` can use these values as `${name}`. */
   readonly values?: Scenario['values']
 }
 

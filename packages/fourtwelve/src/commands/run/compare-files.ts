@@ -20,7 +20,10 @@ export type CompareFile = (
   origin: Origin,
 ) => Pick<RunReport, 'baseline'> & { readonly findings: readonly Finding[] }
 
-/** A run counts as steady if other seeds with this many jobs in all give its sample, within these numbers of seeds. */
+/**
+ * A run is steady if other seeds give the same figures. Enough seeds are tried to run `jobs` jobs in total, but at
+ * least `seedsMin` and at most `seedsMax`.
+ */
 const STEADY = { jobs: 64, seedsMin: 2, seedsMax: 12 }
 
 function isSteady(report: RunReport): boolean {
@@ -34,7 +37,10 @@ function isSteady(report: RunReport): boolean {
   return runtime === 'simulation' && Array.from({ length: seeds }, (_, at) => seed + at + 1).every(repeatsSample)
 }
 
-/** Returns the file whose path ends most like a saved one, which may come from another directory. */
+/**
+ * Matches a path in a baseline with the file that shares the most trailing segments, because the baseline may have been
+ * saved in another directory.
+ */
 function findSameFile(saved: string, files: readonly string[]): string {
   const ending = normalize(saved).split(sep).toReversed()
   const shared = files.map((file) => {

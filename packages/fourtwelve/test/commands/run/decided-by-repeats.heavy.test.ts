@@ -1,4 +1,4 @@
-/** A repeat decides only what it can, and a flag that the file overrides gives no pass. */
+/** Tests which verdicts further simulated runs may change, and that a file which overrides `--lag` does not pass. */
 
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'

@@ -17,7 +17,7 @@ export const countExpectations = (report: RunReport): number => countResponses(r
 
 export function describePass(report: RunReport): string {
   const expectations = countExpectations(report)
-  // A longer run has decided the conditions that this one has missed.
+  // A passing run can miss a threshold or a must-happen condition if a longer repeat has met it.
   const missed = listConditions(report).filter(({ holds }) => !holds).length
   const met =
     expectations === 0

@@ -63,7 +63,10 @@ export function auditResponse(turn: Turn, request: ResolvedRequest, reply: Vault
 
 const errorField = (error: string): JsonObject => (error === '' ? {} : { error })
 
-/** Writes a line of JSON. A device from a snapshot or a data directory may have a prefix that is not allowed. */
+/**
+ * Writes an audit entry as a line of JSON. A restored device can have a `prefix`, which is ignored unless the server
+ * allows prefixes.
+ */
 export function writeEntry({ node, effects, now }: Turn, { options }: AuditDevice, entry: JsonObject): void {
   const prefix = node.config.allow_audit_log_prefixing === true ? (options['prefix'] ?? '') : ''
   const line = `${prefix}${JSON.stringify({ time: rfc3339Nano(now), ...entry })}\n`

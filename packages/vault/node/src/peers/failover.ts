@@ -63,7 +63,10 @@ function handOver(turn: Turn): void {
  */
 export const leadAsStandby = (turn: Turn): void => writeLeader(turn, false)
 
-/** Returns when a leader ends its setup, teardown or sleep after a step-down, in monotonic time, or null. */
+/**
+ * Returns the monotonic time at which the Raft leader ends its current wait: to become active, to stop being active, or
+ * to sleep after a step-down. Returns null if the node is no leader, or is not waiting.
+ */
 export const nextFailoverStep = ({ failover, raft }: NodeState): Micros | null =>
   raft.role === 'leader' ? (failover.transition?.endsAt ?? failover.sleepsUntil) : null
 
