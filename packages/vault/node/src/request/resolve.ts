@@ -58,6 +58,8 @@ export function resolveRequest(
     unsupported: isScan
       ? { name: 'SCAN', error: explainUnsupported(node.catalog, 'SCAN') }
       : unsupportedIn(node, http, found, given),
+    // A standby fills this in. V8 copies a request much faster if the copy gains no property.
+    tokenKeys: undefined,
   }
 }
 
