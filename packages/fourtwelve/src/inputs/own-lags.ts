@@ -2,7 +2,7 @@
 
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { sumBy } from '@fourtwelve/protocol'
-import { describeFault, listPlannedFaults, type Scenario } from '@fourtwelve/scenario'
+import { describeFault, describeTarget, listPlannedFaults, type Scenario } from '@fourtwelve/scenario'
 
 /** The finding is inconclusive if the file sets the lag of every standby that it uses, and for the whole run. */
 export function listOwnLags(scenario: Scenario): readonly Finding[] {
@@ -16,7 +16,7 @@ export function listOwnLags(scenario: Scenario): readonly Finding[] {
       ? row.for === null && (firstUse < 0 ? clients.length > 0 : steps.indexOf(row) < firstUse)
       : row.kind === 'once' && row.at === 0 && (row.for ?? Infinity) >= (duration ?? Infinity),
   )
-  const targets = new Set(lasting.map(({ fault }) => describeFault(fault, null).split(' ')[1] ?? ''))
+  const targets = new Set(lasting.map(({ fault }) => describeTarget(fault)))
   const requests = [
     ...steps.flatMap((step) => (step.kind === 'request' ? [step.node] : [])),
     ...clients.flatMap(({ routing, flow }) =>

@@ -25,11 +25,12 @@ export const listPlannedFaults = ({ faults, steps }: Scenario): readonly ListedF
   ...steps.flatMap((row, at) => (row.kind === 'fault' ? [{ fault: row.fault, row, path: `steps.${at}` }] : [])),
 ]
 
-export const isRandomFault = (fault: PlannedFault): boolean => /(^|[/>])random(-standby)?($|->)/.test(targetText(fault))
+export const isRandomFault = (fault: PlannedFault): boolean =>
+  /(^|[/>])random(-standby)?($|->)/.test(describeTarget(fault))
 
 /** Describes a fault. `lasting` is null if the fault has no duration of its own. */
 export function describeFault(fault: PlannedFault, lasting: Lasting): string {
-  const parts = [fault.kind, targetText(fault), describeParameters(fault)]
+  const parts = [fault.kind, describeTarget(fault), describeParameters(fault)]
   const ending = lasting === null ? '' : ` ${describeLasting(lasting)}`
   return `${parts.filter((part) => part !== '').join(' ')}${ending}`
 }
@@ -53,7 +54,7 @@ const describeLasting = (lasting: Micros | 'forever'): string =>
 const lengthText = ({ min, max }: { readonly min: Micros; readonly max: Micros }): string =>
   min === max ? formatDuration(min) : `${formatDuration(min)} to ${formatDuration(max)}`
 
-function targetText(fault: PlannedFault): string {
+export function describeTarget(fault: PlannedFault): string {
   if ('node' in fault) return fault.node
   if (!('link' in fault)) return ''
   if (typeof fault.link === 'string') return fault.link
