@@ -39,7 +39,9 @@ export function launch([program = '', ...words]: readonly string[], options: Spa
 /** Starts a program, and kills it at the end of the current test. */
 export function launchForTest(command: readonly string[], options: SpawnOptions = {}): Program {
   const program = launch(command, options)
-  onTestFinished(async () => void (await program.end('SIGKILL')))
+  onTestFinished(async () => {
+    await program.end('SIGKILL')
+  })
   return program
 }
 

@@ -21,7 +21,9 @@ export interface ServedCluster {
 export async function serveForEvents(...flags: readonly string[]): Promise<ServedCluster> {
   const { ready, end } = await serve({}, '--root-token=root', '--lag=0ms', '--storage=memory', ...flags)
   const stop = (): Promise<number | null> => end('SIGTERM')
-  onTestFinished(async () => void (await stop()))
+  onTestFinished(async () => {
+    await stop()
+  })
   const address = (node: string): string => ready.addresses[node] ?? ''
   return {
     url: ready.vault_addr,

@@ -76,7 +76,9 @@ it.each([
   async (dialect, count, liveness) => {
     let runCount = 0
     expect(
-      await fuzz({ mutant: null, dialect, liveness, first: FIRST_SEED, count, endsAt: 'any' }, () => void runCount++),
+      await fuzz({ mutant: null, dialect, liveness, first: FIRST_SEED, count, endsAt: 'any' }, () => {
+        runCount++
+      }),
     ).toBeNull()
     expect(runCount).toBe(count)
   },

@@ -53,7 +53,9 @@ export function startFuzzThread<Run extends Ran = SeedRun, Finding extends Found
   })
   return {
     found,
-    stop: async () => void (await worker.terminate()),
+    stop: async () => {
+      await worker.terminate()
+    },
   }
 }
 

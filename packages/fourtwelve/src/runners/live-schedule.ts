@@ -45,7 +45,9 @@ export function addSchedule(cluster: Cluster, connectionsMax: number): Scheduled
     for (const wake of waiting) setImmediate(wake)
   }
   const waitUntil = (time: Micros, then: () => void): void => {
-    const wake = (): void => void (waiting.delete(wake) && then())
+    const wake = (): void => {
+      if (waiting.delete(wake)) then()
+    }
     if (startsInTurn >= STARTS_PER_TURN_MAX) return void setImmediate(waitUntil, time, then)
     waiting.add(wake)
     callAt(cluster, isStopped() ? 0 : time, wake)

@@ -29,7 +29,9 @@ const podman = async (words: string): Promise<string> =>
 /** Returns the name of the container, which is removed after the test. */
 async function runDetached(options: string, command: string, image = IMAGE): Promise<string> {
   const id = randomUUID()
-  onTestFinished(async () => void (await podman(`rm --force --ignore --volumes --time 0 ${id}`)))
+  onTestFinished(async () => {
+    await podman(`rm --force --ignore --volumes --time 0 ${id}`)
+  })
   await must(`${RUN} --detach --name ${id} ${options} ${image} ${command}`)
   return id
 }
@@ -59,7 +61,9 @@ async function startService(): Promise<string> {
     stdio: 'ignore',
   })
   const ended = once(service, 'exit')
-  onTestFinished(async () => void (service.kill() && (await ended)))
+  onTestFinished(async () => {
+    if (service.kill()) await ended
+  })
   await expect.poll(() => existsSync(socket), POLL).toBe(true)
   return socket
 }
@@ -74,7 +78,9 @@ async function startWithCompose(file: string): ReturnType<typeof startContainer>
   writeFileSync(join(folder, 'compose.yaml'), file)
   writeFileSync(join(folder, 'compose.override.yaml'), stringify({ services: { vault: network } }))
   const variables = `DOCKER_HOST=unix://${await startService()} DOCKER_CONFIG=${folder}/docker`
-  onTestFinished(async () => void (await podman(`rm --force --ignore --volumes --time 0 ${id}`)))
+  onTestFinished(async () => {
+    await podman(`rm --force --ignore --volumes --time 0 ${id}`)
+  })
   await must(`${variables} docker-compose --project-name ${id} up --detach vault`)
   await waitUntilHealthy(id)
   const [{ Config, State }] = JSON.parse(await podman(`inspect ${id}`))

@@ -55,7 +55,9 @@ describe.skipIf(lacksOnWindows('POSIX shell'))('with a shell', () => {
   /** Starts a script, and waits until it has printed a line. */
   async function start(script: string) {
     const shell = startShell(script, process.env)
-    onTestFinished(async () => void (await shell.stop()))
+    onTestFinished(async () => {
+      await shell.stop()
+    })
     await until(() => shell.readPrinted()[0].includes('\n'))
     return { shell, pid: Number(shell.readPrinted()[0]) }
   }

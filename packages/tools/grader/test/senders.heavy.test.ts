@@ -7,7 +7,9 @@ import { startClient } from '../dist/client-process.js'
 test.skipIf(lacks('cat', '/proc/self/schedstat'))('a sender is no longer polled when its run has ended', async () => {
   const program = `net.createServer().listen(0, '127.0.0.1', () => { console.log('ready'); for (;;); })`
   const client = startClient([process.execPath, '-e', program], process.env)
-  onTestFinished(async () => void (await client.stop()))
+  onTestFinished(async () => {
+    await client.stop()
+  })
   await until(() => client.readPrinted()[0].includes('ready'))
   client.watchDelays()
   const sender = client.readSender(() => 0)
@@ -25,7 +27,9 @@ test.skipIf(lacks('cat', '/proc/self/schedstat'))('the sender is not a shell tha
   // Most of these shells start in the same tick as their command.
   for (let run = 0; run < 5; run++) {
     const client = startClient(['sh', '-c', script], process.env)
-    onTestFinished(async () => void (await client.stop()))
+    onTestFinished(async () => {
+      await client.stop()
+    })
     await until(() => client.readPrinted()[0].includes('\n'))
     client.watchDelays()
     expect(client.readSender(() => 0).pid).toBe(Number(client.readPrinted()[0]))

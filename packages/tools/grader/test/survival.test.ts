@@ -162,7 +162,9 @@ test('a daemon is not ended while a request is about to fail, or is not repeated
   const log = createLog(recordBaseline('GET kv/a, GET kv/a'))
   answer(log, receive(log, 'GET kv/a'), 'GET kv/a')
   const daemon = startClient([process.execPath, '-e', 'setTimeout(() => {}, 600_000)'], process.env)
-  onTestFinished(async () => void (await daemon.stop()))
+  onTestFinished(async () => {
+    await daemon.stop()
+  })
   const late = receive(log, 'GET kv/a')
   const followed = new UntilWatch(() => startShell('exit 0', process.env), new Promise(() => undefined)).follow(
     daemon,

@@ -30,7 +30,9 @@ export function createClient(url: string, retries = 0): Client {
   return {
     logIn: async () => (await send('auth/userpass/login/ci', '', { password: 'pw' })).auth.client_token,
     read: async (token) => (await send('secret/data/app', token)).data.data.count,
-    write: async (token, count) => void (await send('secret/data/app', token, { data: { count } })),
+    write: async (token, count) => {
+      await send('secret/data/app', token, { data: { count } })
+    },
   }
 }
 

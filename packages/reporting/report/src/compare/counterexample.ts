@@ -42,7 +42,11 @@ function formatHarmedJob({ scenario, control, client, ignoresStale }: Counterexa
   const isHarmed = (job: FinishedJob): boolean =>
     job.client === client && (ignoresStale ? job.outcome === 'failed' : job.outcome !== 'right')
   const harmedAnyway: number[] = []
-  runWorkload(control, { onJob: (job) => void (isHarmed(job) && harmedAnyway.push(job.nth)) })
+  runWorkload(control, {
+    onJob: (job) => {
+      if (isHarmed(job)) harmedAnyway.push(job.nth)
+    },
+  })
   const { observe, onJob, list } = collectWrongJobs()
   const isNew = (job: FinishedJob): boolean => {
     const at = harmedAnyway.indexOf(job.nth)

@@ -173,7 +173,8 @@ export async function hostNode(setup: NodeSetup, port: MessagePort, exitGuard: E
         stalls.run()
         return current().start(command.at)
       case 'listen':
-        return void (await hooks?.listen())
+        await hooks?.listen()
+        return
       case 'status':
       case 'copy':
         return

@@ -81,7 +81,9 @@ export function createNodeThreads(nodes: readonly NodeId[], onExit: (id: NodeId,
   ): Promise<readonly PromiseSettledResult<LiveStatus | undefined>[]> =>
     Promise.allSettled(to.map(async (id) => threads.get(id)?.send(command)))
 
-  const leave = async (id: NodeId): Promise<void> => void (await settled(nodes, { kind: 'leave', to: id }))
+  const leave = async (id: NodeId): Promise<void> => {
+    await settled(nodes, { kind: 'leave', to: id })
+  }
 
   const status = (id: NodeId): Promise<LiveStatus | null> => nullIfExited(threads.get(id)?.send({ kind: 'status' }))
 

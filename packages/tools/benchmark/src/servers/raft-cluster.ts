@@ -90,7 +90,9 @@ export async function startRealCluster(binary: string, options: RealClusterOptio
   const { standbys = 2, waitsForVoters = true } = options
   const first = await createNode(binary, 0, options)
   const sealed = [first]
-  const stop = async (): Promise<void> => void (await Promise.all(sealed.map((node) => node.remove())))
+  const stop = async (): Promise<void> => {
+    await Promise.all(sealed.map((node) => node.remove()))
+  }
   try {
     for (let at = 1; at <= standbys; at++) sealed.push(await createNode(binary, at, options))
     await Promise.all(sealed.map((node) => node.launch()))

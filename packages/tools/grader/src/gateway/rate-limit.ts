@@ -19,7 +19,10 @@ const QUOTA = `${QUOTAS}/fourtwelve-grade`
 const KNOCKS_MAX = 10
 
 export async function setRateLimit(isReached: boolean, { administer, knock }: QuotaAccess): Promise<void> {
-  if (!isReached) return void (await administer('DELETE', QUOTA))
+  if (!isReached) {
+    await administer('DELETE', QUOTA)
+    return
+  }
   // Delete all existing quotas first. Another quota could take precedence over ours, and creating ours again restarts
   // its block interval.
   const names = fieldOf(fieldOf(await administer('GET', `${QUOTAS}?list=true`), 'data'), 'keys')

@@ -64,7 +64,10 @@ function startRun({ targets, endAfter }: RunContext, watchedMs: number): TrialRu
     async handle(arrival, send) {
       const { position, key, path } = arrival
       if (position !== null && targets.has(position)) first ??= arrival
-      if (key !== first?.key) return void (await send())
+      if (key !== first?.key) {
+        await send()
+        return
+      }
       let account = ''
       const exchange = await send({
         rewrite(body) {

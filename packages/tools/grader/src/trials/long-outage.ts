@@ -31,8 +31,8 @@ function startRun({ targets }: RunContext): TrialRun {
   const met: Exchange[] = []
   return {
     async handle({ position }, send) {
-      if (position === null || !targets.has(position)) return void (await send())
-      met.push(await send({ fault: 'unavailable' }))
+      if (position === null || !targets.has(position)) await send()
+      else met.push(await send({ fault: 'unavailable' }))
     },
     judge: (ending) => (met.length === 0 ? [] : [...targets].map((position) => judgeOutage(position, met, ending))),
   }

@@ -79,7 +79,10 @@ function ship(turn: Turn, to: NodeId, secondary: Secondary, answers: boolean): v
   if (through <= sentIndex && secondary.log === log && !answers) return
   const isSameLog = secondary.log === log && sentIndex <= wal.lastIndex
   const entries = isSameLog ? entriesBetween(wal, sentIndex, walIndex(Math.max(through, sentIndex))) : null
-  if (entries === null) return void (answers && sendSnapshot(turn, to, log))
+  if (entries === null) {
+    if (answers) sendSnapshot(turn, to, log)
+    return
+  }
   const isForIt = changesFor(node, name)
   secondary.sentIndex = walIndex(Math.max(through, sentIndex))
   const shipped = entries
