@@ -119,7 +119,10 @@ function findSummary(rows: readonly Row[]): Row | undefined {
   return rows.find((_, at) => kinds[at] !== undefined && (kinds[at] !== STATISTIC || areNumbered))
 }
 
-/** Finds the line that names the column, and takes the delimiter from that line. */
+/**
+ * Finds the line that names the column, and takes the delimiter from that line. A guess from the whole file would take
+ * a decimal comma for the delimiter.
+ */
 function findHeader(whole: string, column: string, mayQuote: boolean): Header {
   const tried: Located[] = []
   for (const { line, text, offset } of readFilledLines(whole)) {

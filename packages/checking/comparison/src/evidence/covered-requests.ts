@@ -34,7 +34,10 @@ const EXCESS = { factor: 1.1, time: milliseconds(20) }
 
 const KNOWN = new WeakMap<Workload, Map<LoggedRow, boolean>>()
 
-/** Whether a request of `simulatedAs` goes wrong if its standby lacks the change. A row without `pause` never is. */
+/**
+ * Returns whether a request of `simulatedAs` is harmed if its standby lacks the change. A row without `pause` is never
+ * covered.
+ */
 export function isCovered(row: LoggedRow, workload: Workload): boolean {
   const { pause, simulatedAs = [] } = row
   if (pause === undefined) return false

@@ -1,6 +1,6 @@
 /**
- * What Vault does around an election: the teardown and the sleep of an active node that steps down, the setup of the
- * next one, and how standbys find that (docs/vault/failover.md#failover-timeline).
+ * Simulates what Vault does around an election: the teardown and the sleep of an active node that steps down, the setup
+ * of the next active node, and how standbys find it (docs/vault/failover.md#failover-timeline).
  *
  * Invariants:
  * - Raft goes on during a transition, and a transition ends when the node loses its leadership.

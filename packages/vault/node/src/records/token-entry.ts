@@ -14,7 +14,10 @@ export interface TokenEntry {
   readonly type: TokenType
   /** The path of the token's namespace, which is empty for the root namespace. */
   readonly namespace: string
-  /** The salted id. Empty for a batch token, which is not stored. */
+  /**
+   * The salted id is empty for a batch token, which is not stored. Vault also keeps the inner id in a token's encrypted
+   * entry, whereas fourtwelve stores it nowhere.
+   */
   readonly saltedId: string
   /** 24 base62 characters, followed by the namespace's `idSuffix`. The accessor of a batch token is empty. */
   readonly accessor: string

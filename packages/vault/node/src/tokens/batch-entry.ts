@@ -17,7 +17,7 @@ import type { TokenEntry } from '../records/token-entry.ts'
 export const LEGACY_BATCH_PREFIX = 'b.'
 
 interface SealOptions {
-  /** Accessor of the parent; empty for an orphan. */
+  /** The parent's accessor, which is empty for an orphan. Vault has the parent's inner id here, which is longer. */
   readonly parent: string
   /** Empty for the root namespace. */
   readonly namespaceId: string

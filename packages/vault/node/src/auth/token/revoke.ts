@@ -74,8 +74,8 @@ function revokeFound(context: RequestContext, lookup: TokenLookup, ifAbsent: Out
 }
 
 /**
- * Revokes a token, and leaves its children as orphans. Only OpenBao lets a request without `sudo` get this far
- * (docs/vault/tokens.md#revocation).
+ * Revokes a token, and leaves its children as orphans (docs/vault/tokens.md#revocation). Without `sudo`, Vault 1.19.0
+ * and 2.0.1 return 403 before this handler runs, and OpenBao 2.7.2 returns the 400 below.
  */
 function revokeAlone(context: RequestContext): Outcome {
   return forNamedToken(context, (lookup) => {
