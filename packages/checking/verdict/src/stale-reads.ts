@@ -11,6 +11,6 @@ export function listUnrelatedStaleReads({ scenario, run: { measurements } }: Mea
     .filter(({ name }) => measurements.value({ name: 'wrong_jobs', client: name }, { kind: 'count' }) === 0)
     .flatMap(({ name, flow }) => flow.map((_, position) => measurements.flowSteps.find(name, position)))
   const reads = sumBy(steps, ({ stale, missed }) => stale - missed)
-  const text = `${count(reads, 'stale read')} harmed no job. Add \`hand_over\` if jobs need that write.`
+  const text = `${count(reads, 'stale read')} not counted. Add \`hand_over\` if jobs need that write.`
   return listFindings('stale-reads', 'note', reads === 0 ? null : text)
 }

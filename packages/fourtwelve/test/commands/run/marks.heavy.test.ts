@@ -225,7 +225,7 @@ describe('jobs', () => {
 
   test('that poll a secret do not contradict the hint about their stale reads', async () => {
     const { out } = await run(`${asJobs([READ], '{ rate: 10/s }')}steps: ${list([WRITE])}`)
-    expect(out).toContain('stale reads harmed no job')
+    expect(out).toContain('stale reads not counted')
     expect(out).not.toContain('0 read a stale value')
   })
 
