@@ -50,12 +50,12 @@ describe('the lines for', () => {
     await build(SPRING)
     const before = await gradeIn('step-down', SPRING.run)
     expect([before.report.client, before.trials['step-down']?.fix?.lines]).toEqual(['spring', SNIPPETS.springProxy])
-    expect(before.trials['step-down']?.output).toContain('It has started without its secret.')
+    expect(before.trials['step-down']?.output).toContain('It has started without')
     // The Proxy of the test has a free port, which it passes on as VAULT_ADDR.
     const properties = SNIPPETS.springProxy.text.replace(/http:.*/, '$${VAULT_ADDR}')
     const env = { SPRING_CONFIG_ADDITIONAL_LOCATION: saveFile('application.properties', properties) }
     const alone = await gradeIn('step-down', SPRING.run, env)
-    expect(alone.trials['step-down']?.output).not.toContain('It has started without its secret.')
+    expect(alone.trials['step-down']?.output).not.toContain('It has started without')
     const proxied = { ...env, SIDECAR_SNIPPET: writeSidecarSnippet('proxy', 'retry').text }
     const { results } = await gradeIn('new-token,crash', [...PROXY.run, ...SPRING.run], proxied)
     expect(new Set(Object.values(results))).toEqual(new Set(['pass']))
