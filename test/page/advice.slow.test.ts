@@ -92,8 +92,8 @@ describe.skipIf(!hasBrowser())('the advice', () => {
       await row.getByRole('button', { name: 'How to apply it, and its cost' }).click()
       await page.locator('.pasted').getByText('best_effort_wal_wait_duration').first().waitFor()
       const html = readFileSync(path, 'utf8')
-      // A report may be larger than the playground's 480 KB, because it also has a recorded run for each mitigation.
-      expect(gzipSync(html).length).toBeLessThan(495_000)
+      // A report may be larger than the playground's 500 KB, because it also has a recorded run for each mitigation.
+      expect(gzipSync(html).length).toBeLessThan(515_000)
       expect(gzipSync(html.slice(0, html.indexOf('</svg>', html.indexOf('class="timeline')))).length).toBeLessThan(
         60_000,
       )

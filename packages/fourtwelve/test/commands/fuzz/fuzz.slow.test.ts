@@ -1,7 +1,7 @@
 /** Findings of `fuzz` and `mutants`, with real threads and many runs. */
 
 import { spawn } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
@@ -78,7 +78,7 @@ async function interrupted(after: number): Promise<Omit<EndedProcess, 'err'>> {
 
 leaveToLong(() =>
   describe('fuzz --seeds', () => {
-    const SEEDS = ['fuzz', '--seeds', '5..8', '--mutant', 'dirty-read']
+    const SEEDS = ['fuzz', '--seeds', '6..9', '--mutant', 'dirty-read']
 
     it('prints the same with any number of threads and machines', () => {
       const whole = start(...SEEDS, '--jobs', '1', '--json')
@@ -88,8 +88,8 @@ leaveToLong(() =>
         violations: [{ invariant: 'response-matches-log', count: 1, seeds: [6] }],
         finding: { seed: 6, invariant: 'response-matches-log' },
       })
-      expect(start(...SEEDS, '--jobs', '3', '--shard', '1/2', '--save', 'part-1.json').code).toBe(0)
-      writeFileSync(join(folder, 'part-2.json'), start(...SEEDS, '--shard', '2/2', '--json').out)
+      expect(start(...SEEDS, '--jobs', '3', '--shard', '2/2', '--save', 'part-2.json').code).toBe(0)
+      writeFileSync(join(folder, 'part-1.json'), start(...SEEDS, '--shard', '1/2', '--json').out)
       expect(start('merge', 'part-2.json', 'part-1.json', '--json')).toEqual({ ...whole, err: '' })
 
       const merged = start('merge', 'part-1.json', 'part-2.json')
@@ -104,11 +104,13 @@ leaveToLong(() =>
 describe('mutants', () => {
   leaveToLong(() =>
     it('prints a scenario that cannot be written, and fails', () => {
-      mkdirSync(join(folder, 'full', 'dirty-read.yaml'), { recursive: true })
+      // A link into a missing directory passes the check before the run, and fails only when the file is written.
+      mkdirSync(join(folder, 'full'))
+      symlinkSync(join('missing', 'scenario.yaml'), join(folder, 'full', 'dirty-read.yaml'))
       const argv = ['--seeds', '40', '--baseline-seeds', '5', '--only', 'dirty-read', '--no-shrink', '--out', 'full']
       const { code, out, err } = start('mutants', ...argv)
       expect(code).toBe(1)
-      expect(err).toContain(`${join('full', 'dirty-read.yaml')} cannot be written: is a directory`)
+      expect(err).toContain(`${join('full', 'dirty-read.yaml')} cannot be written: no such file or directory`)
       expect(out).toContain('Violates response-matches-log.')
       expect(out).toContain('caught 1 of 1 mutant;')
     }),
