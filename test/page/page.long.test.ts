@@ -237,7 +237,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     await page.keyboard.press('ArrowDown')
     await settled(page)
     expect(await page.locator('h1').innerText()).toContain('1.9 s behind and clients retry 412 and 5xx')
-    expect(await page.locator('[aria-live]').innerText()).toBe(await page.locator('h1').innerText())
+    expect(await page.locator('p[aria-live]').innerText()).toBe(await page.locator('h1').innerText())
 
     const drawn = page.locator('.jobs svg')
     const before = await drawn.getAttribute('aria-label')
