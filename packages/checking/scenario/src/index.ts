@@ -31,7 +31,7 @@ export {
 export type { FinishedJob, JobOutcome } from './evaluate/jobs.ts'
 export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
-export { describeFault, describeTarget, describeFaultRow, listPlannedFaults } from './run/describe-fault.ts'
+export { describeFault, describeFaultRow, describeTarget, listPlannedFaults } from './run/describe-fault.ts'
 export {
   EXPECT_KEYS,
   listStatedKeys,

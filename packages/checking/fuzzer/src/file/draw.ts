@@ -99,7 +99,7 @@ export function drawWorstCases(
   balanced: readonly ClientLoad[],
 ): readonly Conditions[] {
   const { thresholds, mustHappen } = scenario.expect
-  // Without a condition on failed jobs, the file allows none, so one unlucky route is enough to fail it.
+  // If the scenario does not say how many jobs may fail, none may. A single job on a lagging standby can then fail it.
   const isImplied = ![...thresholds, ...mustHappen].some(({ metric }) => /^(?:wrong|failed)_jobs$/.test(metric.name))
   if (balanced.length === 0 || !(isImplied || thresholds.some(isAbsolute))) return []
   return Array.from({ length: WORST_CASE_RUNS }, (_, nth) => {

@@ -104,7 +104,7 @@ leaveToLong(() =>
 describe('mutants', () => {
   leaveToLong(() =>
     it('prints a scenario that cannot be written, and fails', () => {
-      // A link into a missing directory passes the check before the run, and fails only when the file is written.
+      // `mutants` refuses a directory in the file's place at once. A dangling symbolic link fails only the later write.
       mkdirSync(join(folder, 'full'))
       symlinkSync(join('missing', 'scenario.yaml'), join(folder, 'full', 'dirty-read.yaml'))
       const argv = ['--seeds', '40', '--baseline-seeds', '5', '--only', 'dirty-read', '--no-shrink', '--out', 'full']

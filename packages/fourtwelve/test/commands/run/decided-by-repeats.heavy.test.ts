@@ -1,4 +1,7 @@
-/** Tests which verdicts further simulated runs may change, and that a file which overrides `--lag` does not pass. */
+/**
+ * `run` repeats a scenario with other lags or for longer. These tests check when such a repeat changes the verdict, and
+ * that a file does not pass if its own `lag` fault replaces the lag from `--lag`.
+ */
 
 import { expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'

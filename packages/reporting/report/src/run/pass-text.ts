@@ -17,7 +17,7 @@ export const countExpectations = (report: RunReport): number => countResponses(r
 
 export function describePass(report: RunReport): string {
   const expectations = countExpectations(report)
-  // A passing run can miss a threshold or a must-happen condition if a longer repeat has met it.
+  // A run can pass with an unmet expectation, if the same scenario met it when it was simulated for longer.
   const missed = listConditions(report).filter(({ holds }) => !holds).length
   const met =
     expectations === 0

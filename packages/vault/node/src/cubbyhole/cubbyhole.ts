@@ -39,7 +39,7 @@ function checked(
     if (tokenOf(context).entry.type !== 'service')
       return errorOutcome(400, 'cubbyhole operations are only supported by "service" type tokens')
     const relative = refuseRelativePath(operation, pathBelowMount(context))
-    // A path with `..` is rejected only if nothing is stored there, so that all stored data stays accessible.
+    // A path with `..` is invalid, but a migrated data directory can have a value there, which must stay readable.
     return relative === null || context.turn.node.store.has(keyOf(context)) ? handle(context) : relative
   }
 }

@@ -58,7 +58,7 @@ export function resolveRequest(
     unsupported: isScan
       ? { name: 'SCAN', error: explainUnsupported(node.catalog, 'SCAN') }
       : unsupportedIn(node, http, found, given),
-    // A standby fills this in. V8 copies a request much faster if the copy gains no property.
+    // `noteTokenCheck` sets this field in a copy of the request. V8 copies faster if the field already exists.
     tokenKeys: undefined,
   }
 }

@@ -30,7 +30,7 @@ const keyOf = (context: PluginContext): StorageKey<JsonObject> => context.path
 
 function read(context: PluginContext): Outcome {
   const data = context.storage.get(keyOf(context))
-  // A path with `..` is rejected only if nothing is stored there, so that all stored data stays accessible.
+  // A path with `..` is invalid, but a migrated data directory can have a value there, which must stay readable.
   if (data === undefined) return refuseRelativePath('read', context.path) ?? { kind: 'missing' }
   return { kind: 'data', data, leaseDuration: leaseDuration(context, data) }
 }
