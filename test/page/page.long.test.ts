@@ -8,7 +8,7 @@ import type { Locator, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
-import { formatLag, formatShare, formatTime } from '../../packages/reporting/page/dist/frame/format.js'
+import { formatJobTime, formatLag, formatShare } from '../../packages/reporting/page/dist/frame/format.js'
 import { accessibilityProblems, badLabels, hasBrowser } from './browser.ts'
 import { REFERENCE_FIGURES, REFERENCE_LAGS } from './reference-figures.ts'
 import { REPORT, saveViews, settled } from './saved-views.ts'
@@ -105,7 +105,7 @@ async function comparedRows(lag: string, file: readonly string[] = []): Promise<
 
 async function compare(lag: string, file: readonly string[] = []): Promise<Figures> {
   const rows = await comparedRows(lag, file)
-  const time = (ms: number | null): string => (ms === null ? 'never' : formatTime(Math.round(ms)))
+  const time = (ms: number | null): string => (ms === null ? 'never' : formatJobTime(ms))
   return Object.fromEntries(
     rows.map((row) => [
       ANSWERS[row.mitigation as keyof typeof ANSWERS],
@@ -240,9 +240,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
     expect(await page.locator('p[aria-live]').innerText()).toBe(await page.locator('h1').innerText())
 
     const drawn = page.locator('.jobs svg')
-    const before = await drawn.getAttribute('aria-label')
+    const before = await drawn.getAttribute('aria-valuetext')
     await page.keyboard.press(']')
-    expect(await drawn.getAttribute('aria-label')).not.toBe(before)
+    expect(await drawn.getAttribute('aria-valuetext')).not.toBe(before)
   })
 
   it('shows the seed and the fingerprint of the command line', async () => {
@@ -540,7 +540,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
     await page.waitForURL('**#stall=2s')
     const linked = await open('stall', '#stall=2s&job=3')
     await linked.page.locator('h1').getByText('n2 stood still for 2.0 s. All 40 jobs succeeded.').waitFor()
-    expect(await linked.page.locator('.jobs svg').getAttribute('aria-label')).toContain('Job 4 is drawn.')
+    expect(await linked.page.locator('.jobs svg').getAttribute('aria-valuetext')).toMatch(/^Job 4 /)
 
     // A lag that is a distribution has a handle, too: for its median.
     const lag = page.getByRole('slider', { name: 'Lag of the standbys' })
