@@ -79,7 +79,8 @@ function explainEmptyRun({ scenario, run, evaluation }: MeasuredRun): string | n
   if (run.steps.some(({ verdict }) => verdict === 'fail')) return null
   if (run.measurements.counts().operations === 0) return 'The run is inconclusive: no request was sent.'
   // A scenario with clients needs no expectations, because the implied threshold checks its jobs.
-  const conditions = scenario.clients.length + evaluation.mustHappen.length + evaluation.thresholds.length
+  const implied = scenario.expect.isOnlyStated === true ? 0 : scenario.clients.length
+  const conditions = implied + evaluation.mustHappen.length + evaluation.thresholds.length
   return conditions > 0 || run.steps.some(({ verdict }) => verdict === 'pass')
     ? null
     : "The run is inconclusive: nothing is expected: add `expect` to a step, or expect: {must_happen: ['http_412 >= 1']}"

@@ -46,7 +46,9 @@ function toFinding(
   { draftRun, tries }: Shrunk,
   task: FuzzTask,
 ): FuzzFinding {
-  const file = { ...draftRun.file, question: `Does this violate ${invariant}?` }
+  // Random requests get errors from a correct node too, so only the invariants may fail the file.
+  const expect = { ...draftRun.file.expect, only_stated: true }
+  const file = { ...draftRun.file, question: `Does this violate ${invariant}?`, expect }
   const command = `npx fourtwelve fuzz --seed ${seed}${formatTaskFlags(task)}`
   return {
     kind: 'found',

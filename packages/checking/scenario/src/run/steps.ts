@@ -108,7 +108,7 @@ export interface StepDeps {
 
 export function runSteps(
   cluster: Cluster,
-  scenario: Pick<Scenario, 'given' | 'steps' | 'clients'>,
+  scenario: Pick<Scenario, 'given' | 'steps' | 'clients' | 'expect'>,
   { shared, counters, measurements, faults }: StepDeps,
   done: (results: readonly StepResult[]) => void,
 ): void {
@@ -147,6 +147,8 @@ export function runSteps(
     if (step === undefined) return done(results)
     const began = cluster.now()
     const end = (action: string, result: Partial<StepResult> = {}): void => {
+      const isStated = step.kind === 'request' && step.request.expect !== null
+      const isAllowed = result.verdict === 'fail' && !isStated && scenario.expect.isOnlyStated === true
       results.push({
         step: at + 1,
         at: began,
@@ -156,6 +158,7 @@ export function runSteps(
         verdict: 'done',
         failures: [],
         ...result,
+        ...(isAllowed ? allowFailure(action, result) : {}),
       })
       // A request such as `sys/step-down` changes the roles too, so not only faults need this wait.
       whenSettled(cluster, () => next(at + 1))
@@ -288,6 +291,14 @@ function stepReply(
 
 const describeUnexpectedError = ({ status }: StepReply): string =>
   `got ${status || 'no response'}; if that is intended, add \`expect: ${status}\``
+
+/** A step without a response still says why it had no effect. */
+const allowFailure = (action: string, { reply, failures = [] }: Partial<StepResult>): Partial<StepResult> => ({
+  action: reply === undefined ? `${action} (${failures.join('; ')})` : action,
+  verdict: 'done',
+  failures: [],
+  cause: null,
+})
 
 const failed = (failure: string, cause: string | null = null): Partial<StepResult> => ({
   verdict: 'fail',

@@ -54,9 +54,16 @@ export const expectation: z.ZodType<Expectation> = strictObject({
     .describe(
       "Events that the run must contain to be a meaningful test, such as 'http_412 >= 1'. Otherwise the run is inconclusive.",
     ),
+  only_stated: z
+    .boolean()
+    .optional()
+    .describe(
+      'If true, a step without `expect` cannot fail, and only thresholds limit failed or stale jobs. Default false.',
+    ),
 }).transform((raw): Expectation => ({
   ignoredInvariants: raw.invariants?.except ?? [],
   thresholds: raw.thresholds ?? [],
   liveThresholds: raw.live?.thresholds ?? null,
   mustHappen: raw.must_happen ?? [],
+  ...(raw.only_stated === true ? { isOnlyStated: true } : {}),
 }))
