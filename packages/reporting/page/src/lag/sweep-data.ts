@@ -59,7 +59,7 @@ export function sweepResult({ recording: { jobs }, totals, simulated }: Finished
   const time = jobTime(totals, 95)
   return {
     fates: listFates(jobs),
-    time: time === null ? null : Math.round(time / MICROS_PER_MS),
+    time: time === null ? null : time / MICROS_PER_MS,
     busy: Math.round((getSituation(simulated).activeBusy + totals.activeLoad) * SHARE_DIGITS) / SHARE_DIGITS,
     ...(totals.standbyLoad > 1 ? { standbyBusy: totals.standbyLoad } : {}),
     ...(totals.strata === undefined
