@@ -78,9 +78,9 @@ function listUntested(report: MeasuredRun): readonly Finding[] {
 function explainEmptyRun({ scenario, run, evaluation }: MeasuredRun): string | null {
   if (run.steps.some(({ verdict }) => verdict === 'fail')) return null
   if (run.measurements.counts().operations === 0) return 'The run is inconclusive: no request was sent.'
+  if (scenario.expect.isOnlyInvariants === true) return null
   // A scenario with clients needs no expectations, because the implied threshold checks its jobs.
-  const implied = scenario.expect.isOnlyStated === true ? 0 : scenario.clients.length
-  const conditions = implied + evaluation.mustHappen.length + evaluation.thresholds.length
+  const conditions = scenario.clients.length + evaluation.mustHappen.length + evaluation.thresholds.length
   return conditions > 0 || run.steps.some(({ verdict }) => verdict === 'pass')
     ? null
     : "The run is inconclusive: nothing is expected: add `expect` to a step, or expect: {must_happen: ['http_412 >= 1']}"

@@ -47,8 +47,7 @@ function toFinding(
   task: FuzzTask,
 ): FuzzFinding {
   // Random requests get errors from a correct node too, so only the invariants may fail the file.
-  const expect = { ...draftRun.file.expect, only_stated: true }
-  const file = { ...draftRun.file, question: `Does this violate ${invariant}?`, expect }
+  const file = { ...draftRun.file, question: `Does this violate ${invariant}?`, expect: { only_invariants: true } }
   const command = `npx fourtwelve fuzz --seed ${seed}${formatTaskFlags(task)}`
   return {
     kind: 'found',

@@ -10,12 +10,17 @@ import {
   type ReadText,
   type Warn,
 } from '@fourtwelve/scenario'
-import { loadScenario } from './load-scenario.ts'
+import { loadScenario, type LoadOptions } from './load-scenario.ts'
 import type { RunOptions } from './run-options.ts'
 
 export function loadRun(
   file: string,
-  { set, seed, against }: Pick<RunOptions, 'set' | 'seed' | 'against'>,
+  {
+    set,
+    seed,
+    against,
+    acceptsOnlyInvariants,
+  }: Pick<RunOptions, 'set' | 'seed' | 'against'> & Pick<LoadOptions, 'acceptsOnlyInvariants'>,
   readText: ReadText,
   warn?: Warn,
 ): ReturnType<typeof loadScenario> {
@@ -27,6 +32,7 @@ export function loadRun(
     seed: seed ?? null,
     readText,
     warn,
+    acceptsOnlyInvariants: acceptsOnlyInvariants ?? !isReal,
     findWarnings: [
       (scenario, written) =>
         findProgramWarnings(

@@ -93,7 +93,8 @@ function keepExpectation(
   written: JsonValue | undefined,
   threshold: { readonly text: string; readonly reference: string } | undefined,
 ): JsonObject {
-  const kept = ['thresholds', 'live', 'must_happen'].reduce(without, isJsonObject(written) ? written : {})
+  const invariants = isJsonObject(written) ? written['invariants'] : undefined
+  const kept = invariants === undefined ? {} : { invariants }
   if (threshold === undefined) return kept
   const { text, reference } = threshold
   return { ...kept, thresholds: { [reference]: [text.slice(reference.trim().length + 1)] } }

@@ -104,8 +104,8 @@ export function listUncountedJobs(
   measurements: Measurements,
   checked: readonly Threshold[] = scenario.expect.thresholds,
 ): readonly JobGroup[] {
-  const { thresholds, mustHappen, isOnlyStated } = scenario.expect
-  if (isOnlyStated === true) return []
+  const { thresholds, mustHappen, isOnlyInvariants } = scenario.expect
+  if (isOnlyInvariants === true) return []
   const others = [...thresholds, ...mustHappen.map((one) => ({ ...one, aggregate: { kind: 'count' } as const }))]
   const allowing = others.filter(
     (one) =>

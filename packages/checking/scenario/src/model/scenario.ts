@@ -366,8 +366,8 @@ export interface Expectation {
   readonly liveThresholds: readonly Threshold[] | null
   /** If one of these does not hold, a run that does not fail is inconclusive. */
   readonly mustHappen: readonly CountCondition[]
-  /** With `isOnlyStated`, a step without `expect` cannot fail, and jobs are not held to the implied threshold. */
-  readonly isOnlyStated?: true
+  /** With `isOnlyInvariants`, no step or job can fail the run, and the scenario has no other expectation. */
+  readonly isOnlyInvariants?: true
 }
 
 /** This default is not defined beside its schema, because importing it would then pull zod into the web pages. */

@@ -147,8 +147,7 @@ export function runSteps(
     if (step === undefined) return done(results)
     const began = cluster.now()
     const end = (action: string, result: Partial<StepResult> = {}): void => {
-      const isStated = step.kind === 'request' && step.request.expect !== null
-      const isAllowed = result.verdict === 'fail' && !isStated && scenario.expect.isOnlyStated === true
+      const isAllowed = result.verdict === 'fail' && scenario.expect.isOnlyInvariants === true
       results.push({
         step: at + 1,
         at: began,

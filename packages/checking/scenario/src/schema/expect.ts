@@ -54,16 +54,14 @@ export const expectation: z.ZodType<Expectation> = strictObject({
     .describe(
       "Events that the run must contain to be a meaningful test, such as 'http_412 >= 1'. Otherwise the run is inconclusive.",
     ),
-  only_stated: z
+  only_invariants: z
     .boolean()
     .optional()
-    .describe(
-      'If true, a step without `expect` cannot fail, and only thresholds limit failed or stale jobs. Default false.',
-    ),
+    .describe('If true, `run` allows steps and jobs to fail, and checks the invariants alone. `fuzz` writes this key.'),
 }).transform((raw): Expectation => ({
   ignoredInvariants: raw.invariants?.except ?? [],
   thresholds: raw.thresholds ?? [],
   liveThresholds: raw.live?.thresholds ?? null,
   mustHappen: raw.must_happen ?? [],
-  ...(raw.only_stated === true ? { isOnlyStated: true } : {}),
+  ...(raw.only_invariants === true ? { isOnlyInvariants: true } : {}),
 }))

@@ -42,7 +42,7 @@ export const listSettings = ({ set = [], rate }: BenchFlags, standbys: number | 
 ]
 
 function loadJobs(file: string, flags: BenchFlags, set: readonly Setting[], readText: ReadText, warn: Warn): Scenario {
-  const loaded = loadRun(file, { ...flags, set }, readText, warn)
+  const loaded = loadRun(file, { ...flags, set, acceptsOnlyInvariants: false }, readText, warn)
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   if (scenario.clients.length === 0)

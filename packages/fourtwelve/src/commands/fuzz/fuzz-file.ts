@@ -225,9 +225,7 @@ const formatRange = ({ min, max }: TimeRange): string => `${formatDuration(min)}
 
 const listExpectations = ({ expect, steps, clients }: Scenario): readonly string[] => [
   ...expect.thresholds.map(({ text }) => text),
-  ...(clients.length > 0 && !expect.isOnlyStated && expect.thresholds.length + expect.mustHappen.length === 0
-    ? [IMPLIED_THRESHOLD]
-    : []),
+  ...(clients.length > 0 && expect.thresholds.length + expect.mustHappen.length === 0 ? [IMPLIED_THRESHOLD] : []),
   ...(steps.some((step) => step.kind === 'request' && step.request.expect !== null) ? ['the steps'] : []),
 ]
 

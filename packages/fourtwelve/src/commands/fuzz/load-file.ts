@@ -69,7 +69,7 @@ export function loadFile(path: string, set: readonly Setting[], readText: ReadTe
 }
 
 function writeImpliedThreshold(file: JsonObject, { clients, expect }: Scenario): JsonObject {
-  if (clients.length === 0 || expect.thresholds.length > 0 || expect.isOnlyStated === true) return file
+  if (clients.length === 0 || expect.thresholds.length > 0) return file
   return { ...file, expect: { ...asObject(file['expect']), thresholds: { wrong_jobs: ['count==0'] } } }
 }
 
