@@ -5,6 +5,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { load, run } from '../../packages/checking/comparison/test/run-comparison.ts'
 import { FIRST_SEED, runs } from '../kit/random-runs.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { CHOICES, writeFile } from './generated-jobs.ts'
 
 async function findLimit(file) {
@@ -12,10 +13,13 @@ async function findLimit(file) {
   return isLimitUnknown ? null : limit === 'any' ? Infinity : limit
 }
 
+const FILES = runs(3, 40)
+const TIME_FOR_FILES = { timeout: extendTimeout(FILES * 180_000) }
+
 const checkFiles = (isSuitable, check) =>
   fc.assert(fc.asyncProperty(CHOICES.map(writeFile).filter(isSuitable), check), {
     seed: FIRST_SEED,
-    numRuns: runs(3, 40),
+    numRuns: FILES,
     endOnFailure: true,
   })
 
@@ -24,22 +28,24 @@ const swapStandbys = (file) => JSON.stringify(file).replaceAll(/\bn[12]\b/g, (na
 const stopsActiveNode = ({ faults = [], steps = [] }) =>
   [...faults, ...steps].some(({ target, pause, kill }) => (target ?? pause ?? kill) === 'active')
 
-test('renaming the standbys changes no limit', () =>
+test('renaming the standbys changes no limit', TIME_FOR_FILES, () =>
   checkFiles(
     (file) => swapStandbys(file.clients) !== JSON.stringify(file.clients) && !stopsActiveNode(file),
     async (file) => {
       expect(await findLimit(JSON.parse(swapStandbys(file)))).toBe(await findLimit(file))
     },
-  ))
+  ),
+)
 
-test('adding notes and a seed changes no limit', () =>
+test('adding notes and a seed changes no limit', TIME_FOR_FILES, () =>
   checkFiles(
     ({ steps = [] }) => steps.some((step) => 'for' in step),
     async (file) => {
       const steps = file.steps.map((step) => ({ ...step, note: 'n1 takes over' }))
       expect(await findLimit({ ...file, steps, seed: 7 })).toBe(await findLimit(file))
     },
-  ))
+  ),
+)
 
 /** Returns a client for each position in its lists, which have the same length within a generated client. */
 function listVariants(client) {
@@ -55,7 +61,7 @@ function listVariants(client) {
 test.each([
   ['pause', 0],
   ['ahead', 1],
-])('the limit with lists in %s is the lowest among the variants of the file', (_, at) =>
+])('the limit with lists in %s is the lowest among the variants of the file', TIME_FOR_FILES, (_, at) =>
   checkFiles(
     ({ clients }) => at < clients.length && listVariants(clients[at]).length > 1,
     async (file) => {

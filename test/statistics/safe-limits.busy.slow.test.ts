@@ -11,9 +11,11 @@ import { load, run } from '../../packages/checking/comparison/test/run-compariso
 import { replayCounterexample } from '../../packages/checking/comparison/test/replay-counterexample.ts'
 import { CHOICES, EXAMPLES, writeFile } from './generated-jobs.ts'
 import { FIRST_SEED, runs } from '../kit/random-runs.ts'
+import { extendTimeout } from '../kit/timeouts.ts'
 import { runJson, runOn } from '../../packages/fourtwelve/test/commands/run/files.ts'
 
 const simulator = createSimulator()
+const TIME_FOR_FILES = { timeout: extendTimeout(runs(21, 150) * 45_000) }
 
 /** Returns the first run that has a failed or stale job at up to this lag, or null if there is none. */
 async function refute(written, max) {
@@ -30,24 +32,28 @@ async function refute(written, max) {
   return null
 }
 
-it('finds no failed or stale job below a limit that is called safe, and one above each finite limit', async () => {
-  const numRuns = EXAMPLES.length + runs(21, 150)
-  let safe = 0
-  const property = fc.asyncProperty(CHOICES, async (choices) => {
-    const file = writeFile(choices)
-    const options = { mitigations: [parseMitigation('none')], runs: 1, run: shareRuns(run) }
-    const workload = load(file)
-    const { recommendation, results } = await compareMitigations(workload, options)
-    replayCounterexample(results[0], workload)
-    if (recommendation?.verdict !== 'safe') return
-    safe += 1
-    const { limit } = recommendation.best
-    for (const lag of limit === 'any' ? [milliseconds(1200), seconds(4), seconds(50)] : [Math.floor(0.97 * limit)])
-      expect(await refute(file, lag)).toBeNull()
-  })
-  await fc.assert(property, { seed: FIRST_SEED, numRuns, examples: EXAMPLES })
-  expect(safe).toBeGreaterThan(numRuns / 3)
-})
+it(
+  'finds no failed or stale job below a limit that is called safe, and one above each finite limit',
+  TIME_FOR_FILES,
+  async () => {
+    const numRuns = EXAMPLES.length + runs(21, 150)
+    let safe = 0
+    const property = fc.asyncProperty(CHOICES, async (choices) => {
+      const file = writeFile(choices)
+      const options = { mitigations: [parseMitigation('none')], runs: 1, run: shareRuns(run) }
+      const workload = load(file)
+      const { recommendation, results } = await compareMitigations(workload, options)
+      replayCounterexample(results[0], workload)
+      if (recommendation?.verdict !== 'safe') return
+      safe += 1
+      const { limit } = recommendation.best
+      for (const lag of limit === 'any' ? [milliseconds(1200), seconds(4), seconds(50)] : [Math.floor(0.97 * limit)])
+        expect(await refute(file, lag)).toBeNull()
+    })
+    await fc.assert(property, { seed: FIRST_SEED, numRuns, examples: EXAMPLES })
+    expect(safe).toBeGreaterThan(numRuns / 3)
+  },
+)
 
 const VERSIONS = { vault: ['1.6.7+ent', '1.9.4+ent', '1.18.5+ent'], openbao: ['2.4.1', '2.6.2', '2.7.0'] }
 const ROWS = {
@@ -62,26 +68,30 @@ const LIMITS = [
   ['forwarded', ['count<=5']],
 ]
 
-it('meets the limits of a file with the recommended mitigation, unless compare names them', async () => {
-  const exitCodes = new Set()
-  const limits = fc.subarray(LIMITS, { minLength: 1, maxLength: 2 })
-  const lags = fc.constantFrom('200ms', '10ms..400ms')
-  const property = fc.asyncProperty(CHOICES, fc.nat(2), limits, lags, async (choices, age, drawn, lag) => {
-    const file = writeFile(choices)
-    const server = { ...file.server, version: VERSIONS[file.dialect][age] }
-    const thresholds = { wrong_jobs: ['count==0'], ...Object.fromEntries(drawn) }
-    const text = JSON.stringify({ ...file, lag, server, expect: { thresholds } })
-    const { out } = await runOn(text, 'compare', '--only', ROWS[file.dialect], '--runs', '1', '--jobs', '1', '--json')
-    const { recommendation } = JSON.parse(out)
-    if (recommendation?.mitigation == null) return
-    const result = await runJson(text, '--mitigation', recommendation.mitigation)
-    const missed =
-      result.lag_range?.failure?.thresholds ?? result.thresholds.flatMap((one) => (one.holds ? [] : one.text))
-    expect(recommendation.missed_thresholds).toEqual(missed)
-    for (const threshold of missed) expect(recommendation.text).toContain(threshold)
-    if (recommendation.verdict === 'safe') expect(result.counters.wrong_jobs).toBe(0)
-    exitCodes.add(result.code)
-  })
-  await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
-  expect([...exitCodes]).toEqual(expect.arrayContaining([0, 3]))
-})
+it(
+  'meets the limits of a file with the recommended mitigation, unless compare names them',
+  TIME_FOR_FILES,
+  async () => {
+    const exitCodes = new Set()
+    const limits = fc.subarray(LIMITS, { minLength: 1, maxLength: 2 })
+    const lags = fc.constantFrom('200ms', '10ms..400ms')
+    const property = fc.asyncProperty(CHOICES, fc.nat(2), limits, lags, async (choices, age, drawn, lag) => {
+      const file = writeFile(choices)
+      const server = { ...file.server, version: VERSIONS[file.dialect][age] }
+      const thresholds = { wrong_jobs: ['count==0'], ...Object.fromEntries(drawn) }
+      const text = JSON.stringify({ ...file, lag, server, expect: { thresholds } })
+      const { out } = await runOn(text, 'compare', '--only', ROWS[file.dialect], '--runs', '1', '--jobs', '1', '--json')
+      const { recommendation } = JSON.parse(out)
+      if (recommendation?.mitigation == null) return
+      const result = await runJson(text, '--mitigation', recommendation.mitigation)
+      const missed =
+        result.lag_range?.failure?.thresholds ?? result.thresholds.flatMap((one) => (one.holds ? [] : one.text))
+      expect(recommendation.missed_thresholds).toEqual(missed)
+      for (const threshold of missed) expect(recommendation.text).toContain(threshold)
+      if (recommendation.verdict === 'safe') expect(result.counters.wrong_jobs).toBe(0)
+      exitCodes.add(result.code)
+    })
+    await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
+    expect([...exitCodes]).toEqual(expect.arrayContaining([0, 3]))
+  },
+)
