@@ -32,7 +32,12 @@ module_defaults:
   },
   springProxy: {
     where: 'application.properties, with the address of the Proxy',
-    text: 'spring.cloud.vault.uri=http://127.0.0.1:8100\nspring.cloud.vault.fail-fast=true',
+    text: [
+      'spring.cloud.vault.uri=http://127.0.0.1:8100',
+      'spring.cloud.vault.fail-fast=true',
+      '# The retries of the Proxy can outlast the default of 15 s.',
+      'spring.cloud.vault.read-timeout=60000',
+    ].join('\n'),
     tested: 'with Spring Cloud Vault 4.3',
   },
 }
