@@ -148,10 +148,10 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
         const flags = [...REAL, '--setup', setup, '--only', 'own-write']
         const refused = await startGrade(flags, shell(script)).ended
         expect([refused.code, refused.err, events]).toEqual([4, expect.stringContaining('--allow-outside-systems'), []])
-        const { results } = await grade([...flags, '--allow-outside-systems'], shell(script)).finally(() =>
+        const { results, trials } = await grade([...flags, '--allow-outside-systems'], shell(script)).finally(() =>
           broker.close(),
         )
-        expect(results).toEqual({ baseline: 'pass', 'own-write': 'fail' })
+        expect(results, trials['own-write']?.reason).toEqual({ baseline: 'pass', 'own-write': 'fail' })
         const users = events.flatMap((event) => (event.startsWith('PUT') ? [event.slice(4)] : []))
         const orderOf = (user = '') => events.indexOf(`DELETE ${user}`)
         expect(events.filter((event) => event.startsWith('DELETE')).toSorted()).toEqual(
@@ -210,7 +210,9 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
         ['--only', 'step-down,overload'],
         'VAULT_MAX_RETRIES=2 vault write ssh/sign/ci public_key=@id.pub | grep ssh-ed25519-cert-v01',
       )
-      expect(results).toEqual({ baseline: 'pass', 'step-down': 'pass', overload: 'pass' })
+      // OpenBao never rejects a write because it is overloaded.
+      const overload = dialect === 'vault' ? 'pass' : 'not-exercised'
+      expect(results).toEqual({ baseline: 'pass', 'step-down': 'pass', overload })
     })
 
     test.skipIf(lacks('tofu', 'version'))('OpenTofu reads back its new PKI role, and gets a certificate', async () => {
