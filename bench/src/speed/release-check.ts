@@ -30,6 +30,7 @@ clients:
       - { post: auth/userpass/login/ci, token: none, body: { password: pw }, save: { tok: auth.client_token } }
       - { post: secret/data/build, token: tok, body: { data: { v: 1 } } }
       - { get: secret/data/build, token: tok }
+expect: { thresholds: { failed_jobs: ['rate<0.5'], old_value_jobs: ['rate<0.5'] } }
 `
 const SEEDS = 100
 
