@@ -291,7 +291,7 @@ function stepReply(
 const describeUnexpectedError = ({ status }: StepReply): string =>
   `got ${status || 'no response'}; if that is intended, add \`expect: ${status}\``
 
-/** A step without a response still says why it had no effect. */
+/** Marks a failed step as done. If the step sent no request, the reason for its failure is added to its action. */
 const allowFailure = (action: string, { reply, failures = [] }: Partial<StepResult>): Partial<StepResult> => ({
   action: reply === undefined ? `${action} (${failures.join('; ')})` : action,
   verdict: 'done',
