@@ -10,6 +10,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Forwarding } from '@fourtwelve/benchmark'
 import { CLUSTER_COSTS } from '@fourtwelve/comparison'
 import { deriveCosts } from '../../bench/dist/costs/cluster-costs.js'
+import { README_COMMAND } from '../../bench/dist/speed/readme-command.js'
+import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { createFolder } from '../kit/folders.ts'
 
 const MAIN = fileURLToPath(new URL('../../bench/dist/speed/main.js', import.meta.url))
@@ -42,6 +44,16 @@ test('the first read fails, is retried or is forwarded, as each mitigation says'
   expect(text).toContain('--part forwarding --only first-read --lags 1000ms --rate 50 --jobs 5 --standbys 1\n')
   expect(text).toMatch(/none +never +never +never +100% +1\.00 +0% /)
   expect(readFileSync(join(out, 'forwarding.svg'), 'utf8')).toContain('100% fail')
+})
+
+test("the README's command measures valid figures", async () => {
+  expect(readFileSync(new URL('../../README.md', import.meta.url), 'utf8')).toContain(
+    `npx fourtwelve ${README_COMMAND}\``,
+  )
+  const options = { cwd: createFolder('fourtwelve-test-') }
+  const { stdout } = await promisify(execFile)(process.execPath, [BIN, ...README_COMMAND.split(' ')], options)
+  expect(stdout).toMatch(/^Measured at a lag of 100 ms/m)
+  expect(stdout).not.toMatch(/NOT VALID|^UNKNOWN /m)
 })
 
 test('a service token takes log entries and bytes, and a batch token none', async () => {

@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, afterEach, expect, test } from 'vitest'
+import { README_COMMAND } from '../../bench/dist/speed/readme-command.js'
 import { leaveRowsToLong } from '../kit/long-tests.ts'
 import { extendTimeout } from '../kit/timeouts.ts'
 
@@ -51,11 +52,14 @@ const stepsOf = (text: string): readonly Step[] =>
       .filter(({ command }) => !RUN_ELSEWHERE.test(command)),
   )
 
-/** Not those with a placeholder, and not `exec -- pytest`, which is in npm-package.slow.test.ts. */
+/**
+ * Lists the commands in the sentences of a page, except those with a placeholder. `exec -- pytest` runs in
+ * npm-package.slow.test.ts, and the README's benchmark in bench.alone.slow.test.ts, because it needs a quiet machine.
+ */
 const inlineStepsOf = (text: string): readonly Step[] =>
   [...text.matchAll(/`(npx\sfourtwelve\s[^`]+)`/g)]
     .map(([, command = '']) => ({ command: command.replaceAll('\n', ' '), printed: '' }))
-    .filter(({ command }) => !/COMMAND|\$NODE|pytest/.test(command))
+    .filter(({ command }) => !/COMMAND|\$NODE|pytest/.test(command) && !command.endsWith(README_COMMAND))
 
 const workflowStepsOf = (text: string): readonly Step[] =>
   [...text.matchAll(/^ +- run: (fourtwelve .*)/gm)].map(([, command]) => ({ command: `npx ${command}`, printed: '' }))
@@ -114,7 +118,7 @@ function run(script: string, isServer: boolean, expectedCode = 0): Promise<strin
     })
     child.stderr.on('data', (text: Buffer) => (errors += String(text)))
     child.on('close', (code) =>
-      code === expectedCode ? resolve(out) : reject(new Error(`exit code ${code}: ${script}\n${errors}`)),
+      code === expectedCode ? resolve(out) : reject(new Error(`exit code ${code}: ${script}\n${errors}${out}`)),
     )
   })
 }

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { AGGREGATES } from '../../../../checking/scenario/dist/model/metric-expression.js'
 import { against } from '../../../../tools/real-run/test/against.ts'
 import { runOn } from './files.ts'
-import { OF_RESPONSES, OF_RUNS, OF_THRESHOLDS, SATISFIED, writeScenario, type Violation } from './violations.ts'
+import { HIDDEN, OF_RESPONSES, OF_RUNS, OF_THRESHOLDS, SATISFIED, writeScenario, type Violation } from './violations.ts'
 
 let cluster: Awaited<ReturnType<typeof startCluster>>
 beforeAll(async () => {
@@ -25,7 +25,7 @@ const sortKinds = (kinds: readonly string[]) => [...new Set(kinds)].toSorted()
 const listKinds = (violations: readonly Violation[]) => sortKinds(violations.map(({ kind }) => kind))
 
 test('each key of `expect` has an input that violates it', () => {
-  expect(listKinds([...OF_RESPONSES, ...OF_RUNS])).toEqual(sortKinds(listExpectKeys(scenarioJsonSchema())))
+  expect(listKinds([...OF_RESPONSES, ...OF_RUNS, HIDDEN])).toEqual(sortKinds(listExpectKeys(scenarioJsonSchema())))
 })
 
 test('each kind of threshold has an input that violates it', () => {
@@ -75,6 +75,10 @@ describe.each(Object.entries(COMMANDS))('%s', (command, run) => {
 
   test.for([...SHARING, ...OF_RUNS].map((one) => [one.title, one] as const))('%s is no plain pass', async ([, one]) => {
     expect(await judge(one)).toBeOneOf(['violated', expect.stringContaining(one.name)])
+  })
+
+  test(`${HIDDEN.title} is refused`, async () => {
+    expect(await run(writeScenario([HIDDEN]))).toMatchObject({ code: 4, err: expect.stringContaining(HIDDEN.name) })
   })
 
   test('checks that hold are a plain pass', async () => {

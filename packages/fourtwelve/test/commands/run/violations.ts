@@ -10,7 +10,7 @@ export interface Violation {
   readonly condition?: string
   readonly step?: object
   readonly client?: object | object[]
-  readonly expect?: { thresholds?: object; live?: object; must_happen?: string[]; invariants?: object }
+  readonly expect?: { thresholds?: object; [key: string]: unknown }
 }
 
 const READ = { node: 'n0', get: 'secret/data/app' }
@@ -142,6 +142,15 @@ export const OF_RUNS: readonly Violation[] = [
     expect: { invariants: { except: ['read-your-writes'] } },
   },
 ]
+
+/** The key of this input would hide the violated check of its step, so every command must refuse it. */
+export const HIDDEN: Violation = {
+  title: 'a status beside only_invariants',
+  kind: 'only_invariants',
+  name: 'only_invariants',
+  step: { ...MISSING, expect: 200 },
+  expect: { only_invariants: true },
+}
 
 /** These checks hold. They show that the files of the other inputs could pass. */
 export const SATISFIED: readonly Partial<Violation>[] = [
