@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from 'nod
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { cleanEnvironment } from '../../../../test/clients/clients.ts'
 import { APPROLE_SETUP } from '../../../../test/kit/approle-setup.ts'
@@ -12,6 +13,8 @@ import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { leaveRowsToLong, leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { IS_LONG } from '../../../../test/kit/random-runs.ts'
 import { lacks } from '../../../../test/kit/skip.ts'
+import { inspectProgram } from '../dist/index.js'
+import { startServers } from '../dist/real-server/servers.js'
 import { client, grade, startGrade } from './run-grade.ts'
 
 const BAO = process.env['BAO'] ?? 'bao'
@@ -60,6 +63,22 @@ for (const [dialect, program] of [['vault', 'vault'], ...leaveRowsToLong([['open
       const { results } = await grade([...REAL, '--set', given, '--only', 'own-write'], shell(logIn))
       expect(results['baseline']).toBe('pass')
     })
+
+    // Of the two programs, only OpenBao runs on Raft. A background write would make a read look like a write.
+    if (dialect === 'openbao')
+      test('a restarted server has finished its background writes', async () => {
+        const setup = { program: inspectProgram(program, process.env), apiAddress: 'http://127.0.0.1:1', tls: null }
+        const servers = await startServers({ ...setup, allowsOutsideSystems: false }, 'root', expect.unreachable)
+        try {
+          await servers.keep()
+          await servers.reset()
+          const before = await servers.current.readStorageVersion()
+          await sleep(1000)
+          expect(await servers.current.readStorageVersion()).toBe(before)
+        } finally {
+          await servers.stop()
+        }
+      })
 
     test.each([careless, ...leaveRowsToLong([careful, ...others])])(
       'a client that %s gets the verdicts of the simulation',

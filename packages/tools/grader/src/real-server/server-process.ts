@@ -49,6 +49,8 @@ const HOST = '127.0.0.1'
 const START_MS_MAX = 60_000
 /** The number of attempts to start a server. A start can fail because another process takes the chosen port first. */
 const START_ATTEMPTS_MAX = 3
+/** The wait for the cleanup has this limit, because a slow server may have finished it before the wait begins. */
+const LEADER_CLEANUP_MS_MAX = 1_000
 const POLL_INTERVAL_MS = 10
 /** The number of characters at the end of the server's log that an error message includes. */
 const LOG_LENGTH_MAX = 600
@@ -152,6 +154,15 @@ export async function orStop(server: ServerProcess, prepare: () => Promise<unkno
 export async function unseal(server: ServerProcess, key: string): Promise<void> {
   await server.api.ask('PUT', 'sys/unseal', null, { key })
   await server.waitFor(async () => fieldOf(await server.api.ask('GET', 'sys/health'), 'standby') === false)
+}
+
+/**
+ * Waits until a restarted server on Raft has deleted the record of its former leader. It does so in the background, 200
+ * or 400 ms after it has become active, and a read at that moment would be taken for a write.
+ */
+export async function waitForLeaderCleanup(server: ServerProcess): Promise<void> {
+  const [before, end] = [await server.readStorageVersion(), performance.now() + LEADER_CLEANUP_MS_MAX]
+  await server.waitFor(async () => performance.now() > end || (await server.readStorageVersion()) !== before)
 }
 
 function describeServer(

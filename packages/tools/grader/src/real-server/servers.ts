@@ -9,7 +9,14 @@ import { join } from 'node:path'
 import { createPrivateDirectory } from '../watchdog.ts'
 import { emptyMounts, listOutsideLeases, listOutsideMounts, revokeOutsideLeases } from './outside-systems.ts'
 import { readText } from './server-api.ts'
-import { orStop, startServer, unseal, type ServerProcess, type ServerSetup } from './server-process.ts'
+import {
+  orStop,
+  startServer,
+  unseal,
+  waitForLeaderCleanup,
+  type ServerProcess,
+  type ServerSetup,
+} from './server-process.ts'
 
 export interface Servers {
   readonly clusterId: string
@@ -65,7 +72,10 @@ export async function startServers(
     cpSync(source, target, { recursive: true })
     await prepare?.()
     const server = await startServer(setup, target)
-    return orStop(server, () => unseal(server, key))
+    return orStop(server, async () => {
+      await unseal(server, key)
+      if (!setup.program.isCommunity) await waitForLeaderCleanup(server)
+    })
   }
 
   let isRunning = true
