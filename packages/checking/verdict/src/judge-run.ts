@@ -66,11 +66,13 @@ function listUntested(report: MeasuredRun): readonly Finding[] {
     ({ fault, why }) => `The fault \`${describeFault(fault, null)}\` ${why}. Correct or remove it.`,
   )
   const emptyRun = explainEmptyRun(report)
+  // A random scenario often has a fault without effect.
+  const faultSeverity = scenario.expect.isOnlyInvariants === true ? 'warning' : 'inconclusive'
   return [
     ...listFindings('nothing-tested', 'inconclusive', emptyRun),
     ...listFindings('did-not-happen', 'inconclusive', missed.length === 0 ? null : absent),
     ...listFindings('empty-condition', 'inconclusive', emptyRun === null ? empty : null),
-    ...listFindings('fault-without-effect', 'inconclusive', [...new Set(faults)]),
+    ...listFindings('fault-without-effect', faultSeverity, [...new Set(faults)]),
     ...listStepDownFindings(scenario),
   ]
 }

@@ -98,7 +98,7 @@ export function describeRepeats({ scenario, range, unmet = [], longer }: Measure
   const hasCounts = listJobLimits(scenario).some(({ aggregate }) => aggregate.kind === 'count')
   const how = hasCounts ? ', with its counts scaled to the length of this run' : ''
   return [
-    ...(limit === null ? [] : [`Further runs found no violation at lags up to ${formatDuration(limit)}.`]),
+    ...(limit === null ? [] : [`Further runs found no harm at lags up to ${formatDuration(limit)}.`]),
     ...(names.length === 0 ? [] : [`Repeats of the run tried ${joinWords(names)}.`]),
     ...(longer === undefined ? [] : [`A run of ${formatDuration(longer.duration)} met the expectations${how}.`]),
   ]

@@ -14,7 +14,7 @@ export function checkOnlyInvariants({ expect, steps, clients }: Scenario): reado
     ? [
         problem(
           ['expect', 'only_invariants'],
-          'excludes conditions and the `expect` of a request: remove them or this key',
+          'cannot be combined with `thresholds`, `must_happen` or the `expect` of a request: remove them, or this key',
         ),
       ]
     : []

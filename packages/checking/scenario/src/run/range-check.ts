@@ -61,7 +61,8 @@ export const findMissedJobLimit = (
 
 /** Returns what a run leaves open before any repeat, or null if its lag has taken all its values or it has no jobs. */
 export function assessRange(scenario: Scenario, { measurements }: ScenarioRun): RangeCheck | null {
-  const { clients } = scenario
+  const { clients, expect } = scenario
+  if (expect.isOnlyInvariants === true) return null
   // Rare jobs need a longer run, because each job sees only one of the lag's values.
   const rate = sumBy(clients, (client) => (client.arrival.kind === 'closed' ? Infinity : findJobRate(client, clients)))
   const gap = rate === 0 ? 0 : Math.floor(MICROS_PER_SECOND / rate)

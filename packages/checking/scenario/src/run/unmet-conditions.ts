@@ -72,6 +72,8 @@ const RECOVERY = seconds(5)
 const writeTime = (time: number): string => formatDuration(micros(Math.round(time)))
 
 export function listUnmetConditions(scenario: Scenario, run: ScenarioRun): readonly UnmetCondition[] {
+  // Repeats judge steps and jobs, but no invariants.
+  if (scenario.expect.isOnlyInvariants === true) return []
   const timeline = readTimeline(scenario, run)
   return [
     ...listStepRanges(scenario, timeline),
