@@ -25,7 +25,11 @@ async function continuePart(line: string, part: object) {
 
 test('the parts merge as they did, and name the lags that they kept', async () => {
   const { code, out, err } = await runOnFiles(FOLDER, 'merge sweep-1.part sweep-2.part --json')
-  expect([code, err, JSON.parse(out)]).toEqual([0, '', readPart('sweep-merged.part')])
+  expect([code, err, JSON.parse(out)]).toEqual([
+    0,
+    '',
+    { ...readPart('sweep-merged.part'), verdict: 'pass', findings: [] },
+  ])
   expect((await runOnFiles(FOLDER, 'merge sweep-1.part sweep-2.part')).out).toContain('10ms on n0->n1')
 })
 

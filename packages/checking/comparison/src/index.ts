@@ -39,6 +39,7 @@ export {
 } from './recommending/recommend.ts'
 export { addRateUnit, AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './sweep/axes.ts'
 export { compareMitigations, startComparison, type Comparison } from './compare.ts'
+export { explainFailuresWithoutLag, explainInvalidTotals, judgeFigures } from './judge-figures.ts'
 export { RUNS_MAX } from './steps/simulate-candidates.ts'
 export { findReadOnlyFix } from './recommending/read-only-fix.ts'
 export { findRequirement } from './mitigations/requirement.ts'

@@ -1,10 +1,12 @@
 /** Prints the result of a sweep, for `sweep` and `merge`. */
 
+import { judgeFigures } from '@fourtwelve/comparison'
 import { listSweepGaps, sweepCsv, sweepText, type SweepJson } from '@fourtwelve/report'
-import { EXIT, type ExitCode } from '../terminal/exit-codes.ts'
+import { exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'
 import { say } from '../terminal/say.ts'
+import { sayUnknown } from '../terminal/say-unknown.ts'
 
 export interface SweepOutput {
   readonly json?: true
@@ -12,12 +14,23 @@ export interface SweepOutput {
   readonly verbose?: true
 }
 
-export function printSweep(result: SweepJson, { json, csv, verbose }: SweepOutput, io: Io): ExitCode {
-  const { why_invalid: reasons = [] } = result
-  if (json === true) io.stdout.write(`${JSON.stringify(result)}\n`)
+/** A saved part has no verdict, because the verdict of a sweep follows from the rows of all parts. */
+export function printSweep(
+  sweep: SweepJson,
+  { json, csv, verbose }: SweepOutput,
+  io: Io,
+  warnings: readonly string[] = [],
+): ExitCode {
+  const result = judgeFigures(sweep.why_invalid)
+  const warn = (): void => warnings.forEach((warning) => io.stderr.write(`${warning}\n`))
+  // The warnings follow valid figures, which are long enough to scroll them off the screen. UNKNOWN always comes last.
+  if (result.verdict !== 'pass') warn()
+  if (json === true) io.stdout.write(`${JSON.stringify({ ...sweep, ...result })}\n`)
   else if (csv === true) {
-    io.stdout.write(sweepCsv(result))
-    for (const sentence of [...listSweepGaps(result), ...reasons]) say(io.stderr, sentence)
-  } else io.stdout.write(sweepText(result, textStyle(io.stdout, io.env), verbose === true))
-  return reasons.length === 0 ? EXIT.pass : EXIT.inconclusive
+    io.stdout.write(sweepCsv(sweep))
+    for (const sentence of listSweepGaps(sweep)) say(io.stderr, sentence)
+    sayUnknown(result, io)
+  } else io.stdout.write(sweepText(sweep, result, textStyle(io.stdout, io.env), verbose === true))
+  if (result.verdict === 'pass') warn()
+  return exitCodeOf(result.verdict)
 }

@@ -4,6 +4,8 @@ import {
   addTotals,
   AXES,
   applyMitigation,
+  explainFailuresWithoutLag,
+  explainInvalidTotals,
   isSampleTooSmall,
   nextValues,
   countRunsInRound,
@@ -20,8 +22,6 @@ import {
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import {
   addOutdatedShares,
-  explainFailuresWithoutLag,
-  explainInvalidTotals,
   figureRow,
   listKeptLags,
   SWEEP_MODEL,

@@ -1,10 +1,10 @@
-/** The reports of `compare --report` and `sweep --report`. */
+/** The report of `compare --report`. */
 
 import {
   applyMitigation,
-  AXES,
   builtInWorkload,
   isBaseline,
+  judgeFigures,
   listChanges,
   type ComparedMitigation,
   type MitigationResult,
@@ -21,42 +21,27 @@ import {
   listWorstJobs,
   RUNS_SEARCHED_MAX,
   SEVERITY,
-  ticksOf,
   writePageAdvice,
   zoneKindsOf,
   type ComparedAgain,
   type JobName,
   type ComparedRow,
   type ComparisonData,
-  type PointRun,
   type Recording,
 } from '@fourtwelve/page'
 import {
-  AXIS_KEYS,
-  breakPointTexts,
-  describeChargedLogin,
   CLIENT_COLUMNS,
   clientCells,
+  explainInvalidComparison,
   listExclusions,
   listMainResults,
   describeSetup,
   describeWholeLag,
   comparisonJson,
-  curvesOf,
-  listFullSpans,
-  listUnknownSpans,
-  listSweepGaps,
-  nameCurves,
-  describeKeptLags,
-  jobText,
   type ComparisonReport,
-  type SweepJson,
-  type SweepPoint,
 } from '@fourtwelve/report'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { hasHandOver, type Scenario } from '@fourtwelve/scenario'
-import type { SweepRuns } from '../curves/sweep-runs.ts'
-import { keyOf } from '../curves/sweep.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { readPlayground } from './write-page.ts'
 
@@ -80,6 +65,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     view: 'comparison',
     title: `compare ${workload}`,
     seed,
+    result: judgeFigures(explainInvalidComparison(report)),
     workload: describeSetup(report),
     advice: writePageAdvice(report),
     clients: {
@@ -202,74 +188,4 @@ function chooseJob(lead: Recording | undefined, recordings: readonly Recording[]
     }, 0),
   )
   return candidates[scores.indexOf(Math.max(...scores))]
-}
-
-export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
-  // The scenarios are sorted, so that the order of the shards does not change the page.
-  const scenarios = Object.entries(runs.scenarios).toSorted(([a], [b]) => (a < b ? -1 : 1))
-  const runAt = (point: SweepPoint, mitigation: string): PointRun | null => {
-    const run = runs.points[keyOf(point, mitigation)]
-    return run === undefined ? null : { ...run, scenario: scenarios.findIndex(([key]) => key === run.scenario) }
-  }
-  const { axis } = sweep
-  const values = sweep.points.map((point) => point[AXIS_KEYS[axis]] ?? 0)
-  const [from, to] = [Math.min(...values), Math.max(...values)]
-  const nameOf = nameCurves(sweep)
-  const curves = curvesOf(sweep, sweep.points)
-  const texts = breakPointTexts(sweep)
-  return {
-    view: 'comparison',
-    title: `sweep ${sweep.workload}`,
-    seed: sweep.seed,
-    workload: jobText(sweep.workload),
-    keptLags: describeKeptLags(sweep),
-    advice: null,
-    clients: null,
-    main: [],
-    exclusions: [...(sweep.why_invalid ?? []), ...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
-    hasHandOver:
-      scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
-      sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),
-    range: { from, to, name: axis, ticks: ticksOf(values).map((at) => ({ at, text: AXES[axis].format(at) })) },
-    rows: curves.map(({ mitigation, points }): ComparedRow => {
-      const rows = points.map(({ row }) => row)
-      const times = rows.map((row) => row.job_time_ms.p95)
-      const loads = rows.flatMap((row) => ('active_busy' in row ? Number(row.active_busy) : []))
-      const name = points[0] === undefined ? mitigation : nameOf(mitigation, points[0])
-      return {
-        mitigation: name,
-        phrase: texts.get(name) ?? '',
-        change: rows[0]?.change ?? '',
-        failed: Math.max(...rows.map((row) => row.failed_share)),
-        oldValue: Math.max(...rows.map((row) => row.old_value_share)),
-        missedHandOver: Math.max(...rows.map((row) => row.missed_hand_over_share ?? 0)),
-        time: times.includes(null) ? null : Math.max(...times.map((time) => time ?? 0)),
-        jobs: Math.min(...rows.map((row) => row.jobs)),
-        busy: loads.length < rows.length ? null : Math.max(...loads),
-        standbyBusy: Math.max(...rows.map((row) => row.standby_busy ?? 0)),
-        code: [],
-        cost: '',
-        limit: null,
-        picture: null,
-        fullSpans: listFullSpans({ mitigation, points }, axis),
-        unknownSpans: listUnknownSpans({ mitigation, points }, axis),
-        curve: points.map((point) => ({
-          at: point[AXIS_KEYS[axis]] ?? 0,
-          failed: point.row.failed_share,
-          oldValue: point.row.old_value_share,
-          missedHandOver: point.row.missed_hand_over_share ?? 0,
-          time: point.row.job_time_ms.p95,
-          load:
-            point.row.standby_busy === undefined ? null : Math.max(point.row.active_busy ?? 0, point.row.standby_busy),
-          maxRate: point.row.max_jobs_per_second ?? null,
-          text: AXES[axis].format(point[AXIS_KEYS[axis]] ?? 0),
-          run: runAt(point, mitigation),
-        })),
-      }
-    }),
-    command: sweep.command,
-    lag: null,
-    again: null,
-    scenarios: scenarios.map(([, scenario]) => scenario),
-  }
 }

@@ -31,6 +31,7 @@ const row = (mitigation: string, failed: number): ComparisonData['rows'][number]
 })
 const DATA: ComparisonData = {
   view: 'comparison',
+  result: { verdict: 'pass', findings: [] },
   title: '',
   seed: 1,
   workload: '',

@@ -28,7 +28,7 @@ import { createWorkloadPool } from '../../runners/pool.ts'
 import { checkGiven, loadWorkload } from '../../inputs/workload.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../../shards/options.ts'
-import { sweepData } from '../../page/comparison-data.ts'
+import { sweepData } from '../../page/sweep-data.ts'
 import { unlessInterrupted } from '../../terminal/signals.ts'
 import { openReport, writeReport } from '../../page/write-page.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
@@ -237,10 +237,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const part: SweepPart = shard === null ? result : { ...result, runs }
   saved.finish(part)
   writeReport(page, () => sweepData(result, runs))
-  const code = printSweep(part, options, io)
-  // The warnings follow the result, which is long enough to scroll them off the screen.
-  for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)
-  return code
+  return printSweep(part, options, io, [...fileWarnings])
 }
 
 /** A point of the default workload takes about this long on one core. */

@@ -1,5 +1,6 @@
 /** The report of `compare` and `sweep`: mitigations side by side. */
 
+import type { Result } from '@fourtwelve/checker'
 import type { Snippet, Workload } from '@fourtwelve/comparison'
 import type { Scenario } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
@@ -20,6 +21,8 @@ export interface ComparisonData {
   /** The title in the top bar, such as `compare job`. */
   readonly title: string
   readonly seed: number
+  /** Unless the result is a pass, the page leads with it, and calls no row good. */
+  readonly result: Result
   /** What was compared. */
   readonly workload: string
   /** In a sweep, this sentence names the parts of the lag that the charts do not show. */

@@ -1,5 +1,6 @@
 /** The report of a comparison: the advice, the alternatives, and the assumptions. */
 
+import type { Result } from '@fourtwelve/checker'
 import { getStatedLag } from '@fourtwelve/comparison'
 import type { ComponentChildren, JSX } from 'preact'
 import { AdviceBody, Doubt } from '../playground/advice.tsx'
@@ -22,8 +23,9 @@ interface ComparisonReportProps {
 }
 
 export function ComparisonReportView({ state, opened }: ComparisonReportProps): JSX.Element {
-  const { title, seed, advice, clients, exclusions, workload } = state.data
+  const { title, seed, result, advice, clients, exclusions, workload } = state.data
   const choice = state.opened.value
+  const isValid = result.verdict === 'pass'
   return (
     <>
       <Bar actions={<CopyLink />}>
@@ -32,7 +34,8 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
       </Bar>
       {choice === null ? null : <OpenedRunView state={state} choice={choice} {...opened} />}
       <main hidden={choice !== null}>
-        {advice === null ? null : (
+        {isValid ? null : <Unknown result={result} />}
+        {advice === null || !isValid ? null : (
           <div class="verdict">
             <section class="recommendation">
               <h1 class="sentence short">
@@ -67,6 +70,21 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
   )
 }
 
+const Unknown = ({ result }: { readonly result: Result }): JSX.Element => (
+  <div class="verdict">
+    <section class="recommendation">
+      <h1 class="sentence short">
+        <b class="old">UNKNOWN:</b> the figures below are not valid
+      </h1>
+      {result.findings.map(({ text }) => (
+        <p key={text} class="warning">
+          {text}
+        </p>
+      ))}
+    </section>
+  </div>
+)
+
 /** The hidden one of the two texts still takes up space, so that the table does not move during a drag. */
 function Explanation({ state }: { readonly state: ComparisonState }): JSX.Element {
   const { range, lag, again, scenarios, keptLags } = state.data
@@ -82,8 +100,9 @@ function Explanation({ state }: { readonly state: ComparisonState }): JSX.Elemen
       </p>
       {lag === null || again === null ? null : (
         <p class={isAsCompared ? 'invisible' : ''}>
-          The advice above is for the compared lag. At this one, the page runs each mitigation once. ~ marks an estimate
-          until its run ends. <Jump text="Back to the compared lag" onClick={() => (state.lag.value = lag.time)} />
+          The {state.data.result.verdict === 'pass' ? 'advice' : 'verdict'} above is for the compared lag. At this one,
+          the page runs each mitigation once. ~ marks an estimate until its run ends.{' '}
+          <Jump text="Back to the compared lag" onClick={() => (state.lag.value = lag.time)} />
         </p>
       )}
     </div>
@@ -95,10 +114,12 @@ function lagWords({ data, lag, isAsCompared }: ComparisonState): string {
   return (isAsCompared.value ? data.randomLag : undefined) ?? describeLag(lag.value, data.lag)
 }
 
-function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element {
-  const { again, lag } = state.data
+function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element | null {
+  const { again, lag, advice, result } = state.data
+  const isValid = result.verdict === 'pass'
+  if (!isValid && lag === null) return null
   const text = lagWords(state)
-  const Heading = state.data.advice === null ? 'h1' : 'h2'
+  const Heading = advice === null && isValid ? 'h1' : 'h2'
   return (
     <>
       <Heading class="sentence short">
@@ -139,10 +160,11 @@ function Words({ state, children }: WordsProps): JSX.Element {
   const result = `${mitigations.some(state.isEstimate) ? 'probably ' : ''}${right > 0 ? 'every job worked' : [...problems].join(', or ')}`
   const lag = state.lag.value
   const behind = state.data.randomLag === undefined ? <>standbys {children} behind</> : <>a lag of {children}</>
-  if (mitigations.length === 0)
+  const isValid = state.data.result.verdict === 'pass'
+  if (mitigations.length === 0 || !isValid)
     return (
       <>
-        The jobs as they are today
+        {isValid ? 'The jobs as they are today' : 'The figures that were measured'}
         {children === null ? null : lag === 0 ? <>, when standbys {children}</> : <>, with {behind}</>}.
       </>
     )

@@ -37,7 +37,7 @@ interface ComparisonTableProps {
 
 export function ComparisonTable({ state, part }: ComparisonTableProps): JSX.Element {
   const [axis, width] = useWidth(STRIP_WIDTH)
-  const { rows, range, again, hasHandOver } = state.data
+  const { rows, range, again, hasHandOver, result } = state.data
   const hasPictures = rows.some(({ picture }) => picture !== null)
   const hasStrips = range !== null || again !== null
   const columns = 5 + Number(hasPictures) + Number(hasStrips)
@@ -71,7 +71,7 @@ export function ComparisonTable({ state, part }: ComparisonTableProps): JSX.Elem
           return inGroup.length === 0 ? null : (
             <tbody key={group}>
               <tr class="heading">
-                <th scope="rowgroup" colSpan={columns} class={kind}>
+                <th scope="rowgroup" colSpan={columns} class={result.verdict === 'pass' ? kind : ''}>
                   {group === 'old' && hasHandOver ? 'Jobs miss a hand-over or their own write' : title}
                 </th>
               </tr>

@@ -2,6 +2,7 @@
 
 import {
   BUSY_MAX,
+  explainFailuresWithoutLag,
   failedShare,
   findMainError,
   findPlatform,
@@ -28,7 +29,7 @@ import { hasHandOver } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
-import { explainFailuresWithoutLag, explainInvalidComparison } from './invalid-figures.ts'
+import { explainInvalidComparison } from './invalid-figures.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
 import {
   describeMargin,
