@@ -126,7 +126,7 @@ test('any text in a history is read unchanged, from MessagePack as from JSON', (
   for (const name of ['texts.msgpack', 'texts.ndjson']) {
     const file = join(folder, name)
     const sink = { write: (part: string | Uint8Array) => appendFileSync(file, part), close: () => undefined }
-    const history = openHistory(file, { createFile: () => sink })
+    const history = openHistory(file, { open: () => sink })
     for (const record of records) history.write(record)
     const clients = parseLines(start('export', name).out).flatMap(({ client }) => client ?? [])
     expect(clients, name).toEqual(texts)

@@ -3,13 +3,13 @@
  * earlier result of its kind, and never an input or another result of the same command.
  */
 
-import { holdsOtherContent, STAT_OPTIONS, type ResultKind } from '@fourtwelve/files'
+import { followLinks, holdsOtherContent, STAT_OPTIONS, type ResultKind } from '@fourtwelve/files'
 import { systemError, tryOr, UserError } from '@fourtwelve/text'
 import type { Command, Option } from 'commander'
 import { accessSync, constants, fstatSync, statSync, type BigIntStats } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { Io } from './terminal/io.ts'
-import { findStream } from './terminal/result-file.ts'
+import { findStream, namesDirectory } from './terminal/result-file.ts'
 
 interface Result {
   /** This is null if the command itself decides about an existing file, by resuming from it or with `--force`. */
@@ -103,13 +103,14 @@ const findStats = (path: string): BigIntStats | null => tryOr(null, () => statSy
 function identify(path: string): string {
   const stats = path === STANDARD_STREAM ? tryOr(null, () => fstatSync(0, STAT_OPTIONS)) : findStats(path)
   if (stats !== null) return `${stats.dev}:${stats.ino}`
-  const absolute = resolve(path)
-  return dirname(absolute) === absolute ? absolute : join(identify(dirname(absolute)), basename(absolute))
+  const reached = followLinks(path)
+  return dirname(reached) === reached ? reached : join(identify(dirname(reached)), basename(reached))
 }
 
 function findProblem({ path, kind, isRenamed }: Target, uses: ReadonlyMap<string, string>, io: Io): string | null {
+  if (path === STANDARD_STREAM) return 'names no file: name a file, or /dev/stdout'
   const stats = findStats(path)
-  if (stats?.isDirectory() === true) return 'is a directory: name a file'
+  if (namesDirectory(path) || stats?.isDirectory() === true) return 'is a directory: name a file'
   // Writing to a pipe, a device or the command's own redirected output replaces nothing.
   if (stats !== null && (!stats.isFile() || findStream(stats) !== undefined))
     return isRenamed === true ? "is a pipe, a device or this command's output: name a file of its own" : null
@@ -117,7 +118,7 @@ function findProblem({ path, kind, isRenamed }: Target, uses: ReadonlyMap<string
   if (use !== undefined) return `is ${use}: choose another file`
   if (stats === null) {
     const problem = io.dirError(dirname(path))
-    return problem === null ? null : `cannot be written: ${dirname(path)} ${problem}`
+    return problem === null ? findNameError(path) : `cannot be written: ${dirname(path)} ${problem}`
   }
   try {
     if (kind !== null && holdsOtherContent(path, kind))
@@ -126,5 +127,15 @@ function findProblem({ path, kind, isRenamed }: Target, uses: ReadonlyMap<string
     return null
   } catch (error) {
     return `cannot be replaced: ${systemError(error instanceof UserError ? error.cause : error)}`
+  }
+}
+
+/** Finds a name that is too long, or a loop of links. */
+function findNameError(path: string): string | null {
+  try {
+    statSync(path, { throwIfNoEntry: false })
+    return null
+  } catch (error) {
+    return `cannot be written: ${systemError(error)}`
   }
 }

@@ -1,9 +1,9 @@
 /** A fake Io: files and streams in memory. */
 
 import { UserError } from '@fourtwelve/text'
-import { main, type Io } from 'fourtwelve/commands'
+import { main, type Machine } from 'fourtwelve/commands'
 
-export interface MemoryIo extends Io {
+export interface MemoryIo extends Machine {
   readonly files: Map<string, string>
   out(): string
   err(): string
@@ -12,7 +12,7 @@ export interface MemoryIo extends Io {
 interface MemoryOptions {
   readonly files?: Readonly<Record<string, string>>
   readonly input?: string
-  readonly env?: Io['env']
+  readonly env?: Machine['env']
   readonly isTerminal?: boolean
 }
 
@@ -32,16 +32,12 @@ export function memoryIo({ files = {}, input = '', env = {}, isTerminal = false 
       return text === undefined ? { error: 'no such file or directory' } : { text }
     },
     createFile(path) {
-      stored.set(path, '')
+      let text = ''
       return {
         // Bytes are stored as Latin-1 characters.
-        write: (part) =>
-          stored.set(
-            path,
-            (stored.get(path) ?? '') + (typeof part === 'string' ? part : Buffer.from(part).toString('latin1')),
-          ),
-        close: () => undefined,
-        discard: () => void stored.delete(path),
+        write: (part) => void (text += typeof part === 'string' ? part : Buffer.from(part).toString('latin1')),
+        close: () => void stored.set(path, text),
+        discard: () => undefined,
       }
     },
     dirError: () => null,

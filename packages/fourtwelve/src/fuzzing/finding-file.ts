@@ -7,7 +7,6 @@ import { join } from 'node:path'
 import { judgeHistory } from '@fourtwelve/verdict'
 import { loadRun } from '../inputs/load-run.ts'
 import { simulateScenario } from '../runners/simulate-scenario.ts'
-import { writeFile } from './result-files.ts'
 import type { Io } from '../terminal/io.ts'
 
 export interface FindingFile {
@@ -52,7 +51,7 @@ export function writeFinding(
 ): FindingFile {
   const name = `${mutant === null ? '' : `${mutant}-`}${invariant}-${seed}.yaml`
   const { file, isWritten } = findPlace(join(out, name), scenario, io)
-  const problem = isWritten ? null : writeFile(file, scenario, 'refuse', io)
+  const problem = isWritten ? null : io.results.write(file, scenario, 'refuse')
   const words = [
     problem === null ? file : name,
     ...(mitigation === undefined ? [] : ['--mitigation', mitigation]),

@@ -4,7 +4,7 @@ import { renderPage, type PageData, type PlaygroundData } from '@fourtwelve/page
 import { readTemplate } from '@fourtwelve/page/templates'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { Io, TextSink } from '../terminal/io.ts'
+import type { Io } from '../terminal/io.ts'
 
 export const pageText = (data: PageData): string =>
   renderPage(readTemplate(data.view === 'console' || data.view === 'grade' ? data.view : 'template'), data)
@@ -13,25 +13,8 @@ const PLAYGROUND = fileURLToPath(import.meta.resolve('@fourtwelve/page/playgroun
 
 export const readPlayground = (): PlaygroundData => JSON.parse(readFileSync(PLAYGROUND, 'utf8')) as PlaygroundData
 
-/**
- * Opens the report's file before a long run, so that an invalid path throws UserError early. Closing the file prints
- * its path.
- */
-export function openReport(path: string | undefined, io: Io): TextSink | null {
-  if (path === undefined) return null
-  const file = io.createFile(path, 'replace')
-  return {
-    write: (part) => file.write(part),
-    close() {
-      file.close()
-      io.stderr.write(`Wrote ${path}: open it in a browser\n`)
-    },
-    discard: () => file.discard(),
-  }
-}
-
-export function writeReport(file: TextSink | null, data: () => PageData): void {
-  if (file === null) return
-  file.write(pageText(data()))
-  file.close()
+/** Writes the page of `--report`, if that flag has named a file, and prints its path. */
+export function writeReport(path: string | undefined, io: Io, data: () => PageData): void {
+  if (path !== undefined && io.results.write(path, pageText(data())) === null)
+    io.stderr.write(`Wrote ${path}: open it in a browser\n`)
 }

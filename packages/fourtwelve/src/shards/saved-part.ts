@@ -4,6 +4,7 @@ import { createDir, readTextFile, replaceFile } from '@fourtwelve/files'
 import { systemError, tryOr, UserError } from '@fourtwelve/text'
 import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import type { Io } from '../terminal/io.ts'
 import { listDigests, parsePart, type Part, type PartFormat } from './part.ts'
 
 export interface SavedPart<P extends Part> {
@@ -17,9 +18,10 @@ export interface SavedPart<P extends Part> {
 /** The shortest time between two writes by `update`. A crash loses the results since the last write. */
 const WRITE_INTERVAL_MS = 1_000
 
-/** Without a path, nothing is saved. Throws UserError if the file has something else, or cannot be written. */
+/** Without a path, nothing is saved. Throws UserError if the file has something else. */
 export function openSavedPart<P extends Part>(
   path: string | undefined,
+  { results }: Io,
   head: Part,
   format: PartFormat<P>,
   isSameInOlderFormat: (earlier: P) => boolean = () => false,
@@ -31,11 +33,13 @@ export function openSavedPart<P extends Part>(
   const earlier = isEmpty ? null : readEarlier(path, head, format, isSameInOlderFormat)
   let written = Number.NEGATIVE_INFINITY
   const write = (part: P): void => {
-    try {
-      replaceFile(path, `${JSON.stringify(part)}\n`, 0o644)
-    } catch (error) {
-      throw new UserError(`--save ${path} cannot be written: ${systemError(error)}`)
-    }
+    results.attempt(path, () => {
+      try {
+        replaceFile(path, `${JSON.stringify(part)}\n`, 0o644)
+      } catch (error) {
+        throw new UserError(`--save ${path} cannot be written: ${systemError(error)}`)
+      }
+    })
   }
   return {
     earlier,

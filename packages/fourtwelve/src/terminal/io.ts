@@ -16,11 +16,28 @@ export interface TextSink {
   write(part: string | Uint8Array): void
   /** Finishes the file. A regular file appears at its path only now, and not at all if a write has failed. */
   close(): void
-  /** Leaves the path as it was. Devices and pipes are only closed. */
+  /** Leaves the path as it was, unless the file is already closed. Devices and pipes are only closed. */
   discard(): void
 }
 
-export interface Io {
+export type IfExists = 'replace' | 'refuse'
+
+/** The result files of a command. No method throws UserError: the command exits with 4 after it has ended. */
+export interface Results {
+  /** Writes a whole file. Returns null, or why the file could not be written. */
+  write(path: string, text: string, ifExists?: IfExists): string | null
+  /** Opens a file that is too large to keep in memory. Unless it is closed, the path stays as it was. */
+  open(path: string): Omit<TextSink, 'discard'>
+  /** Calls a function that writes the path, and may throw UserError. Only the last attempt for a path counts. */
+  attempt(path: string, write: () => void): string | null
+}
+
+/** Commands write files only through `results`. */
+export interface Io extends Omit<Machine, 'createFile'> {
+  readonly results: Results
+}
+
+export interface Machine {
   readonly stdout: Output
   readonly stderr: Output
   /**
@@ -31,7 +48,7 @@ export interface Io {
   /** The path is relative to the working directory. */
   readonly readText: ReadText
   /** Creates a file and its parent directories. Throws UserError if that fails, or if it exists with `refuse`. */
-  createFile(path: string, ifExists: 'replace' | 'refuse'): TextSink
+  readonly createFile: (path: string, ifExists: IfExists) => TextSink
   /**
    * Returns null if files can be written in a directory, which need not exist yet, or else an error to follow its path.
    */

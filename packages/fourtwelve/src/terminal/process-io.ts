@@ -3,12 +3,12 @@
 import { decodeLossily, describeExcess, dirError, INPUT_BYTES_MAX, readChunks, readTextFile } from '@fourtwelve/files'
 import { UserError } from '@fourtwelve/text'
 import { isatty } from 'node:tty'
-import type { Output, Io } from './io.ts'
+import type { Machine, Output } from './io.ts'
 import { createFile } from './result-file.ts'
 import { InterruptedError, listenForSignals } from './signals.ts'
 import { openStandardOutput } from './standard-output.ts'
 
-export function nodeIo(): Io {
+export function nodeIo(): Machine {
   const { write, flush } = openStandardOutput()
   const interruption = new AbortController()
   let stopWatching: (() => void) | undefined

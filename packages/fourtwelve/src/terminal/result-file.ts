@@ -1,33 +1,33 @@
 /**
- * Writes the result files of commands.
+ * Writes one result file.
  *
  * Invariants:
- * - Until `close`, the content is in a temporary file, and the path has the earlier file or nothing. Neither a write
- *   error nor a signal such as Ctrl-C leaves a half-written file. SIGKILL during `close` can.
- * - An earlier file is overwritten in place, so it keeps its links, mode and owner, and may be a container's mount.
+ * - Until `close`, the content is in a temporary file. After any error or signal, the path has the earlier file or the
+ *   whole new one.
+ * - An earlier file keeps its links, mode and owner, and may be a container's mount. If renaming would lose one of
+ *   these, the file is overwritten in place, and SIGKILL during `close` can damage it.
  * - A device, a pipe or this process's standard output gets the content as it is written, without waiting for `close`.
  */
 
-import { createDir, dirError, openUnnamedFile, STAT_OPTIONS } from '@fourtwelve/files'
+import { createDir, dirError, followLinks, openUnnamedFile, replaceFile, STAT_OPTIONS } from '@fourtwelve/files'
 import { systemError, UserError } from '@fourtwelve/text'
 import {
   accessSync,
   closeSync,
   constants,
   fstatSync,
-  lstatSync,
+  ftruncateSync,
   openSync,
   readSync,
-  realpathSync,
   rmSync,
   statSync,
-  truncateSync,
   writeFileSync,
+  writeSync,
   type BigIntStats,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, sep } from 'node:path'
-import type { TextSink } from './io.ts'
+import type { IfExists, TextSink } from './io.ts'
 import { holdSignals } from './signals.ts'
 
 /** Writes are collected up to this size, because a history file has millions of short lines. */
@@ -40,7 +40,7 @@ interface Target {
   release?(): void
 }
 
-export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSink {
+export function createFile(path: string, ifExists: IfExists): TextSink {
   const toUserError = (error: unknown): UserError => new UserError(`${path} cannot be written: ${systemError(error)}`)
   let target: Target
   try {
@@ -85,10 +85,10 @@ export function createFile(path: string, ifExists: 'replace' | 'refuse'): TextSi
   }
 }
 
-/**
- * Prepares to write to the path. It throws right away if the path is not writable, so that the user does not find out
- * only after a long run.
- */
+/** Returns whether the path can only be that of a directory. */
+export const namesDirectory = (path: string): boolean => path === '' || path.endsWith('/') || path.endsWith(sep)
+
+/** Prepares to write to the path. Throws if the path is not writable. */
 function openTarget(path: string, flags: 'w' | 'wx'): Target {
   const directory = dirname(path)
   const requireDirectory = (problem: string | null): void => {
@@ -96,10 +96,11 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
   }
   requireDirectory(createDir(directory, 0o777))
   const existing = statSync(path, { ...STAT_OPTIONS, throwIfNoEntry: false })
-  const isNew = existing === undefined && path !== '' && !path.endsWith('/') && !path.endsWith(sep)
+  const isNew = existing === undefined && !namesDirectory(path)
+  const real = dirname(followLinks(path))
   if (isNew) {
     requireDirectory(dirError(directory))
-    return holdContent(path, flags, directory)
+    return holdContent(real, (from) => (flags === 'w' ? renameInto(path, from) : createAt(path, from)))
   }
   const stream = existing?.isFile() === true ? findStream(existing) : undefined
   // If stdout or stderr is redirected to this file, write to that descriptor. Opening the file again would erase what
@@ -107,8 +108,9 @@ function openTarget(path: string, flags: 'w' | 'wx'): Target {
   if (stream !== undefined) return { file: stream }
   if (existing?.isFile() === true && flags === 'w') {
     accessSync(path, constants.W_OK)
-    const real = dirname(realpathSync(path))
-    return holdContent(path, flags, dirError(real) === null ? real : tmpdir())
+    const isWritable = dirError(real) === null
+    const isPlain = isWritable && existing.nlink === 1n && Number(existing.uid) === (process.getuid?.() ?? 0)
+    return holdContent(isWritable ? real : tmpdir(), (from) => (isPlain ? renameInto : overwrite)(path, from))
   }
   // A device or a pipe is opened directly. For any other path that gets here, such as a directory, `openSync` throws
   // the appropriate error.
@@ -127,29 +129,63 @@ export const findStream = ({ dev, ino }: BigIntStats): number | undefined =>
   })
 
 /** Holds the content in a temporary file until it is complete. */
-function holdContent(path: string, flags: 'w' | 'wx', directory: string): Target {
+function holdContent(directory: string, place: (from: number) => void): Target {
   const file = openUnnamedFile(directory)
-  return { file, complete: () => copyContent(file, path, flags), release: () => closeSync(file) }
+  const complete = (): void => {
+    holdSignals()
+    place(file)
+  }
+  return { file, complete, release: () => closeSync(file) }
 }
 
-function copyContent(from: number, path: string, flags: 'w' | 'wx'): void {
-  holdSignals()
-  const to = openSync(path, flags)
+/** Renaming fails with these codes for a file that is a mount point, or that a program on Windows has open. */
+const NOT_RENAMABLE: readonly unknown[] = ['EBUSY', 'EPERM']
+
+function renameInto(path: string, from: number): void {
   try {
-    try {
-      const chunk = Buffer.allocUnsafe(BUFFER_BYTES)
-      for (let at = 0, length = 1; length > 0; at += length) {
-        length = readSync(from, chunk, 0, chunk.length, at)
-        writeFileSync(to, chunk.subarray(0, length))
-      }
-    } finally {
-      closeSync(to)
-    }
+    replaceFile(path, (to) => copyBytes(from, to, 0, Number.POSITIVE_INFINITY))
   } catch (error) {
-    // Discard the partial content. A symbolic link is not deleted, because it may be a system link such as
-    // /dev/stdout, so its target is emptied instead.
-    if (lstatSync(path).isFile()) rmSync(path)
-    else truncateSync(path)
+    if (!(error instanceof Error && 'code' in error && NOT_RENAMABLE.includes(error.code))) throw error
+    overwrite(path, from)
+  }
+}
+
+function createAt(path: string, from: number): void {
+  const to = openSync(path, 'wx')
+  try {
+    copyBytes(from, to, 0, Number.POSITIVE_INFINITY)
+  } catch (error) {
+    rmSync(path)
     throw error
+  } finally {
+    closeSync(to)
+  }
+}
+
+/** Writes the part beyond the earlier file's end first, so that a full disk is noticed before anything is replaced. */
+function overwrite(path: string, from: number): void {
+  const to = openSync(path, constants.O_WRONLY)
+  try {
+    const [earlier, length] = [fstatSync(to).size, fstatSync(from).size]
+    try {
+      copyBytes(from, to, earlier, length)
+    } catch (error) {
+      ftruncateSync(to, earlier)
+      throw error
+    }
+    copyBytes(from, to, 0, earlier)
+    ftruncateSync(to, length)
+  } finally {
+    closeSync(to)
+  }
+}
+
+/** Copies the bytes from `start` up to `end`, or up to the end of the source, to the same positions. */
+function copyBytes(from: number, to: number, start: number, end: number): void {
+  const chunk = Buffer.allocUnsafe(BUFFER_BYTES)
+  for (let at = start; at < end;) {
+    const length = readSync(from, chunk, 0, Math.min(chunk.length, end - at), at)
+    if (length === 0) return
+    at += writeSync(to, chunk, 0, length, at)
   }
 }

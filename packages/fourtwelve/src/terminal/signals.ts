@@ -96,6 +96,8 @@ export function exitAtSignal(io: Io, before: () => void): void {
   })
 }
 
+let releaseHold: (() => void) | undefined
+
 /**
  * Defers signals until the current synchronous work, such as writing a file, is done. A signal that arrives in the
  * meantime takes effect afterwards.
@@ -105,6 +107,9 @@ export function holdSignals(): void {
     release()
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal)
   })
+  // Only the latest hold keeps its listeners, because Node.js prints a warning when there are more than ten.
+  releaseHold?.()
+  releaseHold = release
   void deliverSignals().then(release)
 }
 

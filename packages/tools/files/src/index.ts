@@ -3,7 +3,7 @@
 export { findAuditEntries } from './audit-entries.ts'
 export { decodeLossily, describeInvalidBytes } from './decode-text.ts'
 export { createDir, dirError, openUnnamedFile, removeOnExit } from './directories.ts'
-export { replaceFile } from './replace-file.ts'
+export { followLinks, replaceFile } from './replace-file.ts'
 export { describeFileKind, explainMistake, explainMistakeIn, recognizeText, type FileKind } from './file-kind.ts'
 export { holdsOtherContent, type ResultKind } from './result-kinds.ts'
 export { RecordSplitter } from './log-records.ts'

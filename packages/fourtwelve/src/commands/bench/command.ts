@@ -8,7 +8,7 @@ import { Option, type Command } from 'commander'
 import { addBaselineOptions } from '../../inputs/baseline.ts'
 import { readMitigation } from '../../inputs/mitigation-option.ts'
 import { readSeed, readSetting } from '../../inputs/run-options.ts'
-import { openReport, writeReport } from '../../page/write-page.ts'
+import { writeReport } from '../../page/write-page.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { exitCodeOf, STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -111,15 +111,10 @@ const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonl
 
 async function bench(file: string | undefined, flags: BenchFlags, io: Io): Promise<ExitCode> {
   const call = { file, flags }
-  const page = openReport(flags.report, io)
   const outcome = await measureWithProgress(call, io)
   printOutcome(outcome, call, io, { isComplete: true })
-  writeReport(page, () => ({ view: 'bench', chart: outcome.chart, ...shareOutcome(outcome, flags) }))
-  for (const [path, text] of Object.entries(outcome.files)) {
-    const sink = io.createFile(path, 'replace')
-    sink.write(text)
-    sink.close()
-  }
+  writeReport(flags.report, io, () => ({ view: 'bench', chart: outcome.chart, ...shareOutcome(outcome, flags) }))
+  for (const [path, text] of Object.entries(outcome.files)) io.results.write(path, text)
   return exitCodeOf(outcome.result.verdict)
 }
 

@@ -111,9 +111,6 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const workload = loadWorkload(file, options, io.readText, (warning) => fileWarnings.push(warning))
   const scenario = isLive === true ? workload.scenario : thinSample(workload.scenario)
   checkGiven(scenario)
-  // Loading the page's code would add a tenth to the time of a comparison that needs none.
-  const pages = options.report === undefined ? null : await import('../../page/write-page.ts')
-  const page = pages?.openReport(options.report, io) ?? null
   const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listDefaultMitigations(scenario))
   // A live comparison has one run by default, because each run takes real time.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
@@ -181,11 +178,13 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     }
     const report: ComparisonReport = { ...measured, liveWarnings: live?.explainInvalid() ?? [] }
     print(report, options, io)
-    if (pages !== null) {
+    if (options.report !== undefined) {
+      // Loading the page's code would add a tenth to the time of a comparison that needs none.
+      const { writeReport } = await import('../../page/write-page.ts')
       const { comparisonData } = await import('../../page/comparison-data.ts')
       const { lag: _, only: _only, ...withoutLag } = options
       const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
-      pages.writeReport(page, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
+      writeReport(options.report, io, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
     }
     return explainInvalidComparison(report).length === 0 ? EXIT.pass : EXIT.inconclusive
   } finally {

@@ -42,19 +42,14 @@ function exportFile(file: string, { output }: ExportOptions, io: Io): ExitCode {
   const records = explainMistakeIn(file, io.readChunks(file), (chunks) =>
     readHistory(file, chunks, (line) => io.stderr.write(`fourtwelve: ${line}\n`)),
   )
-  const sink = output === undefined ? null : io.createFile(output, 'replace')
+  const sink = output === undefined ? null : io.results.open(output)
   const write = sink === null ? (line: string) => io.stdout.write(line) : (line: string) => sink.write(line)
   let operations = 0
-  try {
-    for (const run of registerLines(records, write)) {
-      operations += run.operations
-      if (sink !== null) io.stdout.write(`${nameOf(run)}: ${describeCount(run)}\n`)
-      const why = STOPPED[run.through]
-      if (why !== null) io.stderr.write(`fourtwelve: ${nameOf(run)}: the export ends early, because ${why}\n`)
-    }
-  } catch (error) {
-    sink?.discard()
-    throw error
+  for (const run of registerLines(records, write)) {
+    operations += run.operations
+    if (sink !== null) io.stdout.write(`${nameOf(run)}: ${describeCount(run)}\n`)
+    const why = STOPPED[run.through]
+    if (why !== null) io.stderr.write(`fourtwelve: ${nameOf(run)}: the export ends early, because ${why}\n`)
   }
   sink?.close()
   if (operations > 0) return EXIT.pass

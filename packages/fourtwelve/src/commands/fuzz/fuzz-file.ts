@@ -130,6 +130,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
   ]
   const saved = openSavedPart(
     options.save,
+    io,
     start,
     FILE_RESULT_FORMAT,
     ({ version, digest }) => version < start.version && listEarlierDigests().includes(digest),

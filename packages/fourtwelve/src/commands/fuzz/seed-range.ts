@@ -49,7 +49,7 @@ export async function fuzzSeedRange(options: SeedRangeOptions, io: Io): Promise<
     violations: [],
     finding: null,
   }
-  const saved = openSavedPart(save, start, SEED_RANGE_FORMAT)
+  const saved = openSavedPart(save, io, start, SEED_RANGE_FORMAT)
   let range = resume(saved.earlier, start, (warning) => say(io.stderr, `warning: ${save} ${warning}`))
   if (!range.finished) {
     const line = startProgressLine(io, 'fuzzing random scenarios')

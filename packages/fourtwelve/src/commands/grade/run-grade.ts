@@ -5,10 +5,10 @@ import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { gradeJunit, gradeMarkdown, gradeText, listTrials, SLOW_TRIALS, type GradeReport } from '@fourtwelve/report'
-import { openReport, writeReport } from '../../page/write-page.ts'
+import { writeReport } from '../../page/write-page.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
-import type { Io, TextSink } from '../../terminal/io.ts'
+import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
 import { say } from '../../terminal/say.ts'
 import type { WithServer } from './grade-server.ts'
@@ -25,26 +25,9 @@ export async function runGrade(
   protection: ProtectionPlan,
   io: Io,
 ): Promise<ExitCode> {
-  let [junit, page]: (TextSink | null)[] = [null, null]
-  let grades: Grades | null = null
   const variables: Record<string, string> = {}
-  try {
-    // The output files are opened first, so that a path that cannot be written is reported at once.
-    junit = flags.junit === undefined ? null : io.createFile(flags.junit, 'replace')
-    page = openReport(flags.report, io)
-    grades = await gradeOnCluster(
-      words,
-      flags,
-      plan,
-      withServer,
-      protection,
-      io,
-      (found) => void Object.assign(variables, found),
-    )
-  } finally {
-    await endSpareThreads()
-    if (grades === null) for (const file of [junit, page]) file?.discard()
-  }
+  const onSetup: GradeOptions['onSetup'] = (found) => void Object.assign(variables, found)
+  const grades = await gradeOnCluster(words, flags, plan, withServer, protection, io, onSetup).finally(endSpareThreads)
   if (grades === null) return EXIT.interrupted
   const real = flags.realServer === undefined ? {} : { real_server: flags.realServer }
   const report: GradeReport = { version: 1, command: joinWords(words), ...real, ...grades }
@@ -56,9 +39,8 @@ export async function runGrade(
     io.stdout.write(
       flags.markdown === true ? gradeMarkdown(shown) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),
     )
-  junit?.write(gradeJunit(shown))
-  junit?.close()
-  writeReport(page, () => ({ view: 'grade', report: shown }))
+  if (flags.junit !== undefined) io.results.write(flags.junit, gradeJunit(shown))
+  writeReport(flags.report, io, () => ({ view: 'grade', report: shown }))
   return exitCodeOf(report.verdict)
 }
 

@@ -65,11 +65,7 @@ export function addImportCommand(program: Command, { io, finish }: CommandContex
       const ifExists = checkOutput(options)
       const imported = await importWithProgress([...new Set(paths)], options, io)
       const output = options.output === STANDARD_INPUT ? null : (options.output ?? null)
-      if (output !== null) {
-        const sink = io.createFile(output, ifExists)
-        sink.write(imported.text)
-        sink.close()
-      }
+      if (output !== null && io.results.write(output, imported.text, ifExists) !== null) return
       print(imported, output, options, io)
       finish(EXIT.pass)
     })

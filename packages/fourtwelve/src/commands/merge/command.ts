@@ -12,7 +12,7 @@ import { outOption } from '../../fuzzing/finding-file.ts'
 import { joinSeedRanges, SEED_RANGE_FORMAT, SEED_RANGE_VERSION } from '../../fuzzing/seed-range-json.ts'
 import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
 import { sweepData } from '../../page/sweep-data.ts'
-import { openReport, writeReport } from '../../page/write-page.ts'
+import { writeReport } from '../../page/write-page.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { hasKeptLinks, isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../../curves/sweep-runs.ts'
@@ -87,9 +87,7 @@ function mergeParts(
       checkSameLinks(parts)
       warnOfOtherReleases(parts, io)
       const sweep = joinSweeps(parts)
-      writeReport(openReport(options.report, io), () =>
-        sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))),
-      )
+      writeReport(options.report, io, () => sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))))
       return printSweep(sweep, options, io)
     }
     case 'fuzz-file': {

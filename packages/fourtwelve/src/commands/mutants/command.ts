@@ -25,7 +25,6 @@ import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { ANY_NOTATION, readInteger } from '../../terminal/read-integer.ts'
 import { exitAtSignal } from '../../terminal/signals.ts'
 import { readSeed } from '../../inputs/run-options.ts'
-import { writeFile } from '../../fuzzing/result-files.ts'
 
 const EXAMPLES = `
 Examples:
@@ -99,24 +98,22 @@ async function mutants(options: MutantsOptions, io: Io): Promise<ExitCode> {
     runTask: runFuzzThread,
   }).finally(() => line.end())
   const written = new Map<MutantRun, string>()
-  const unwritten: { readonly why: string; readonly text: string }[] = []
+  const unwritten: string[] = []
   for (const run of [result.baseline, ...result.mutants]) {
     if (out === undefined || run.finding === null) continue
     const file = join(out, `${run.mutant?.name ?? 'baseline'}.yaml`)
-    const why = writeFile(file, run.finding.scenario, 'replace', io)
-    if (why === null) written.set(run, file)
-    else unwritten.push({ why, text: run.finding.scenario })
+    if (io.results.write(file, run.finding.scenario) === null) written.set(run, file)
+    else unwritten.push(run.finding.scenario)
   }
   const fileOf = (run: MutantRun): string | null => written.get(run) ?? null
   if (json === true) io.stdout.write(`${JSON.stringify(mutantsJson(result, fileOf))}\n`)
   else {
-    for (const { text } of unwritten) io.stdout.write(`${text.trimEnd()}\n\n`)
+    for (const text of unwritten) io.stdout.write(`${text.trimEnd()}\n\n`)
     const lines = mutantsText(result, fileOf, style)
     const seconds = ((io.now() - began) / 1_000).toFixed(1)
     io.stdout.write(`${[`Tested ${count(selected.length, 'mutant')} in ${seconds}s`, '', ...lines].join('\n')}\n`)
   }
-  for (const { why } of unwritten) io.stderr.write(`fourtwelve: ${why}; the scenario is on standard output\n`)
-  return areAllCaught(result) && isBaselineClean(result) && unwritten.length === 0 ? EXIT.pass : EXIT.fail
+  return areAllCaught(result) && isBaselineClean(result) ? EXIT.pass : EXIT.fail
 }
 
 const formatProgress = ({ mutants: done, of, baselineSeeds }: MutationTestProgress, ofSeeds: number): string =>

@@ -58,9 +58,7 @@ async function playground(scenario: string | undefined, options: PlaygroundOptio
       ? {}
       : await packWorkload(scenario, options, io)
   const path = out ?? join(tmpdir(), 'fourtwelve-playground.html')
-  const file = io.createFile(path, 'replace')
-  file.write(pageText({ ...readPlayground(), ...own }))
-  file.close()
+  if (io.results.write(path, pageText({ ...readPlayground(), ...own })) !== null) return EXIT.badInput
   const address = pathToFileURL(path).href + (own.hash ?? '')
   io.stdout.write(`${address}\n`)
   if (out === undefined) openBrowser(address, io)

@@ -18,7 +18,7 @@ import {
 import { MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import { count, textWidth } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
-import { openReport, writeReport } from '../../page/write-page.ts'
+import { writeReport } from '../../page/write-page.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
@@ -146,10 +146,8 @@ function deliver(result: ProbeResult, flags: ProbeFlags, io: Io): ExitCode {
   io.stdout.write(flags.json === true ? json : writeResultText(result, view, textStyle(io.stdout, io.env)))
   const { key } = result
   if (key?.removed === false) io.stderr.write(`fourtwelve: the key may remain: delete ${key.removal_path}\n`)
-  const saved = save === null ? null : io.createFile(save, 'replace')
-  saved?.write(json)
-  saved?.close()
-  writeReport(openReport(flags.report, io), () => createProbeData(result, save))
+  if (save !== null) io.results.write(save, json)
+  writeReport(flags.report, io, () => createProbeData(result, save))
   if (key?.removed === false) return EXIT.fail
   if (result.interrupted) return EXIT.interrupted
   return isConclusive(result) ? EXIT.pass : EXIT.inconclusive

@@ -62,7 +62,6 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     if (source !== null) sources.push(source)
   }
   if (sources.length < files.length) return EXIT.badInput
-  const junit = options.junit === undefined ? null : io.createFile(options.junit, 'replace')
   const suites = new Map<number, JunitSuite>()
   const interruption = new AbortController()
   let connection: Connection | undefined
@@ -97,11 +96,9 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     const why = 'it did not run to its end'
     // Unless the user has withheld consent or interrupted, the file is replaced even after an error, so that CI does
     // not show an earlier pass.
-    if (lacksConsent || (interruption.signal.aborted && suites.size === 0)) junit?.discard()
-    else {
+    if (options.junit !== undefined && !lacksConsent && !(interruption.signal.aborted && suites.size === 0)) {
       const all = files.map((file, at): JunitSuite => suites.get(at) ?? { kind: 'not-run', file, why })
-      junit?.write(junitXml(all, files))
-      junit?.close()
+      io.results.write(options.junit, junitXml(all, files))
     }
   }
 }

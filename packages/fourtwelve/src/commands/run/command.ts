@@ -14,9 +14,8 @@ import { textStyle } from '../../terminal/output.ts'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
 import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
-import { STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
-import { openReport, writeReport } from '../../page/write-page.ts'
-import type { Io, TextSink } from '../../terminal/io.ts'
+import { EXIT, STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
+import type { Io } from '../../terminal/io.ts'
 import { startComparing } from './compare-files.ts'
 import { runFile, type RunFileResult } from './run-file.ts'
 import {
@@ -114,12 +113,9 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   const mitigate = await loadMitigation(options.mitigation)
   const compare = startComparing(readBaseline(options, 'run', io.readText), files)
   const began = io.now()
-  // The output files are opened first, so that an invalid path is reported before a long run.
-  const history = options.history === undefined ? null : openHistory(options.history, io)
-  const junit = openFile(options.junit, io)
   if (options.report !== undefined && files.length > 1)
     throw new UserError('--report is for one scenario: run the others separately')
-  const page = openReport(options.report, io)
+  const history = options.history === undefined ? null : openHistory(options.history, io.results)
   const results: RunFileResult[] = []
   const isList = (files.length > 1 || options.steps === true) && options.verbose !== true && options.markdown !== true
   const readText = rememberFiles(io.readText)
@@ -134,16 +130,15 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
         mitigate,
         history,
         compare,
-        page: page === null ? null : (data) => writeReport(page, () => data),
         label: isList ? label(file) : null,
       }),
     )
   }
-  history?.close()
-  const suites = results.map(({ suite }) => suite)
-  junit?.write(junitXml(suites, files))
-  junit?.close()
   const codes = results.map(({ code }) => code)
+  // After an error, the history lacks a run or a part of one, so the earlier file remains.
+  if (!codes.includes(EXIT.badInput) && !codes.includes(EXIT.internalError)) history?.close()
+  const suites = results.map(({ suite }) => suite)
+  if (options.junit !== undefined) io.results.write(options.junit, junitXml(suites, files))
   if ((files.length > 1 || isList) && options.json !== true) {
     const alone = suites.filter(
       (suite) => suite.kind === 'run' && suite.report.result.findings.some(({ code }) => code === 'not-compared'),
@@ -156,9 +151,6 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   }
   return worstExitCode(codes)
 }
-
-const openFile = (path: string | undefined, io: Io): TextSink | null =>
-  path === undefined ? null : io.createFile(path, 'replace')
 
 /** Identifies a file in a list: `01` for `01-fresh-token.yaml`, otherwise its name. All labels have the same width. */
 function labelsOf(files: readonly string[]): (file: string) => string {

@@ -14,7 +14,7 @@ import {
   type JunitSuite,
   type WrongJob,
 } from '@fourtwelve/report'
-import { createRecorder, type PageData, type Recording } from '@fourtwelve/page'
+import { createRecorder, type Recording } from '@fourtwelve/page'
 import type { HistoryRecord } from '@fourtwelve/protocol'
 import type { FinishedJob, ReadText, Scenario, Warn } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
@@ -56,8 +56,6 @@ export interface RunDeps {
   readonly mitigate: Mitigate
   readonly history: HistoryWriter | null
   readonly compare: CompareFile
-  /** Writes the page of --report. */
-  readonly page: ((data: PageData) => void) | null
   /** Identifies the file in a list of several. Null: print the whole report. */
   readonly label: string | null
 }
@@ -95,12 +93,14 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
       return { code: EXIT.notDeterministic, suite: { kind: 'not-run', file, why: `not deterministic: ${difference}` } }
     }
     if (options.updateExpected === true) await updateExpected(file, first, io)
-    if (first.recording !== null) {
+    const { recording } = first
+    if (recording !== null) {
+      const { writeReport } = await import('../../page/write-page.ts')
       const { runData } = await import('../../page/run-data.ts')
-      deps.page?.(
+      writeReport(options.report, io, () =>
         runData(report, {
           file: basename(file),
-          recording: first.recording,
+          recording,
           command: repro,
           isChanged: isChanged(options),
         }),
@@ -195,10 +195,7 @@ async function updateExpected(file: string, { report, transcript }: OneRun, io: 
   }
   const before = io.readText(path, undefined, 'replace')
   const change = 'error' in before ? 'created' : before.text === transcript ? 'unchanged' : 'changed: review the diff'
-  const sink = io.createFile(path, 'replace')
-  sink.write(transcript)
-  sink.close()
-  io.stderr.write(`${path}: ${change}\n`)
+  if (io.results.write(path, transcript) === null) io.stderr.write(`${path}: ${change}\n`)
   // Closing a file defers signals. They are delivered now, because the next simulation would block them.
   await deliverSignals()
 }

@@ -39,9 +39,8 @@ function writeStarter(file: string, starter: string, isForced: boolean, io: Io):
   if (!isForced && 'text' in io.readText(file, undefined, 'replace')) {
     throw new UserError(`${file} exists: choose another file, or overwrite it with --force`)
   }
-  const sink = io.createFile(file, isForced ? 'replace' : 'refuse')
-  sink.write(starter.replaceAll(/(?<=fourtwelve \w+ )FILE/g, () => oneLine(shellQuote(file))))
-  sink.close()
+  const text = starter.replaceAll(/(?<=fourtwelve \w+ )FILE/g, () => oneLine(shellQuote(file)))
+  if (io.results.write(file, text, isForced ? 'replace' : 'refuse') !== null) return
   io.stdout.write(`Created ${file}. To run it:\n  npx fourtwelve run ${shellQuote(file)}\n`)
 }
 

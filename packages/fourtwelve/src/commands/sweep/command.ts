@@ -30,7 +30,7 @@ import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../../shards/options.ts'
 import { sweepData } from '../../page/sweep-data.ts'
 import { unlessInterrupted } from '../../terminal/signals.ts'
-import { openReport, writeReport } from '../../page/write-page.ts'
+import { writeReport } from '../../page/write-page.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
@@ -179,6 +179,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   }
   const saved = openSavedPart(
     save,
+    io,
     fresh,
     SWEEP_FORMAT,
     (earlier) =>
@@ -197,7 +198,6 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     io.stderr.write(
       `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,
     )
-  const page = openReport(options.report, io)
   const pool = createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
@@ -236,7 +236,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   })
   const part: SweepPart = shard === null ? result : { ...result, runs }
   saved.finish(part)
-  writeReport(page, () => sweepData(result, runs))
+  writeReport(options.report, io, () => sweepData(result, runs))
   return printSweep(part, options, io, [...fileWarnings])
 }
 

@@ -45,7 +45,7 @@ describe('fuzz', () => {
       'taken',
     ]
     const { code, out } = start(...argv)
-    expect(code).toBe(1)
+    expect(code).toBe(4)
     expect(out).toContain('FAIL  seed 1 violates token-index-covers-write')
     expect(out).toContain(`${join('taken', name)} cannot be written: file exists`)
     const text = out.slice(out.indexOf('# Violates'), out.indexOf('\n\nthe scenario: '))
@@ -109,7 +109,7 @@ describe('mutants', () => {
       symlinkSync(join('missing', 'scenario.yaml'), join(folder, 'full', 'dirty-read.yaml'))
       const argv = ['--seeds', '40', '--baseline-seeds', '5', '--only', 'dirty-read', '--no-shrink', '--out', 'full']
       const { code, out, err } = start('mutants', ...argv)
-      expect(code).toBe(1)
+      expect(code).toBe(4)
       expect(err).toContain(`${join('full', 'dirty-read.yaml')} cannot be written: no such file or directory`)
       expect(out).toContain('Violates response-matches-log.')
       expect(out).toContain('caught 1 of 1 mutant;')

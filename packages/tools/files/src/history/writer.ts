@@ -16,12 +16,11 @@ export interface HistoryWriter {
 export const FRAME_HEADER_BYTES = 4
 
 interface Files {
-  createFile(path: string, ifExists: 'replace'): { write(part: string | Uint8Array): void; close(): void }
+  open(path: string): { write(part: string | Uint8Array): void; close(): void }
 }
 
-/** Throws UserError if the file cannot be written. */
 export function openHistory(path: string, files: Files): HistoryWriter {
-  const sink = files.createFile(path, 'replace')
+  const sink = files.open(path)
   const close = (): void => sink.close()
   if (!path.endsWith('.msgpack')) return { write: (record) => sink.write(`${exactJson(record)}\n`), close }
   const packr = new Packr({ useRecords: false })
