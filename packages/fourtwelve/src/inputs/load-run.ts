@@ -20,7 +20,8 @@ export function loadRun(
     seed,
     against,
     acceptsOnlyInvariants,
-  }: Pick<RunOptions, 'set' | 'seed' | 'against'> & Pick<LoadOptions, 'acceptsOnlyInvariants'>,
+    traces,
+  }: Pick<RunOptions, 'set' | 'seed' | 'against'> & Pick<LoadOptions, 'acceptsOnlyInvariants' | 'traces'>,
   readText: ReadText,
   warn?: Warn,
 ): ReturnType<typeof loadScenario> {
@@ -32,6 +33,7 @@ export function loadRun(
     seed: seed ?? null,
     readText,
     warn,
+    ...(traces && { traces }),
     acceptsOnlyInvariants: acceptsOnlyInvariants ?? !isReal,
     findWarnings: [
       (scenario, written) =>

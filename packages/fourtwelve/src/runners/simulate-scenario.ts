@@ -1,6 +1,6 @@
 /** Runs a scenario in simulation, and checks the invariants. */
 
-import { INVARIANTS, createHistoryChecker, type InvariantResult } from '@fourtwelve/checker'
+import { INVARIANTS, createHistoryChecker, decideResult, listFindings } from '@fourtwelve/checker'
 import type { RunOutcome } from '@fourtwelve/fuzzer'
 import { micros } from '@fourtwelve/protocol'
 import { startRun, type Listeners, type StartedRun } from '@fourtwelve/scenario/simulated'
@@ -20,7 +20,7 @@ const CHECKED_RUN_MAX = micros(10 * 60 * 1_000_000)
 export function simulateScenario(scenario: Scenario, listeners: Listeners): RunReport {
   checkPlannedFlows(scenario)
   const checks = createHistoryChecker(INVARIANTS)
-  const { simulation, runToEnd } = startRun(scenario, {
+  const { simulation, runToEnd, measurements } = startRun(scenario, {
     ...listeners,
     onProgress(time) {
       checkHeap()
@@ -31,22 +31,25 @@ export function simulateScenario(scenario: Scenario, listeners: Listeners): RunR
       listeners.observe?.(record)
     },
   })
+  const createReport = (run: ScenarioRun): RunReport =>
+    judgeRun({
+      scenario,
+      seed: scenario.seed,
+      runtime: 'simulation',
+      fingerprint: simulation.fingerprint(),
+      events: simulation.events(),
+      run,
+      evaluation: evaluateRun(scenario, run, checks.verdicts(), false),
+    })
   let run: ScenarioRun | null
   try {
     run = runToEnd(RUN_MAX)
   } catch (error) {
-    throw withViolation(error, checks.verdicts())
+    if (checks.verdicts().every(({ verdict }) => verdict !== 'violated')) throw error
+    throw new ViolationError(createReport({ steps: [], measurements, ended: simulation.now() }), error)
   }
   if (run === null) throw new Error(`scenario ${scenario.name} did not end within 10 years of simulated time`)
-  return judgeRun({
-    scenario,
-    seed: scenario.seed,
-    runtime: 'simulation',
-    fingerprint: simulation.fingerprint(),
-    events: simulation.events(),
-    run,
-    evaluation: evaluateRun(scenario, run, checks.verdicts(), false),
-  })
+  return createReport(run)
 }
 
 /** Runs a scenario of the fuzzer, which may throw or never end. The outcome has the verdicts until then. */
@@ -73,13 +76,14 @@ export function runAndCheck(scenario: Scenario): RunOutcome {
 
 /** An error stopped the run after an invariant was violated, which is the likely cause. */
 export class ViolationError extends Error {
-  constructor({ name, counterexample }: InvariantResult, cause: unknown) {
-    const message = cause instanceof Error ? cause.message : String(cause)
-    super(`${name} violated: ${counterexample?.explanation ?? ''}\nThen the run stopped: ${message}`, { cause })
-  }
-}
+  /** The report covers the run until it stopped. Its result has no findings about what the run did not reach. */
+  readonly report: RunReport
 
-function withViolation(error: unknown, results: readonly InvariantResult[]): unknown {
-  const violated = results.find(({ verdict }) => verdict === 'violated')
-  return violated === undefined ? error : new ViolationError(violated, error)
+  constructor(report: RunReport, cause: unknown) {
+    const violated = report.evaluation.invariants.find(({ verdict }) => verdict === 'violated')
+    const stopped = `Then the run stopped: ${cause instanceof Error ? cause.message : String(cause)}`
+    super(`${violated?.name} violated: ${violated?.counterexample?.explanation ?? ''}\n${stopped}`, { cause })
+    const violations = report.result.findings.filter(({ code }) => code === 'invariant-violated')
+    this.report = { ...report, result: decideResult([...violations, ...listFindings('stopped', 'fail', stopped)]) }
+  }
 }

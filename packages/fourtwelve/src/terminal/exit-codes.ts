@@ -1,6 +1,6 @@
 /** The exit codes that the commands share. */
 
-import type { Verdict } from '@fourtwelve/checker'
+import type { Result, Verdict } from '@fourtwelve/checker'
 
 export const EXIT = {
   pass: 0,
@@ -48,6 +48,12 @@ export function exitCodeOf(verdict: Verdict): ExitCode {
       return EXIT.thresholdMissed
   }
 }
+
+/** The finding with this code says that the two runs of `--twice` differ. */
+export const NOT_DETERMINISTIC = 'not-deterministic'
+
+export const exitCodeOfResult = ({ verdict, findings }: Result): ExitCode =>
+  findings.some(({ code }) => code === NOT_DETERMINISTIC) ? EXIT.notDeterministic : exitCodeOf(verdict)
 
 const RESULTS: readonly (readonly [ExitCode, string])[] = [
   [EXIT.pass, 'passed'],

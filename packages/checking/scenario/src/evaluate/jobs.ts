@@ -77,6 +77,8 @@ export class JobRecord {
   /** The number of the job's requests, with retries, that the active node handled completely or in part. */
   activeRequests = 0
   isForwarded = false
+  /** The number of responses which said that the node is behind. Vault sends them with the status 412. */
+  rejections = 0
 
   constructor(client: string, nth: number, began: Micros, isStrict: boolean = false) {
     this.#isStrict = isStrict

@@ -127,6 +127,7 @@ export class Measurements {
         const { position, request, job } = inFlow
         this.flowSteps.record(client, position, { request, reply, served })
         if (isOnActiveNode(result.value)) job.activeRequests += 1
+        if (isBehind(reply)) job.rejections += 1
         job.isForwarded ||= served.forwarded !== null
         if (isStale)
           this.flowSteps.recordStale(
@@ -260,13 +261,17 @@ export class Measurements {
     return this.#all.latencies
   }
 
-  jobTimes(): Latencies {
-    return this.#all.jobTimes
+  jobTimes(client: string | null = null): Latencies {
+    return this.#findWhole(client).jobTimes
+  }
+
+  jobLoad(client: string | null): Readonly<JobLoad> {
+    return this.#findWhole(client).load
   }
 
   /** As in `valueOfWhole`, a client's name stands for all of its copies. Null stands for all clients. */
-  jobLoad(client: string | null): Readonly<JobLoad> {
-    return (client === null ? this.#all : (this.#wholes.get(client) ?? this.#clients.get(client) ?? newTally())).load
+  #findWhole(client: string | null): Tally {
+    return client === null ? this.#all : (this.#wholes.get(client) ?? this.#clients.get(client) ?? newTally())
   }
 
   /** Returns a metric's value. It is 0 for a client that has sent no request. */

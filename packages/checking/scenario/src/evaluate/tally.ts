@@ -16,25 +16,27 @@ export interface Tally {
   readonly load: JobLoad
 }
 
-/** Counts what the finished jobs have sent to the active node. */
+/** Counts what the finished jobs have sent to the active node, and the 412s that they got. */
 export interface JobLoad {
   forwardedJobs: number
   activeRequests: number
   /** This is the sum of the squares of each job's `activeRequests`. */
   activeSquares: number
+  rejections: number
+  rejectionSquares: number
 }
 
 export const newTally = (): Tally => ({
   counts: noCounts(),
   latencies: new Latencies(),
   jobTimes: new Latencies(),
-  load: { forwardedJobs: 0, activeRequests: 0, activeSquares: 0 },
+  load: { forwardedJobs: 0, activeRequests: 0, activeSquares: 0, rejections: 0, rejectionSquares: 0 },
 })
 
 export function countJob(
   { counts, jobTimes, load }: Tally,
   { outcome, began, ended }: FinishedJob,
-  { waited, activeRequests, isForwarded }: JobRecord,
+  { waited, activeRequests, isForwarded, rejections }: JobRecord,
 ): void {
   counts.jobs += 1
   if (outcome === 'failed') counts.failed_jobs += 1
@@ -45,4 +47,6 @@ export function countJob(
   load.forwardedJobs += Number(isForwarded)
   load.activeRequests += activeRequests
   load.activeSquares += activeRequests * activeRequests
+  load.rejections += rejections
+  load.rejectionSquares += rejections * rejections
 }

@@ -42,6 +42,8 @@ export interface Listeners {
 
 export interface StartedRun {
   readonly simulation: Simulation
+  /** The measurements grow while the scenario runs. */
+  readonly measurements: Measurements
   /** Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. */
   runToEnd(max: Micros): ScenarioRun | null
   /** Runs at most this many events, or until `stop` returns true. `run` is null unless the scenario has ended. */
@@ -81,6 +83,7 @@ export function startRun(
   })
   return {
     simulation,
+    measurements,
     runToEnd(max) {
       simulation.run(max, () => {
         if (onProgress !== undefined && simulation.events() % PROGRESS_EVENTS === 0) onProgress(simulation.now())
