@@ -1,3 +1,4 @@
+import { decideResult } from '@fourtwelve/checker'
 import { micros } from '@fourtwelve/protocol'
 import { junitXml, type JunitSuite } from '@fourtwelve/report'
 import fc from 'fast-check'
@@ -13,14 +14,37 @@ const suite = (report: ReturnType<typeof handMadeRun>): JunitSuite => ({
   repro: 'fourtwelve run a.yaml --seed 7',
 })
 
-/**
- * Reads XML as strictly as a parser would, as far as this writer goes: balanced elements, escaped texts. Answers the
- * elements.
- */
+/** The children and attributes that `junit-10.xsd` of Jenkins's xUnit plugin allows, as far as this writer needs them. */
+const SCHEMA: Record<string, { children: string[]; required: string[]; optional: string[] }> = {
+  '': { children: ['testsuites'], required: [], optional: [] },
+  testsuites: { children: ['testsuite'], required: [], optional: ['name', 'time', 'tests', 'failures', 'errors'] },
+  testsuite: {
+    children: ['properties', 'testcase', 'system-out'],
+    required: ['name', 'tests', 'failures', 'errors'],
+    optional: ['time', 'skipped'],
+  },
+  properties: { children: ['property'], required: [], optional: [] },
+  property: { children: [], required: ['name', 'value'], optional: [] },
+  testcase: { children: ['skipped', 'error', 'failure'], required: ['name'], optional: ['time', 'classname'] },
+  skipped: { children: [], required: [], optional: ['message'] },
+  error: { children: [], required: [], optional: ['message'] },
+  failure: { children: [], required: [], optional: ['message'] },
+  'system-out': { children: [], required: [], optional: [] },
+}
+
+function checkSchema(parent: string, name: string, attributes: string): void {
+  expect(SCHEMA[parent].children).toContain(name)
+  const { required, optional } = SCHEMA[name]
+  const values = new Map(Array.from(attributes.matchAll(/ ([a-z]+)="([^"]*)"/g), ([, key, value]) => [key, value]))
+  expect([...values.keys()].filter((key) => !optional.includes(key))).toEqual(required)
+  if (name.startsWith('testsuite')) expect(values.get('time')).toMatch(/^\d+\.\d{0,3}$/)
+}
+
+/** Checks that the XML is well-formed and follows the schema, and returns the names of its elements. */
 function elementsOf(xml: string): string[] {
   const open: string[] = []
   const seen: string[] = []
-  const token = /<\?[^?]*\?>|<(\/?)([a-z]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/gy
+  const token = /<\?[^?]*\?>|<(\/?)([a-z-]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/gy
   let end = 0
   for (const match of xml.matchAll(token)) {
     expect(match.index).toBe(end)
@@ -30,6 +54,7 @@ function elementsOf(xml: string): string[] {
     if (name === undefined) continue
     if (closing === '/') expect(open.pop()).toBe(name)
     else {
+      checkSchema(open.at(-1) ?? '', name, attributes)
       seen.push(name)
       if (empty !== '/') open.push(name)
     }
@@ -51,10 +76,11 @@ describe('JUnit XML', () => {
       'invariant header-index-applied',
       'threshold http_412 rate&lt;0.1',
       'must happen http_412 &gt;= 1',
+      'the verdict is PASS',
     ])
-    expect(xml).toContain('<testsuite name="asked" tests="7" failures="1" errors="0" skipped="1" time="0.250000">')
+    expect(xml).toContain('<testsuite name="asked" tests="8" failures="2" errors="0" skipped="1" time="0.250">')
     expect(xml).toContain('<property name="simulated_time" value="11.000000"/>')
-    expect(xml).toContain('name="step 1: POST auth/token/create on n0" time="0.000000"')
+    expect(xml).toContain('name="step 1: POST auth/token/create on n0" time="0.000"')
     expect(xml).toContain(
       '<failure message="measured 0.5">measured 0.5&#10;Repeat with: fourtwelve run a.yaml --seed 7</failure>',
     )
@@ -78,7 +104,7 @@ describe('JUnit XML', () => {
     const xml = junitXml([
       suite(handMadeRun({ scenario: expecting('{}'), steps: [], measurements: new Measurements([]) })),
     ])
-    expect(xml).toContain('name="the run is conclusive"')
+    expect(xml).toContain('name="the verdict is PASS" time="0.000">')
     expect(xml).toContain('failures="1"')
   })
 
@@ -86,6 +112,26 @@ describe('JUnit XML', () => {
     const xml = junitXml([{ kind: 'not-run', file: 'a.yaml', why: 'a.yaml:1:1 is no mapping' }])
     expect(xml).toContain('tests="1" failures="0" errors="1"')
     expect(elementsOf(xml)).toEqual(['testsuites', 'testsuite', 'testcase', 'error'])
+  })
+
+  it('skips a missed threshold that the result does not count, also beside another failure', () => {
+    const report = handMadeRun({ scenario: expecting("{ thresholds: { http_412: ['rate<0.1'] } }") })
+    for (const findings of [[], [{ code: 'harm-in-repeat', severity: 'threshold-missed', text: 'A job fails.' }]]) {
+      const xml = junitXml([suite({ ...report, result: decideResult(findings) })])
+      expect(xml).toMatch(/name="threshold http_412.*\n *<skipped message="measured 0.5"/)
+      expect(xml).toContain(`failures="${findings.length}"`)
+    }
+  })
+
+  it('follows the schema of Jenkins with every kind of suite and case', () => {
+    const report = handMadeRun({ scenario: expecting("{ thresholds: { http_412: ['rate<0.1'] } }") })
+    const cases = [{ name: 'a', outcome: 'passed', seconds: 1234.567_891, message: '' }] as const
+    const xml = junitXml([
+      suite(report),
+      { kind: 'cases', name: 'b', cases, result: report.result },
+      { kind: 'not-run', file: 'c.yaml', why: 'is empty' },
+    ])
+    expect(new Set(['', ...elementsOf(xml)])).toEqual(new Set(Object.keys(SCHEMA)))
   })
 
   it('is well-formed for any text', () => {

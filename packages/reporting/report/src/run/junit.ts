@@ -1,6 +1,7 @@
 /**
- * Runs as JUnit XML, for CI servers. Each scenario is a suite. Each step with expectations, invariant, threshold and
- * must-happen condition is a case. A scenario that could not be run is an error.
+ * Renders results as JUnit XML that the schema of Jenkins's xUnit plugin accepts. Each scenario is a suite. Its verdict
+ * is a case, and so is each step with expectations, invariant, threshold and must-happen condition. A scenario that
+ * could not be run is an error.
  */
 
 import type { Result } from '@fourtwelve/checker'
@@ -29,8 +30,10 @@ export type JunitSuite =
       readonly kind: 'cases'
       readonly name: string
       readonly cases: readonly Case[]
-      readonly result?: Result
+      readonly result: Result
       readonly seconds?: number
+      /** A text that is added to every failure of the suite. */
+      readonly hint?: string
     }
 
 export interface Case {
@@ -52,12 +55,10 @@ interface Suite {
 
 /** `files` has the file of each suite. Suites with the same name get their files added to that name. */
 export function junitXml(suites: readonly JunitSuite[], files: readonly string[] = []): string {
-  const results = suites
-    .map((suite) => applyVerdict(suiteOf(suite)))
-    .map((suite, at, others) => {
-      const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
-      return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
-    })
+  const results = suites.map(suiteOf).map((suite, at, others) => {
+    const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
+    return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
+  })
   const all = results.flatMap(({ cases }) => cases)
   const seconds = sumBy(results, (suite) => suite.seconds)
   return [
@@ -69,23 +70,25 @@ export function junitXml(suites: readonly JunitSuite[], files: readonly string[]
   ].join('\n')
 }
 
+const createVerdictCase = (result: Result): Case => ({
+  name: 'the verdict is PASS',
+  outcome: result.verdict === 'pass' ? 'passed' : 'failed',
+  seconds: 0,
+  message: explainVerdict(result),
+})
+
 /**
- * Makes a suite fail exactly if its verdict is not `pass`. A case can fail in a passing suite if a longer run has met
- * its threshold, and is then skipped.
+ * Returns the outcome of a check whose failure the result reports as a finding with this code. Without that finding, a
+ * missed check is skipped, as when a longer run has met a threshold.
  */
-function applyVerdict(suite: Suite): Suite {
-  const { result, cases } = suite
-  if (result === undefined) return suite
-  if (result.verdict === 'pass')
-    return { ...suite, cases: cases.map((one) => (one.outcome === 'failed' ? { ...one, outcome: 'skipped' } : one)) }
-  if (cases.some(({ outcome }) => outcome === 'failed' || outcome === 'error')) return suite
-  const name = result.verdict === 'inconclusive' ? 'the run is conclusive' : 'no harm is found'
-  return { ...suite, cases: [...cases, { name, outcome: 'failed', seconds: 0, message: explainVerdict(result) }] }
-}
+export const findOutcome = (holds: boolean, code: string, { findings }: Result): Case['outcome'] =>
+  holds ? 'passed' : findings.some((finding) => finding.code === code) ? 'failed' : 'skipped'
 
 function suiteOf(suite: JunitSuite): Suite {
-  if (suite.kind === 'cases')
-    return { ...suite, seconds: suite.seconds ?? sumBy(suite.cases, ({ seconds }) => seconds), hint: '' }
+  if (suite.kind === 'cases') {
+    const { name, cases, result, hint = '', seconds = sumBy(cases, (one) => one.seconds) } = suite
+    return { name, seconds, cases: [...cases, createVerdictCase(result)], result, hint }
+  }
   if (suite.kind === 'not-run') {
     const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message: suite.why }]
     return { name: suite.file, seconds: 0, cases, hint: '' }
@@ -95,18 +98,26 @@ function suiteOf(suite: JunitSuite): Suite {
     name: report.scenario.name,
     seconds: suite.seconds,
     ...(report.runtime === 'live' ? {} : { simulatedSeconds: report.run.ended / MICROS_PER_SECOND }),
-    cases: [...stepCases(report), ...invariantCases(report), ...conditionCases(report)],
+    cases: [
+      ...stepCases(report),
+      ...invariantCases(report),
+      ...conditionCases(report),
+      createVerdictCase(report.result),
+    ],
     result: report.result,
     hint: `Repeat with: ${findRepeatCommand(report) ?? repro}`,
   }
 }
 
-function stepCases({ run, runtime }: RunReport): Case[] {
+function stepCases({ run, runtime, result }: RunReport): Case[] {
   return run.steps
     .filter(({ verdict }) => verdict !== 'done')
     .map(({ step, action, reply, verdict, failures, cause, missedLimit }) => ({
       name: `step ${step}: ${action}${reply === null ? '' : ` on ${reply.node}`}`,
-      outcome: verdict === 'pass' && missedLimit != null ? 'skipped' : STEP_OUTCOMES[verdict],
+      outcome:
+        verdict === 'inconclusive' || (verdict === 'pass' && missedLimit != null)
+          ? 'skipped'
+          : findOutcome(verdict === 'pass', 'step-failed', result),
       seconds: runtime === 'live' ? (reply?.took ?? 0) / MICROS_PER_SECOND : 0,
       message:
         verdict === 'inconclusive'
@@ -115,32 +126,32 @@ function stepCases({ run, runtime }: RunReport): Case[] {
     }))
 }
 
-const STEP_OUTCOMES = { pass: 'passed', done: 'passed', fail: 'failed', inconclusive: 'skipped' } as const
-
-const INVARIANT_OUTCOMES = { held: 'passed', violated: 'failed', 'not-exercised': 'skipped' } as const
-
-function invariantCases({ evaluation }: RunReport): Case[] {
+function invariantCases({ evaluation, result }: RunReport): Case[] {
   return evaluation.invariants.map(({ name, verdict, counterexample }) => ({
     name: `invariant ${name}`,
-    outcome: INVARIANT_OUTCOMES[verdict],
+    outcome: verdict === 'not-exercised' ? 'skipped' : findOutcome(verdict === 'held', 'invariant-violated', result),
     seconds: 0,
     message: verdict === 'not-exercised' ? 'not exercised in this run' : (counterexample?.explanation ?? ''),
   }))
 }
 
-function conditionCases({ scenario, evaluation }: RunReport): Case[] {
-  const cases = (kind: string, items: readonly ConditionResult[]): Case[] =>
-    items.map((item) => createConditionCase(kind, item, formatCondition(scenario, item)))
+function conditionCases({ scenario, evaluation, result }: RunReport): Case[] {
+  const cases = (kind: ConditionKind, items: readonly ConditionResult[]): Case[] =>
+    items.map((item) => createConditionCase(kind, item, formatCondition(scenario, item), result))
   return [...cases('threshold', evaluation.thresholds), ...cases('must happen', evaluation.mustHappen)]
 }
 
+const CONDITION_CODES = { threshold: 'threshold-missed', 'must happen': 'did-not-happen' } as const
+type ConditionKind = keyof typeof CONDITION_CODES
+
 export const createConditionCase = (
-  kind: string,
+  kind: ConditionKind,
   { text, holds, unchecked }: ConditionResult,
   value: string,
+  result: Result,
 ): Case => ({
   name: `${kind} ${text}`,
-  outcome: unchecked !== undefined ? 'skipped' : holds ? 'passed' : 'failed',
+  outcome: unchecked !== undefined ? 'skipped' : findOutcome(holds, CONDITION_CODES[kind], result),
   seconds: 0,
   message: unchecked === undefined ? `measured ${value}` : `not checked, because ${UNCHECKED_REASONS[unchecked]}`,
 })
@@ -153,7 +164,7 @@ function suiteLines({ name, seconds, simulatedSeconds, cases, result, hint }: Su
       ? []
       : [
           '    <properties>',
-          `      <property name="simulated_time" value="${secondsText(simulatedSeconds)}"/>`,
+          `      <property name="simulated_time" value="${simulatedSeconds.toFixed(6)}"/>`,
           '    </properties>',
         ]),
     ...cases.flatMap((item) => caseLines(item, name, hint)),
@@ -183,4 +194,5 @@ const countCases = (cases: readonly Case[], outcome: Case['outcome']): number =>
 const tallies = (cases: readonly Case[]): string =>
   `tests="${cases.length}" failures="${countCases(cases, 'failed')}" errors="${countCases(cases, 'error')}"`
 
-const secondsText = (seconds: number): string => seconds.toFixed(6)
+/** The schema allows at most three decimals in the time of a suite. */
+const secondsText = (seconds: number): string => seconds.toFixed(3)
