@@ -4,19 +4,20 @@ import { DEFAULT_RATE } from '@fourtwelve/real-run/load'
 import { junitXml } from '@fourtwelve/report'
 import { convertFlag } from '@fourtwelve/scenario'
 import { openHistory } from '@fourtwelve/files/history'
-import { count, PLAIN, truncate, UserError } from '@fourtwelve/text'
+import { PLAIN, UserError, type TextStyle } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
-import { basename, extname } from 'node:path'
 import { addBaselineOptions, readBaseline } from '../../inputs/baseline.ts'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
-import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
-import { EXIT, STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
+import { exitCodeOfResult, STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startComparing } from './compare-files.ts'
+import { formatLoggedVerdict, joinResults, summarizeFiles } from './join-results.ts'
+import { loadFile } from './load-file.ts'
+import { findHeading, listLabels } from './name-files.ts'
 import { runFile, type RunFileResult } from './run-file.ts'
 import {
   checkRunOptions,
@@ -111,55 +112,32 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     ;(await import('../../inputs/mutant-option.ts')).requireRequestedMutant(options.mutant)
   }
   const mitigate = await loadMitigation(options.mitigation)
-  const compare = startComparing(readBaseline(options, 'run', io.readText), files)
   const began = io.now()
   if (options.report !== undefined && files.length > 1)
     throw new UserError('--report is for one scenario: run the others separately')
-  const history = options.history === undefined ? null : openHistory(options.history, io.results)
-  const results: RunFileResult[] = []
-  const isList = (files.length > 1 || options.steps === true) && options.verbose !== true && options.markdown !== true
   const readText = rememberFiles(io.readText)
-  const label = labelsOf(files)
-  for (const [at, file] of files.entries()) {
+  const loaded = files.map((file) => loadFile(file, options, readText))
+  const compare = startComparing(readBaseline(options, 'run', io.readText), files)
+  const history = options.history === undefined ? null : openHistory(options.history, io.results)
+  const runs: RunFileResult[] = []
+  const isList = (files.length > 1 || options.steps === true) && options.verbose !== true && options.markdown !== true
+  const labels = isList ? listLabels(files) : []
+  for (const [at, one] of loaded.entries()) {
     if (at > 0 && (!isList || options.steps === true) && options.json !== true) io.stdout.write('\n')
-    results.push(
-      await runFile(file, {
-        io,
-        readText,
-        options,
-        mitigate,
-        history,
-        compare,
-        label: isList ? label(file) : null,
-      }),
-    )
+    const names = { label: labels[at] ?? null, heading: findHeading(one, loaded) }
+    runs.push(await runFile(one, { io, readText, options, mitigate, history, compare, ...names }))
   }
-  const codes = results.map(({ code }) => code)
+  const errors = runs.flatMap((one) => (one.kind === 'not-run' ? one.code : []))
   // After an error, the history lacks a run or a part of one, so the earlier file remains.
-  if (!codes.includes(EXIT.badInput) && !codes.includes(EXIT.internalError)) history?.close()
-  const suites = results.map(({ suite }) => suite)
-  if (options.junit !== undefined) io.results.write(options.junit, junitXml(suites, files))
-  if ((files.length > 1 || isList) && options.json !== true) {
-    const alone = suites.filter(
-      (suite) => suite.kind === 'run' && suite.report.result.findings.some(({ code }) => code === 'not-compared'),
-    )
-    const remark = alone.length === 0 ? '' : ` (${alone.length} not compared with the baseline)`
-    const start = `${count(files.length, 'file')} in ${((io.now() - began) / 1000).toFixed(1)}s${remark}: `
-    io.stdout.write(
-      `\n${formatFilesVerdict(codes, start, options.markdown === true ? PLAIN : textStyle(io.stdout, io.env))}`,
-    )
+  if (errors.length === 0) history?.close()
+  if (options.junit !== undefined) io.results.write(options.junit, junitXml(runs, files))
+  const result = joinResults(runs, files)
+  const hasSummary = (files.length > 1 || isList) && options.json !== true
+  const summarize = (style: TextStyle): string => summarizeFiles(runs, (io.now() - began) / 1000, style)
+  if (hasSummary) io.stdout.write(`\n${summarize(options.markdown === true ? PLAIN : textStyle(io.stdout, io.env))}`)
+  if (options.markdown === true && !io.stdout.isTerminal) {
+    const style = textStyle(io.stderr, io.env)
+    io.stderr.write(formatLoggedVerdict(runs, result, style) + (hasSummary ? summarize(style) : ''))
   }
-  return worstExitCode(codes)
+  return worstExitCode([...errors, exitCodeOfResult(result)])
 }
-
-/** Identifies a file in a list: `01` for `01-fresh-token.yaml`, otherwise its name. All labels have the same width. */
-function labelsOf(files: readonly string[]): (file: string) => string {
-  const labelOf = (file: string): string => {
-    const name = basename(file, extname(file))
-    return /^\d+(?=-)/.exec(name)?.[0] ?? truncate(name, LABEL_MAX)
-  }
-  const width = Math.max(0, ...files.map((file) => labelOf(file).length))
-  return (file) => labelOf(file).padEnd(width)
-}
-
-const LABEL_MAX = 24

@@ -19,11 +19,11 @@ import type { HistoryRecord } from '@fourtwelve/protocol'
 import type { FinishedJob, ReadText, Scenario, Warn } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
-import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
+import { EXIT, NOT_DETERMINISTIC, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
 import { listBaselineFlags } from '../../inputs/baseline.ts'
 import type { Mitigate } from '../../inputs/load-mitigation.ts'
-import { loadRun } from '../../inputs/load-run.ts'
+import type { LoadedFile } from './load-file.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import type { CompareFile } from './compare-files.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
@@ -33,20 +33,20 @@ import { showRunProgress } from './run-progress.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
-import { type Finding } from '@fourtwelve/checker'
-import { judgeRun, takeSample, type Origin } from '@fourtwelve/verdict'
+import { listFindings } from '@fourtwelve/checker'
+import { judgeRun, takeSample, type Origin, type RunReport } from '@fourtwelve/verdict'
 import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
 import { showUntilOutput, textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
 import { expectedFile } from './expected-file.ts'
-import { writeRunCommand } from '../../inputs/repeated-file.ts'
+import { writeRunCommand, type RunSource } from '../../inputs/repeated-file.ts'
 import { checkLoggedReads, completeRun } from '../../runners/complete-run.ts'
 import { printWarnings } from '../../terminal/print-warnings.ts'
 
-export interface RunFileResult {
-  readonly code: ExitCode
-  readonly suite: JunitSuite
-}
+/** A file that could not be run has no Result, but the exit code of its error. */
+export type RunFileResult =
+  | Extract<JunitSuite, { readonly kind: 'run' }>
+  | (Extract<JunitSuite, { readonly kind: 'not-run' }> & { readonly code: ExitCode })
 
 export interface RunDeps {
   readonly io: Io
@@ -58,40 +58,45 @@ export interface RunDeps {
   readonly compare: CompareFile
   /** Identifies the file in a list of several. Null: print the whole report. */
   readonly label: string | null
+  readonly heading: string
 }
 
-export async function runFile(file: string, deps: RunDeps): Promise<RunFileResult> {
+export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFileResult> {
   const { io, options, readText } = deps
+  const { file } = loaded
+  if ('problem' in loaded) return notRun(file, EXIT.badInput, loaded.problem, io)
   const began = io.now()
-  const findings: Finding[] = []
+  const findings = [...loaded.findings]
   const warn: Warn = (_, finding) => void findings.push(finding)
-  const loaded = loadRun(file, options, readText, warn)
-  if ('problems' in loaded) return notRun(file, EXIT.badInput, loaded.problems.join('\n'), io)
-  if (options.live === true && loaded.scenario.runtime === 'simulation') {
-    return notRun(file, EXIT.badInput, `${file}: the scenario has \`runtime: simulation\`: remove --live`, io)
-  }
   const source = { file, options, readText, mitigate: deps.mitigate }
   const { seed } = loaded.scenario
-  const repro = [writeRunCommand(source, { set: options.set, seed }, options.live), ...listBaselineFlags(options)].join(
-    ' ',
-  )
+  const repro = [
+    writeRunCommand(source, { set: options.set, seed }, options.live),
+    ...listBaselineFlags(options),
+    ...(options.twice === true ? ['--twice'] : []),
+  ].join(' ')
   const origin = findOrigin(seed, options.live === true)
   try {
     const scenario = deps.mitigate(loaded.scenario, findings)
     const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
       const once = await runOnce(scenario, warn, { ...deps, io: shown })
+      if (once.hasStopped) return once
       const repeated = judgeRun(completeRun(once.report, source))
+      const difference =
+        options.twice === true
+          ? compareRuns({ ...once, report: repeated }, await runAgain(scenario, source, shown))
+          : null
       const { baseline, findings: ofBaseline } = deps.compare(file, repeated, origin)
-      const more = [...findings, ...checkLoggedReads(repeated, source), ...ofBaseline]
+      const more = [
+        ...listFindings(NOT_DETERMINISTIC, 'fail', difference && `The run is not deterministic: ${difference}.`),
+        ...findings,
+        ...checkLoggedReads(repeated, source),
+        ...ofBaseline,
+      ]
       return { ...once, report: judgeRun({ ...repeated, baseline }, more, options.strict) }
     })
     const { report } = first
-    const difference = options.twice === true ? compareRuns(first, await runAgain(scenario, io)) : null
-    print(first, { file, repro, origin }, difference === null, deps)
-    if (difference !== null) {
-      io.stderr.write(`${file} is not deterministic: ${difference}\n${repro} --twice\n`)
-      return { code: EXIT.notDeterministic, suite: { kind: 'not-run', file, why: `not deterministic: ${difference}` } }
-    }
+    print(first, { file, repro, origin }, deps)
     if (options.updateExpected === true) await updateExpected(file, first, io)
     const { recording } = first
     if (recording !== null) {
@@ -107,19 +112,18 @@ export async function runFile(file: string, deps: RunDeps): Promise<RunFileResul
       )
     }
     const seconds = (io.now() - began) / 1000
-    return { code: exitCodeOf(report.result.verdict), suite: { kind: 'run', report, repro, seconds } }
+    return { kind: 'run', report, repro, seconds }
   } catch (error) {
     if (error instanceof InterruptedError) throw error
     if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, io)
     if (error instanceof UserError) return notRun(file, EXIT.badInput, `${file}: ${error.message}`, io)
-    if (error instanceof ViolationError) return notRun(file, EXIT.fail, `${file}: ${error.message}\n${repro}`, io)
     return notRun(file, EXIT.internalError, internalError(error, repro, io.env), io)
   }
 }
 
 function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): RunFileResult {
   stderr.write(`${why}\n`)
-  return { code, suite: { kind: 'not-run', file, why } }
+  return { kind: 'not-run', file, why, code }
 }
 
 interface OneRun extends RecordedRun {
@@ -128,6 +132,8 @@ interface OneRun extends RecordedRun {
   /** The recording for `--report`, or null without that flag. */
   readonly recording: Recording | null
   readonly wrongJobs: readonly WrongJob[]
+  /** Whether an error has stopped the run after an invariant was violated. The report then has the final result. */
+  readonly hasStopped: boolean
 }
 
 /** Runs the scenario, and writes its history and trace meanwhile. */
@@ -160,12 +166,17 @@ async function runOnce(scenario: Scenario, warn: Warn, deps: RunDeps): Promise<O
   }
   const signal = options.live === true ? io.watchSignals?.() : undefined
   if (options.live === true) await (await import('../../runners/warm-up.ts')).warmUpForHighRate(scenario, signal)
-  const report = await showRunProgress(scenario, io, async (onProgress) => {
+  let hasStopped = false
+  const report = await showRunProgress<RunReport>(scenario, io, async (onProgress) => {
     // The lines of --trace would run into the progress line.
     const all = { observe, onJob, onExchange, warn, ...(options.trace === true ? {} : { onProgress }) }
     return options.live === true
       ? (await import('../../runners/live-run.ts')).runLive(scenario, all, signal)
       : simulateScenario(scenario, { ...all, realCrypto: await realCryptoFor(scenario) })
+  }).catch((error: unknown) => {
+    if (!(error instanceof ViolationError)) throw error
+    hasStopped = true
+    return error.report
   })
   for (const listener of listeners) listener.end(report.fingerprint)
   if (options.trace === true && options.json !== true) io.stdout.write('\n')
@@ -175,15 +186,16 @@ async function runOnce(scenario: Scenario, warn: Warn, deps: RunDeps): Promise<O
     transcript: `${expected.join('\n')}\n`,
     recording: recorder?.recording(report.run.steps) ?? null,
     wrongJobs: collector.list(),
+    hasStopped,
   }
 }
 
-async function runAgain(scenario: Scenario, io: Io): Promise<RecordedRun> {
+async function runAgain(scenario: Scenario, source: RunSource, io: Io): Promise<RecordedRun> {
   const { lines, observe } = startLineDigests()
   const report = await showRunProgress(scenario, io, async (onProgress) =>
     simulateScenario(scenario, { observe, onProgress, realCrypto: await realCryptoFor(scenario) }),
   )
-  return { report, lines }
+  return { report: judgeRun(completeRun(report, source)), lines }
 }
 
 /** Only writes the golden file of a run that passed. */
@@ -206,8 +218,7 @@ const isChanged = ({ set, mitigation, mutant }: RunOptions): boolean =>
 function print(
   { report, wrongJobs }: OneRun,
   { file, repro, origin }: { readonly file: string; readonly repro: string; readonly origin: Origin },
-  isRepeated: boolean,
-  { io, options, label }: RunDeps,
+  { io, options, label, heading }: RunDeps,
 ): void {
   const { stdout, env } = io
   if (options.json === true) {
@@ -216,15 +227,16 @@ function print(
     return stdout.write(`${runJsonLine(report, repro, more)}\n`)
   }
   const { set, mitigation } = options
-  if (options.markdown === true) return stdout.write(runMarkdown(report, origin, repro, mitigation))
+  if (options.markdown === true) return stdout.write(runMarkdown(report, { heading, origin, repro, mitigation }))
   const text = {
     style: textStyle(stdout, env),
     repro,
     compare: compareCommand({ file, set }),
     mitigation,
+    heading,
     wrongJobs,
     isChanged: isChanged(options),
-    ranTwice: options.twice === true && isRepeated,
+    ranTwice: options.twice === true,
     isVerbose: options.verbose === true,
   }
   stdout.write(

@@ -165,10 +165,17 @@ describe('mutants', () => {
 describe('run --mutant', () => {
   it('explains a violation from before the run stopped', () => {
     writeFileSync(join(folder, 'two-leaders.yaml'), TWO_LEADERS)
-    const { code, err } = start('run', 'two-leaders.yaml', '--mutant', 'votes-twice')
+    const run = (...flags: string[]) => start('run', 'two-leaders.yaml', '--mutant', 'votes-twice', ...flags)
+    const { code, out } = run('--junit', 'stopped.xml', '--report', 'stopped.html')
     expect(code).toBe(1)
-    expect(err).toContain('Expected one leader per term.')
-    expect(err).toContain('Then the run stopped: ')
+    expect(out.replaceAll(/\s+/g, ' ')).toMatch(/Expected one leader per term\..* FAIL .*Then the run stopped: /)
+    expect(readFileSync(join(folder, 'stopped.xml'), 'utf8')).toMatch(/failures="[1-9]\d*" errors="0"/)
+    expect(readFileSync(join(folder, 'stopped.html'), 'utf8')).toContain('Then the run stopped: ')
+    expect(JSON.parse(run('--json').out)).toMatchObject({
+      verdict: 'fail',
+      findings: [{ code: 'invariant-violated' }, { code: 'stopped' }],
+    })
+    expect(run('--markdown').out).toContain('**FAIL ')
     expect(start('run', 'two-leaders.yaml').code).toBe(0)
   })
 

@@ -40,8 +40,16 @@ function tabulateConditions({ scenario, evaluation }: RunReport): FigureTable {
   return { heading: 'What the file expects', titles: ['condition', 'value', 'result'], rows, names: 1, notes: [] }
 }
 
-export function runMarkdown(report: RunReport, origin: Origin, command: string, mitigation?: string): string {
-  const { scenario, result, baseline } = report
+interface MarkdownOptions {
+  readonly heading: string
+  readonly origin: Origin
+  /** This command repeats the run. */
+  readonly repro: string
+  readonly mitigation: string | undefined
+}
+
+export function runMarkdown(report: RunReport, { heading, origin, repro, mitigation }: MarkdownOptions): string {
+  const { result, baseline } = report
   const tables = [
     ...tabulateChanges(baseline),
     tabulateClients(report),
@@ -50,6 +58,6 @@ export function runMarkdown(report: RunReport, origin: Origin, command: string, 
   ]
   const passed = `PASS ${describePass(report)}`
   const subject = `Setup: ${describeRun(report, mitigation)}.`
-  const sheet = createSheet({ result, passed, subject, origin, tables, command: findRepeatCommand(report) ?? command })
-  return `### ${escapeMarkdown(scenario.name)}\n\n${sheetMarkdown(sheet)}`
+  const sheet = createSheet({ result, passed, subject, origin, tables, command: findRepeatCommand(report) ?? repro })
+  return `### ${escapeMarkdown(heading)}\n\n${sheetMarkdown(sheet)}`
 }

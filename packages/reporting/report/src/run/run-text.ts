@@ -36,6 +36,8 @@ import { formatResult, STATUSES } from '../result-text.ts'
 
 export interface RunTextOptions {
   readonly style: TextStyle
+  /** The heading replaces the name of the scenario above the tables of `isVerbose`. */
+  readonly heading?: string
   /** The command that compares mitigations for the same clients. */
   readonly compare?: string
   /** The name that was given to `--mitigation`. */
@@ -75,7 +77,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   const setup = [describeRun(report, options.mitigation), ...pace].flatMap(wrap).map(style.dim)
   if (options.isVerbose === true) {
     const subject = [
-      style.bold(scenario.name),
+      style.bold(options.heading ?? scenario.name),
       ...(scenario.question === null ? [] : wrap(scenario.question)),
       ...setup,
     ]
