@@ -110,6 +110,33 @@ export const JAVA: Client = {
   run: ['java', '-cp', `${BUILT}java/classes:${BUILT}java/dependency/*`, 'Main'],
 }
 
+/** These are the programs of JAVA, with the next major version of the driver. */
+export const JAVA_7: Client = {
+  ...JAVA,
+  name: 'vault-java-driver 7',
+  build: [
+    [
+      'mvn',
+      '-q',
+      '-B',
+      '-f',
+      `${HERE}java/pom.xml`,
+      'dependency:copy',
+      '-Dartifact=io.github.jopenlibs:vault-java-driver:7.0.0',
+      `-DoutputDirectory=${BUILT}java/driver-7`,
+    ],
+    [
+      'javac',
+      '-cp',
+      `${BUILT}java/driver-7/*`,
+      '-d',
+      `${BUILT}java/classes-7`,
+      ...['Main', 'Calls'].map((name) => `${HERE}java/src/main/java/${name}.java`),
+    ],
+  ],
+  run: ['java', '-cp', `${BUILT}java/classes-7:${BUILT}java/driver-7/*`, 'Main'],
+}
+
 export const SPRING: Client = {
   ...JAVA,
   name: 'Spring Cloud Vault',

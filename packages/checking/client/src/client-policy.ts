@@ -13,15 +13,6 @@ export interface ClientPolicy {
      */
     readonly unmetIndex?: true
   }
-  /**
-   * A request is retried after any error if it has one of these methods, or its path within its namespace matches this
-   * pattern. `versionChanges` adds the requests that delete, undelete or destroy versions of a secret.
-   */
-  readonly retriesAnyError?: {
-    readonly methods: readonly Method[]
-    readonly path: string
-    readonly versionChanges?: true
-  }
   readonly index: IndexPolicy
   readonly forward: ForwardPolicy
   /** The values of `X-Vault-Inconsistent`. OpenBao's clients send them with every request, even without an index. */
@@ -83,8 +74,6 @@ interface RetriedErrors {
   readonly statuses: readonly (number | 'lost')[]
   /** Retry after 429, after 500 and above except 501, and without a response: the default of go-retryablehttp. */
   readonly retryServerErrors: boolean
-  /** Retry after every status from 300 up. `policyFor` sets this for the requests of `retriesAnyError`. */
-  readonly retryAllErrors?: true
   /** If this rule is omitted, the client ignores the header Retry-After. */
   readonly retryAfter?: RetryAfterRule
 }

@@ -71,7 +71,6 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
   const isThrottled = status === 429 || status === 503
   const isRetried =
     retry.statuses.includes(status) ||
-    (retry.retryAllErrors === true && (status === 'lost' || status >= 300)) ||
     (retry.retryServerErrors && isServerError(status)) ||
     (retry.retryAfter === 'urllib3' && asked !== null && (isThrottled || status === 413))
   const own = isRetried && number <= retry.max ? computeWait(retry, number, unit) : null
@@ -84,37 +83,13 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
 const readRetryAfter = (header: string | undefined): Micros | null =>
   header !== undefined && /^\d{1,9}$/.test(header) ? seconds(Number(header)) : null
 
-type SentRequest = Pick<VaultRequest, 'method' | 'index'> & Partial<Pick<VaultRequest, 'path' | 'body'>>
-
-/** The body distinguishes these requests from a write to a secret that has such a word in its name. */
-const changesVersions = ({ path = '', body }: SentRequest): boolean =>
-  /\/(?:delete|undelete|destroy)\//.test(path) && body?.kind === 'json' && Object.keys(body.value).join() === 'versions'
-
-function removeNamespaces(path: string, namespaces: readonly string[]): string {
-  const segments = path.split('/')
-  return segments.slice(segments.findIndex((segment) => !namespaces.includes(segment))).join('/')
-}
-
-/**
- * Returns the policy for one request, after applying `retriesAnyError` and `neverRetries`. `namespaces` has the names
- * of all namespaces, which a path alone does not distinguish from mounts.
- */
+/** Returns the policy for one request, after applying `neverRetries`. */
 export function policyFor(
   policy: ClientPolicy,
-  request: SentRequest,
-  namespaces: readonly string[] = [],
+  { method, index }: Pick<VaultRequest, 'method' | 'index'>,
 ): ClientPolicy {
-  const { method, index, path = '' } = request
-  const { retry, neverRetries, retriesAnyError } = policy
-  if (retry.kind === 'none') return policy
-  if (
-    retriesAnyError !== undefined &&
-    (retriesAnyError.methods.includes(method) ||
-      new RegExp(retriesAnyError.path).test(removeNamespaces(path, namespaces)) ||
-      (retriesAnyError.versionChanges === true && changesVersions(request)))
-  )
-    return { ...policy, retry: { ...retry, retryAllErrors: true } }
-  if (neverRetries === undefined) return policy
+  const { retry, neverRetries } = policy
+  if (retry.kind === 'none' || neverRetries === undefined) return policy
   if (neverRetries.methods?.includes(method) === true) return { ...policy, retry: { kind: 'none' } }
   if (neverRetries.unmetIndex !== true || index.length === 0) return policy
   return { ...policy, retry: { ...retry, statuses: retry.statuses.filter((status) => status !== 412) } }

@@ -42,32 +42,19 @@ export const retryLikeRuby = (attempts: number): RetryPolicy => ({
 export const FAST_RETRY: RetryPolicy = retryWithDoubling(40, milliseconds(50), seconds(1))
 
 /**
- * The paths that vault-java-driver has a method for, other than a plain read, list or write. Mounts and database
- * credentials are left out, because a program may as well reach them with `logical()`, which retries less. The paths of
- * a role or a user with the name `login` are no logins.
+ * Models `withRetries(5, 1000)` in vault-java-driver, which repeats a call five times, 1 s apart. The model has only
+ * the retries that both 6.2.1 and 7.0.0 make for every call (docs/reference/clients.md#java-retries). The driver follows
+ * no redirect.
  */
-const JAVA_METHODS = [
-  'auth/(?!token/|.+/role/login(?:/|$)|.+/users/login(?:/password|/policies)?$).+/login(?:/|$)',
-  'auth/token/(?:create(?:/|$)|(?:lookup|renew|revoke)-self$)',
-  'sys/wrapping/',
-  'sys/leases/(?:renew|revoke)',
-]
-
-/**
- * Models `withRetries(5, 1000)` in vault-java-driver 6.2.1, which repeats a call that throws: five times, 1 s apart.
- * A read, list or write returns a 4xx other than 412 as a value, and the other methods throw after any error
- * (docs/reference/clients.md#java-retries). The driver follows no redirect.
- */
-export const JAVA_RETRIES: Pick<ClientPolicy, 'retry' | 'retriesAnyError' | 'followRedirects'> = {
+export const JAVA_RETRIES: Pick<ClientPolicy, 'retry' | 'followRedirects'> = {
   retry: {
     kind: 'exponential',
-    statuses: [301, 307, 412, 500, 501, 502, 503, 504, 'lost'],
+    statuses: [412, 500, 501, 502, 503, 504, 'lost'],
     retryServerErrors: false,
     max: 5,
     base: seconds(1),
     factor: 1,
     cap: null,
   },
-  retriesAnyError: { methods: ['DELETE'], path: `^(?:${JAVA_METHODS.join('|')})`, versionChanges: true },
   followRedirects: 0,
 }

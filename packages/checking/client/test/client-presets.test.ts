@@ -59,29 +59,6 @@ describe('policyFor', () => {
   const retries = (name: ClientPreset, sent: ReturnType<typeof request>): boolean =>
     oneCall(policyFor(CLIENT_PRESETS[name], sent), staleUntil(milliseconds(1)), () => 0.5).attempts.length > 1
 
-  it.each([
-    ['auth/approle/login', true],
-    ['team/auth/ci/jwt/login', true],
-    ['auth/token/create/role', true],
-    ['auth/token/create-orphan', false],
-    ['auth/approle/role/app/secret-id', false],
-    ['secret/data/auth/ci/login', false],
-    ['secret/data/delete/me', false],
-    ['kv/auth/web/login', false],
-    ['kv/delete/me', false],
-    ['auth/corp/users/login/u', true],
-    ['auth/corp/role/ci/login', true],
-    ['auth/userpass/users/login', false],
-    ['auth/userpass/users/login/password', false],
-    ['auth/approle/role/login/secret-id', false],
-    ['secret/destroy/app', true, { versions: [1] }],
-    ['kv/app', false, { versions: [1] }],
-  ])('lets java-retry repeat a POST to %s after any error: %s', (path, isRepeated, value = { color: 'blue' }) => {
-    const sent = { ...request('POST'), path, body: { kind: 'json', value } }
-    const { retry } = policyFor(CLIENT_PRESETS['java-retry'], sent, ['team'])
-    expect('retryAllErrors' in retry).toBe(isRepeated)
-  })
-
   it('removes the retries of hvac for methods that urllib3 does not retry', () => {
     expect(retries('hvac-retry', request('GET'))).toBe(true)
     expect(retries('hvac-retry', request('PUT'))).toBe(true)

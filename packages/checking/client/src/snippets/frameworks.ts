@@ -21,14 +21,14 @@ module_defaults:
     tested: 'with community.hashi_vault 7.1',
   },
   javaRetry: {
-    where: 'Java, after the login, because it would repeat a wrong password',
+    where: 'Java, after the login, because version 6 would repeat a wrong password',
     text: '// Needs vault-java-driver 6.2.1. Earlier ones return a 412 as empty data.\nvault.withRetries(5, 1000);',
-    tested: 'with vault-java-driver 6.2.1',
+    tested: 'with vault-java-driver 6.2.1 and 7.0.0',
   },
   javaLoginRetry: {
-    where: 'Java, before the login, to retry the login too',
-    text: '// With this, one login with a wrong password locks the user out.\nloginVault.withRetries(5, 1000);',
-    tested: 'with vault-java-driver 6.2.1',
+    where: 'Java, before the login, to retry it after a 5xx',
+    text: '// Before version 7, one wrong password then locks the user out.\nloginVault.withRetries(5, 1000);',
+    tested: 'with vault-java-driver 6.2.1 and 7.0.0',
   },
   springProxy: {
     where: 'application.properties, with the address of the Proxy',

@@ -159,7 +159,7 @@ export const CLIENT_CHANGES: Readonly<Record<RetryPreset, Change>> = {
     line: 'withRetries(5, 1000)',
     isListed: (workload) => listPrograms(workload).includes('java'),
     effort: EFFORT.retryCode,
-    cost: 'The retries end after 5 s. They also repeat a request after a 5xx, and a rejected login, which can lock a user out.',
+    cost: 'The retries end after 5 s. They also repeat a request after a 5xx. Before version 7 of the driver, a wrong password can lock a user out.',
   }),
 
   go: changeJobs('go', {

@@ -48,7 +48,6 @@ export interface Session {
   readonly random: Random
   readonly deadlines: Deadlines
   readonly memory: SessionMemory
-  readonly namespaces: readonly string[]
 }
 
 export const createSession = (
@@ -58,9 +57,8 @@ export const createSession = (
   {
     memory = createMemory(),
     random = cluster.random(`client ${name}`),
-    namespaces = [],
-  }: Partial<Pick<Session, 'memory' | 'random' | 'namespaces'>> = {},
-): Session => ({ name, policy, random, deadlines: createDeadlines(cluster, policy), memory, namespaces })
+  }: Partial<Pick<Session, 'memory' | 'random'>> = {},
+): Session => ({ name, policy, random, deadlines: createDeadlines(cluster, policy), memory })
 
 function findMemory({ policy: { index }, memory }: Session, node: NodeId): SessionMemory {
   if (index.kind === 'forget' || index.sharedBy !== 'session-in-cluster') return memory
@@ -113,7 +111,7 @@ export function runOperation(
   const firstNode = route()
   const memory = findMemory(session, firstNode)
   const request = prepare(session.policy, memory.states, template)
-  const policy = policyFor(session.policy, request, session.namespaces)
+  const policy = policyFor(session.policy, request)
   const isRecorded = cluster.isLean !== true
   const remembers = isRecorded && sendsAllReceived(policy, memory.states, template)
   /** The target of the last redirect. */

@@ -8,7 +8,6 @@ import { sampler, type Cluster } from '@fourtwelve/runtime-contract'
 import { dialectOf, micros, type Micros } from '@fourtwelve/protocol'
 import type { FinishedJob } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
-import { listNamespaces } from '../model/namespaces.ts'
 import { findAwaited, findFirstWriter, listReaders, listWriters, measureLead } from '../model/hand-overs.ts'
 import type { ClientLoad, Scenario, Share } from '../model/scenario.ts'
 import type { ScheduledJob } from '../model/scheduled-job.ts'
@@ -45,14 +44,13 @@ type ClientScenario = Pick<Scenario, 'duration' | 'server' | 'given' | 'steps' |
 /** Starts all clients of a scenario. `done` is called once for each client, after its last job has ended. */
 export function runClients(cluster: Cluster, scenario: ClientScenario, deps: ClientDeps, done: () => void): void {
   const { clients } = scenario
-  const namespaces = listNamespaces(scenario)
   const readers = new Map<ClientLoad, Reader>()
   const proxies = new Map(clients.map((load) => [load, createMemory()]))
   const runners = clients.map((load) => {
     // Clients that use a Vault Proxy and are linked by hand-overs share one Proxy, because a Proxy only helps if the
     // reader uses the writer's.
     const memory = usesProxy(load) ? proxies.get(findFirstWriter(load, clients)) : undefined
-    const sessions = createSessions(cluster, load, dialectOf(scenario.server), namespaces, memory)
+    const sessions = createSessions(cluster, load, dialectOf(scenario.server), memory)
     const runner = createRunner(cluster, scenario, load, { ...deps, sessions, readers }, done)
     readers.set(load, runner)
     return runner

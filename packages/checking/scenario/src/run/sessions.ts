@@ -28,13 +28,7 @@ const STREAMS_MAX = 10_000
 export const usesProxy = ({ mitigation }: ClientLoad): boolean => mitigation.startsWith('proxy-')
 
 /** `proxy` is the memory of a Proxy that other clients use, too. */
-export function createSessions(
-  cluster: Cluster,
-  load: ClientLoad,
-  dialect: Dialect,
-  namespaces: readonly string[],
-  proxy?: SessionMemory,
-): Sessions {
+export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dialect, proxy?: SessionMemory): Sessions {
   const { mitigation, retry, sendsHigherIndex } = load
   const preset = withRetry(findPolicy(mitigation, load.program), retry, dialect)
   const policy = sendsHigherIndex === true ? { ...preset, sendsHigherIndex } : preset
@@ -42,7 +36,6 @@ export function createSessions(
   const create = (name: string, stream: number): RoutedSession => ({
     session: createSession(cluster, name, policy, {
       memory: shared ?? createMemory(),
-      namespaces,
       random: cluster.random(`client ${load.sessions === 1 ? load.name : `${load.name}-${stream + 1}`}`),
     }),
     route: createRoutes(cluster, load, stream),

@@ -36,7 +36,6 @@ import {
 } from '../requests/operation.ts'
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
-import { listNamespaces } from '../model/namespaces.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
 import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
@@ -116,7 +115,6 @@ export function runSteps(
   const results: StepResult[] = []
   const saved = new Map(shared)
   const sessions = new Map<string, Session>()
-  const namespaces = listNamespaces(scenario)
   const writes: Exchange[] = []
 
   /** Explains a lost majority in the target's cluster, which is the first cluster unless the target names another. */
@@ -136,7 +134,7 @@ export function runSteps(
     let session = sessions.get(client)
     const policy = retry === undefined ? CLIENT_PRESETS[mitigation] : withRetry(CLIENT_PRESETS[mitigation], retry)
     if (session?.policy !== policy) {
-      session = createSession(cluster, client, policy, { memory: session?.memory ?? createMemory(), namespaces })
+      session = createSession(cluster, client, policy, { memory: session?.memory ?? createMemory() })
       sessions.set(client, session)
     }
     return session

@@ -19,7 +19,7 @@ public final class Calls {
         vault -> vault.auth().lookupSelf(),
         vault -> vault.auth().renewSelf(),
         vault -> vault.auth().revokeSelf(),
-        vault -> vault.sys().wrapping().unwrap("wrapped"),
+        vault -> vault.sys().wrapping().unwrap(),
         vault -> vault.sys().leases().renew("lease", 60),
         vault -> vault.sys().leases().revoke("lease"),
         vault -> vault.logical().read("secret/app"),
