@@ -1,6 +1,7 @@
 /** Decodes UTF-8, or the UTF-16 with a byte order mark that PowerShell and Excel save. */
 
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
+import { tryOr } from '@fourtwelve/text'
 import { TextDecoder } from 'node:util'
 
 export const INVALID_BYTES = 'has bytes that are not valid UTF-8: save the file as UTF-8'
@@ -16,8 +17,21 @@ export function decodeText(bytes: Uint8Array): { readonly text: string } | { rea
   try {
     return { text: createDecoder(bytes, true).decode(bytes) }
   } catch {
-    return { error: describeInvalidBytes(decodeLossily(bytes)) }
+    return { error: `line ${findInvalidLine(bytes)} ${INVALID_BYTES}` }
   }
+}
+
+/** Searches for the longest start of the file that is valid, because a valid file may contain U+FFFD too. */
+function findInvalidLine(bytes: Uint8Array): number {
+  const decodeStart = (length: number): string | null =>
+    tryOr(null, () => createDecoder(bytes, true).decode(bytes.subarray(0, length), { stream: true }))
+  let [valid, invalid] = [0, bytes.length + 1]
+  while (invalid - valid > 1) {
+    const middle = Math.floor((valid + invalid) / 2)
+    if (decodeStart(middle) === null) invalid = middle
+    else valid = middle
+  }
+  return (decodeStart(valid) ?? '').split('\n').length
 }
 
 /** Returns the error for a text in which a decoder has replaced invalid bytes. The error names the first such line. */

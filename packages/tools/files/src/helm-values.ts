@@ -4,9 +4,10 @@
  * make the cluster look safe from lag.
  */
 
-import { asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
+import { asList, asText, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import type { HelmKey } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
+import { HA_VARIABLES, type Variables } from './high-availability.ts'
 import { isTrue, readAt } from './kubernetes-facts.ts'
 import {
   fillDefaults,
@@ -44,6 +45,7 @@ export interface Installed {
   readonly helmKey: HelmKey | null
   readonly replicas: number | null
   readonly image: ServerImage | null
+  readonly variables: Variables
   readonly warnings: readonly string[]
 }
 
@@ -125,8 +127,19 @@ export function readValues(
     helmKey: doubt === null && (isRaft || !isPartial) ? `server.${key}` : null,
     replicas,
     image: findImage(lookUp, isPartial, isOpenBao),
+    variables: findVariables(lookUp),
     warnings,
   }
+}
+
+function findVariables(lookUp: Lookup): Variables {
+  const secrets = asList(lookUp('extraSecretEnvironmentVars')?.value).map((one) => readAt(one, 'envName'))
+  return new Map(
+    HA_VARIABLES.flatMap((name): [string, JsonValue][] => {
+      const value = secrets.includes(name) ? null : lookUp(`extraEnvironmentVars.${name}`)?.value
+      return value === undefined ? [] : [[name, value]]
+    }),
+  )
 }
 
 const DEFAULT_RAFT_CONFIG = 'storage "raft" {}\nservice_registration "kubernetes" {}'

@@ -1,22 +1,86 @@
-/** Detects a storage on which servers elect no active node, so that they have no standbys either. */
+/**
+ * Knows on which storages servers elect an active node. The rules are those of each storage's source, in `physical/` of
+ * Vault and OpenBao.
+ */
 
+import type { JsonValue } from '@fourtwelve/protocol'
 import type { Setting } from './config-settings.ts'
+import { isPlaceholder } from './placeholders.ts'
 
-/** These backends have a lock only with `ha_enabled`. An unlisted backend is assumed to have one always. */
-const OPTIONAL = 'cockroachdb dynamodb etcd foundationdb gcs mysql oci postgresql spanner'.split(' ')
-const NEVER = 'aerospike alicloudoss azure cassandra couchdb file inmem manta mssql s3 swift'.split(' ')
-
-/** Returns why servers with these settings are no cluster, and what to do. Returns null if they may be one. */
-export function explainNoCluster(storage: string, settings: readonly Setting[]): string | null {
-  if (settings.some(({ path }) => /^ha_(?:storage|backend)\./.test(path))) return null
-  const { value = false } = settings.findLast(({ path }) => path.endsWith(`.${storage}.ha_enabled`)) ?? {}
-  const isOff = OPTIONAL.includes(storage) && /^(?:f|false|0|)$/i.test(typeof value === 'object' ? '' : String(value))
-  if (!isOff && !NEVER.includes(storage)) return null
-  const [cause, fix] = isOff
-    ? [' without ha_enabled', 'Set ha_enabled = "true" in the storage block']
-    : ['', 'Use integrated storage (raft), or add an ha_storage block']
-  return (
-    `The storage ${storage} has no high availability${cause}, so several servers on it are no cluster. Each is ` +
-    `active and reads from its own cache, and no mitigation for standbys prevents those stale reads. ${fix}.`
-  )
+interface Switch {
+  /** The values of `ha_enabled` that turn high availability on. */
+  readonly on: readonly string[]
+  /** Unless this environment variable is empty, it replaces `ha_enabled`. */
+  readonly variable?: string
 }
+
+/** These are the values that Go's `strconv.ParseBool` reads as true. */
+const GO_TRUE: readonly string[] = ['1', 't', 'T', 'true', 'True', 'TRUE']
+
+const SWITCHES: ReadonlyMap<string, Switch> = new Map([
+  ['cockroachdb', { on: ['true'] }],
+  ['dynamodb', { on: GO_TRUE, variable: 'DYNAMODB_HA_ENABLED' }],
+  ['etcd', { on: GO_TRUE, variable: 'ETCD_HA_ENABLED' }],
+  ['foundationdb', { on: GO_TRUE }],
+  ['gcs', { on: GO_TRUE, variable: 'GOOGLE_STORAGE_HA_ENABLED' }],
+  ['mysql', { on: GO_TRUE }],
+  ['oci', { on: GO_TRUE }],
+  ['postgresql', { on: ['true'] }],
+  ['spanner', { on: GO_TRUE, variable: 'GOOGLE_SPANNER_HA_ENABLED' }],
+])
+const ALWAYS = ['consul', 'raft', 'zookeeper']
+const NEVER = 'aerospike alicloudoss azure cassandra couchdb couchdb_transactional manta mssql s3 swift'.split(' ')
+/** The lock of `inmem_ha` exists only within one process. */
+const LOCAL = 'file file_transactional inmem inmem_ha inmem_transactional inmem_transactional_ha pebbledb'.split(' ')
+
+export const HA_VARIABLES: readonly string[] = [...SWITCHES.values()].flatMap(({ variable }) => variable ?? [])
+
+/** The values of the HA_VARIABLES that the files set. A null stands for a value from elsewhere, such as a Secret. */
+export type Variables = ReadonlyMap<string, JsonValue>
+
+export const isLocalStorage = (type: string): boolean => LOCAL.includes(type)
+
+export const isKnownStorage = (type: string): boolean =>
+  SWITCHES.has(type) || [ALWAYS, NEVER, LOCAL].some((types) => types.includes(type))
+
+export interface NoCluster {
+  /** The text says why the servers are no cluster, and what to do. */
+  readonly text: string
+  /** This is false if a value that the files do not contain may turn high availability on. */
+  readonly isSettled: boolean
+}
+
+/** Returns null if servers with these settings elect an active node. */
+export function findNoCluster(storage: string, settings: readonly Setting[], variables: Variables): NoCluster | null {
+  // An `ha_storage` block holds the lock in place of the storage, and a later block replaces an earlier one.
+  const findLast = (path: RegExp): Setting | undefined => settings.findLast((setting) => path.test(setting.path))
+  const separate = findLast(/^ha_(?:storage|backend)\./)
+  const last = separate ?? findLast(/^(?:storage|backend)\./)
+  const type = separate === undefined ? storage : readStorageType(separate.path.split('.')[1] ?? '')
+  if (ALWAYS.includes(type)) return null
+  if (!isKnownStorage(type)) {
+    const text = `fourtwelve does not know the storage ${type}, and so does not take several servers on it for a cluster. Check the spelling of its type.`
+    return { text, isSettled: true }
+  }
+  const explain = (cause: string, fix: string): string =>
+    `The storage ${type} has no high availability${cause}, so several servers on it are no cluster. Each is active ` +
+    `and ${isLocalStorage(type) ? 'has its own data' : 'reads from its own cache'}, and no mitigation for standbys prevents stale reads. ${fix}.`
+  const { on, variable = '' } = SWITCHES.get(type) ?? {}
+  if (on === undefined)
+    return { text: explain('', 'Use integrated storage (raft), or add an ha_storage block'), isSettled: true }
+  const isOn = (value: JsonValue | undefined): boolean => typeof value !== 'object' && on.includes(String(value))
+  const stated = settings.findLast(({ path, blocks }) => blocks[1] === last?.blocks[1] && path.endsWith('.ha_enabled'))
+  const override = variables.get(variable)
+  const isUnknown = override === null || isPlaceholder(override)
+  if (override !== undefined && override !== '' && !isUnknown)
+    return isOn(override) ? null : { text: explain(` with this ${variable}`, 'Set it to "true"'), isSettled: true }
+  if (isOn(stated?.value)) return null
+  const cause = stated === undefined ? ' without ha_enabled' : ' with this value of ha_enabled'
+  return {
+    text: explain(cause, 'Set ha_enabled = "true" in the storage block'),
+    isSettled: !isUnknown && !isPlaceholder(stated?.value),
+  }
+}
+
+/** Servers ignore the case of a storage's type. Other signs are replaced, because the type is printed. */
+export const readStorageType = (written: string): string => written.toLowerCase().replaceAll(/[^\w-]/g, '?')

@@ -38,6 +38,15 @@ export function findActiveAddress(objects: readonly JsonObject[]): string | null
   return Number.isInteger(port) ? `${isPlain ? 'http' : 'https'}://${names.join('.')}.svc:${Number(port)}` : null
 }
 
+/** Returns the environment of a StatefulSet or a bank-vaults resource. A value from elsewhere is null. */
+export const listVariables = (server: JsonObject): ReadonlyMap<string, JsonValue> =>
+  new Map(
+    asList(readAt(findContainer(server), 'env') ?? readAt(server, 'spec.vaultEnvsConfig')).map((one) => [
+      asText(readAt(one, 'name')),
+      readAt(one, 'value') ?? null,
+    ]),
+  )
+
 /**
  * Matches the environment variables that could change the simulation: those that turn standby reads off, and
  * `LOCAL_CONFIG`, which may contain any setting.
@@ -49,12 +58,9 @@ const BEARING_VARIABLE = /^(?:VAULT|BAO)_(?:LOCAL_CONFIG|DISABLE_\w*STANDBY\w*)$
  * set of Helm values, a StatefulSet or a bank-vaults resource.
  */
 export function listServerWarnings(server: JsonObject): readonly string[] {
-  const container = findContainer(server)
   const variables = [
     ...Object.keys(asObject(readAt(server, 'server.extraEnvironmentVars'))),
-    ...asList(readAt(container, 'env') ?? readAt(server, 'spec.vaultEnvsConfig')).map((one) =>
-      asText(readAt(one, 'name')),
-    ),
+    ...listVariables(server).keys(),
   ].filter((name) => BEARING_VARIABLE.test(name))
   return [
     variables.length > 0 && `Environment variables are not read: ${variables.join(', ')}.`,

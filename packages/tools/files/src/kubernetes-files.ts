@@ -9,12 +9,14 @@ import { UserError } from '@fourtwelve/text'
 import { isKubernetesFile, recognizeText } from './file-kind.ts'
 import { findChart, findLastPart, listParameters, listValueSources, type ValueSource } from './helm-releases.ts'
 import { isValues, readCount, readValues, type ConfigFile, type ValueLayer } from './helm-values.ts'
+import type { Variables } from './high-availability.ts'
 import {
   findActiveAddress,
   findContainer,
   isActiveService,
   isBankVaults,
   listServerWarnings,
+  listVariables,
   readAt,
 } from './kubernetes-facts.ts'
 import { createFileParser, type ParseDocuments } from './kubernetes-yaml.ts'
@@ -38,6 +40,7 @@ export interface Unpacked {
   readonly replicas: number | null
   readonly isOpenBao: boolean
   readonly image: ServerImage | null
+  readonly variables: Variables
   readonly activeAddress: string | null
   readonly helmKey: HelmKey | null
   readonly warnings: readonly string[]
@@ -122,13 +125,18 @@ export function unpackKubernetesFiles(files: readonly ConfigFile[], hasOtherInpu
   const [first, ...later] = [...new Set([...referred, ...values])].map(toLayer)
   const installed =
     first === undefined ? null : readValues([first, ...later], { isPartial: missing.length > 0, isOpenBao })
-  let { replicas, image } = installed ?? { replicas: null, image: null }
+  let { replicas, image, variables } = installed ?? {
+    replicas: null,
+    image: null,
+    variables: new Map<string, JsonValue>(),
+  }
   warnings.push(...(installed?.warnings ?? []))
 
   for (const { path, object } of found.filter((one) => isResource(one.object))) {
     const key = isBankVaults(object) ? 'spec.size' : 'spec.replicas'
     replicas = readCount(path, key, readAt(object, key) ?? 1, warnings)
     image = readImage(asText(readAt(object, 'spec.image') ?? readAt(findContainer(object), 'image')), false)
+    variables = listVariables(object)
   }
   warnings.push(
     ...found
@@ -146,6 +154,7 @@ export function unpackKubernetesFiles(files: readonly ConfigFile[], hasOtherInpu
     replicas,
     isOpenBao,
     image,
+    variables,
     activeAddress: findActiveAddress(objects),
     helmKey: installed?.helmKey ?? null,
     warnings,

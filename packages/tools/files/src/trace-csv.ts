@@ -56,9 +56,11 @@ interface Header {
  * Reads one column of CSV text with a header. The name of the column ends in its unit: `_us`, `_ms` or `_s`. Without
  * `mayQuote`, an error repeats nothing of the text.
  */
-export function parseTrace(text: string, column: string, mayQuote: boolean = true): Trace {
+export function parseTrace(saved: string, column: string, mayQuote: boolean = true): Trace {
   const unit = UNITS.get(/_[a-z]+$/.exec(column)?.[0] ?? '')
   if (unit === undefined) return { error: `column "${column}" has no unit: its name must end in _us, _ms or _s` }
+  // Python's `csv` ends lines with CR CR LF on Windows, unless the file was opened with `newline=''`.
+  const text = saved.replaceAll(/\r\r?\n|\r/g, '\n')
   try {
     const header = findHeader(text, column, mayQuote)
     checkLength(text, header)
@@ -78,9 +80,8 @@ export function parseTrace(text: string, column: string, mayQuote: boolean = tru
 }
 
 function* readFilledLines(whole: string): Generator<Located & { readonly offset: number }> {
-  const separator = whole.includes('\n') ? '\n' : '\r'
   for (let line = 1, offset = 0; offset < whole.length; line++) {
-    const found = whole.indexOf(separator, offset)
+    const found = whole.indexOf('\n', offset)
     const end = found < 0 ? whole.length : found
     if (end - offset > LINE_LENGTH_MAX)
       throw new LineError(line, `more than ${LINE_LENGTH_MAX} characters: remove columns`)
@@ -148,28 +149,36 @@ function findHeader(whole: string, column: string, mayQuote: boolean): Header {
 /** Returns no names if the line is not CSV with these delimiters. */
 function splitNames(line: string, delimiters: readonly string[]): readonly string[] {
   try {
-    return parse(line, { delimiter: [...delimiters], trim: true })[0]?.map((name) => name.trim()) ?? []
+    return (
+      parse(line, { delimiter: [...delimiters], trim: true, relax_quotes: true })[0]?.map((name) => name.trim()) ?? []
+    )
   } catch (error) {
     if (error instanceof CsvError) return []
     throw error
   }
 }
 
-const OPEN_QUOTE = 'unbalanced double quotes'
+const OPEN_QUOTE = 'unbalanced double quotes: close the quote that begins a field'
+const AFTER_QUOTE = 'text follows the closing quote of a field: quote the whole field, and double the quotes inside it'
 
 function readRows(text: string, { line: first, offset, delimiter, columns, at }: Header): readonly Row[] {
   const rows: Row[] = []
+  /** A record begins below the end of the one before it, and its quoted fields may have several lines. */
+  let nextLine = first
   try {
     parse(text.slice(offset), {
       delimiter,
-      record_delimiter: ['\r\n', '\n', '\r'],
-      from: 2,
+      record_delimiter: '\n',
       trim: true,
-      skip_empty_lines: true,
-      skip_records_with_empty_values: true,
+      // Tools leave a field such as `lag{node="n1"}` unquoted.
+      relax_quotes: true,
       relax_column_count: true,
       on_record(record: string[], { lines }) {
-        const line = first + lines - 1
+        const line = nextLine
+        nextLine = first + lines
+        if (line === first || record.every((field) => field.trim() === '')) return null
+        // With `relax_quotes`, a quote that was never closed takes in all rows up to the next quote.
+        if (record.some((field) => field.startsWith('"') && field.includes('\n'))) throw new LineError(line, OPEN_QUOTE)
         if (record.length < columns || record.slice(columns).some((field) => field !== ''))
           throw new LineError(line, `${record.length} fields, but the header has ${columns}`)
         const place = record.findIndex((field, column) => column !== at && field.trim() !== '')
@@ -179,8 +188,9 @@ function readRows(text: string, { line: first, offset, delimiter, columns, at }:
       },
     })
   } catch (error) {
+    if (!(error instanceof CsvError)) throw error
     // The library's own message would quote the file.
-    throw error instanceof CsvError ? new LineError(first + Number(error['lines']) - 1, OPEN_QUOTE) : error
+    throw new LineError(nextLine, error.code === 'CSV_QUOTE_NOT_CLOSED' ? OPEN_QUOTE : AFTER_QUOTE)
   }
   return rows
 }

@@ -18,7 +18,7 @@ import { parseServeConfig, STANDBYS_MAX, type HelmKey } from '@fourtwelve/scenar
 import { UserError } from '@fourtwelve/text'
 import { parseMicros, weakBool, weakInt } from '@fourtwelve/vault-sdk/formats'
 import { listSettings, type Setting } from './config-settings.ts'
-import { explainNoCluster } from './high-availability.ts'
+import { findNoCluster, isKnownStorage, isLocalStorage, readStorageType } from './high-availability.ts'
 import { unpackKubernetesFiles, type ConfigFile } from './kubernetes-files.ts'
 import { combineListeners, findListener, hasTypeLabel } from './listeners.ts'
 import { hasOpenBaoTag, type ServerImage } from './server-image.ts'
@@ -122,15 +122,16 @@ const SETTINGS: Readonly<Record<DialectName, Settings>> = {
  * `listener.tcp.consistency_max_index_wait` becomes `listener.consistency_max_index_wait`.
  */
 const nameOf = ({ path }: Setting): string =>
-  path.replace(/^backend\./, 'storage.').replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
+  path
+    .replace(/^(?:storage|backend)\.([^.]*)/, (_, type: string) => `storage.${readStorageType(type)}`)
+    .replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
 
-/** Returns the name of the setting or block if only OpenBao has it. Vault has no `audit` or `initialize` blocks. */
+/** Returns the name of the setting or block if only OpenBao has it. Vault has no `audit` or `initialize` blocks, and no PebbleDB. */
 const findSign = (name: string): string | undefined =>
-  Object.hasOwn(OF_OPENBAO, name) ? name : /^(audit|initialize)\./.exec(name)?.[1]
+  Object.hasOwn(OF_OPENBAO, name) ? name : /^(?:audit|initialize)(?=\.)|(?<=^storage\.)pebbledb\b/.exec(name)?.[0]
 
 const NOT_SIMULATED = /(?:^|\.)(disable_clustering|apply_delay)$/
-const UNSETTLED = 'A cluster is simulated, in case a template or another file changes the storage block.'
-const WITHOUT_STANDBYS = ['file', 'inmem']
+const UNSETTLED = 'A cluster is simulated, in case a template, a variable or another file changes the storage block.'
 
 /**
  * Later files override the settings of earlier ones and add to their listeners, as with several `-config` flags.
@@ -202,16 +203,19 @@ export function readVaultConfig(
         ignored.add(`${block}.${block === 'storage' ? key : type}`)
     }
   }
-  const isShared = storage !== null && storage !== 'raft' && !WITHOUT_STANDBYS.includes(storage) && !isStorageGuessed
+  const isShared =
+    storage !== null && storage !== 'raft' && isKnownStorage(storage) && !isLocalStorage(storage) && !isStorageGuessed
   const isSharedStorageReplaced = isShared && (dialect === 'openbao' || storage !== 'consul')
   if (dialect === 'openbao' && storage !== null && storage !== 'raft')
     warnings.add(
       `For OpenBao, integrated storage (raft) is simulated in place of ${storage}.${isShared ? ' Your standbys may return far fewer stale values, especially from KV version 2.' : ''}`,
     )
-  else if (storage !== null && WITHOUT_STANDBYS.includes(storage))
+  else if (storage !== null && isLocalStorage(storage))
     warnings.add(`The storage ${storage} has no standbys. Integrated storage (raft) is simulated in its place.`)
   else if (storage !== null && storage !== 'raft' && isStorageGuessed)
     warnings.add(`The files do not settle that the storage is ${storage}, so integrated storage (raft) is simulated.`)
+  else if (storage !== null && !isKnownStorage(storage))
+    warnings.add(`The storage ${storage} is not known, so integrated storage (raft) is simulated.`)
   else if (isShared) {
     server = setValue(server, ['switches', 'storage'], 'consul')
     if (isSharedStorageReplaced)
@@ -236,10 +240,11 @@ export function readVaultConfig(
   if (replicas !== null && others > STANDBYS_MAX) warnings.add(`Of ${others} standbys, ${STANDBYS_MAX} are simulated.`)
   const settings = read.flatMap((one) => one.settings)
   // Servers cannot share a local storage, so only a stated number shows that there are several.
-  const mayBeSeveral = replicas === null ? !WITHOUT_STANDBYS.includes(storage ?? '') : replicas > 1
-  const noCluster = storage !== null && mayBeSeveral ? explainNoCluster(storage, settings) : null
-  const isSettled = !isStorageGuessed && !configs.some(({ hasTemplates }) => hasTemplates)
-  if (noCluster !== null) warnings.add(isSettled ? noCluster : `${UNSETTLED} ${noCluster}`)
+  const mayBeSeveral = replicas === null ? !isLocalStorage(storage ?? '') : replicas > 1
+  const noCluster = storage !== null && mayBeSeveral ? findNoCluster(storage, settings, unpacked.variables) : null
+  const isSettled =
+    noCluster?.isSettled === true && !isStorageGuessed && !configs.some(({ hasTemplates }) => hasTemplates)
+  if (noCluster !== null) warnings.add(isSettled ? noCluster.text : `${UNSETTLED} ${noCluster.text}`)
   const platform = unpacked.isKubernetes ? 'kubernetes' : findPlatform(settings)
   return {
     dialect,
@@ -255,7 +260,7 @@ export function readVaultConfig(
       unpacked.isKubernetes && !unpacked.isBankVaults && storage !== null && replicas !== 1 && !isRegistered(settings),
     activeAddress,
     helmKey: unpacked.helmKey,
-    noCluster: isSettled ? noCluster : null,
+    noCluster: isSettled ? noCluster.text : null,
     ignored: [...ignored],
     warnings: [...warnings],
   }

@@ -10,6 +10,12 @@ describe('parseTrace', () => {
     expect(parseTrace(text, 'w_us')).toEqual({ values: [3, 10] })
     expect(parseTrace(text, 'w_s')).toEqual({ values: [250_000, 1000] })
   })
+  test.each([
+    'time,w_ms\r\r\n1,1\r\r\n2,2\r\r\n',
+    '"time","w_ms"\r\r\n"1","1"\r\r\n"2","2"\r\r\n',
+    'series,w_ms\nlag{node="n1"},1\nlag{node="n2"},2\n',
+    'lag{node="n1"};w_ms\n5" disk;1\n"two\nlines";2\n',
+  ])('reads %j', (text) => expect(parseTrace(text, 'w_ms')).toEqual({ values: [1000, 2000] }))
   test('accepts CRLF, empty lines, spaces and quotes', () => {
     const text = '"who, where", "w_ms" ,note\r\n\r\n"a ""b""",  1 ,x\r\n"c,d","2",\r\n'
     expect(parseTrace(text, 'w_ms')).toEqual({ values: [1000, 2000] })
@@ -105,7 +111,12 @@ describe('an invalid trace', () => {
       ['a,w_ms\n1,2\n3', 'w_ms', /^line 3: 1 fields, but the header has 2$/],
       ['a,w_ms\n1,2,3', 'w_ms', /^line 2: 3 fields, but the header has 2$/],
       ['w_ms\n"1', 'w_ms', /^line 2: unbalanced double quotes/],
-      ['w_ms\n"1"2', 'w_ms', /^line 2: unbalanced double quotes$/],
+      ['w_ms\n"1"2', 'w_ms', /^line 2: invalid time/],
+      ['a,w_ms\n"x" y,1', 'w_ms', /^line 2: text follows the closing quote/],
+      ['a,w_ms\nx,1\n\n"y,2\nz,3\nz,4\n', 'w_ms', /^line 4: unbalanced/],
+      ['w_ms,a\n1,x\n2,"y\n3,z\n4,"z\n5,z', 'w_ms', /^line 3: unbalanced/],
+      ['a,w_ms\r\n"x\r\ny",1\r\nz,oops\r\n', 'w_ms', /^line 4: invalid time/],
+      ['a,w_ms\r\r\nx,1\r\r\nz,oops\r\r\n', 'w_ms', /^line 3: invalid time/],
       ['w_ms,"x\n1', 'w_ms', /^line 1: unbalanced/],
     ]
     for (const [text, column, error] of refused) {

@@ -87,6 +87,13 @@ test.each<[string, (token: typeof writer) => string[][]]>([
     ],
   ],
   [
+    'OpenBao after 2.7',
+    (token) => {
+      const [request, response] = send(token, { at: 50, ...UPDATE })
+      return [[request, ...mark([response], { forwarding: true })], send(token, { at: 70, ...UPDATE })]
+    },
+  ],
+  [
     'Vault from 1.14',
     (token) => [
       send(token, { at: 50, ...UPDATE, error: 'cannot write to readonly storage' }),

@@ -66,8 +66,53 @@ test('the log of an ALB shows that each request is routed anew, so no connection
 
 const importText = (text: string) => importFiles([{ name: 'a', chunks: [Buffer.from(text)] }])
 const withConfig = (config: string, replicas = 2) => stringify({ server: { ha: { enabled: true, replicas, config } } })
+const withVariables = (server: object, config = 'storage "dynamodb" {}') =>
+  stringify({ server: { ...server, ha: { enabled: true, config } } })
+const setDynamoDb = (value: unknown) => ({ extraEnvironmentVars: { DYNAMODB_HA_ENABLED: value } })
+const manifests = (variable: object) =>
+  [
+    { kind: 'ConfigMap', data: { 'vault.hcl': 'storage "gcs" {\n  bucket = "b"\n}' } },
+    {
+      kind: 'StatefulSet',
+      spec: { replicas: 3, template: { spec: { containers: [{ name: 'vault', env: [variable] }] } } },
+    },
+  ]
+    .map((resource) => stringify({ apiVersion: 'v1', ...resource }))
+    .join('---\n')
+
+test('a storage of an unknown type is not taken for a cluster', async () => {
+  await expect(importText(withConfig('storage "postgres" { ha_enabled = true }'))).rejects.toThrow(
+    'does not know the storage postgres',
+  )
+  expect(
+    parse((await importText(withConfig('storage "postgres" {}', 1))).text).server?.switches?.storage,
+  ).toBeUndefined()
+})
+
+test('a later storage block replaces the ha_enabled of an earlier one', async () => {
+  const files = [POSTGRESQL, 'storage "postgresql" {}'].map((text, at) => ({
+    name: `${at}`,
+    chunks: [Buffer.from(text)],
+  }))
+  await expect(importFiles(files)).rejects.toThrow('no high availability')
+})
 
 test.each([
+  ...['1', '"True"', '"yes"'].map((value) => [
+    withConfig(`storage "postgresql" { ha_enabled = ${value} }`),
+    'Set ha_enabled',
+  ]),
+  [withConfig('storage "mysql" { ha_enabled = "yes" }'), 'Set ha_enabled'],
+  [withConfig('storage "pebbledb" {}'), 'own data.*add an ha_storage'],
+  [withConfig('storage "S3" {}'), 'add an ha_storage'],
+  [withConfig('storage "s3" {}\nha_storage "etcd" {}'), 'Set ha_enabled'],
+  [
+    withConfig('storage "dynamodb" { ha_enabled = true }').replace(
+      'server:',
+      'server:\n  extraEnvironmentVars: { DYNAMODB_HA_ENABLED: false }',
+    ),
+    'Set it to "true"',
+  ],
   [withConfig('storage "postgresql" {}'), 'Set ha_enabled'],
   [withConfig('storage "file" { path = "/data" }'), 'add an ha_storage'],
   ['storage "gcs" { ha_enabled = "false" }', 'Set ha_enabled'],
@@ -83,6 +128,15 @@ test.each([
   [withConfig('storage "postgresql" { ha_enabled = "true" }'), false],
   [withConfig('storage "s3" {}\nha_storage "consul" {}'), false],
   [withConfig('storage "zookeeper" {}'), false],
+  [withConfig('storage "Raft" {}'), false],
+  [withConfig('storage "MySQL" { ha_enabled = 1 }'), false],
+  ['{"storage": {"etcd": {"address": "a", "ha_enabled": "T"}}}', false],
+  [withVariables(setDynamoDb('true')), false],
+  [withVariables(setDynamoDb(''), 'storage "dynamodb" { ha_enabled = true }'), false],
+  [withVariables(setDynamoDb('${HA}')), true],
+  [withVariables({ extraSecretEnvironmentVars: [{ envName: 'DYNAMODB_HA_ENABLED', secretName: 's' }] }), true],
+  [manifests({ name: 'GOOGLE_STORAGE_HA_ENABLED', value: 'true' }), false],
+  [manifests({ name: 'GOOGLE_STORAGE_HA_ENABLED', valueFrom: {} }), true],
   [withConfig('storage "s3" {}', 1), false],
   ['storage "file" {}', false],
   [withConfig('storage "mysql" {\n  ha_enabled = "${HA}"\n}'), true],

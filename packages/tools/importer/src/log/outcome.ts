@@ -18,6 +18,7 @@ export const OUTCOME = { unanswered: 0, succeeded: 1, forwarded: 2, failedOrForw
 
 /**
  * Matches the errors that a standby logs for a request that it then forwards. The active node logs that request again.
+ * After version 2.7, OpenBao logs the field `forwarding` instead of such an error.
  */
 const FORWARDING_ERROR = /readonly storage|please forward|read-only/
 /**
@@ -29,7 +30,7 @@ const ISSUING_KEY = /^(?:login|create|lookup|oidc\/callback)/
 
 export function readOutcome(entry: JsonObject, { mount, key }: Operation): number {
   const error = asText(entry['error'])
-  if (FORWARDING_ERROR.test(error)) return OUTCOME.forwarded
+  if (entry['forwarding'] === true || FORWARDING_ERROR.test(error)) return OUTCOME.forwarded
   if (mount.startsWith('auth/') && ISSUING_KEY.test(key) && TOKEN_NOT_STORED.test(error))
     return OUTCOME.failedOrForwarded
   if (error === '' && entry['type'] !== 'response') return OUTCOME.unanswered
