@@ -23,7 +23,7 @@ jobs:
         part: [code, quick, heavy, busy, waiting, alone, new-user, node22, node24, node26]
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 20
           cache: npm
@@ -48,7 +48,7 @@ jobs:
           - { os: windows-latest, node: 24 }
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
           cache: npm

@@ -31,7 +31,7 @@ jobs:
       FOURTWELVE_SEED: ${{ github.run_number }}0000
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 20
           cache: npm

@@ -23,9 +23,10 @@ jobs:
         part: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
+          package-manager-cache: false
       - run: npm install --global ./fourtwelve-*.tgz
       - run: npx fourtwelve $COMMAND --shard ${{ matrix.part }}/${{ strategy.job-total }} --save parts/${{ matrix.part }}.json
         env:
@@ -44,9 +45,10 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
+          package-manager-cache: false
       - run: npm install --global ./fourtwelve-*.tgz
       - uses: actions/download-artifact@v5
         with:
