@@ -51,6 +51,18 @@ const withoutYamlWriter: Plugin = {
   },
 }
 
+/** This Vite plugin removes zod's conversion to JSON Schema, which only the command `schema` uses. */
+const withoutJsonSchema: Plugin = {
+  name: 'without-json-schema',
+  transform: {
+    filter: { id: /zod.v4.classic.schemas\.js/ },
+    handler: (code) =>
+      code
+        .replaceAll(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
+        .replaceAll(/create\w*JSONSchemaMethod\(this, [^)]*\)/g, 'undefined'),
+  },
+}
+
 const listFiles = (moduleIds: readonly string[]): string[] =>
   moduleIds.filter((id) => isAbsolute(id)).map((id) => relative(PAGE_FOLDER, id))
 
@@ -73,7 +85,14 @@ export async function bundle(
     configFile: false,
     logLevel: 'error',
     root: dirname(entry),
-    plugins: [withoutKeyDescriptions, withoutHelp, !keepsFaultHelp && withoutFaultHelp, withoutYamlWriter, listInputs],
+    plugins: [
+      withoutKeyDescriptions,
+      withoutHelp,
+      !keepsFaultHelp && withoutFaultHelp,
+      withoutYamlWriter,
+      withoutJsonSchema,
+      listInputs,
+    ],
     build: { write: false, target: 'es2022', lib: { entry, formats: ['iife'], name: 'fourtwelve' } },
   })
   const [result] = [built].flat()
