@@ -66,32 +66,56 @@ const LIMITS = [
   ['on_active_node', ['rate<0.9']],
   ['http_412', ['count==0']],
   ['forwarded', ['count<=5']],
+  ['jobs', ['count>=5']],
+  ['failed_jobs', ['rate<50%']],
 ]
 
+const LAGS = ['130ms', '10ms..400ms', { default: '10ms', spikes: { every: '5m', add: '1s', for: '2s' } }]
+
 it(
-  'meets the limits of a file with the recommended mitigation, unless compare names them',
+  'recommends as safe only what harms no job in `run --mitigation`, and names each threshold that is missed there',
   TIME_FOR_FILES,
   async () => {
-    const exitCodes = new Set()
-    const limits = fc.subarray(LIMITS, { minLength: 1, maxLength: 2 })
-    const lags = fc.constantFrom('200ms', '10ms..400ms')
-    const property = fc.asyncProperty(CHOICES, fc.nat(2), limits, lags, async (choices, age, drawn, lag) => {
-      const file = writeFile(choices)
-      const server = { ...file.server, version: VERSIONS[file.dialect][age] }
-      const thresholds = { wrong_jobs: ['count==0'], ...Object.fromEntries(drawn) }
-      const text = JSON.stringify({ ...file, lag, server, expect: { thresholds } })
-      const { out } = await runOn(text, 'compare', '--only', ROWS[file.dialect], '--runs', '1', '--jobs', '1', '--json')
-      const { recommendation } = JSON.parse(out)
-      if (recommendation?.mitigation == null) return
-      const result = await runJson(text, '--mitigation', recommendation.mitigation)
-      const missed =
-        result.lag_range?.failure?.thresholds ?? result.thresholds.flatMap((one) => (one.holds ? [] : one.text))
-      expect(recommendation.missed_thresholds).toEqual(missed)
-      for (const threshold of missed) expect(recommendation.text).toContain(threshold)
-      if (recommendation.verdict === 'safe') expect(result.counters.wrong_jobs).toBe(0)
-      exitCodes.add(result.code)
-    })
-    await fc.assert(property, { seed: 1, numRuns: runs(10, 60) })
-    expect([...exitCodes]).toEqual(expect.arrayContaining([0, 3]))
+    const seen = new Set()
+    const limits = fc.subarray(LIMITS, { maxLength: 2 })
+    const property = fc.asyncProperty(
+      CHOICES,
+      fc.nat(2),
+      limits,
+      fc.constantFrom(...LAGS),
+      async (choices, age, drawn, lag) => {
+        const file = writeFile(choices)
+        const server = { ...file.server, version: VERSIONS[file.dialect][age] }
+        const write = (thresholds) =>
+          JSON.stringify({ ...file, lag, server, expect: { thresholds: Object.fromEntries(thresholds) } })
+        const { out } = await runOn(
+          write(drawn),
+          'compare',
+          '--only',
+          ROWS[file.dialect],
+          '--runs',
+          '1',
+          '--jobs',
+          '1',
+          '--json',
+        )
+        const { recommendation } = JSON.parse(out)
+        if (recommendation?.verdict !== 'safe') return
+        const { mitigation, missed_thresholds: missed, unchecked_thresholds: unchecked, text } = recommendation
+        const failsRun = async (thresholds) => {
+          const { findings } = await runJson(write(thresholds), '--mitigation', mitigation)
+          return findings.some(({ severity }) => severity === 'threshold-missed')
+        }
+        // Without a threshold, `run` allows no failed or stale job.
+        expect(await failsRun([])).toBe(false)
+        for (const [metric, [condition]] of drawn)
+          expect(await failsRun([[metric, [condition]]]), metric).toBe(missed.includes(`${metric} ${condition}`))
+        if (drawn.length > 1) expect(await failsRun(drawn)).toBe(missed.length > 0)
+        for (const threshold of [...missed, ...unchecked]) expect(text).toContain(threshold)
+        seen.add(missed.length > 0 ? 'missed' : 'met')
+      },
+    )
+    await fc.assert(property, { seed: 1, numRuns: runs(12, 80) })
+    expect(seen).toEqual(new Set(['met', 'missed']))
   },
 )

@@ -3,7 +3,8 @@
  * so that a difference comes from the mitigation.
  */
 
-import { interpretScenario, type Scenario } from '@fourtwelve/scenario'
+import type { Result } from '@fourtwelve/checker'
+import { getOrCreate } from '@fourtwelve/protocol'
 import { chooseCandidates, type Candidate, type CandidateOptions, type Exclusion } from './steps/choose-candidates.ts'
 import type { Evidence } from './evidence/gaps.ts'
 import { checkAdvice, type AdviceChecks } from './steps/check-advice.ts'
@@ -14,6 +15,7 @@ import { createMeasuring } from './steps/measure-candidates.ts'
 import { draftRecommendation } from './steps/draft-recommendation.ts'
 import { measureFailover, type Failover } from './steps/read-outage.ts'
 import {
+  listNamedResults,
   recommend,
   type ComparedMitigation,
   type Recommendation,
@@ -23,16 +25,19 @@ import type { Measuring } from './recommending/shortlist.ts'
 import type { RunWorkload } from './measuring/sample.ts'
 import { hasEqualJobs, simulateCandidates, type SampleOptions } from './steps/simulate-candidates.ts'
 import type { Workload } from './workloads/workload.ts'
-import { checkThresholds, listUpperLimits, type ThresholdCheck } from './recommending/check-thresholds.ts'
+import type { CheckInRun } from './recommending/run-check.ts'
+import { explainFailuresWithoutLag, explainInvalidTotals, judgeFigures } from './judge-figures.ts'
 import type { Mitigation } from './mitigations/mitigation.ts'
 
 export interface Comparison extends Evidence, OtherCauses {
+  /** Unless `result` is a pass, the figures are not valid, no row is safe, and nothing is recommended. */
+  readonly result: Result
   /** The result with the fewest failed jobs comes first. */
   readonly results: readonly ComparedMitigation[]
   readonly notApplicable: readonly Exclusion[]
   /** The number of runs for each mitigation. Their seeds count up from the seed of the scenario. */
   readonly runs: number
-  /** The recommendation is null if jobs fail without lag, or if `recommend` has no result to choose from. */
+  /** The recommendation is null if the figures are not valid, or if `recommend` has no result to choose from. */
   readonly recommendation: Recommendation | null
   /** The cost of a failover is null if there is no recommendation or no standby. */
   readonly failover: Failover | null
@@ -43,10 +48,10 @@ interface CompareOptions extends CandidateOptions, SampleOptions, Pick<Recommend
   readonly testsEveryLimit?: boolean
   /** Runs a workload in simulated time, for lags that would take minutes on a live cluster. The default is `run`. */
   readonly simulate?: RunWorkload
-  /** The thresholds are checked on a run of `written`, the parsed file, or on the workload if there is no file. */
-  readonly written?: Scenario | null | undefined
-  /** `beforeCheck` is awaited before each check of the thresholds, which can block this thread for seconds. */
-  readonly beforeCheck?: (mitigation: Mitigation) => Promise<void>
+  /** Judges each mitigation that the advice would name as `run --mitigation` does. */
+  readonly checkInRun?: CheckInRun | undefined
+  /** Returns sentences that say why the figures of `run` are not valid, such as an overloaded machine. */
+  readonly explainInvalidRuns?: (() => readonly string[]) | undefined
 }
 
 /** `draft` and `complete` share their measurements, so `complete` simulates only what the draft lacks. */
@@ -66,19 +71,21 @@ export async function compareMitigations(workload: Workload, options: CompareOpt
 
 /** Throws GivenError if Vault rejects the `given` data. */
 export async function startComparison(workload: Workload, options: CompareOptions): Promise<StartedComparison> {
-  const { candidates, measuring, conclude, complete } = await prepareComparison(workload, options)
+  const { candidates, measuring, checkInRun, conclude, complete } = await prepareComparison(workload, options)
   return {
     complete,
     async draft() {
-      // Only the complete comparison can check upper limits, which can change the advice. If samples differ in size,
+      // Only the complete comparison can weigh thresholds, which can change the advice. If samples differ in size,
       // only it knows the smallest one, which the report states.
-      if (listUpperLimits(workload).length > 0 || !hasEqualJobs(workload)) return null
+      if (workload.expect.thresholds.length > 0 || !hasEqualJobs(workload)) return null
       const draft = await draftRecommendation(candidates, workload, measuring)
       if (draft === null) return null
       const { best } = draft.recommendation
       if ((await measuring.testLimit(best)) !== best) return null
+      for (const { mitigation } of listNamedResults(draft.recommendation))
+        if ((await checkInRun?.(mitigation))?.harmsJobs === true) return null
       const comparison = await conclude(draft.results, draft.recommendation)
-      return comparison.failsWithoutLag === null ? comparison : null
+      return comparison.result.verdict === 'pass' ? comparison : null
     },
   }
 }
@@ -86,37 +93,52 @@ export async function startComparison(workload: Workload, options: CompareOption
 interface PreparedComparison {
   readonly candidates: readonly Candidate[]
   readonly measuring: Measuring<Candidate> & Pick<AdviceChecks, 'testLimit'>
+  readonly checkInRun: CheckInRun | undefined
   readonly conclude: (results: Comparison['results'], chosen: Recommendation | null) => Promise<Comparison>
   readonly complete: () => Promise<Comparison>
 }
 
 /** Simulates the first samples. Keep drafts out of this function, so that the playground can leave out their code. */
 async function prepareComparison(workload: Workload, options: CompareOptions): Promise<PreparedComparison> {
-  const { simulate = options.run, onlyMain = false, isBrief = false, testsEveryLimit = false, written = null } = options
+  const { simulate = options.run, onlyMain = false, isBrief = false, testsEveryLimit = false } = options
   const { candidates, notApplicable } = chooseCandidates(workload, options)
   const samples = await simulateCandidates(candidates, workload, options)
   const evidence = await checkEvidence(workload, samples)
-  const checkFile = async (mitigation: Mitigation): Promise<ThresholdCheck> => {
-    await options.beforeCheck?.(mitigation)
-    return checkThresholds(mitigation, written === null ? workload : interpretScenario(written))
-  }
+  const checks = new Map<Mitigation, ReturnType<CheckInRun>>()
+  const { checkInRun: check } = options
+  const checkInRun: CheckInRun | undefined = check && ((one) => getOrCreate(checks, one, () => check(one)))
   const measuring = createMeasuring(workload, { samples, evidence, simulate })
   const findRows = (checked: CheckedRows): Promise<Comparison['results']> =>
     findLimits(candidates, workload, { measuring, onlyMain, isBrief }, checked)
   const conclude: PreparedComparison['conclude'] = async (results, chosen) => {
     const otherCauses = await findOtherCauses(results, workload, simulate)
-    const recommendation = otherCauses.failsWithoutLag === null ? chosen : null
-    const failover = recommendation === null ? null : measureFailover(recommendation, workload, isBrief)
-    return { results, notApplicable, runs: samples.runs, ...evidence, ...otherCauses, recommendation, failover }
+    const { failsWithoutLag } = otherCauses
+    const result = judgeFigures(
+      failsWithoutLag === null
+        ? [...results.flatMap(({ totals }) => explainInvalidTotals(totals)), ...(options.explainInvalidRuns?.() ?? [])]
+        : [explainFailuresWithoutLag(failsWithoutLag, workload)],
+    )
+    const common = { result, notApplicable, runs: samples.runs, ...evidence, ...otherCauses }
+    if (result.verdict !== 'pass') {
+      const unconfirmed = results.map((row) => ({ ...row, isUnconfirmed: true }))
+      return { ...common, results: unconfirmed, recommendation: null, failover: null }
+    }
+    return {
+      ...common,
+      results,
+      recommendation: chosen,
+      failover: chosen && measureFailover(chosen, workload, isBrief),
+    }
   }
   return {
     candidates,
     measuring,
+    checkInRun,
     conclude,
     async complete() {
       const results = await checkAdvice(findRows, candidates.length, workload, {
         testLimit: measuring.testLimit,
-        checkThresholds: listUpperLimits(workload).length === 0 ? null : checkFile,
+        checkInRun,
         testsEveryLimit,
         isBrief,
       })

@@ -41,6 +41,7 @@ export { addRateUnit, AXES, combinations, parseAxis, type Axis, type AxisName, t
 export { compareMitigations, startComparison, type Comparison } from './compare.ts'
 export { explainFailuresWithoutLag, explainInvalidTotals, judgeFigures } from './judge-figures.ts'
 export { RUNS_MAX } from './steps/simulate-candidates.ts'
+export type { CheckInRun, RunCheck } from './recommending/run-check.ts'
 export { findReadOnlyFix } from './recommending/read-only-fix.ts'
 export { findRequirement } from './mitigations/requirement.ts'
 export { SCHEDULES_MAX, type Counterexample, type Weakness } from './lag-limits/limit-test.ts'

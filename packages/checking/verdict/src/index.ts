@@ -1,6 +1,7 @@
 /** This package decides the verdict and the findings of a run, and repeats the run where that decides more. */
 
 export { addRepeats, type RepeatedFile, type RunVariant } from './add-repeats.ts'
+export { chooseRunCheck } from './check-mitigation.ts'
 export { conditionValue, formatCondition, UNCHECKED_REASONS } from './condition-text.ts'
 export { listDecisiveJobs, listHarm } from './harm.ts'
 export { judgeHistory, judgeRun, listRunFindings, listStepDownFindings } from './judge-run.ts'

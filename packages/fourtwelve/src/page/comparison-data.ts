@@ -4,7 +4,6 @@ import {
   applyMitigation,
   builtInWorkload,
   isBaseline,
-  judgeFigures,
   listChanges,
   type ComparedMitigation,
   type MitigationResult,
@@ -32,7 +31,6 @@ import {
 import {
   CLIENT_COLUMNS,
   clientCells,
-  explainInvalidComparison,
   listExclusions,
   listMainResults,
   describeSetup,
@@ -65,9 +63,9 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     view: 'comparison',
     title: `compare ${workload}`,
     seed,
-    result: judgeFigures(explainInvalidComparison(report)),
+    result: report.result,
     workload: describeSetup(report),
-    advice: writePageAdvice(report),
+    advice: report.result.verdict === 'pass' ? writePageAdvice(report) : null,
     clients: {
       titles: CLIENT_COLUMNS.map(({ title }) => title),
       rows: recommendation === null ? [] : clientCells(report),

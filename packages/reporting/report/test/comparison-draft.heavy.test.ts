@@ -69,6 +69,7 @@ async function compareBothWays({ scenario, candidates, notApplicable }, outcomes
     logChecks: [],
     lagErrorChecks: [],
     failsWithoutLag: null,
+    result: { verdict: 'pass', findings: [] },
     failover: { today: 2_000_000, recommended: 12_000_000, alternative: null },
     readOnlyFix: { name: 'new-token-forwarding' },
     results,

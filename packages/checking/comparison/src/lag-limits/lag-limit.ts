@@ -1,5 +1,6 @@
 /** Finds the highest lag at which all jobs work in all schedules. The package's README describes the search. */
 
+import { micros } from '@fourtwelve/protocol'
 import { listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findDoubt } from './doubts.ts'
 import { SEARCH_SEED } from './hostile-lags.ts'
@@ -27,11 +28,13 @@ import { listSlowJobs } from './slow-jobs.ts'
 import { turnRequestsIntoFaults } from '../workloads/fault-requests.ts'
 import { applyStepDown, strandsClients } from '../workloads/kept-connections.ts'
 import { getUnchanged, type Workload } from '../workloads/workload.ts'
+import { findWorstLag } from '../workloads/worst-lag.ts'
 
 /** An upper bound of a limit comes from at most this many schedules. */
 const SCREENED_MAX = 200
 
-export async function findLagLimit(workload: Workload, search: LimitSearch): Promise<FoundLimit> {
+export async function findLagLimit(workload: Workload, given: LimitSearch): Promise<FoundLimit> {
+  const search = { ...given, ownLag: findWorstLag(workload) }
   const scenarios = prepareSearch(workload)
   let found: FoundLimit = { limit: 'any' }
   for (const one of scenarios) found = await applySchedules(one, found, search)
@@ -126,7 +129,8 @@ export async function findLimitOfOneJob(
   for (const client of scenario.clients)
     for (const test of listLagStartsOfOneJob(scenario, client)) {
       if ((tested += 1) > SCREENED_MAX) return 'any'
-      if ((await refute(test, chooseLag(enough), search)) !== null) return tooLow
+      if ((await refute(test, chooseLag(enough), search)) !== null)
+        return micros(Math.max(tooLow, findWorstLag(workload)))
     }
   return 'any'
 }

@@ -21,6 +21,7 @@ export type Weakness =
   | 'own-jobs'
   | 'overlap'
   | 'write-peak'
+  | 'run'
 
 export type Doubt = 'shared-data' | 'outage' | 'expiry' | 'preflight' | 'write-peak' | 'storage' | 'too-many-schedules'
 
@@ -79,6 +80,8 @@ export interface LimitSearch {
   readonly run: RunWorkload
   /** Whether a job that reads a stale value still counts as working. */
   readonly allowsStale?: boolean
+  /** The search tries the workload's own highest lag besides the round ones. */
+  readonly ownLag?: Micros
 }
 
 /**
@@ -135,7 +138,7 @@ export async function applyTest(found: FoundLimit, test: LimitTest, search: Limi
   for (const tried of listLimitsToTry(found.limit, test.hiddenAbove)) {
     if (await holdsAt(chooseLag(tried))) continue
     if (test.isHypothetical === true) return { ...found, isLimitUnknown: true, doubt: 'shared-data' }
-    const limit = await searchBelow(tried, holdsAt)
+    const limit = await searchBelow(tried, holdsAt, search.ownLag)
     return { ...found, limit, weakness: test.weakness, counterexample }
   }
   return found

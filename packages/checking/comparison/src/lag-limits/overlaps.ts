@@ -98,7 +98,7 @@ export async function avoidOverlaps(
   const slack = hasRival ? 0 : findSlack(scenario, client)
   const holdsAt = async (lag: Micros): Promise<boolean> => (await measureDelay(scenario, client, lag, search)) <= slack
   if (found.limit === 0 || slack === Infinity || (await holdsAt(chooseLag(found.limit)))) return found
-  const limit = slack === 0 ? micros(0) : await searchBelow(found.limit, holdsAt)
+  const limit = slack === 0 ? micros(0) : await searchBelow(found.limit, holdsAt, search.ownLag)
   if (limit === 0 || limit < findWorstLag(scenario)) return { ...found, isLimitUnknown: true, doubt: 'shared-data' }
   return { ...found, limit, weakness: 'overlap', counterexample: undefined }
 }

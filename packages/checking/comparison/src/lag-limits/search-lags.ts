@@ -1,4 +1,4 @@
-/** Searches a fixed series of lags for the highest one at which jobs work. */
+/** Searches a fixed series of lags, and a workload's own, for the highest one at which jobs work. */
 
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 
@@ -38,17 +38,23 @@ export function splitLimits(isEnough: IsEnough): readonly [tooLow: Micros, enoug
   return [STEPS.findLast((step) => !isEnough(step)) ?? micros(0), STEPS.find((step) => isEnough(step)) ?? 'any']
 }
 
-/** Returns the highest of the `STEPS` below `refuted` at which the jobs work, or 0, using a binary search. */
+/**
+ * Returns the highest of the `STEPS` below `refuted` at which the jobs work, or 0, using a binary search. If `ownLag`
+ * lies between that step and the lowest lag that has failed, and the jobs work there too, it returns `ownLag`.
+ */
 export async function searchBelow(
   refuted: LagLimit,
   holdsAt: (lag: Micros) => boolean | Promise<boolean>,
+  ownLag: Micros = micros(0),
 ): Promise<Micros> {
   const getStep = (at: number): Micros => STEPS[at] ?? micros(0)
-  let [good, bad] = [-1, refuted === 'any' ? STEPS.length : STEPS.indexOf(refuted)]
+  const end = refuted === 'any' ? Infinity : refuted
+  let [good, bad] = [-1, STEPS.filter((step) => step < end).length]
   while (bad - good > 1) {
     const middle = Math.floor((good + bad) / 2)
     if (await holdsAt(chooseLag(getStep(middle)))) good = middle
     else bad = middle
   }
-  return getStep(good)
+  const isBetween = getStep(good) < ownLag && ownLag < Math.min(end, STEPS[bad] ?? Infinity)
+  return isBetween && (await holdsAt(chooseLag(ownLag))) ? ownLag : getStep(good)
 }

@@ -23,6 +23,7 @@ import { listNamedNodes } from './named-nodes.ts'
 import { OPENBAO_CHANGES, type OpenBaoChangeName } from './openbao-changes.ts'
 import { PER_CLIENT_CHANGES } from './per-client-changes.ts'
 import { routeBySource, routeToActive, warnOfHealthCheck } from './platforms.ts'
+import { listPrograms } from '../workloads/situation.ts'
 import { eachClient, withReplication } from '../workloads/workload-changes.ts'
 import { WRITERS_INDEX } from './writers-index.ts'
 
@@ -44,6 +45,10 @@ export type ChangeName =
   | 'batch'
   | 'child-batch'
   | 'writers-index'
+
+/** The snippet of `sleep` is a shell command, so other programs get the instruction in words. */
+const isScripted = (workload: Scenario): boolean =>
+  listPrograms(workload).every((name) => ['cli', 'curl', 'other'].includes(name))
 
 export const CHANGES: Readonly<Record<ChangeName, Change>> = {
   ...CLIENT_CHANGES,
@@ -116,11 +121,12 @@ export const CHANGES: Readonly<Record<ChangeName, Change>> = {
   sleep: {
     phrase: 'wait 5 s after the login',
     parts: ['jobs'],
-    programs: ['cli', 'curl', 'other'],
     effort: EFFORT.workaround,
     decides: 'a pause',
     line: 'sleep 5',
-    code: () => [SNIPPETS.sleep],
+    code: (workload) => (isScripted(workload) ? [SNIPPETS.sleep] : []),
+    instructions: (workload) =>
+      isScripted(workload) ? '' : 'Let each job wait 5 s between its login and its next request.',
     cost: () => 'Every job takes 5 s longer, and fails when the lag is longer.',
     apply: (scenario) => pauseAfterLogin(scenario, SLEEP),
   },

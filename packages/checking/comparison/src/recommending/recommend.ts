@@ -28,7 +28,7 @@ import { TIME_PERCENT, type MitigationResult } from './rank.ts'
 import { activeShare, countOutdated, failedShare, jobTime, outdatedShare, wrongShare } from '../measuring/results.ts'
 import { leavesReadsToStandbys } from '../mitigations/standby-reads.ts'
 import { getSituation, type Workload } from '../workloads/workload.ts'
-import type { ThresholdCheck } from './check-thresholds.ts'
+import type { RunCheck } from './run-check.ts'
 
 export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, 'limit'> {
   /** Up to this lag, no job fails, and none reads a stale value unless some did in the sample. Null if some failed. */
@@ -41,11 +41,11 @@ export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, '
   readonly isUnconfirmed?: boolean
   /** Weighs the harmed requests of the audit log that are not simulated, and that the mitigation may not cure. */
   readonly openHarm?: number
-  /** The file's thresholds are checked only for a result that the advice would otherwise name. */
-  readonly thresholds?: ThresholdCheck | undefined
+  /** Only a result that the advice would otherwise name is checked with the judge of `run`. */
+  readonly inRun?: RunCheck | undefined
 }
 
-export const countMisses = ({ thresholds }: ComparedMitigation): number => thresholds?.missed.length ?? 0
+export const countMisses = ({ inRun }: ComparedMitigation): number => inRun?.missed.length ?? 0
 
 export const missesThreshold = (result: ComparedMitigation): boolean => countMisses(result) > 0
 
@@ -54,7 +54,7 @@ export const missesThreshold = (result: ComparedMitigation): boolean => countMis
  * - `safe`: the mitigation works well above the worst lag.
  * - `no-margin`: it works at that lag, but not far above, or a node cannot keep up with the jobs.
  * - `unconfirmed`: it works for the simulated jobs, but the audit log leaves a gap, or the limit is unknown.
- * - `by-luck`: no job of the sample failed or read a stale value, but a worst-case job would.
+ * - `by-luck`: no job of the sample failed or read a stale value, but a worst-case job would, or one in `run` does.
  * - `not-enough`: some jobs failed or read a stale value.
  */
 const VERDICTS = ['safe', 'no-margin', 'unconfirmed', 'by-luck', 'not-enough'] as const
@@ -143,6 +143,7 @@ export const findNeededLimit = (mitigation: Mitigation, workload: Workload): Mic
 function judgeLag(result: ComparedMitigation, workload: Workload): Verdict {
   const { mitigation, totals, weakness, isUnconfirmed } = result
   const limit = result.simulatedLimit ?? result.limit
+  if (weakness === 'run') return 'by-luck'
   if (limit === null || totals.failed + countOutdated(totals) > 0) return 'not-enough'
   const worst = findWorstLag(workload)
   const failsWithoutLag = limit === 0 && weakness === 'outage'

@@ -59,12 +59,12 @@ export function createMeasuring(
       return row
     },
     async testLimit(row) {
-      const { mitigation, totals, thresholds, weakness } = row
+      const { mitigation, totals, inRun, weakness } = row
       const searched = searches.get(mitigation)
-      if (searched === undefined || weakness === 'own-jobs') return row
+      if (searched === undefined || weakness === 'own-jobs' || weakness === 'run') return row
       const found = await (searched.tested ??= testOwnJobs(searched.changed, searched.found, searched.search))
       if (found === searched.found) return row
-      return applyGaps({ mitigation, totals, ...found, ...(thresholds && { thresholds }) }, workload, evidence)
+      return applyGaps({ mitigation, totals, ...found, ...(inRun && { inRun }) }, workload, evidence)
     },
     async screen(candidate, isEnough) {
       const bound = bounds.get(candidate) ?? (await findLimitOfOneJob(candidate.changed, search, isEnough))

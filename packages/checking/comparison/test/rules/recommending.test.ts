@@ -31,7 +31,7 @@ const nameOf = (result) => result?.mitigation.name ?? null
 /** These mitigations need more effort from left to right. */
 const [EASY, MEDIUM, HARD] = ['new-token-forwarding', 'go', 'agent-retry']
 const UNCONFIRMED = { isUnconfirmed: true }
-const missing = (count) => ({ thresholds: { missed: Array(count).fill({}) } })
+const missing = (count) => ({ inRun: { missed: Array(count).fill({}) } })
 
 describe('the verdict at a lag of 1 s', () => {
   it.each([

@@ -1,11 +1,9 @@
 /** Tests the steps of a comparison one at a time. */
 
-import { parseScenario } from '@fourtwelve/scenario'
 import { describe, expect, it } from 'vitest'
 import { isCovered } from '../../dist/evidence/covered-requests.js'
 import { parseMitigation } from '../../dist/mitigations/all-mitigations.js'
 import { compareAcrossClusters } from '../../dist/recommending/across-clusters.js'
-import { checkThresholds } from '../../dist/recommending/check-thresholds.js'
 import { findReadOnlyFix } from '../../dist/recommending/read-only-fix.js'
 import { checkAdvice } from '../../dist/steps/check-advice.js'
 import { chooseCandidates } from '../../dist/steps/choose-candidates.js'
@@ -127,46 +125,9 @@ describe('a cause other than lag', () => {
   })
 })
 
-describe('thresholds', () => {
-  const check = (name, thresholds, lag = '1s') => {
-    const flow = [
-      { put: 'secret/data/a', body: { data: {} }, node: 'n0' },
-      { get: 'secret/data/a', node: 'n1', pause: '990ms' },
-    ]
-    const file = {
-      topology: { standbys: 1 },
-      lag,
-      duration: '1s',
-      clients: [{ name: 'job', arrival: 'once', flow }],
-      expect: { thresholds },
-    }
-    const parsed = parseScenario(JSON.stringify(file), { file: 'thresholds' })
-    return checkThresholds(parseMitigation(name), parsed.scenario)
-  }
-
-  it('are checked with the mitigation, if they are upper limits', () => {
-    const thresholds = { retries: ['count==0'], jobs: ['count>9'] }
-    expect(check('read-your-writes', thresholds)).toMatchObject({ missed: [{ value: 1 }], unchecked: [] })
-    expect(check('conditional-forward', thresholds)).toEqual({ missed: [], unchecked: [] })
-  })
-
-  it('are also checked at the top of a range of lags', () => {
-    const thresholds = { retries: ['count==0'] }
-    expect(check('read-your-writes', thresholds, '0..1s').missed).toMatchObject([{ value: null }])
-    expect(check('read-your-writes', thresholds, '0..500ms').missed).toEqual([])
-  })
-
-  it('can limit a write outage', () => {
-    expect(check('none', { write_outage: ['max<1us'] }).missed).toHaveLength(1)
-  })
-
-  it('stay open without a run, unless the verdict covers them', () => {
-    expect(check('batch', { retries: ['count==0'], failed_jobs: ['count==0'] }).unchecked).toEqual([
-      expect.stringContaining('retries'),
-    ])
-  })
-
-  it('are checked for one recommendation after the other, until one meets them', async () => {
+describe('the judge of run', () => {
+  const PASSES = { harmsJobs: false, missed: [], unchecked: [] }
+  function checkRows(ofSticky) {
     const scenario = ofJob([READ], GO)
     const candidates = listCandidates(scenario, 'sticky', 'go', 'agent-retry')
     const measuring = createMeasuring(scenario, {
@@ -175,11 +136,23 @@ describe('thresholds', () => {
       simulate: run,
     })
     const findRows = (checked) => findLimits(candidates, scenario, { measuring }, checked)
-    const rows = await checkAdvice(findRows, candidates.length, scenario, {
+    return checkAdvice(findRows, candidates.length, scenario, {
       testLimit: measuring.testLimit,
-      checkThresholds: ({ name }) => ({ missed: name === 'sticky' ? [{}] : [] }),
+      checkInRun: ({ name }) => ({ ...PASSES, ...(name === 'sticky' && ofSticky) }),
     })
-    expect(rows.map(({ thresholds }) => thresholds?.missed.length)).toEqual([1, 0, undefined])
+  }
+
+  it('checks one recommendation after the other, until one meets the thresholds', async () => {
+    const rows = await checkRows({ missed: [{}] })
+    expect(rows.map(({ inRun }) => inRun?.missed.length)).toEqual([1, 0, undefined])
+  })
+
+  it('takes the limit from a row that harms a job', async () => {
+    const [sticky, go] = await checkRows({ harmsJobs: true })
+    expect([sticky, go]).toMatchObject([
+      { limit: null, weakness: 'run' },
+      { limit: 'any', inRun: PASSES },
+    ])
   })
 })
 

@@ -17,24 +17,26 @@ import {
   comparisonJson,
   comparisonMarkdown,
   comparisonText,
-  explainInvalidComparison,
   groupByReason,
   isTableFull,
   type ComparisonReport,
 } from '@fourtwelve/report'
 import { listStorageWarnings } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
+import { chooseRunCheck } from '@fourtwelve/verdict'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
-import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
+import { exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine, textStyle } from '../../terminal/output.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
 import { say } from '../../terminal/say.ts'
+import { sayUnknown } from '../../terminal/say-unknown.ts'
 import { deliverSignals, unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
+import { openRepeats, rememberFiles } from '../../inputs/repeated-file.ts'
 import { checkGiven, listFlags, loadWorkload } from '../../inputs/workload.ts'
 
 const NAME_WIDTH = 29
@@ -53,9 +55,9 @@ Examples:
   $ fourtwelve compare --dialect openbao --client go --can-change jobs
   $ fourtwelve compare --lag 2s --markdown > comparison.md
 
-Among the safe mitigations, it prefers one that meets the upper limits in the file's thresholds.
+It checks its advice as \`run --mitigation\` would, and prefers a safe mitigation that meets the file's thresholds.
 
-It exits with 2 if its figures do not hold, as when the jobs fail even without lag and faults.
+It recommends nothing, and exits with 2, if its figures do not hold, as when the jobs fail even without lag and faults.
 
 writers-index can be added to a client's own index, as in index-forward+writers-index.
 
@@ -108,7 +110,8 @@ const readRuns = (text: string): number => readInteger(text, { min: 1, max: RUNS
 async function compare(file: string | undefined, options: CompareOptions, io: Io): Promise<ExitCode> {
   const { live: isLive, only, jobs } = options
   const fileWarnings: string[] = []
-  const workload = loadWorkload(file, options, io.readText, (warning) => fileWarnings.push(warning))
+  const readText = rememberFiles(io.readText)
+  const workload = loadWorkload(file, options, readText, (warning) => fileWarnings.push(warning))
   const scenario = isLive === true ? workload.scenario : thinSample(workload.scenario)
   checkGiven(scenario)
   const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listDefaultMitigations(scenario))
@@ -130,18 +133,26 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     '--seed',
     String(scenario.seed),
   ])
+  const settings = [...(options.set ?? []), ...listFlags(options)]
+  const repeats =
+    file === undefined ? undefined : openRepeats({ file, options: { set: settings }, readText, mitigate: (one) => one })
+  const check = chooseRunCheck(scenario, workload.written, repeats)
   const measure = async (): Promise<ComparisonReport> => {
     const starting = startComparison(scenario, {
       mitigations,
       runs: wanted,
       run: live?.run ?? simulate,
       simulate,
-      written: workload.written,
-      async beforeCheck({ name }) {
-        line.update(() => `checking the file's thresholds with ${name}`)
-        await deliverSignals()
-        signal?.throwIfAborted()
-      },
+      checkInRun:
+        check &&
+        (async (mitigation) => {
+          line.update(() => `running the file with ${mitigation.name}`)
+          // A check can block this thread for seconds.
+          await deliverSignals()
+          signal?.throwIfAborted()
+          return check(mitigation)
+        }),
+      explainInvalidRuns: live?.explainInvalid,
       onlyEligible: isShort,
       onlyMain: isShort,
       testsEveryLimit: only !== undefined,
@@ -164,19 +175,21 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       acrossClusters,
       readOnlyFix,
       command,
-      settings: [...(options.set ?? []), ...listFlags(options)],
+      settings,
     })
     const isEnough = first !== null && (!wantsDraft || isTableFull(toReport(first), textStyle(io.stdout, io.env)))
     return toReport(isEnough ? first : await (await starting).complete())
   }
+  const printWarnings = (): void => fileWarnings.splice(0).forEach((warning) => io.stderr.write(`${warning}\n`))
   try {
-    const measured = await unlessInterrupted(signal, measure())
+    const report = await unlessInterrupted(signal, measure())
     line.end()
-    if (measured.results.length === 0) {
-      const reasons = measured.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
+    if (report.results.length === 0) {
+      const reasons = report.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
       throw new UserError(`none of these mitigations applies to ${workload.name}: ${reasons.join(', ')}`)
     }
-    const report: ComparisonReport = { ...measured, liveWarnings: live?.explainInvalid() ?? [] }
+    // The warnings follow valid figures, which can scroll them off the screen. UNKNOWN always comes last.
+    if (report.result.verdict !== 'pass') printWarnings()
     print(report, options, io)
     if (options.report !== undefined) {
       // Loading the page's code would add a tenth to the time of a comparison that needs none.
@@ -186,11 +199,10 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
       writeReport(options.report, io, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
     }
-    return explainInvalidComparison(report).length === 0 ? EXIT.pass : EXIT.inconclusive
+    return exitCodeOf(report.result.verdict)
   } finally {
     line.end()
-    // The warnings follow the report, because a report is long enough to scroll them off the screen.
-    for (const warning of fileWarnings) io.stderr.write(`${warning}\n`)
+    printWarnings()
     await Promise.all([pool.stop(), live?.stop()])
   }
 }
@@ -208,6 +220,6 @@ function print(report: ComparisonReport, { json, csv, markdown, all, only, verbo
   io.stdout.write(text)
   if (csv !== true) return
   for (const sentence of groupByReason('Not applicable', report.notApplicable)) say(io.stderr, sentence)
-  for (const sentence of explainInvalidComparison(report)) say(io.stderr, sentence)
   for (const warning of listStorageWarnings(report.scenario)) say(io.stderr, `warning: ${warning}`)
+  sayUnknown(report.result, io)
 }

@@ -36,7 +36,7 @@ const MODELED_KEY = 'server.service_time'
 /** `stop` ends the runs that are left after a signal or an error, and resolves when their clusters are gone. */
 export function createLiveRunner(
   warn: (warning: string) => void,
-): WorkloadRunner & { explainInvalid(): readonly string[] } {
+): WorkloadRunner & { readonly explainInvalid: () => readonly string[] } {
   const ending = new AbortController()
   const waiting: (() => void)[] = []
   const runs: Promise<JobTotals>[] = []

@@ -160,7 +160,7 @@ describe('compare', () => {
     const files = { 'ci.yaml': WORKLOAD.replace('["read"]', '["list"]') }
     const { code, out } = await command(['compare', 'ci.yaml', '--jobs', '1', '--only', 'go'], { files })
     expect(code).toBe(2)
-    expect(out).toMatch(/\nNo recommendation\n +Why +100 of 100 jobs fail even without lag. Most get 403/)
+    expect(out).toMatch(/\nUNKNOWN +100 of 100 jobs fail even without lag. Most get 403/)
   })
 
   it('names max_versions if jobs lose their version without lag', async () => {

@@ -1,11 +1,11 @@
-/** `compare` prefers a mitigation with which `run` meets the file's upper limits. */
+/** `compare` prefers a mitigation with which `run` meets the file's thresholds. */
 
 import { expect, test } from 'vitest'
 import { runJson, runOn, writeLogins } from '../run/files.ts'
 
 const writeFile = (thresholds: string, keys = 'lag: 400ms\nduration: 10s') =>
   writeLogins(`${keys}\nexpect: { thresholds: { ${thresholds} } }`, 'arrival: { rate: 2/s }, mitigation: go')
-const ONLY = ['--only', 'none,new-token-forwarding,active-only', '--jobs', '1']
+const ONLY = ['--only', 'none,new-token-forwarding,active-only', '--runs', '1', '--jobs', '1']
 const compare = async (text: string, ...flags: string[]) =>
   (await runOn(text, 'compare', ...flags)).out.replaceAll(/\s+/g, ' ')
 
@@ -13,7 +13,8 @@ test.each([
   ["latency: ['p(99)<500ms']", 'new-token-forwarding', []],
   ["job_time: ['p(95)<100ms']", 'active-only', []],
   ["requests: ['count<50']", 'none', []],
-  ["forwarded: ['count>1000'], http_412: ['count==1000']", 'none', []],
+  ["on_active_node: ['rate>0.99']", 'active-only', []],
+  ["http_412: ['count==1000']", 'none', ['http_412 count==1000']],
   ["latency: ['max<500ms'], on_active_node: ['rate<0.1']", 'new-token-forwarding', ['on_active_node rate<0.1']],
 ])('for %s, it recommends %s, which misses %j', async (thresholds, mitigation, missed) => {
   const { recommendation, rows } = JSON.parse(await compare(writeFile(thresholds), ...ONLY, '--json'))
@@ -30,7 +31,7 @@ test('the short advice says why safe jobs need a change, and run passes with tha
 
 test('a threshold that no row meets stands beside the recommendation', async () => {
   expect(await compare(writeFile("jobs: ['count<5']"), ...ONLY)).toContain(
-    "Recommended: no change But The jobs still miss the file's jobs count<5 (got 20).",
+    "Misses a threshold, but the best here: no change But The jobs still miss the file's jobs count<5 (got 20).",
   )
 })
 
@@ -46,7 +47,26 @@ test('run and compare give the same jobs the same time', async () => {
   expect((await runJson(text)).job_time_ms).toEqual(rows[0].job_time_ms)
 })
 
-test('an average stays open if the run sees only a part of the lags', async () => {
+test('a longer run decides an average if the run sees only a part of the lags', async () => {
   const text = writeFile("job_time: ['avg<800ms']", 'lag: 1ms..1s\nduration: 1s')
-  expect(await compare(text, '--only', 'none')).toContain("But The file's job_time avg<800ms may be missed")
+  expect((await runJson(text)).code).toBe(0)
+  expect(await compare(text, '--only', 'none')).toContain('Recommended: no change Why')
+})
+
+const SPIKE = 'lag: { default: 10ms, spikes: { every: 5m, add: 2s, for: 3s } }\nduration: 10s'
+
+test.each([
+  ['', ''],
+  [', whatever a step expects', 'steps: [{ node: n0, get: sys/mounts, expect: 412 }]'],
+])('a threshold counts if only a spike after the end of the run misses it%s', async (_, steps) => {
+  const text = writeFile("job_time: ['max<500ms']", `${SPIKE}\n${steps}`)
+  expect(await compare(text, ...ONLY)).toContain('Recommended: active-only')
+  expect(await compare(text, ...ONLY.with(1, 'new-token-forwarding'))).toContain(
+    "Misses a threshold, but the best here: new-token-forwarding (let standbys forward requests with new tokens) But The jobs still miss the file's job_time max<500ms (in a repeat of the run).",
+  )
+})
+
+test('must_happen does not count', async () => {
+  const text = writeLogins("lag: 400ms\nduration: 2s\nexpect: { must_happen: ['failed_jobs >= 1'] }")
+  expect(await compare(text, ...ONLY)).toContain('Recommended: new-token-forwarding')
 })

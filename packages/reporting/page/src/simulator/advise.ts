@@ -10,6 +10,7 @@ import {
   hasFaults,
   listChanges,
   listDefaultMitigations,
+  missesThreshold,
   parseMitigation,
   dryRun,
   shareRuns,
@@ -28,6 +29,7 @@ import {
   type OwnClientTable,
 } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
+import { chooseRunCheck } from '@fourtwelve/verdict'
 import type { Limit } from '../lag/sweep-data.ts'
 import { listAnswers, type AnswerKey } from './answers.ts'
 import { readWorkload, type WorkloadSource } from './read-workload.ts'
@@ -44,7 +46,7 @@ export interface PageAdvice extends Advice {
 export const writePageAdvice = (report: ComparisonReport): PageAdvice => ({
   ...writeAdvice(report),
   mitigation: report.recommendation?.best.mitigation.name ?? null,
-  isSafe: report.recommendation?.verdict === 'safe',
+  isSafe: report.recommendation?.verdict === 'safe' && !missesThreshold(report.recommendation.best),
   ownClients: ownClientTable(report),
 })
 
@@ -102,7 +104,7 @@ export async function findAdvice(
     // The page shows one run, and the advice beside it must quote the same figures.
     runs: 1,
     run,
-    written,
+    checkInRun: chooseRunCheck(scenario, written ?? null),
     onlyEligible: true,
     onlyMain: true,
   })

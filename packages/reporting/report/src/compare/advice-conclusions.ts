@@ -6,6 +6,7 @@ import {
   isBaseline,
   isOverloaded,
   judge,
+  missesThreshold,
   strandsClients,
   type Recommendation,
   type Workload,
@@ -18,7 +19,7 @@ export type Standing = 'overloaded' | 'unknown-limit' | 'unconfirmed' | 'unsafe'
 
 /** The content of the headline. With `isAlone`, the mitigation was compared with nothing. */
 export type Conclusion =
-  | { readonly kind: 'no-change' | 'no-margin' }
+  | { readonly kind: 'no-change' | 'no-margin' | 'misses-threshold' }
   /** Today's setup is not known to be safe, and no mitigation is better. */
   | { readonly kind: 'stuck'; readonly lacks: 'evidence' | 'safety'; readonly mayBeHelped: boolean }
   | { readonly kind: 'safe'; readonly isAlone: boolean }
@@ -26,6 +27,7 @@ export type Conclusion =
 
 export function conclude({ results, scenario }: ComparisonReport, { best, verdict }: Recommendation): Conclusion {
   const isAlone = results.length === 1
+  if (verdict === 'safe' && missesThreshold(best)) return { kind: 'misses-threshold' }
   if (verdict === 'safe') return isBaseline(best.mitigation) ? { kind: 'no-change' } : { kind: 'safe', isAlone }
   if (isBaseline(best.mitigation))
     return {
@@ -44,7 +46,7 @@ export function conclude({ results, scenario }: ComparisonReport, { best, verdic
  * short advice states it.
  */
 export type LimitFinding =
-  | { readonly isCaveat: true; readonly kind: 'other-errors' | 'unknown-limit' | 'stranded' }
+  | { readonly isCaveat: true; readonly kind: 'other-errors' | 'unknown-limit' | 'stranded' | 'harm-in-run' }
   | { readonly isCaveat: true; readonly kind: 'step-down' | 'by-luck'; readonly limit: Micros }
   | { readonly isCaveat: false; readonly kind: 'stale-reads' | 'overloaded' | 'works'; readonly limit: Micros | 'any' }
   | { readonly isCaveat: false; readonly kind: 'nothing' }
@@ -53,6 +55,7 @@ const NOTHING: LimitFinding = { kind: 'nothing', isCaveat: false }
 
 export function assessLimit({ best, verdict }: Recommendation, workload: Workload): LimitFinding {
   const { mitigation, limit, totals } = best
+  if (best.weakness === 'run') return { kind: 'harm-in-run', isCaveat: true }
   if (limit === null)
     return Object.keys(totals.rejections).length === 0 ? NOTHING : { kind: 'other-errors', isCaveat: true }
   if (best.isLimitUnknown === true && verdict !== 'by-luck') return { kind: 'unknown-limit', isCaveat: true }

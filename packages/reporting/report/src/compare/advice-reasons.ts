@@ -24,7 +24,7 @@ import {
 import { formatDuration } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
 import { describeCure, describeLoggedHarm, listHarmlessRisks } from './advice-gaps.ts'
-import { describeClientDelay, type ComparisonReport } from './comparison-report.ts'
+import { describeClientDelay, nameSampled, type ComparisonReport } from './comparison-report.ts'
 import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
 
@@ -64,7 +64,7 @@ function explainWin(report: ComparisonReport, best: ComparedMitigation): string 
   const asSmall = others.filter((one) => extraEffort(one) <= 0)
   const isLighter = (one: ComparedMitigation): boolean =>
     estimateBusy(one, scenario) > Math.max(BUSY_MAX, estimateBusy(best, scenario))
-  const meetsThresholds = !missesThreshold(best) && best.thresholds?.unchecked.length === 0
+  const meetsThresholds = !missesThreshold(best) && best.inRun?.unchecked.length === 0
   const merits = [
     ...(others.some((one) => countMisses(one) > countMisses(best))
       ? [meetsThresholds ? "meets the file's thresholds" : 'misses fewer thresholds']
@@ -93,7 +93,7 @@ export function explainChoice(report: ComparisonReport, { best, verdict }: Recom
   if (verdict === 'no-margin')
     return `${before}${subject}, the jobs work only ${describeReach(best)}, which leaves no room for a stall.`
   if (verdict !== 'safe')
-    return `${before}${subject}, no simulated job fails or reads a stale value. ${describeCure(report, best)}`.trimEnd()
+    return `${before}${subject}, no ${nameSampled(report)} job fails or reads a stale value. ${describeCure(report, best)}`.trimEnd()
   if (!isBaseline(best.mitigation)) return before + explainWin(report, best)
   const excuse = before === '' ? '' : `${before}No job in the file depends on those requests. `
   return `${excuse}The jobs are safe ${describeReach(best)}.`

@@ -11,13 +11,15 @@ import { joinWords } from '@fourtwelve/text'
 import { formatCondition } from '@fourtwelve/verdict'
 import type { ComparisonReport } from './comparison-report.ts'
 
-export const listMissedThresholds = ({ thresholds }: ComparedMitigation): readonly string[] =>
-  thresholds?.missed.map(({ text }) => text) ?? []
+export const listMissedThresholds = ({ inRun }: ComparedMitigation): readonly string[] =>
+  inRun?.missed.map(({ text }) => text) ?? []
 
-const describeMisses = ({ thresholds }: ComparedMitigation, workload: Workload): string =>
+const describeMisses = ({ inRun }: ComparedMitigation, workload: Workload): string =>
   joinWords(
-    (thresholds?.missed ?? []).map(({ text, value }) =>
-      value === null ? `${text} (at some of the lags)` : `${text} (got ${formatCondition(workload, { text, value })})`,
+    (inRun?.missed ?? []).map(({ text, value }) =>
+      value === null
+        ? `${text} (in a repeat of the run)`
+        : `${text} (got ${formatCondition(workload, { text, value })})`,
     ),
   )
 
@@ -38,7 +40,7 @@ export function describeOpenThresholds(
     const others = results.length > 1 ? ' Of the choices that you can use here, no safe one meets all thresholds.' : ''
     return `The jobs still miss the file's ${describeMisses(best, scenario)}.${others}`
   }
-  const unchecked = best.thresholds?.unchecked ?? []
+  const unchecked = best.inRun?.unchecked ?? []
   return unchecked.length === 0
     ? ''
     : `The file's ${joinWords(unchecked)} may be missed, which a short run cannot show: check with run --mitigation ${best.mitigation.name}.`

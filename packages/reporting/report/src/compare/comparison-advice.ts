@@ -2,7 +2,6 @@
 
 import {
   BUSY_MAX,
-  explainFailuresWithoutLag,
   failedShare,
   findMainError,
   findPlatform,
@@ -13,6 +12,7 @@ import {
   judge,
   listChanges,
   missedHandOverShare,
+  missesThreshold,
   oldValueShare,
   SEARCHED_LAG_MAX,
   TIME_PERCENT,
@@ -29,7 +29,7 @@ import { hasHandOver } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
-import { explainInvalidComparison } from './invalid-figures.ts'
+import { explainVerdict } from '../result-text.ts'
 import { describeFailover, describeScope, summarizeFailover } from './advice-limits.ts'
 import {
   describeMargin,
@@ -39,7 +39,7 @@ import {
   listAlternatives,
 } from './advice-reasons.ts'
 import { listWarnings } from './advice-warnings.ts'
-import { describeWholeLag, type ComparisonReport } from './comparison-report.ts'
+import { describeWholeLag, nameSampled, type ComparisonReport } from './comparison-report.ts'
 import { formatJobTime, percent } from './comparison-rows.ts'
 import { ACTIVE_NODE, describeCapacity, findFullNode } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
@@ -85,9 +85,10 @@ export function writeAdvice(report: ComparisonReport): Advice {
   const { scenario, recommendation } = report
   const doubt = describeDoubt(report)
   if (recommendation === null) {
-    const text = explainRefusal(report)
+    const isValid = report.result.verdict === 'pass'
+    const text = isValid ? NOTHING_ALLOWED : explainVerdict(report.result)
     return {
-      headline: 'No recommendation',
+      headline: isValid ? 'No recommendation' : 'UNKNOWN: the figures are not valid',
       action: '',
       reasons: [['Why', text]],
       instructions: '',
@@ -96,7 +97,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
       scope: '',
       code: [],
       cost: '',
-      warnings: report.failsWithoutLag === null ? explainInvalidComparison(report) : [],
+      warnings: [],
     }
   }
   const { best, verdict } = recommendation
@@ -136,7 +137,7 @@ export function writeAdvice(report: ComparisonReport): Advice {
     scope: verdict === 'not-enough' ? '' : describeScope(report, recommendation),
     code: writeCode(mitigation, scenario),
     cost: describeCost(report, recommendation),
-    warnings: [...explainInvalidComparison(report), ...listWarnings(report, recommendation)],
+    warnings: listWarnings(report, recommendation),
   }
   return harmless.length === 0 ? advice : leadWithNoHarm(advice, harmless, recommendation)
 }
@@ -144,7 +145,8 @@ export function writeAdvice(report: ComparisonReport): Advice {
 /** Puts the reads to check first, because no change is needed if they do not depend on the writes before them. */
 function leadWithNoHarm(advice: Advice, risks: readonly RemainingRisk[], { best, verdict }: Recommendation): Advice {
   const [headline, checks] = [writeHarmlessHeadline(risks), listChecks(risks)]
-  const promise = verdict === 'safe' ? `Safe either way: ${best.mitigation.name}` : advice.headline
+  const promise =
+    verdict === 'safe' && !missesThreshold(best) ? `Safe either way: ${best.mitigation.name}` : advice.headline
   const hasChange = !isBaseline(best.mitigation)
   const change: Advice['reasons'] = hasChange ? [['Or', `${promise} (${advice.action}).`]] : []
   return {
@@ -171,6 +173,8 @@ function writeHeadline(conclusion: Conclusion, { name }: Mitigation): string {
       return `Not ${conclusion.lacks === 'evidence' ? 'confirmed' : 'safe'} as it is${conclusion.mayBeHelped ? '' : ', and no compared change helps'}`
     case 'safe':
       return `${conclusion.isAlone ? 'Safe for these jobs' : 'Recommended'}: ${name}`
+    case 'misses-threshold':
+      return `Misses a threshold, but the best here: ${name === 'none' ? 'no change' : name}`
     case 'no-margin':
       return `Works without a safety margin: ${name}`
     case 'not-safe':
@@ -224,11 +228,8 @@ function listReasons(
   return rows.filter(([, text = '']) => text !== '')
 }
 
-function explainRefusal({ failsWithoutLag: totals, scenario }: ComparisonReport): string {
-  if (totals === null)
-    return 'Each of these mitigations needs a part that must not change, or another platform or version. Widen --can-change, or remove --only.'
-  return explainFailuresWithoutLag(totals, scenario)
-}
+const NOTHING_ALLOWED =
+  'Each of these mitigations needs a part that must not change, or another platform or version. Widen --can-change, or remove --only.'
 
 function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload): string {
   const time = jobTime(totals, TIME_PERCENT)
@@ -252,6 +253,8 @@ function describeFinding(finding: LimitFinding, best: ComparedMitigation, report
       return `Apart from any ${dialectOf(server).behind.status}, the most frequent error is ${findMainError(best.totals)}.`
     case 'unknown-limit':
       return `But ${explainUnknownLimit(best)}, so no lag is known to be safe.${suggestFuzzing(best, report)}`
+    case 'harm-in-run':
+      return `But a job fails or reads a stale value in \`run --mitigation ${best.mitigation.name}\`.`
     case 'stranded':
       return 'But after a step-down, a job that has kept its connection reads on a standby again.'
     case 'step-down':
@@ -273,13 +276,14 @@ const describeLimit = (limit: Micros | 'any'): string =>
     : `up to a lag of ${limit === SEARCHED_LAG_MAX ? 'at least ' : ''}${formatDuration(limit)}`
 
 /** Says why a change is recommended if the jobs work without it, but only by luck or without a margin. */
-function explainChange({ results, scenario }: ComparisonReport, { best }: Recommendation): string {
+function explainChange(report: ComparisonReport, { best }: Recommendation): string {
+  const { results, scenario } = report
   const today = results.find(({ mitigation }) => isBaseline(mitigation))
   if (today === undefined || isBaseline(best.mitigation) || typeof today.limit !== 'number') return ''
   const verdict = judge(today, scenario)
   const limit = formatDuration(today.limit)
   if (verdict === 'by-luck')
-    return `Without a change, the simulated jobs work, too, but ${describeCondition(today)} a job fails or reads a stale value above a lag of ${limit}.`
+    return `Without a change, the ${nameSampled(report)} jobs work, too, but ${describeCondition(today)} a job fails or reads a stale value above a lag of ${limit}.`
   if (verdict === 'no-margin' && isOverloaded(today, scenario)) return 'Without a change, the jobs overload a node.'
   return verdict === 'no-margin' ? `Without a change, they work only up to a lag of ${limit}.` : ''
 }

@@ -49,8 +49,6 @@ export interface ComparisonReport extends Comparison {
   readonly acrossClusters: AcrossClusters | null
   /** The recommendation for jobs that only log in and read, if it was looked for and is safe. */
   readonly readOnlyFix?: Mitigation | null
-  /** These sentences say why the figures of live runs do not count, such as a machine that was too busy. */
-  readonly liveWarnings?: readonly string[]
   /** The command that repeats the comparison. */
   readonly command: string
   /** `settings` has the values of `--set`, and those of the flags that stand for one. */
@@ -234,3 +232,6 @@ export function acrossClustersText({ scenario, results, acrossClusters: across }
     results.flatMap(({ mitigation: { name } }) => (working.has(name) ? [name] : [])).join(', ') || 'none of these'
   return `Mitigations that make the primary's tokens work in a performance secondary: ${namesIn(across.token)}. Mitigations that give read-your-writes across clusters: ${namesIn(across.secret)}.`
 }
+
+/** Returns the word for the jobs whose figures the table shows. */
+export const nameSampled = ({ runtime }: ComparisonReport): string => (runtime === 'live' ? 'live' : 'simulated')

@@ -23,7 +23,6 @@ import { sumBy } from '@fourtwelve/protocol'
 import type { Part } from '@fourtwelve/scenario'
 import {
   formatHint,
-  formatVerdict,
   formatLabeled,
   formatMark,
   formatScreen,
@@ -47,7 +46,7 @@ import { ownClientTable } from './own-clients.ts'
 import { formatCounterexample } from './counterexample.ts'
 import { explainQuestionMarks, listRowReasons } from './row-reasons.ts'
 import { STALLS_REMARK } from './advice-warnings.ts'
-import { explainInvalidComparison } from './invalid-figures.ts'
+import { formatResult } from '../result-text.ts'
 
 export interface ComparisonView {
   /**
@@ -168,7 +167,7 @@ function writeVerdict({ headline, action, reasons }: Advice, style: TextStyle): 
 }
 
 function listHints(
-  { workload, scenario, recommendation, results, failsWithoutLag }: ComparisonReport,
+  { workload, scenario, recommendation, results, result }: ComparisonReport,
   { rows }: ComparisonView,
 ): string[] {
   const assumesHaproxy =
@@ -181,7 +180,7 @@ function listHints(
   const needsChange = recommendation !== null && !isBaseline(recommendation.best.mitigation)
   return [
     assumesHaproxy === true ? 'not HAProxy? Add --platform kubernetes, nginx, aws or hcp' : '',
-    rows === 'named' && !isSafe && failsWithoutLag === null ? 'remove --only to search for a safe mitigation' : '',
+    rows === 'named' && !isSafe && result.verdict === 'pass' ? 'remove --only to search for a safe mitigation' : '',
     hasUntestedRows && needsChange ? 'test another row with --only NAME before you apply it' : '',
   ].filter((hint) => hint !== '')
 }
@@ -229,8 +228,8 @@ function fillScreen(
           ? 2
           : 3
   const clients = writeClientTable(report, style)
-  const reasons = report.failsWithoutLag === null ? explainInvalidComparison(report) : []
-  const unknown = reasons.length === 0 ? [] : formatVerdict('unknown', reasons.join(' '), style)
+  const verdict =
+    report.result.verdict === 'pass' ? writeVerdict(advice, style) : formatResult(report.result, '', style).verdict
   const layOut = (chosen: readonly ComparedMitigation[], hasClients: boolean, notes: readonly string[]): Screen => {
     const shown = view.rows === 'all' ? chosen : chosen.toSorted((a, b) => order(a) - order(b))
     const table =
@@ -248,15 +247,13 @@ function fillScreen(
             ...listOmittedWaits(shown, report),
             ...listRowReasons(shown, report),
           ]
-    const warnings = [advice.doubt, describeShortSample(report), ...advice.warnings].filter(
-      (warning) => !reasons.includes(warning),
-    )
+    const warnings = [advice.doubt, describeShortSample(report), ...advice.warnings]
     return {
       subject: wrap(summarizeJobs(report), style),
       results: [[...table, ...wrapAll(exclusions)], hasClients ? clients : [], ...details],
       warnings: warnings.filter((warning) => warning !== '' && (view.isVerbose || warning !== STALLS_REMARK)),
       hints: notes,
-      verdict: [...writeVerdict(advice, style), ...unknown],
+      verdict,
     }
   }
   const hints = listHints(report, view)

@@ -40,6 +40,10 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
     reason: 'a job can last until the next one starts, and the two can conflict',
     condition: 'if it lasts until the next one starts',
   },
+  run: {
+    reason: 'a job fails or reads a stale value in `run --mitigation`, or in its repeats',
+    condition: 'in `run --mitigation`',
+  },
   'write-peak': {
     reason: 'a peak of writes can remove the version that a job reads (raise max_versions)',
     condition: 'during a peak of writes (raise max_versions)',

@@ -1,0 +1,106 @@
+/** Judges a mitigation for `compare` as `run --mitigation` does, but only by its jobs and the file's thresholds. */
+
+import type { Finding } from '@fourtwelve/checker'
+import { tryMitigation, type CheckInRun, type Mitigation, type RunCheck } from '@fourtwelve/comparison'
+import { evaluateRun, interpretScenario, isUpperLimit, type Scenario, type Threshold } from '@fourtwelve/scenario'
+import { startRun } from '@fourtwelve/scenario/simulated'
+import { addRepeats, type RepeatedFile } from './add-repeats.ts'
+import { listRunFindings } from './judge-run.ts'
+import type { MeasuredRun } from './run-report.ts'
+
+/** A first run with this many events takes several seconds, so a longer one leaves the thresholds unchecked. */
+const EVENTS_MAX = 2_000_000
+/** The samples of `compare` also count failed and stale jobs, so a file that limits only those gets a shorter run. */
+const EVENTS_FOR_JOBS_MAX = 300_000
+
+const WRONG_JOBS = { reference: 'wrong_jobs', metric: { name: 'wrong_jobs', client: null }, comparator: '<=' } as const
+const NO_HARM: Threshold = { ...WRONG_JOBS, text: 'wrong_jobs count<=0', aggregate: { kind: 'count' }, limit: 0 }
+/** This threshold allows all harm, so that only the threshold beside it can fail a run. */
+const ANY_HARM: Threshold = { ...WRONG_JOBS, text: 'wrong_jobs rate<=1', aggregate: { kind: 'rate' }, limit: 1 }
+
+/** Without the text of a file, no repeat can change its settings. What only such a repeat tests stays unchecked. */
+const WITHOUT_TEXT: RepeatedFile = { set: [], readWritten: () => ({}), load: () => null, writeCommand: () => '' }
+
+/** Returns whether the threshold holds whenever no job is harmed. */
+const limitsHarm = (threshold: Threshold): boolean => threshold.metric.name.endsWith('_jobs') && isUpperLimit(threshold)
+
+const isMissed = (findings: readonly Finding[]): boolean =>
+  findings.some(({ severity }) => severity === 'threshold-missed')
+
+const isOpen = (findings: readonly Finding[]): boolean =>
+  findings.some(({ code }) => code === 'not-tested' || code === 'empty-condition')
+
+const expectOnly = (scenario: Scenario, thresholds: readonly Threshold[]): Scenario => ({
+  ...scenario,
+  crypto: 'fake',
+  expect: { ...scenario.expect, thresholds, mustHappen: [] },
+})
+
+/** No step fails in a simulation of the returned scenario. Its jobs must be judged by the original scenario. */
+const allowFailedSteps = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  expect: { ...scenario.expect, isOnlyInvariants: true },
+})
+
+/**
+ * `written` is the parsed file, and `file` loads its variants without a mitigation. A built-in workload has no file
+ * for `run`, so it is checked only if `--set` has given it thresholds.
+ */
+export function chooseRunCheck(
+  workload: Scenario,
+  written: Scenario | null,
+  file: RepeatedFile = WITHOUT_TEXT,
+): CheckInRun | undefined {
+  if (written !== null) return (mitigation) => checkMitigation(mitigation, interpretScenario(written), file)
+  if (workload.expect.thresholds.length === 0) return undefined
+  return (mitigation) => checkMitigation(mitigation, workload, WITHOUT_TEXT)
+}
+
+function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: RepeatedFile): RunCheck {
+  const { thresholds } = unmitigated.expect
+  const others = thresholds.filter((one) => !limitsHarm(one))
+  const mitigate = (scenario: Scenario | null, expected: readonly Threshold[]): Scenario | null => {
+    const changed = scenario && tryMitigation(mitigation, scenario)
+    return changed === null || 'reason' in changed ? null : expectOnly(changed, expected)
+  }
+  const first = simulate(mitigate(unmitigated, thresholds), others.length === 0 ? EVENTS_FOR_JOBS_MAX : EVENTS_MAX)
+  if (first === null) return { harmsJobs: false, missed: [], unchecked: others.map(({ text }) => text) }
+
+  const judge = (expected: readonly Threshold[]): readonly Finding[] => {
+    const scenario = expectOnly(first.scenario, expected)
+    const report = { ...first, scenario, evaluation: evaluateRun(scenario, first.run, [], false) }
+    const load: RepeatedFile['load'] = (variant) => {
+      const varied = mitigate(file.load(variant), expected)
+      return varied && allowFailedSteps(varied)
+    }
+    return listRunFindings(addRepeats(report, { ...file, load }))
+  }
+  const together = judge([NO_HARM, ...others])
+  if (!isMissed(together) && (!isOpen(together) || others.length === 0))
+    return { harmsJobs: false, missed: [], unchecked: [] }
+
+  // The repeats end at the first harm, so each threshold is judged alone to find all that are missed.
+  const harmsJobs = isMissed(together) && (others.length === 0 || isMissed(judge([NO_HARM])))
+  const judged = (harmsJobs ? thresholds : others).map((one) => ({
+    text: one.text,
+    found: !harmsJobs && others.length === 1 ? together : judge([ANY_HARM, one]),
+  }))
+  const findValue = (text: string): number | null =>
+    first.evaluation.thresholds.find((one) => one.text === text && !one.holds)?.value ?? null
+  return {
+    harmsJobs,
+    missed: judged.flatMap(({ text, found }) => (isMissed(found) ? { text, value: findValue(text) } : [])),
+    unchecked: judged.flatMap(({ text, found }) => (!isMissed(found) && isOpen(found) ? text : [])),
+  }
+}
+
+function simulate(scenario: Scenario | null, eventsMax: number): MeasuredRun | null {
+  if (scenario === null) return null
+  const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
+  const { simulation, runAtMost } = startRun(allowFailedSteps(scenario), { isLean, realCrypto: null })
+  const { run } = runAtMost(eventsMax, () => false)
+  if (run === null) return null
+  const evaluation = evaluateRun(scenario, run, [], false)
+  const { seed } = scenario
+  return { scenario, seed, runtime: 'simulation', fingerprint: null, events: simulation.events(), run, evaluation }
+}
