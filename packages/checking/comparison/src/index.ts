@@ -110,7 +110,7 @@ export {
   type JobTotals,
 } from './measuring/results.ts'
 export { EXAMPLE_JWT, EXAMPLE_PUBLIC_KEY } from './built-in/example-jwt.ts'
-export { hasStep, dryRun, removeLag } from './measuring/dry-run.ts'
+export { hasStep, dryRun, removeFaults, removeLag } from './measuring/dry-run.ts'
 export { CLUSTER_COSTS, type ClusterCosts } from './measuring/service-times.ts'
 export { findDependencies, findSharedReads } from './lag-limits/dependencies.ts'
 export { findUnforwardedWrite } from './measuring/tried-writes.ts'
@@ -130,4 +130,17 @@ export { strandsClients } from './workloads/kept-connections.ts'
 export { describeRead, listReadsWithinLag } from './evidence/unsimulated-reads.ts'
 export { findPreflight, hasPreflight, PREFLIGHT_PATH } from './workloads/kv-preflight.ts'
 export { hasFaults } from './workloads/fault-requests.ts'
+export { listQuickestJobs } from './lag-limits/pauses.ts'
+export { fixDelays } from './lag-limits/random-delays.ts'
+export {
+  canSwitchNodes,
+  findCluster,
+  followsActiveNode,
+  listNamedStandbys,
+  listRoutes,
+  listStandbys,
+  ON_ACTIVE,
+  ON_STANDBY,
+  type Route,
+} from './lag-limits/routes.ts'
 export { listNewInSecondary } from './lag-limits/first-logins.ts'

@@ -1,7 +1,7 @@
 /** This package parses, runs and evaluates scenario files. It does no I/O, because the caller supplies the cluster. */
 
 export { parseScenario, readScenarioValue, type ParseOptions } from './parse/parse-scenario.ts'
-export { findLinksWithoutLag } from './parse/cluster-links.ts'
+export { findLinksWithoutLag, writeLinkSettings } from './parse/cluster-links.ts'
 export { findFaultWarnings } from './parse/fault-warnings.ts'
 export { findProgramWarnings } from './parse/program-warnings.ts'
 export { findStorageWarnings, listStorageWarnings } from './parse/storage-warnings.ts'
@@ -29,6 +29,7 @@ export {
   type TimedFault,
 } from './model/scenario.ts'
 export type { FinishedJob, JobOutcome } from './evaluate/jobs.ts'
+export type { CountedCause } from './evaluate/failure-causes.ts'
 export type { MeasuredLag } from './evaluate/replication-lag.ts'
 export { faultStepRow } from './schema/faults.ts'
 export { describeFault, describeFaultRow, describeTarget, listPlannedFaults } from './run/describe-fault.ts'
@@ -72,6 +73,7 @@ export {
   assessRange,
   findMissedJobLimit,
   listJobLimits,
+  listMissedByJobs,
   type RangeCheck,
   type RangeFailure,
 } from './run/range-check.ts'

@@ -296,7 +296,7 @@ describe('the metrics', () => {
     ...rest,
   })
   const finish = (metrics, client, outcome) =>
-    metrics.job({ client, outcome, began: 10, ended: 50 }, { waited: 15, missedWrites: 2 })
+    metrics.job({ client, outcome, began: 10, ended: 50 }, { cause: null, waited: 15, missedWrites: 2 })
   function count(record) {
     const metrics = new Measurements(['n0'])
     record(metrics)

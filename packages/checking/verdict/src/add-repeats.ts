@@ -1,55 +1,62 @@
-/** Repeats a simulated run that has not met all lags and faults of its file, so that luck decides no verdict. */
+/** Repeats a simulated run that has not met all lags, faults and routes of its file, so that luck decides no verdict. */
 
-import { formatDuration, micros, MICROS_PER_SECOND, type JsonObject } from '@fourtwelve/protocol'
-import { constantLag } from '@fourtwelve/runtime-contract'
 import {
   assessRange,
-  findMissedJobLimit,
+  evaluateRun,
   isUpperLimit,
   isWithinLimit,
   listJobLimits,
   listLagTrials,
   listUnmetConditions,
   listVaryingLags,
-  writeLagSettings,
-  type LagTrial,
+  writeLinkSettings,
   type RangeCheck,
   type Repeat,
   type Scenario,
-  type Setting,
   type UnmetCondition,
 } from '@fourtwelve/scenario'
-import { checkRange, startRun, tryConditions, type RepeatResult } from '@fourtwelve/scenario/simulated'
-import { formatCondition } from './condition-text.ts'
-import { findRepeatHarm, listChanceLimits, listHarm, listMissed, listViolations } from './harm.ts'
-import type { LongerRun, MeasuredRun, Repeats, ReportedCondition } from './run-report.ts'
-
-/** Describes a run of the same file. */
-export interface RunVariant {
-  readonly set: readonly Setting[]
-  readonly seed: number
-}
-
-export interface RepeatedFile {
-  /** `set` has the settings of the first run. */
-  readonly set: readonly Setting[]
-  readonly readWritten: () => JsonObject
-  readonly load: (variant: RunVariant) => Scenario | null
-  readonly writeCommand: (variant: RunVariant) => string
-}
-
-/**
- * A longer run may simulate `factor` times the first run's events, and `spare` more. The limit is not a time, so that
- * every machine gets the same verdict.
- */
-const LONGER_EVENTS_MAX = { factor: 8, spare: 2_000_000 }
+import { checkRange, tryConditions, type RepeatHarm, type RepeatResult } from '@fourtwelve/scenario/simulated'
+import { findMissedLimitHarm, findRepeatHarm, listChanceLimits, listHarm, listMissed, listViolations } from './harm.ts'
+import { findTimeForDoubts, hasLuckyRouting, mayEndEarly, runLonger } from './longer-run.ts'
+import { listSimulatedHarm } from './repeat-findings.ts'
+import type { LinkRepeat, MeasuredRun, Repeats, ReportedCondition } from './run-report.ts'
+import { hasUnluckyJobs } from './unlucky/plans.ts'
+import { tryUnluckyJobs } from './unlucky/try-plans.ts'
+import { addSettings, createVariant, simulateVariant, type RepeatedFile, type RunVariant } from './variants.ts'
 
 const COUNT = { aggregate: { kind: 'count' } } as const
 
-export const addRepeats = <Run extends MeasuredRun>(report: Run, file: RepeatedFile): Run => ({
-  ...report,
-  ...repeatRun(report, file),
-})
+export function addRepeats<Run extends MeasuredRun>(report: Run, file: RepeatedFile): Run {
+  const repeated = { ...report, ...repeatRun(report, file) }
+  const links = report.scenario.topology.length > 1 && !hasHarm(repeated) ? repeatWithLinks(report, file) : undefined
+  return links === undefined ? repeated : { ...repeated, links }
+}
+
+const hasHarm = (report: MeasuredRun): boolean =>
+  listSimulatedHarm(report).some(({ severity }) => severity === 'fail' || severity === 'threshold-missed')
+
+/** Judges the file with its default lag on the links between clusters that it leaves without lag. */
+function repeatWithLinks(report: MeasuredRun, file: RepeatedFile): LinkRepeat | undefined {
+  const settings = writeLinkSettings(report.scenario, file.readWritten())
+  if (settings.length === 0) return undefined
+  const variant = { set: addSettings(file.set, settings), seed: report.seed }
+  const scenario = file.load(variant)
+  const result = simulateVariant(scenario, report.events)
+  if (scenario === null || result === null) return undefined
+  const { run, events } = result
+  const evaluation = evaluateRun(scenario, run, [], false)
+  const first: MeasuredRun = {
+    scenario,
+    seed: scenario.seed,
+    runtime: 'simulation',
+    fingerprint: null,
+    events,
+    run,
+    evaluation,
+  }
+  const isHarmful = hasHarm({ ...first, ...repeatRun(first, { ...file, set: variant.set }) })
+  return { repro: isHarmful ? file.writeCommand(variant) : null }
+}
 
 function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   const { scenario, run, events, evaluation } = report
@@ -66,47 +73,46 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   const range = checked && { ...checked, repro }
   if (range?.failure != null) return { range }
   const unmet = repeatConditions(report, file)
-  if (unmet.some(({ outcome }) => outcome === 'harm')) return { range, unmet }
+  const tried = { range, unmet: unmet.length === 0 ? undefined : unmet }
+  if (unmet.some(({ outcome, kind }) => outcome === 'harm' && kind !== 'outage')) return tried
+  const unlucky = hasUnluckyJobs(scenario) ? tryUnluckyJobs(scenario, run.measurements, events) : undefined
+  if (unlucky?.harm != null) return { ...tried, unlucky }
   const hasLimits = listJobLimits(scenario).length > 0
   const isAwaiting = scenario.expect.mustHappen.some(
     (one, at) => !isUpperLimit({ ...one, ...COUNT }) && evaluation.mustHappen[at]?.holds === false,
   )
+  const doubts = unlucky?.doubts ?? []
+  // The other repeats have the routing of the first run, so they confirm no limit that this routing may meet by luck.
+  const isRoutingOpen = doubts.length > 0 && hasLuckyRouting(scenario)
   const isRangeOpen =
-    range !== undefined && (isMissed || isAwaiting || range.checkedUpTo === null || (hasLimits && !range.hasMetLimits))
+    range !== undefined &&
+    (isMissed || isAwaiting || isRoutingOpen || range.checkedUpTo === null || (hasLimits && !range.hasMetLimits))
+  const isOpen = (one: ReportedCondition): boolean =>
+    one.outcome === 'no-harm' &&
+    isForced(one, scenario) &&
+    one.kind !== 'outage' &&
+    (!one.hasMetLimits || (isRoutingOpen && ['spike', 'trace'].includes(one.kind)))
+  const duration = scenario.duration ?? 0
   const needed = [
-    ...(isRangeOpen ? [range.needed] : []),
-    ...unmet.flatMap((one) =>
-      one.outcome === 'no-harm' && !one.hasMetLimits && isForced(one, scenario) ? [one.needed ?? 0] : [],
+    ...[...(isRangeOpen ? [range.needed] : []), ...unmet.filter(isOpen).map((one) => one.needed ?? 0)].filter(
+      (time) => time > duration || mayEndEarly(scenario),
     ),
-  ].filter((time) => time > (scenario.duration ?? 0) || mayEndEarly(scenario))
-  const longer = needed.length === 0 && !isRangeOpen ? undefined : runLonger(report, Math.max(0, ...needed), file)
-  return { range, unmet: unmet.length === 0 ? undefined : unmet, longer }
+    ...[findTimeForDoubts(report, doubts)].filter((time) => time > duration),
+  ]
+  const isSettled = needed.length === 0 && !isRangeOpen && !isRoutingOpen
+  return { ...tried, unlucky, longer: isSettled ? undefined : runLonger(report, Math.max(0, ...needed), doubts, file) }
 }
 
 /** The jobs have their own repeats for a range under `lag`, so those of the steps do not judge them. */
 const isForced = ({ kind }: UnmetCondition, { clients }: Scenario): boolean =>
   kind !== 'step-range' || clients.length === 0
 
-/** A longer duration adds no jobs if every client stops after a number of them. */
-const mayEndEarly = ({ clients }: Scenario): boolean =>
-  clients.every(
-    ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
-  )
-
-function simulate(scenario: Scenario | null, firstEvents: number): RepeatResult | null {
-  if (scenario === null) return null
-  const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
-  const started = startRun({ ...scenario, crypto: 'fake' }, { isLean, realCrypto: null })
-  const result = started.runAtMost(LONGER_EVENTS_MAX.factor * firstEvents + LONGER_EVENTS_MAX.spare, () => false)
-  return result.run === null || result.measurements.unsupported().length > 0 ? null : result
-}
-
 /** A limit that is missed at the lowest and at the highest lag too is not missed by chance. */
 function isMissedAtAllLags(report: MeasuredRun, file: RepeatedFile): boolean {
   const { scenario, events } = report
   const trials = listLagTrials(scenario)
   const results = [trials.at(-1) ?? trials[0], trials[0]].map((trial) =>
-    simulate(file.load(createVariant(scenario, file.set, trial)), events),
+    simulateVariant(file.load(createVariant(scenario, file.set, trial)), events),
   )
   return listMissed(report).some(({ metric, aggregate, comparator, limit }) =>
     results.every(
@@ -120,7 +126,7 @@ function judgeCountDoubt(scenario: Scenario, range: RangeCheck): RangeCheck {
   const { doubt, failure } = range
   const isConstant = listVaryingLags(scenario).every(({ stated }) => stated.changesEvery >= (scenario.duration ?? 0))
   if (failure !== null || doubt?.threshold.aggregate.kind !== 'count' || !isConstant) return range
-  return { ...range, failure: { trial: doubt.trial, thresholds: [doubt.threshold.text], job: null } }
+  return { ...range, failure: { trial: doubt.trial, thresholds: [doubt.threshold.text], job: null, cause: null } }
 }
 
 function repeatConditions({ scenario, run, events }: MeasuredRun, file: RepeatedFile): readonly ReportedCondition[] {
@@ -132,13 +138,7 @@ function repeatConditions({ scenario, run, events }: MeasuredRun, file: Repeated
     scenario,
     written: file.readWritten(),
     load: (repeat: Repeat) => file.load(vary(repeat)),
-    findHarm: (condition: UnmetCondition, result: RepeatResult) =>
-      findRepeatHarm(
-        scenario,
-        result,
-        isForced(condition, scenario),
-        ['spike', 'repeated-fault'].includes(condition.kind),
-      ),
+    findHarm: (condition: UnmetCondition, result: RepeatResult) => findConditionHarm(scenario, condition, result),
   }
   return tryConditions(conditions, deps).map((tried) => ({
     ...tried,
@@ -146,50 +146,14 @@ function repeatConditions({ scenario, run, events }: MeasuredRun, file: Repeated
   }))
 }
 
-function runLonger({ scenario, events }: MeasuredRun, needed: number, file: RepeatedFile): LongerRun {
-  const first = scenario.duration ?? 0
-  const duration = micros(Math.ceil(Math.max(needed, first) / MICROS_PER_SECOND) * MICROS_PER_SECOND)
-  const scale = duration / first
-  const set = [...file.set.filter(([path]) => path !== 'duration'), ['duration', formatDuration(duration)] as const]
-  const variant = { set, seed: scenario.seed }
-  const isAffordable = events * scale <= LONGER_EVENTS_MAX.factor * events + LONGER_EVENTS_MAX.spare
-  const longer = isAffordable && !mayEndEarly(scenario) ? file.load(variant) : null
-  const result = simulate(longer, events)
-  const undecided = { duration, happened: [], harm: null, repro: null }
-  if (longer === null || result === null) return { ...undecided, outcome: 'skipped' }
-  const findHarm = (one: RepeatResult): string | null => {
-    const missed = findMissedJobLimit(scenario, one.measurements, scale)
-    const harm = findRepeatHarm(scenario, one)
-    if (harm !== null || missed === undefined) return harm
-    const value = one.measurements.valueOfWhole(missed.metric, missed.aggregate)
-    return `the jobs missed ${missed.text} (got ${formatCondition(scenario, { text: missed.text, value })})`
-  }
-  const harm = findHarm(result)
-  if (harm === null) {
-    const held = scenario.expect.mustHappen.filter(({ metric, comparator, limit }) =>
-      isWithinLimit(result.measurements.valueOfWhole(metric, COUNT.aggregate), comparator, limit),
+function findConditionHarm(scenario: Scenario, condition: UnmetCondition, result: RepeatResult): RepeatHarm | null {
+  if (condition.kind !== 'outage')
+    return findRepeatHarm(
+      scenario,
+      result,
+      isForced(condition, scenario),
+      ['spike', 'repeated-fault'].includes(condition.kind),
     )
-    return { ...undecided, outcome: 'ran', happened: held.map(({ text }) => text) }
-  }
-  const hasCalmHarm = (one: Scenario): boolean => {
-    const calm = simulate({ ...one, faults: [], lag: { default: constantLag(micros(0)), links: [] } }, events)
-    return calm !== null && findRepeatHarm(scenario, calm) !== null
-  }
-  if (hasCalmHarm(longer) && !hasCalmHarm(scenario)) return { ...undecided, outcome: 'spoiled' }
-  return { ...undecided, outcome: 'ran', harm, repro: file.writeCommand(variant) }
-}
-
-function createVariant(
-  scenario: Scenario,
-  set: readonly Setting[],
-  trial: LagTrial,
-  more: readonly Setting[] = [],
-): RunVariant {
-  const lags = trial.links.size === 0 ? [] : writeLagSettings(scenario, trial)
-  const [path, value = ''] = set.at(-1) ?? []
-  // A mapping may also list links, so only a plain lag is dropped in favor of the trial's.
-  const isReplaced = path === 'lag' && lags[0]?.[0] === 'lag' && !value.includes(':')
-  const paths = new Set(more.map(([replaced]) => replaced))
-  const settings = [...(isReplaced ? set.slice(0, -1) : set).filter(([given]) => !paths.has(given)), ...lags, ...more]
-  return { set: settings, seed: trial.seed }
+  // A moved outage overstates no share. It can come at the wrong time for the steps, so they are not judged.
+  return findRepeatHarm(scenario, { ...result, run: null }) ?? findMissedLimitHarm(scenario, result.measurements, 1)
 }

@@ -4,9 +4,10 @@ import type { Finding } from '@fourtwelve/checker'
 import { tryMitigation, type CheckInRun, type Mitigation, type RunCheck } from '@fourtwelve/comparison'
 import { evaluateRun, interpretScenario, isUpperLimit, type Scenario, type Threshold } from '@fourtwelve/scenario'
 import { startRun } from '@fourtwelve/scenario/simulated'
-import { addRepeats, type RepeatedFile } from './add-repeats.ts'
+import { addRepeats } from './add-repeats.ts'
 import { listRunFindings } from './judge-run.ts'
 import type { MeasuredRun } from './run-report.ts'
+import type { RepeatedFile } from './variants.ts'
 
 /** A first run with this many events takes several seconds, so a longer one leaves the thresholds unchecked. */
 const EVENTS_MAX = 2_000_000

@@ -3,6 +3,7 @@
 import { listFindings, type Finding, type InvariantResult } from '@fourtwelve/checker'
 import {
   describeJobGroups,
+  findMissedJobLimit,
   isAbsolute,
   isCountedBy,
   isWithinLimit,
@@ -12,11 +13,13 @@ import {
   listWrongJobs,
   type ConditionResult,
   type JobGroup,
+  type Measurements,
   type Scenario,
   type Threshold,
 } from '@fourtwelve/scenario'
-import type { RepeatResult } from '@fourtwelve/scenario/simulated'
+import type { RepeatHarm, RepeatResult } from '@fourtwelve/scenario/simulated'
 import { countOutOf, joinWords } from '@fourtwelve/text'
+import { describeMainCause, findCause } from './causes.ts'
 import { formatCondition } from './condition-text.ts'
 import type { MeasuredRun } from './run-report.ts'
 
@@ -69,7 +72,10 @@ export function listStepFailures(steps: MeasuredRun['run']['steps'], end: number
 /** Lists the harm of the first run, apart from the missed thresholds in `excused`. */
 export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []): readonly Finding[] {
   const { scenario, run, evaluation } = report
-  const describe = (groups: readonly JobGroup[]): string => `${describeJobGroups(groups, scenario, run.measurements)}.`
+  const describe = (groups: readonly JobGroup[]): string =>
+    [`${describeJobGroups(groups, scenario, run.measurements)}.`, ...describeMainCause(groups, run.measurements)].join(
+      ' ',
+    )
   const missed = listMissed(report).filter((one) => !excused.includes(one))
   const results = evaluation.thresholds.filter(({ text }) => missed.some((one) => one.text === text))
   const jobs = listWrongJobs(scenario, run.measurements).filter((group) =>
@@ -88,14 +94,8 @@ export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []
   ]
 }
 
-const STEP_HARM = /^step \d+ failed/
-
-/** A failed step gives the verdict `fail`, also in a repeat. */
-export const rateRepeatHarm = (harm: string): Finding['severity'] =>
-  STEP_HARM.test(harm) ? 'fail' : 'threshold-missed'
-
 /**
- * Returns a clause such as `3 of 20 jobs failed`, or null if the file allows all that a repeat shows. A forced
+ * Returns the harm of a repeat, or null if the file allows all that it shows. A forced
  * condition overstates every share, so only what a single job or step can violate is judged. With `judgesCounts`, the
  * condition has come only once, as it can in any run of the file, so the numbers of failed or stale jobs count too.
  */
@@ -104,10 +104,12 @@ export function findRepeatHarm(
   { measurements, run }: RepeatResult,
   judgesJobs: boolean = true,
   judgesCounts: boolean = false,
-): string | null {
+): RepeatHarm | null {
   const step = run?.steps.find(({ verdict }) => verdict === 'fail')
-  if (step !== undefined)
-    return `step ${step.step} failed${step.reply === null ? '' : ` with ${step.reply.status || 'no response'}`}`
+  if (step !== undefined) {
+    const text = `step ${step.step} failed${step.reply === null ? '' : ` with ${step.reply.status || 'no response'}`}`
+    return { text, severity: 'fail', cause: null }
+  }
   if (!judgesJobs) return null
   const counts = listJobLimits(scenario).filter(
     ({ metric, aggregate }) => judgesCounts && aggregate.kind === 'count' && metric.name.endsWith('_jobs'),
@@ -119,6 +121,24 @@ export function findRepeatHarm(
   )
   const held = scenario.expect.thresholds.filter((one) => !missed.includes(one))
   const jobs = listUncountedJobs(scenario, measurements, held)
-  if (jobs.length > 0) return describeJobGroups(jobs, scenario, measurements)
-  return missed[0] === undefined ? null : `the run missed ${missed[0].text}`
+  const severity = 'threshold-missed'
+  if (jobs.length > 0)
+    return { text: describeJobGroups(jobs, scenario, measurements), severity, cause: findCause(jobs, measurements) }
+  return missed[0] === undefined ? null : { text: `the run missed ${missed[0].text}`, severity, cause: null }
+}
+
+/** Judges the limits on all jobs together, in a run that has had `scale` times the file's jobs. */
+export function findMissedLimitHarm(scenario: Scenario, measurements: Measurements, scale: number): RepeatHarm | null {
+  const missed = findMissedJobLimit(scenario, measurements, scale)
+  if (missed === undefined) return null
+  const { text, metric, aggregate } = missed
+  const got = formatCondition(scenario, { text, value: measurements.valueOfWhole(metric, aggregate) })
+  const counted = listWrongJobs(scenario, measurements).filter((one) =>
+    isCountedBy([missed], one, scenario, measurements),
+  )
+  return {
+    text: `the jobs missed ${text} (got ${got})`,
+    severity: 'threshold-missed',
+    cause: findCause(counted, measurements),
+  }
 }

@@ -1,6 +1,9 @@
 /** This package decides the verdict and the findings of a run, and repeats the run where that decides more. */
 
-export { addRepeats, type RepeatedFile, type RunVariant } from './add-repeats.ts'
+export { addRepeats } from './add-repeats.ts'
+export type { RepeatedFile, RunVariant } from './variants.ts'
+export { hasUnluckyJobs } from './unlucky/plans.ts'
+export type { UnluckyHarm } from './unlucky/try-plans.ts'
 export { chooseRunCheck } from './check-mitigation.ts'
 export { conditionValue, formatCondition, UNCHECKED_REASONS } from './condition-text.ts'
 export { listDecisiveJobs, listHarm } from './harm.ts'
@@ -9,6 +12,7 @@ export { describeMissedLimit, describeNotApplied, describeOverload, needsSimulat
 export {
   describeRepeats,
   describeTrialLag,
+  findDecisiveCause,
   findRepeatCommand,
   judgeCondition,
   judgeLongerRun,

@@ -13,9 +13,9 @@ import {
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count } from '@fourtwelve/text'
 import { UNCHECKED_REASONS } from './condition-text.ts'
-import { describeMissed, listChanceLimits, listHarm, listStepFailures, listViolations } from './harm.ts'
+import { describeMissed, listStepFailures, listViolations } from './harm.ts'
 import { listLiveFindings } from './live-findings.ts'
-import { listRepeatFindings } from './repeat-findings.ts'
+import { listSimulatedHarm } from './repeat-findings.ts'
 import type { MeasuredRun, RunReport } from './run-report.ts'
 import { listSkippedChecks } from './skipped-checks.ts'
 import { listUnrelatedStaleReads } from './stale-reads.ts'
@@ -25,10 +25,25 @@ export const judgeRun = <Run extends MeasuredRun>(
   report: Run,
   more: readonly Finding[] = [],
   isStrict: boolean = false,
-): Run & RunReport => ({ ...report, result: decideResult([...listRunFindings(report), ...more], isStrict) })
+): Run & RunReport => ({
+  ...report,
+  result: decideResult([...listRunFindings(report), ...settleLinks(report, more)], isStrict),
+})
+
+/** A link between clusters without lag leaves nothing open if a repeat has given it the file's lag without harm. */
+function settleLinks(report: MeasuredRun, findings: readonly Finding[]): readonly Finding[] {
+  const { links } = report.simulated ?? report
+  if (links === undefined) return findings
+  return findings.flatMap((finding) => {
+    if (finding.code !== 'link-without-lag') return finding
+    return links.repro === null
+      ? []
+      : { ...finding, text: `A repeat with the file's lag between the clusters did harm. ${finding.text}` }
+  })
+}
 
 export function listRunFindings(report: MeasuredRun): readonly Finding[] {
-  const { scenario, run, evaluation, simulated } = report
+  const { run, evaluation, simulated } = report
   const unsupported = run.measurements.unsupported()
   const always = [...listViolations(evaluation.invariants), ...listRemarks(report)]
   // A response about a feature that is not simulated says nothing about Vault, and neither does the harm that follows.
@@ -46,7 +61,7 @@ export function listRunFindings(report: MeasuredRun): readonly Finding[] {
     ]
   const harm =
     report.live === undefined
-      ? [...listHarm(report, report.longer && listChanceLimits(scenario)), ...listRepeatFindings(report)]
+      ? listSimulatedHarm(report)
       : listLiveFindings(report, simulated && listRunFindings(simulated))
   return [...harm, ...listUntested(report), ...always]
 }
@@ -77,16 +92,10 @@ function listUntested(report: MeasuredRun): readonly Finding[] {
   ]
 }
 
-function explainEmptyRun({ scenario, run, evaluation }: MeasuredRun): string | null {
-  if (run.steps.some(({ verdict }) => verdict === 'fail')) return null
-  if (run.measurements.counts().operations === 0) return 'The run is inconclusive: no request was sent.'
-  if (scenario.expect.isOnlyInvariants === true) return null
-  // A scenario with clients needs no expectations, because the implied threshold checks its jobs.
-  const conditions = scenario.clients.length + evaluation.mustHappen.length + evaluation.thresholds.length
-  return conditions > 0 || run.steps.some(({ verdict }) => verdict === 'pass')
+const explainEmptyRun = ({ run }: MeasuredRun): string | null =>
+  run.measurements.counts().operations > 0 || run.steps.some(({ verdict }) => verdict === 'fail')
     ? null
-    : "The run is inconclusive: nothing is expected: add `expect` to a step, or expect: {must_happen: ['http_412 >= 1']}"
-}
+    : 'The run is inconclusive: no request was sent.'
 
 /** The connections that stay on a former active node matter only to a run with a step-down. */
 export function listStepDownFindings(scenario: Scenario, addsStepDowns: boolean = false): readonly Finding[] {

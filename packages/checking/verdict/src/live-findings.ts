@@ -17,6 +17,8 @@ import {
 import { count, joinWords } from '@fourtwelve/text'
 import { listChanceLimits, listHarm, listMissed } from './harm.ts'
 import type { MeasuredRun } from './run-report.ts'
+import { UNLUCKY_JOBS } from './unlucky/findings.ts'
+import { hasUnluckyJobs } from './unlucky/plans.ts'
 import { nameUnmet } from './unmet-text.ts'
 
 const DELAYED_JOBS = 'This machine delayed some jobs, which raises their times and can hide a 412.'
@@ -36,6 +38,7 @@ const listLeftOut = ({ scenario, run, live }: MeasuredRun): readonly string[] =>
   ...(live?.notApplied ?? []).map(nameNotApplied),
   ...listUnmetConditions(scenario, run).map(nameUnmet),
   ...(assessRange(scenario, run) === null ? [] : ['the whole range of its lag']),
+  ...(hasUnluckyJobs(scenario) ? [UNLUCKY_JOBS] : []),
 ]
 
 /** Lists the missed shares and percentiles that the few lags of a short run can explain. */
@@ -107,7 +110,8 @@ export function listLiveFindings(
 }
 
 function judgeLeftOut(names: readonly string[], ofSimulation: readonly Finding[] | undefined): readonly Finding[] {
-  if (names.length === 0) return []
+  // Only harm to an unlucky job changes a verdict, so such jobs that cannot be simulated leave nothing open.
+  if (names.every((name) => name === UNLUCKY_JOBS && ofSimulation === undefined)) return []
   const start = `The live run did not test ${joinWords(names)}.`
   if (ofSimulation === undefined)
     return listFindings('not-tested', 'inconclusive', `${start} Remove that, or test it with a simulated run.`)

@@ -3,8 +3,9 @@
 import type { Result } from '@fourtwelve/checker'
 import type { Micros } from '@fourtwelve/protocol'
 import type { RangeCheck, RunEvaluation, Scenario, ScenarioRun, UnmetCondition } from '@fourtwelve/scenario'
-import type { ConditionOutcome } from '@fourtwelve/scenario/simulated'
+import type { ConditionOutcome, RepeatHarm } from '@fourtwelve/scenario/simulated'
 import type { BaselineComparison } from './baseline.ts'
+import type { UnluckyJobs } from './unlucky/try-plans.ts'
 
 export interface MeasuredRun extends Repeats {
   readonly scenario: Scenario
@@ -28,7 +29,15 @@ export interface Repeats {
   readonly range?: (RangeCheck & { readonly repro: string | null }) | undefined
   /** `unmet` has the other conditions that the file states, and that the run has not met. */
   readonly unmet?: readonly ReportedCondition[] | undefined
+  /** `unlucky` is present if luck can decide the routes or the waits of jobs. */
+  readonly unlucky?: UnluckyJobs | undefined
   readonly longer?: LongerRun | undefined
+  /** `links` is present if a repeat has given the file's lag to the links between its clusters. */
+  readonly links?: LinkRepeat | undefined
+}
+
+export interface LinkRepeat {
+  readonly repro: string | null
 }
 
 export type ReportedCondition = UnmetCondition & ConditionOutcome & { readonly repro: string | null }
@@ -36,6 +45,8 @@ export type ReportedCondition = UnmetCondition & ConditionOutcome & { readonly r
 /** A longer run decides the limits on all jobs together, which a few lags or a forced condition cannot. */
 export interface LongerRun {
   readonly duration: Micros
+  /** These phrases say how the routing differs from that of the first run, as in `random routing`. */
+  readonly routing: readonly string[]
   /**
    * The run is `skipped` if it would exceed the budget, or would have no more jobs than the first one. It is `spoiled`
    * if its length alone harms jobs, as when a token of `given` expires.
@@ -43,8 +54,8 @@ export interface LongerRun {
   readonly outcome: 'ran' | 'skipped' | 'spoiled'
   /** These must-happen conditions have held in the run. */
   readonly happened: readonly string[]
-  /** `harm` is a clause such as `3 of 20 jobs failed`, or null if the file allows all that the run has shown. */
-  readonly harm: string | null
+  /** `harm` is null if the file allows all that the run has shown. */
+  readonly harm: RepeatHarm | null
   readonly repro: string | null
 }
 

@@ -1,10 +1,10 @@
 /** Names the conditions that a file states, but that its run has not met. */
 
-import type { Unmet } from '@fourtwelve/scenario'
+import type { Unmet, UnmetCondition } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 
 /** The result completes the sentence "This run did not test …". */
-export const nameUnmet = ({ kind, name, occurred }: Unmet): string =>
+export const nameUnmet = ({ kind, name, occurred }: Unmet | UnmetCondition): string =>
   occurred && ['spike', 'repeated-fault', 'trace'].includes(kind) ? `other moments for ${name}` : name
 
 /** A sentence names at most this many conditions, so that it stays short. */

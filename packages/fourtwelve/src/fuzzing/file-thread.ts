@@ -63,8 +63,8 @@ export function createSimulator(mitigate: Mitigate = (scenario) => scenario): Si
     },
     run(scenario, listeners) {
       try {
-        const { run, evaluation, events } = simulateScenario(scenario, { ...listeners, realCrypto: null })
-        return { run, evaluation, events: events ?? 0 }
+        const { run, evaluation, events, result } = simulateScenario(scenario, { ...listeners, realCrypto: null })
+        return { run, evaluation, events, findings: result.findings }
       } catch (error) {
         if (error instanceof UserError) throw error
         return error instanceof Error ? error.message : String(error)

@@ -11,10 +11,16 @@ import type { FileResult } from './file-result.ts'
 const FULLY_JUDGED_FORMAT = 10
 
 /** `finding` is the counterexample among the random scenarios, or null if there is none. */
-export const judgeRandomScenarios = (finding: { readonly seed: number; readonly invariant: string } | null): Result =>
-  decideResult(
-    listFindings('invariant-violated', 'fail', finding && `seed ${finding.seed} violates ${finding.invariant}`),
-  )
+export const judgeRandomScenarios = (
+  finding: { readonly seed: number; readonly invariant: string } | null,
+  scenarios: number,
+): Result =>
+  decideResult([
+    ...listFindings('invariant-violated', 'fail', finding && `seed ${finding.seed} violates ${finding.invariant}`),
+    ...listFindings('nothing-tested', 'inconclusive', finding === null && scenarios === 0 ? NO_SCENARIO : null),
+  ])
+
+const NO_SCENARIO = 'No scenario was run. Use more seeds than shards, or raise --for.'
 
 export function judgeSearch(result: FileResult, isStrict?: boolean): Result {
   const { finding, seeds_failed, unsupported, gaps, wrong_jobs, file_findings = [] } = result

@@ -19,7 +19,7 @@ export interface SeedRangePrintOptions {
 export function printSeedRange(range: SeedRangeJson, { json, junit, out }: SeedRangePrintOptions, io: Io): ExitCode {
   const { finding, mutant } = range
   const written = finding === null ? null : { ...finding, ...writeFinding(finding, mutant, out, io) }
-  const result = judgeRandomScenarios(finding)
+  const result = judgeRandomScenarios(finding, range.scenarios)
   writeFuzzJunit(junit, 'random scenarios', result, describeFinding(written), io)
   io.stdout.write(
     json === true

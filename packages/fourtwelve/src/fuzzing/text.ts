@@ -3,7 +3,7 @@
 import type { FuzzFinding, FuzzTotals } from '@fourtwelve/fuzzer'
 import { formatDuration, type Micros } from '@fourtwelve/protocol'
 import { formatResult, type Shard } from '@fourtwelve/report'
-import { count, formatHint, formatVerdict, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { count, formatHint, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import type { FindingFile } from './finding-file.ts'
 import type { SeedFinding, SeedRangeJson } from './seed-range-json.ts'
 import { judgeRandomScenarios } from './judge-search.ts'
@@ -41,7 +41,7 @@ export function fuzzText(result: FuzzResult, style: TextStyle): string {
       ? findingLines(finding, style)
       : isInterrupted
         ? [describeInterrupted(violated)]
-        : formatPass(style)),
+        : formatNoFinding(scenarios, style)),
     '',
   ].join('\n')
 }
@@ -57,12 +57,15 @@ export function seedRangeText(
     describeTotals(range, mutant),
     `seeds ${seeds.from} to ${seeds.to}${shard === null ? '' : `, part ${shard.place} of ${shard.of}`}`,
     ...violations.flatMap((one) => wrapText(describeViolations(one), textWidth(style))),
-    ...(finding === null ? formatPass(style) : findingLines(finding, style)),
+    ...(finding === null ? formatNoFinding(range.scenarios, style) : findingLines(finding, style)),
     '',
   ].join('\n')
 }
 
-const formatPass = (style: TextStyle): readonly string[] => ['', ...formatVerdict('pass', 'all invariants held', style)]
+const formatNoFinding = (scenarios: number, style: TextStyle): readonly string[] => [
+  '',
+  ...formatResult(judgeRandomScenarios(null, scenarios), 'all invariants held', style).verdict,
+]
 
 export const describeFinding = (finding: (SeedFinding & FindingFile) | null): string =>
   finding === null ? '' : `${finding.explanation}\n${finding.repro}`
@@ -116,7 +119,7 @@ function findingLines(finding: SeedFinding & FindingFile, style: TextStyle): rea
     '',
     formatHint(`${problem === null ? 'see its requests' : 'save it, and run'}: ${repro}`, style),
     '',
-    ...formatResult(judgeRandomScenarios(finding), '', style).verdict,
+    ...formatResult(judgeRandomScenarios(finding, 1), '', style).verdict,
   ]
 }
 

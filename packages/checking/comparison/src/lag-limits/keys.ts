@@ -61,7 +61,7 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   } satisfies Table<FaultRow>,
   clients: {
     ...treat('kept', 'name', 'sessionName', 'cluster', 'program', 'mitigation', 'retry', 'observed'),
-    ...treat('kept', 'sendsHigherIndex', 'retriesOnSameNode', 'scheduled', 'isImported'),
+    ...treat('kept', 'sendsHigherIndex', 'retriesOnSameNode', 'hasShortestWaits', 'scheduled', 'isImported'),
     ...treat('searched', 'routing', 'flowsMax'),
     ...treat('nested', 'arrival', 'flow'),
     sessions: SESSIONS,

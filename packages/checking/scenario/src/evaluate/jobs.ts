@@ -16,6 +16,7 @@ import {
   type VaultRequest,
 } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
+import type { FailureCause } from './failure-causes.ts'
 import { changesValue, hasResult, judgeBuilt, judgeResponse, type Exchange } from './judge-read.ts'
 import { explainNewToken } from './explain-failure.ts'
 
@@ -77,6 +78,8 @@ export class JobRecord {
   /** The number of the job's requests, with retries, that the active node handled completely or in part. */
   activeRequests = 0
   isForwarded = false
+  /** The cause of the job's first failure is null if the job has not failed, or if the cause is unknown. */
+  cause: FailureCause | null = null
   /** The number of responses which said that the node is behind. Vault sends them with the status 412. */
   rejections = 0
 
@@ -156,6 +159,11 @@ export class JobRecord {
    */
   explainFailure(text: string): void {
     if (this.#outcome !== 'failed') this.#failure = text
+  }
+
+  /** Call this before passing the failed operation to `operation`. */
+  noteCause(cause: FailureCause | null): void {
+    if (this.#outcome !== 'failed') this.cause = cause
   }
 
   failed(): void {

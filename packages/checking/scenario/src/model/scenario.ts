@@ -227,8 +227,10 @@ export interface ClientLoad {
   readonly retry: RetryOverride
   /** Sets the option of the same name in the client's policy. Only a mitigation sets it, and no key of a file. */
   readonly sendsHigherIndex?: true
-  /** Keeps the retries of a request on the node of its first attempt. Only `compare` sets it, to test a lag limit. */
+  /** Keeps the retries of a request on the node of its first attempt. No key of a file sets it. */
   readonly retriesOnSameNode?: true
+  /** Takes the shortest wait before each retry. No key of a file sets it. */
+  readonly hasShortestWaits?: true
   /** If `scheduled` is set, the client runs exactly these jobs, which are listed in the order of their starts. */
   readonly scheduled?: readonly ScheduledJob[]
   /** The requests that each job sends. There is at least one. */

@@ -1,11 +1,13 @@
 /** Handles the links between clusters that a file lists in neither direction. The file's `lag` leaves them at 0s. */
 
 import { asObject, clusterLink, clusterOf, type ClusterName, type JsonValue, type LinkId } from '@fourtwelve/protocol'
-import { faultSpec, isDelay, lagOfLink } from '@fourtwelve/runtime-contract'
+import { faultSpec, isDelay, lagOfLink, type LagModel } from '@fourtwelve/runtime-contract'
 import { joinWords } from '@fourtwelve/text'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import type { Remark } from '../problems/problem.ts'
+import { isOneLag } from '../schema/lag.ts'
 import { clusterLinks } from '../schema/names.ts'
+import type { Setting } from './set-value.ts'
 
 function listUnlistedLinks({ topology }: Pick<Scenario, 'topology'>, written: JsonValue): readonly LinkId[] {
   const listed = asObject(asObject(asObject(written)['lag'])['links'])
@@ -25,8 +27,18 @@ export function extendDefaultLag<File extends Pick<Scenario, 'lag' | 'topology'>
   return { ...scenario, lag: { ...lag, links } }
 }
 
+interface LinkWithoutLag {
+  readonly link: LinkId
+  readonly secondary: ClusterName
+  /** The names of the clients whose jobs use the secondary. */
+  readonly users: readonly string[]
+}
+
+const isInstant = (model: LagModel): boolean =>
+  model.kind === 'sampled' && model.distribution.dist === 'constant' && model.distribution.value === 0
+
 /** Finds the secondaries that jobs use, and whose link has no lag although the file does not ask for that. */
-export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly Remark[] {
+function listLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly LinkWithoutLag[] {
   const { topology, clients, lag, faults, steps } = scenario
   const [primary, ...secondaries] = topology
   const unlisted = listUnlistedLinks(scenario, written)
@@ -35,13 +47,25 @@ export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): rea
     .flatMap((fault) =>
       isDelay(fault) && faultSpec(fault.kind).endedBy !== null && 'link' in fault ? [fault.link] : [],
     )
-  return secondaries.flatMap(({ name }): readonly Remark[] => {
+  return secondaries.flatMap(({ name }): readonly LinkWithoutLag[] => {
     const link = clusterLink(primary.name, name)
-    const model = lagOfLink(lag, link)
-    const isInstant =
-      model.kind === 'sampled' && model.distribution.dist === 'constant' && model.distribution.value === 0
     const users = clients.filter((client) => listClusters(client).includes(name)).map((client) => client.name)
-    if (!isInstant || !unlisted.includes(link) || delayed.includes(link) || users.length === 0) return []
+    const isLeftOut = isInstant(lagOfLink(lag, link)) && unlisted.includes(link) && !delayed.includes(link)
+    return isLeftOut && users.length > 0 ? [{ link, secondary: name, users }] : []
+  })
+}
+
+/** Returns the values of `--set` that give the file's default lag to those links. There are none if it has no lag. */
+export function writeLinkSettings(scenario: Scenario, written: JsonValue): readonly Setting[] {
+  const { lag: stated } = asObject(written)
+  const lag = isOneLag(stated) ? stated : asObject(stated)['default']
+  if (isInstant(scenario.lag.default)) return []
+  const value = typeof lag === 'string' ? lag : JSON.stringify(lag)
+  return listLinksWithoutLag(scenario, written).map(({ link }) => [`lag.links.${link}`, value])
+}
+
+export function findLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly Remark[] {
+  return listLinksWithoutLag(scenario, written).flatMap(({ link, secondary: name, users }): readonly Remark[] => {
     const message = `jobs of ${joinWords(users)} use the cluster ${name}, but the link ${link} has no lag. List it under \`lag.links\`, as in \`${link}: 500ms\`, or with 0s if that is intended`
     return [
       { path: ['topology', 'clusters', name], at: 'key', message, code: 'link-without-lag', severity: 'inconclusive' },

@@ -3,6 +3,7 @@
 import type { Cluster } from '@fourtwelve/runtime-contract'
 import { isSuccessStatus, micros, NO_MARKS, type Micros } from '@fourtwelve/protocol'
 import { checkReply, findMissedLimit } from '../evaluate/check-reply.ts'
+import { findFailureCause } from '../evaluate/failure-causes.ts'
 import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { acceptsErrors, type FlowRequest } from '../model/request-template.ts'
@@ -78,8 +79,9 @@ export function runJob(
     }
     if (scheduled !== undefined) return sendAsScheduled(at, template)
     const pause = micros(template.pause + pickTime(template.longerPauses, draw))
-    if (pause > 0) cluster.after(pause, () => send(at, template))
-    else send(at, template)
+    const sender = load.hasShortestWaits === true ? fixJitters(session) : session
+    if (pause > 0) cluster.after(pause, () => send(at, template, sender))
+    else send(at, template, sender)
   }
   const sendAsScheduled = (at: number, template: FlowRequest): void => {
     const { node = null, notBefore = 0, jitters, otherWrite } = scheduled?.requests[at] ?? {}
@@ -97,7 +99,7 @@ export function runJob(
     const values = (): Handed['values'] => save.map((one) => [one.name, saved.get(one.name) ?? null])
     gives.get(name)?.settle(isSuccess ? { writes: job.listWrites(), values: values() } : null)
   }
-  const send = (at: number, template: FlowRequest, sender: Session = session, then: typeof next = next): void => {
+  const send = (at: number, template: FlowRequest, sender: Session, then: typeof next = next): void => {
     const request = requestOf(template, saved, cluster.rootToken)
     const expect = expectationOf(template, saved)
     const name = template.cluster ?? load.cluster
@@ -118,6 +120,7 @@ export function runJob(
         const isSuccess = isAsExpected && missing.length === 0
         if (!isAsExpected && expect !== null) job.explainFailure(failures.join('; '))
         if (isAsExpected && !isSuccess) job.explainFailure(`the response has no ${missing.join(', ')} to save`)
+        if (!isAsExpected) job.noteCause(findFailureCause(sender, request, result, job.listWrites()))
         measurements.operation(load.name, result, isSuccess)
         const missed = findMissedLimit(expect, result, cluster)
         if (missed !== null) measurements.flowSteps.recordMissedLimit(load.name, at, missed)

@@ -1,12 +1,13 @@
 /** Decides whether a run has seen enough of its range of lags, and which thresholds depend on the rest. */
 
 import { micros, MICROS_PER_SECOND, sumBy, type Micros } from '@fourtwelve/protocol'
+import type { CountedCause } from '../evaluate/failure-causes.ts'
 import type { FinishedJob } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { findJobRate } from '../model/hand-overs.ts'
 import { isAbsolute, isUpperLimit, isWithinLimit, limitsShare, type Threshold } from '../model/metric-expression.ts'
 import { METRICS } from '../model/metrics.ts'
-import type { Scenario } from '../model/scenario.ts'
+import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import { listVaryingLags, type LagTrial } from './lag-trials.ts'
 import type { ScenarioRun } from './scenario.ts'
@@ -34,10 +35,26 @@ export interface RangeFailure {
   readonly thresholds: readonly string[]
   /** `job` is the first job that failed or missed a write, among those of the clients that violated a threshold. */
   readonly job: Pick<FinishedJob, 'client' | 'outcome'> | null
+  readonly cause: CountedCause | null
 }
 
-export const isOfJobs = ({ metric }: Threshold, { clients }: Scenario): boolean =>
+const isOfJobs = ({ metric }: Threshold, { clients }: Pick<Scenario, 'clients'>): boolean =>
   METRICS[metric.name].perClient && clients.some((client) => [null, getWrittenName(client)].includes(metric.client))
+
+/**
+ * Lists the thresholds that a single job can violate, and that the jobs of a client have missed. Each client is judged
+ * by itself, because the figures of the whole run include the requests of steps.
+ */
+export const listMissedByJobs = (
+  scenario: Scenario,
+  client: ClientLoad,
+  measurements: Measurements,
+): readonly Threshold[] =>
+  scenario.expect.thresholds.filter((one) => {
+    const { metric, aggregate, comparator, limit } = one
+    if (!isOfJobs(one, { clients: [client] }) || !isAbsolute(one)) return false
+    return !isWithinLimit(measurements.value({ name: metric.name, client: client.name }, aggregate), comparator, limit)
+  })
 
 /** Lists the thresholds that limit all jobs together, such as a share, a percentile or a count above 0. */
 export const listJobLimits = (scenario: Scenario): readonly Threshold[] =>

@@ -4,15 +4,8 @@
  */
 
 import { faultSpec, isOutageThat, lagOfLink, type LagModel, type Spikes } from '@fourtwelve/runtime-contract'
-import {
-  formatDuration,
-  isJsonObject,
-  micros,
-  seconds,
-  sumBy,
-  type JsonObject,
-  type Micros,
-} from '@fourtwelve/protocol'
+import { formatDuration, isJsonObject, micros, sumBy, type JsonObject, type Micros } from '@fourtwelve/protocol'
+import { RECOVERY } from '../evaluate/outage-requests.ts'
 import type { PlannedFault, RepeatedFault, Scenario } from '../model/scenario.ts'
 import { sumPlannedTime } from '../parse/check-references.ts'
 import type { Setting } from '../parse/set-value.ts'
@@ -33,9 +26,10 @@ import {
 } from './lag-trials.ts'
 import { countMoments, covers, findMoment, readTimeline, type Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
+import { listSingleOutages } from './single-outages.ts'
 
 export interface UnmetCondition {
-  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault'
+  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault' | 'outage'
   /** The name is the same in every run of the file, for example `its spikes of 2s`. */
   readonly name: string
   /** This flag is true if the run had the condition, but only in part, or maybe not at a moment at which it harms. */
@@ -44,6 +38,8 @@ export interface UnmetCondition {
   readonly needed: Micros | null
   /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
   readonly repeatsMin: number
+  /** Further repeats end after this many events, if that is less than the usual limit. */
+  readonly furtherEventsMax?: number
   /** A repeat counts only if the fault in this row of `faults` has taken effect. */
   readonly row?: number
   /** Returns the scenario of a repeat without the condition. */
@@ -66,8 +62,6 @@ const DECIDING_PERIODS = 5
 const RANDOM_REPEATS = 12
 /** A row with random targets or lengths may have been harmless by luck if it has injected fewer faults than this. */
 const DRAWS_MIN = 5
-/** Jobs keep starting for this long after a fault, because a node needs time to recover. */
-const RECOVERY = seconds(5)
 
 const writeTime = (time: number): string => formatDuration(micros(Math.round(time)))
 
@@ -81,6 +75,7 @@ export function listUnmetConditions(scenario: Scenario, run: ScenarioRun): reado
     ...listSpikes(scenario, timeline),
     ...listTraces(scenario, timeline),
     ...listCutFaults(scenario),
+    ...listSingleOutages(scenario, run, timeline),
     ...scenario.faults.flatMap((row, at) =>
       row.kind === 'once' || endsTooEarly(row)
         ? []

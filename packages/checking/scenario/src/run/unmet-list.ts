@@ -62,11 +62,15 @@ export function listMissedFaults(
 
 /**
  * Lists the conditions of a scenario, such as a spike or a fault, that a run did not test. The kind `step-range` is
- * left out, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps.
+ * left out, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps. So is `outage`, because
+ * that fault has come as the file states it.
  */
 export function listUnmet(scenario: Scenario, run: ScenarioRun): readonly Unmet[] {
-  const unmet = listUnmetConditions(scenario, run).filter(({ kind }) => kind !== 'step-range')
-  return findUnmetByAny([unmet, listMissedFaults(scenario, run, unmet)])
+  const unmet = listUnmetConditions(scenario, run)
+  const named = unmet.flatMap(({ kind, name, occurred }) =>
+    kind === 'step-range' || kind === 'outage' ? [] : [{ kind, name, occurred }],
+  )
+  return findUnmetByAny([named, listMissedFaults(scenario, run, unmet)])
 }
 
 /** Returns the conditions that any of these runs has not met, each once. */

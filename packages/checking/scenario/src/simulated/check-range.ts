@@ -12,11 +12,9 @@ import { micros, sum } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
 import type { FinishedJob } from '../evaluate/jobs.ts'
 import { IMPLIED_THRESHOLD, listUncountedJobs } from '../evaluate/wrong-jobs.ts'
-import { isAbsolute, isWithinLimit, type Threshold } from '../model/metric-expression.ts'
-import type { ClientLoad, Scenario } from '../model/scenario.ts'
-import { getWrittenName } from '../model/situation.ts'
+import type { Scenario } from '../model/scenario.ts'
 import { applyTrial, isRange, listLagTrials, listVaryingLags, type LagTrial } from '../run/lag-trials.ts'
-import { findMissedJobLimit, isOfJobs, type RangeCheck, type RangeFailure } from '../run/range-check.ts'
+import { findMissedJobLimit, listMissedByJobs, type RangeCheck, type RangeFailure } from '../run/range-check.ts'
 import { startRun } from './start-run.ts'
 
 /**
@@ -40,8 +38,7 @@ const CONFIRMATIONS_MAX = 3
 
 /** `firstEvents` is the number of events of the first run, and `open` is what that run has left open. */
 export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
-  const thresholds = scenario.expect.thresholds.filter((one) => isOfJobs(one, scenario) && isAbsolute(one))
-  const subject: Subject = { scenario, thresholds, bootstrapCache: new Map() }
+  const subject: Subject = { scenario, bootstrapCache: new Map() }
   const [highest, ...others] = listLagTrials(scenario)
   const eventsMax = TRIAL_EVENTS_MAX.factor * firstEvents + TRIAL_EVENTS_MAX.spare
   const first = simulateTrial(subject, highest, eventsMax)
@@ -89,7 +86,6 @@ function limitJobs(jobsByClient: ReadonlyMap<string, number>, share: number): Re
 
 interface Subject {
   readonly scenario: Scenario
-  readonly thresholds: readonly Threshold[]
   readonly bootstrapCache: BootstrapCache
 }
 
@@ -105,7 +101,7 @@ interface TrialResult {
 
 /** With `jobsMax`, each client runs only its first jobs, and the trial stops when they have ended. */
 function simulateTrial(
-  { scenario, thresholds, bootstrapCache }: Subject,
+  { scenario, bootstrapCache }: Subject,
   trial: LagTrial,
   events: number,
   jobsMax?: ReadonlyMap<string, number>,
@@ -129,24 +125,17 @@ function simulateTrial(
   )
   const { measurements, run } = started.runAtMost(events, () => hasAllJobs)
   const isSimulated = measurements.unsupported().length === 0
-  // Each client is judged by itself, because the figures of the whole run include the requests of steps.
-  const violates = (client: ClientLoad, { metric, aggregate, comparator, limit }: Threshold): boolean =>
-    [null, getWrittenName(client)].includes(metric.client) &&
-    !isWithinLimit(measurements.value({ name: metric.name, client: client.name }, aggregate), comparator, limit)
-  const missed = thresholds.filter((threshold) => scenario.clients.some((client) => violates(client, threshold)))
+  const violating = scenario.clients.filter((client) => listMissedByJobs(scenario, client, measurements).length > 0)
+  const missed = violating.flatMap((client) => listMissedByJobs(scenario, client, measurements))
   const uncounted = listUncountedJobs(scenario, measurements)
-  const [job = null] = [
-    ...scenario.clients.flatMap((client) =>
-      missed.some((threshold) => violates(client, threshold)) ? (wrongJobs.get(client.name) ?? []) : [],
-    ),
-    ...uncounted,
-  ]
-  const texts = [...missed.map(({ text }) => text), ...(uncounted.length === 0 ? [] : [IMPLIED_THRESHOLD])]
+  const [job = null] = [...violating.flatMap(({ name }) => wrongJobs.get(name) ?? []), ...uncounted]
+  const cause = job?.outcome === 'failed' ? measurements.causes.findMostCommon([job.client]) : null
+  const texts = [...new Set(missed.map(({ text }) => text)), ...(uncounted.length === 0 ? [] : [IMPLIED_THRESHOLD])]
   const isComplete = isSimulated && (run !== null || hasAllJobs)
   const threshold = isComplete ? findMissedJobLimit(scenario, measurements, shareOfJobs) : undefined
   return {
     doubt: threshold === undefined ? null : { trial, threshold },
-    failure: isSimulated && texts.length > 0 ? { trial, thresholds: texts, job } : null,
+    failure: isSimulated && texts.length > 0 ? { trial, thresholds: texts, job, cause } : null,
     isComplete,
     events: started.simulation.events(),
     jobs,

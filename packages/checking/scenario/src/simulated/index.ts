@@ -4,4 +4,10 @@ export { checkGivenReplies, GivenError, givenRequests, type GivenRequest } from 
 export { explainJwtDate } from './jwt-date.ts'
 export { noteVaultWarning, runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
 export { checkRange } from './check-range.ts'
-export { tryConditions, type ConditionOutcome, type RepeatResult } from './try-condition.ts'
+export {
+  countLoadEvents,
+  tryConditions,
+  type ConditionOutcome,
+  type RepeatHarm,
+  type RepeatResult,
+} from './try-condition.ts'

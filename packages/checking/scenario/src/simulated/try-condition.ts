@@ -8,6 +8,7 @@
 
 import { micros, type JsonObject } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
+import type { CountedCause } from '../evaluate/failure-causes.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { listPlannedFaults } from '../run/describe-fault.ts'
 import { findMissedJobLimit } from '../run/range-check.ts'
@@ -17,8 +18,16 @@ import { startRun, type StartedRun } from './start-run.ts'
 /** The `run` of a repeat is null if the repeat was cut short. */
 export type RepeatResult = ReturnType<StartedRun['runAtMost']>
 
+export interface RepeatHarm {
+  /** The text is a clause such as `3 of 20 jobs failed`. */
+  readonly text: string
+  /** A failed step has the severity `fail`, as it has in the first run. */
+  readonly severity: 'fail' | 'threshold-missed'
+  readonly cause: CountedCause | null
+}
+
 export type ConditionOutcome =
-  | { readonly outcome: 'harm'; readonly harm: string; readonly repeat: Repeat }
+  | { readonly outcome: 'harm'; readonly harm: RepeatHarm; readonly repeat: Repeat }
   /** A repeat overstates its condition, so a limit on all jobs together holds for sure only if `hasMetLimits`. */
   | { readonly outcome: 'no-harm'; readonly hasMetLimits: boolean }
   /** `why` is a sentence that says why the repeats have no result. */
@@ -31,7 +40,7 @@ interface RepeatDeps {
   readonly written: JsonObject
   /** Returns the file's scenario with the settings of a repeat, or null if they exceed a limit. */
   readonly load: (repeat: Repeat) => Scenario | null
-  readonly findHarm: (condition: UnmetCondition, result: RepeatResult) => string | null
+  readonly findHarm: (condition: UnmetCondition, result: RepeatResult) => RepeatHarm | null
 }
 
 /**
@@ -44,6 +53,9 @@ const SPARE_EVENTS = 1_000_000
 const FURTHER_MAX = { repeats: 30, events: 100_000 }
 /** Loading this many characters of a scenario's JSON takes about as long as simulating one event. */
 const CHARACTERS_PER_EVENT = 16
+
+/** Returns what the start of a repeat costs, in events. */
+export const countLoadEvents = (scenario: Scenario): number => JSON.stringify(scenario).length / CHARACTERS_PER_EVENT
 
 const TOO_LONG = 'Its repeats would take too long: send fewer jobs, or let the run itself last until it comes.'
 
@@ -61,7 +73,7 @@ export function tryConditions(
 ): readonly (UnmetCondition & ConditionOutcome)[] {
   const budget: Budget = {
     left: EVENTS_FACTOR * deps.firstEvents + SPARE_EVENTS,
-    ofLoad: JSON.stringify(deps.scenario).length / CHARACTERS_PER_EVENT,
+    ofLoad: countLoadEvents(deps.scenario),
     furtherMax: FURTHER_MAX.events / conditions.length,
     bootstrapCache: new Map(),
   }
@@ -75,7 +87,8 @@ export function tryConditions(
 /** The repeats leave `reserved` events for the other conditions, unless they need some to confirm harm. */
 function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budget, reserved: number): ConditionOutcome {
   const { kind, repeatsMin, row, remove } = condition
-  const { ofLoad, furtherMax, bootstrapCache } = budget
+  const { ofLoad, bootstrapCache } = budget
+  const furtherMax = Math.min(budget.furtherMax, condition.furtherEventsMax ?? Infinity)
   let events = 0
   const simulate = (scenario: Scenario, limit: number = budget.left): RepeatResult => {
     const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')

@@ -3,7 +3,7 @@
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import type { Bounds } from '@fourtwelve/fuzzer'
 import { convertFlag, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
-import { findRepeatCommand, listSkippedChecks, listStepDownFindings } from '@fourtwelve/verdict'
+import { findRepeatCommand, hasUnluckyJobs, listSkippedChecks, listStepDownFindings } from '@fourtwelve/verdict'
 import type { FileResult } from '../../fuzzing/file-result.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listOwnLags } from '../../inputs/own-lags.ts'
@@ -48,7 +48,7 @@ export function judgeFile(file: Omit<RunSource, 'options'>, flags: Flags, scenar
   }
 }
 
-/** The seeds draw only lags, so they can miss the file's own faults, spikes and traces, as one run can. */
+/** The seeds draw only lags, so they can miss the file's own faults, spikes, traces and unlucky routes, as one run can. */
 function repeatFile(
   file: Omit<RunSource, 'options'>,
   { set, lag, mitigation }: Flags,
@@ -56,12 +56,15 @@ function repeatFile(
   const options = { set: [...set, ...convertFlag('lag', lag)], ...(mitigation && { mitigation }) }
   const source = { ...file, options }
   const loaded = loadRun(file.file, options, file.readText)
-  if (!('scenario' in loaded) || !needsRepeats(loaded.scenario)) return { findings: [], command: null }
-  const report = simulateWithRepeats(file.mitigate(loaded.scenario), source)
+  const scenario = 'scenario' in loaded ? file.mitigate(loaded.scenario) : null
+  if (scenario === null || !needsRepeats(scenario)) return { findings: [], command: null }
+  const report = simulateWithRepeats(scenario, source)
   // `fuzz` exits with 1 for all that it finds.
   const findings = [...report.result.findings, ...checkLoggedReads(report, source)]
     .filter(({ code, severity }) => severity !== 'warning' && severity !== 'note' && !LEFT_TO_SEEDS.has(code))
-    .map((one): Finding => (one.severity === 'threshold-missed' ? { ...one, severity: 'fail' } : one))
+    .map((one): Finding =>
+      one.severity === 'threshold-missed' || one.code === 'outage-between-jobs' ? { ...one, severity: 'fail' } : one,
+    )
   const own = writeRunCommand(source, { set: options.set, seed: report.seed })
   const isHarmful = findings.some(({ severity }) => severity === 'fail')
   return { findings, command: isHarmful ? (findRepeatCommand(report) ?? own) : null }
@@ -69,6 +72,7 @@ function repeatFile(
 
 const needsRepeats = (scenario: Scenario): boolean =>
   listPlannedFaults(scenario).length > 0 ||
+  hasUnluckyJobs(scenario) ||
   scenario.clients.some(({ observed }) => observed !== undefined && observed.oldReads + observed.missingReads > 0) ||
   [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)].some(
     (model) => model.kind === 'sampled' && (model.spikes !== null || model.distribution.dist === 'trace'),

@@ -36,7 +36,7 @@ describe('fourtwelve run', () => {
     ['a.yaml', 0, 'PASS'],
     ['fails.yaml', 1, 'FAIL'],
     ['silent.yaml', 2, 'UNKNOWN'],
-    ['no-expectations.yaml', 2, 'UNKNOWN'],
+    ['no-expectations.yaml', 0, 'PASS'],
     ['only-clients.yaml', 0, 'PASS'],
     ['slow.yaml', 3, 'FAIL'],
   ])('%s exits with %i and prints %s', async (file, code, verdict) => {

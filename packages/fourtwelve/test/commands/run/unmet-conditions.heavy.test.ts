@@ -124,7 +124,10 @@ test('a repeat keeps the quorum, as its row does', async () => {
 })
 
 test('a spike is not blamed for a job that fails with another seed anyway', async () => {
-  const text = logins(`${spikes('1ms')}\nseed: 1`, 'arrival: { rate: 1/h }')
+  const network = 'network: { client: { dist: uniform, min: 0s, max: 12ms } }'
+  const text = logins(`${spikes('1us')}\n${network}`, 'arrival: { rate: 1/h }')
+    .replace('routing: random', 'routing: active-only')
+    .replace('token: mine }', 'token: mine, node: n1 }')
   const results = await Promise.all([1, 2, 3, 4].map((seed) => runJson(text, '--seed', String(seed))))
   const lucky = results.filter(({ counters }) => counters.wrong_jobs === 0)
   expect(lucky).not.toEqual([])

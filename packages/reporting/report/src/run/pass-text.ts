@@ -15,13 +15,18 @@ const countResponses = ({ run }: RunReport): number => run.steps.filter(({ verdi
 /** Counts the steps with an `expect`, the thresholds and the must-happen conditions. */
 export const countExpectations = (report: RunReport): number => countResponses(report) + listConditions(report).length
 
+/** Returns whether a step without `expect` was judged, which fails on an error. */
+const hasPlainSteps = ({ scenario, run }: RunReport): boolean =>
+  scenario.expect.isOnlyInvariants !== true &&
+  run.steps.some(({ verdict, reply }) => verdict === 'done' && reply !== null)
+
 export function describePass(report: RunReport): string {
   const expectations = countExpectations(report)
   // A run can pass with an unmet expectation, if the same scenario met it when it was simulated for longer.
   const missed = listConditions(report).filter(({ holds }) => !holds).length
   const met =
     expectations === 0
-      ? 'No invariant was violated.'
+      ? `No ${hasPlainSteps(report) ? 'step got an error, and no ' : ''}invariant was violated.`
       : `${countOutOf(expectations - missed, expectations, 'expectation')} passed${missed === 0 ? '' : ' in this run'}, no invariant violated.`
   return [...describeJobs(report), met, ...describeRepeats(report), ...describeBaselinePass([report.baseline])].join(
     ' ',

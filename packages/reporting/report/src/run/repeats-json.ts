@@ -1,7 +1,8 @@
 /** Formats the results of a run's repeats as JSON. */
 
 import type { Finding } from '@fourtwelve/checker'
-import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { MICROS_PER_MS, type NodeId } from '@fourtwelve/protocol'
+import type { JobOutcome } from '@fourtwelve/scenario'
 import {
   describeTrialLag,
   judgeCondition,
@@ -9,13 +10,24 @@ import {
   nameUnmet,
   type MeasuredRun,
   type ReportedCondition,
+  type UnluckyHarm,
 } from '@fourtwelve/verdict'
+import { listUnluckyRequests } from './wrong-job.ts'
 
 export interface RepeatsJson {
   /** `lag_range` is present if the run has seen only a part of its range of lags, and was repeated at others. */
   readonly lag_range?: LagRangeJson
   /** `unmet_conditions` is present if the run was repeated for a spike, a fault or a range of its file. */
   readonly unmet_conditions?: readonly UnmetJson[]
+  /** `unlucky_job` is present if a job was harmed in the repeat with unlucky routes. */
+  readonly unlucky_job?: UnluckyJobJson
+}
+
+interface UnluckyJobJson {
+  readonly client: string
+  readonly outcome: JobOutcome
+  /** Each request of the job's flow has the node and the status of its last attempt. The status 0 is no response. */
+  readonly requests: readonly { readonly node: NodeId; readonly attempts: number; readonly status: number }[]
 }
 
 interface LagRangeJson {
@@ -44,12 +56,12 @@ const findUndecided = (findings: readonly Finding[]): string | null =>
 /** The repeats of a live run are those of its simulation. */
 export function repeatsJson(first: MeasuredRun): RepeatsJson {
   const report = first.simulated ?? first
-  const { range, unmet, longer } = report
+  const { range, unmet, unlucky, longer } = report
   const warning = findUndecided(longer === undefined ? [] : judgeLongerRun(report, longer))
   const conditions = unmet?.map((condition) => ({
     kind: condition.kind,
     name: nameUnmet(condition),
-    harm: condition.outcome === 'harm' ? condition.harm : null,
+    harm: condition.outcome === 'harm' ? condition.harm.text : null,
     repro: condition.repro,
     warning:
       condition.outcome === 'no-harm' && !condition.hasMetLimits ? warning : findUndecided(judgeCondition(condition)),
@@ -57,8 +69,19 @@ export function repeatsJson(first: MeasuredRun): RepeatsJson {
   return {
     ...(range && { lag_range: { ...describeRange(range), warning } }),
     ...(conditions && conditions.length > 0 && { unmet_conditions: conditions }),
+    ...(unlucky?.harm && { unlucky_job: describeUnluckyJob(unlucky.harm) }),
   }
 }
+
+const describeUnluckyJob = (harm: UnluckyHarm): UnluckyJobJson => ({
+  client: harm.job.client,
+  outcome: harm.job.outcome,
+  requests: listUnluckyRequests(harm).flatMap((attempts) =>
+    attempts
+      .slice(-1)
+      .map(({ call, reply }) => ({ node: call.node, attempts: attempts.length, status: reply?.status ?? 0 })),
+  ),
+})
 
 const describeRange = ({
   checkedUpTo,

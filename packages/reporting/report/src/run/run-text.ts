@@ -25,12 +25,12 @@ import { cutLines, fitScreen } from './fit-screen.ts'
 import { lagTable } from './lag-table.ts'
 import { describePace } from './live-text.ts'
 import { listRejectionHints, rejectionLines } from './rejections.ts'
-import { findRepeatCommand, listDecisiveJobs, type RunReport } from '@fourtwelve/verdict'
+import { findRepeatCommand, listDecisiveJobs, listHarm, type RunReport } from '@fourtwelve/verdict'
 import { describeRun, summarizeClients } from './run-summary.ts'
 import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
 import { listTokens } from './step-data.ts'
-import { formatFirstJob, type WrongJob } from './wrong-job.ts'
+import { formatFirstJob, formatUnluckyJob, type WrongJob } from './wrong-job.ts'
 import { countExpectations, describeChecks, describePass } from './pass-text.ts'
 import { formatResult, STATUSES } from '../result-text.ts'
 
@@ -148,6 +148,8 @@ function formatAnswer(report: RunReport, options: RunTextOptions, style: TextSty
 }
 
 function formatJob(report: RunReport, { wrongJobs = [] }: RunTextOptions, room: number, style: TextStyle): Section {
+  const harm = (report.simulated ?? report).unlucky?.harm
+  if (harm != null && listHarm(report).length === 0) return formatUnluckyJob(harm, room, style)
   const jobs = report.result.verdict === 'pass' ? [] : listDecisiveJobs(report)
   return formatFirstJob(wrongJobs, jobs, room, style, listTokens(report))
 }

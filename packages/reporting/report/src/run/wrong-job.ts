@@ -27,6 +27,7 @@ import {
   type TextStyle,
 } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
+import type { UnluckyHarm } from '@fourtwelve/verdict'
 import { fitItems } from './fit-screen.ts'
 
 interface Attempt {
@@ -159,8 +160,29 @@ export function formatFirstJob(
   return [...formatWrongJob(first, room - common.length, style), ...common]
 }
 
+export function listUnluckyRequests({ job, records }: UnluckyHarm): WrongJob['requests'] {
+  const replies = new Map(records.flatMap((record) => (record.kind === 'reply' ? [[record.id, record]] : [])))
+  const attempts = records.flatMap((call) =>
+    call.kind === 'call' ? { call, reply: replies.get(call.id) ?? null } : [],
+  )
+  return job.operations.map((operation) => attempts.filter(({ call }) => call.op === operation))
+}
+
+export const formatUnluckyJob = (harm: UnluckyHarm, room: number, style: TextStyle): Section =>
+  formatWrongJob(
+    { job: harm.job, requests: listUnluckyRequests(harm) },
+    room,
+    style,
+    `An unlucky job of ${harm.job.client}, in a repeat:`,
+  )
+
 /** Formats the requests of a job in at most `room` lines. */
-export function formatWrongJob({ job, requests }: WrongJob, room: number, style: TextStyle): Section {
+export function formatWrongJob(
+  { job, requests }: Pick<WrongJob, 'job' | 'requests'>,
+  room: number,
+  style: TextStyle,
+  title: string = `The first job of ${job.client} that ${describeOutcome(job)}:`,
+): Section {
   const focus = job.operations.indexOf(job.wrongOperation ?? -1)
   const lines = requests.map((attempts, at) => {
     const isShort = Number.isFinite(room) && attempts.length > ATTEMPTS_SHOWN_MAX
@@ -176,7 +198,7 @@ export function formatWrongJob({ job, requests }: WrongJob, room: number, style:
       shown.flatMap((attempts) => attempts.map((one, nth) => createRow(one, attempts[nth - 1], isNarrow, style)))
     const rows = createRows(!fits(COLUMNS, createRows(false), style))
     const [, ...table] = textTable(COLUMNS, rows, { style, indentAt: REQUEST_COLUMN })
-    return [`The first job of ${job.client} that ${describeOutcome(job)}:`, ...table]
+    return [title, ...table]
   }
   return fitItems(lines, { focus, room, noun: 'request' }, format, style)
 }

@@ -1,0 +1,64 @@
+/** Finds out why a request has made its job fail, as far as the client or a lagging node is the cause. */
+
+import { decide, policyFor } from '@fourtwelve/client'
+import { isBehind, micros, missesWrite, type Micros, type VaultRequest } from '@fourtwelve/protocol'
+import type { OperationEnd, Session } from '../requests/operation.ts'
+import type { Exchange } from './judge-read.ts'
+
+export interface FailureCause {
+  /**
+   * - `not-retried`: the client does not retry this status.
+   * - `retries-ended`: the client's last retry has got this status too.
+   * - `timed-out`: the client's timeout has ended the request.
+   * - `missing-write`: the node that returned the error lacked a write that the job depends on.
+   */
+  readonly kind: 'not-retried' | 'retries-ended' | 'timed-out' | 'missing-write'
+  /** The status of the last attempt is 0 if there was no response. */
+  readonly status: number
+  /** The time from the first attempt until the client gave up. */
+  readonly took: Micros
+}
+
+/** This many jobs of a client have failed for the same cause. `took` is the shortest time among them. */
+export interface CountedCause extends FailureCause {
+  readonly client: string
+  readonly jobs: number
+}
+
+/** These statuses mean that the same request can succeed later. The status 0 stands for a lost connection. */
+const TEMPORARY_STATUSES: ReadonlySet<number> = new Set([0, 429, 502, 503, 504])
+
+/** `writes` are the writes that the job depends on. Returns null if the cause is another, such as a wrong password. */
+export function findFailureCause(
+  session: Session,
+  request: VaultRequest,
+  { began, ended, last }: OperationEnd,
+  writes: readonly Exchange[],
+): FailureCause | null {
+  const took = micros(ended - began)
+  if (last === null) return { kind: 'timed-out', status: 0, took }
+  const response = last.kind === 'reply' ? last.value : null
+  const status = response?.reply.status ?? 0
+  const lacksWrite = response !== null && writes.some((write) => missesWrite(response.served, write.served))
+  const isTemporary = TEMPORARY_STATUSES.has(status) || (response !== null && isBehind(response.reply))
+  if (!isTemporary && !lacksWrite) return null
+  const policy = policyFor(session.policy, request)
+  const isRetried = decide(policy, { number: 1, elapsed: micros(0), status: status || 'lost' }, 0).kind !== 'done'
+  return { kind: isRetried ? 'retries-ended' : isTemporary ? 'not-retried' : 'missing-write', status, took }
+}
+
+export class FailureCauses {
+  readonly #causes = new Map<string, CountedCause>()
+
+  add(client: string, cause: FailureCause): void {
+    const key = `${client} ${cause.kind} ${cause.status}`
+    const { jobs = 0, took = Infinity } = this.#causes.get(key) ?? {}
+    this.#causes.set(key, { ...cause, client, jobs: jobs + 1, took: micros(Math.min(took, cause.took)) })
+  }
+
+  /** Returns the cause that has made the most jobs of these clients fail, or null if no cause is known. */
+  findMostCommon(clients: readonly string[]): CountedCause | null {
+    const causes = [...this.#causes.values()].filter(({ client }) => clients.includes(client))
+    return causes.toSorted((a, b) => b.jobs - a.jobs)[0] ?? null
+  }
+}

@@ -1,0 +1,44 @@
+/** Records when jobs sent their requests around a single outage, and whether the outage has affected any of them. */
+
+import { seconds, type Micros } from '@fourtwelve/protocol'
+import type { FaultName } from '@fourtwelve/runtime-contract'
+import type { FaultRow, TimedFault } from '../model/scenario.ts'
+import type { Attempt } from '../requests/operation.ts'
+
+/** The harm of these faults depends on the moment at which they come. */
+const OUTAGES: ReadonlySet<FaultName> = new Set([
+  'kill',
+  'restart',
+  'pause',
+  'cut',
+  'step-down',
+  'forwarding',
+  'condition',
+] as const)
+
+/** An outage can affect requests for this long after its end, because a node needs time to recover. */
+export const RECOVERY: Micros = seconds(5)
+/** This many times are kept from before an outage, and as many from after its start. */
+const TIMES_MAX = 12
+
+export interface RequestsAtOutage {
+  readonly row: TimedFault
+  /** A job has met the outage if one of its attempts was lost, or got a server error. */
+  isMet: boolean
+  readonly before: number[]
+  readonly after: number[]
+}
+
+export const watchOutages = (rows: readonly FaultRow[]): readonly RequestsAtOutage[] =>
+  rows.flatMap((row) =>
+    row.kind === 'once' && OUTAGES.has(row.fault.kind) ? [{ row, isMet: false, before: [], after: [] }] : [],
+  )
+
+export function recordAttempt(outage: RequestsAtOutage, { result, cause, began, ended }: Attempt): void {
+  const { row, before, after } = outage
+  const hasFailed = result.kind === 'lost' || result.value.reply.status >= 500
+  outage.isMet ||= hasFailed && ended >= row.at && began <= row.at + (row.for ?? Infinity) + RECOVERY
+  if (cause !== 'first') return
+  if (began < row.at && before.push(began) > TIMES_MAX) before.shift()
+  if (began >= row.at && after.length < TIMES_MAX) after.push(began)
+}

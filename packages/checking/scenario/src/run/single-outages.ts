@@ -1,0 +1,56 @@
+/** Plans the repeats that move a single outage onto a job, if it has come between two jobs. */
+
+import { formatDuration, micros } from '@fourtwelve/protocol'
+import { RECOVERY, type RequestsAtOutage } from '../evaluate/outage-requests.ts'
+import type { Scenario, TimedFault } from '../model/scenario.ts'
+import { describeFault } from './describe-fault.ts'
+import type { Timeline } from './run-timeline.ts'
+import type { ScenarioRun } from './scenario.ts'
+import type { Repeat, UnmetCondition } from './unmet-conditions.ts'
+
+/** After its first repeat, an outage gets more only within this many events, which is enough if jobs are rare. */
+const FURTHER_EVENTS_MAX = 15_000
+
+export const listSingleOutages = (
+  scenario: Scenario,
+  { measurements }: ScenarioRun,
+  { end }: Timeline,
+): readonly UnmetCondition[] =>
+  measurements.outageRequests.flatMap((outage): readonly UnmetCondition[] => {
+    const { row } = outage
+    const hasCome = measurements.findInjection(row.fault)?.idle === null && row.at <= end
+    const moments = hasCome && !outage.isMet ? listMoments(scenario, outage) : []
+    if (moments.length === 0) return []
+    // The seed and the lags stay, so that the requests are sent at the same times as in the first run.
+    const trial = { default: null, links: new Map(), seed: scenario.seed }
+    const repeats = moments.map((moment): Repeat => ({
+      trial,
+      settings: [[`faults.${scenario.faults.indexOf(row)}.at`, formatDuration(micros(moment))]],
+      until: moment + (row.for ?? 0) + RECOVERY,
+    }))
+    return [
+      {
+        kind: 'outage',
+        name: `its fault \`${describeFault(row.fault, row.for)}\` during a job`,
+        occurred: true,
+        needed: null,
+        repeatsMin: 1,
+        furtherEventsMax: FURTHER_EVENTS_MAX,
+        plan: (nth) => repeats[nth] ?? null,
+      },
+    ]
+  })
+
+/** Lists the times of requests, the nearest first. The outage keeps its order among the other single faults. */
+function listMoments({ faults, duration }: Scenario, { row, before, after }: RequestsAtOutage): readonly number[] {
+  const others = faults.filter((other): other is TimedFault => other.kind === 'once' && other !== row)
+  const keepsOrder = (moment: number): boolean =>
+    others.every(({ at, for: lasts }) =>
+      at <= row.at
+        ? moment > Math.min(at + (lasts ?? 0), row.at - 1)
+        : moment < Math.max(at - (row.for ?? 0), row.at + 1),
+    )
+  return [...new Set([...before, ...after])]
+    .filter((moment) => moment !== row.at && moment < (duration ?? Infinity) && keepsOrder(moment))
+    .toSorted((a, b) => Math.abs(a - row.at) - Math.abs(b - row.at))
+}

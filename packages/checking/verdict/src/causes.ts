@@ -1,0 +1,42 @@
+/** Says why jobs have failed or read stale values, which is also what to change. */
+
+import { formatDuration, micros, sumBy } from '@fourtwelve/protocol'
+import type { CountedCause, JobGroup, Measurements } from '@fourtwelve/scenario'
+import { formatNumber } from '@fourtwelve/text'
+
+/** The time of a client's retries is shown with this many digits. */
+const TIME_DIGITS = 2
+
+const MISSING_WRITE = 'a lagging node answered without a write that the job needs'
+
+function explain({ kind, client, status, took }: CountedCause): string {
+  const time = formatDuration(micros(Number(took.toPrecision(TIME_DIGITS))))
+  const error = status === 0 ? 'a lost connection' : `a ${status}`
+  switch (kind) {
+    case 'not-retried':
+      return `${client} does not retry ${error}`
+    case 'retries-ended':
+      return `${client} retries ${error}, but its retries end after ${time}`
+    case 'timed-out':
+      return `${client} gives up at its timeout of ${time}`
+    case 'missing-write':
+      return MISSING_WRITE
+  }
+}
+
+/** Returns a sentence, or none if the cause is unknown. The value `stale` stands for jobs that missed a write. */
+export const describeCause = (cause: CountedCause | 'stale' | null, subject: string = 'The cause'): readonly string[] =>
+  cause === null ? [] : [`${subject} is that ${cause === 'stale' ? MISSING_WRITE : explain(cause)}.`]
+
+/** Returns the cause that has made the most jobs of these groups fail, or null if no cause is known. */
+export const findCause = (groups: readonly JobGroup[], measurements: Measurements): CountedCause | null =>
+  measurements.causes.findMostCommon(groups.flatMap(({ client, outcome }) => (outcome === 'failed' ? client : [])))
+
+/** Says what has harmed the most jobs of these groups, and how many those are unless they are all. */
+export function describeMainCause(groups: readonly JobGroup[], measurements: Measurements): readonly string[] {
+  const cause = findCause(groups, measurements)
+  const stale = sumBy(groups, ({ outcome, jobs }) => (outcome === 'failed' ? 0 : jobs))
+  const most = Math.max(stale, cause?.jobs ?? 0)
+  const subject = most === sumBy(groups, ({ jobs }) => jobs) ? undefined : `For ${formatNumber(most)}, the cause`
+  return describeCause(stale > (cause?.jobs ?? 0) ? 'stale' : cause, subject)
+}

@@ -1,0 +1,112 @@
+/** A longer run decides the limits on all jobs together, which a few lags, a forced fault or a forced route cannot. */
+
+import { ON_STANDBY } from '@fourtwelve/comparison'
+import { formatDuration, micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
+import { constantLag } from '@fourtwelve/runtime-contract'
+import {
+  getWrittenName,
+  isWithinLimit,
+  type ClientLoad,
+  type Scenario,
+  type Setting,
+  type Threshold,
+} from '@fourtwelve/scenario'
+import { findMissedLimitHarm, findRepeatHarm } from './harm.ts'
+import type { LongerRun, MeasuredRun } from './run-report.ts'
+import { routeClient } from './unlucky/plans.ts'
+import type { Doubt } from './unlucky/try-plans.ts'
+import { addSettings, limitEvents, simulateVariant, type RepeatedFile } from './variants.ts'
+
+/**
+ * A limit is judged by a run in which it allows about `allowed` unlucky jobs. That takes very many jobs for a small
+ * share, so a run with `enough` jobs only needs to allow `fewest`.
+ */
+const DECIDING_JOBS = { allowed: 20, fewest: 5, enough: 2_000 }
+
+const COUNT = { kind: 'count' } as const
+
+/** A longer duration adds no jobs if every client stops after a number of them. */
+export const mayEndEarly = ({ clients }: Scenario): boolean =>
+  clients.every(
+    ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
+  )
+
+/** Returns how long the jobs must run until chance hardly decides a limit. */
+function findDecidingTime({ scenario, run }: MeasuredRun, { metric, aggregate, limit }: Threshold): number {
+  const jobs = Math.max(1, run.measurements.valueOfWhole({ ...metric, name: 'jobs' }, COUNT))
+  const shares: Partial<Record<Threshold['aggregate']['kind'], number>> = { rate: limit, count: limit / jobs }
+  const share = 'percent' in aggregate ? 1 - aggregate.percent / 100 : (shares[aggregate.kind] ?? 0.5)
+  const { allowed, fewest, enough } = DECIDING_JOBS
+  const needed = share > 0 ? Math.min(allowed / share, Math.max(enough, fewest / share)) : enough
+  return ((scenario.duration ?? 0) * Math.round(needed)) / jobs
+}
+
+/**
+ * A session of the simulation takes its own turns, so its last retry can be sure to reach the active node. A real load
+ * balancer shares its turns with other traffic, which makes them as good as random.
+ */
+const takesTurns = ({ routing, flow }: ClientLoad): boolean =>
+  routing.kind === 'round-robin' && flow.some(({ node }) => node === null)
+
+/** A client with fewer connections than its cluster has nodes may well have all of them on standbys. */
+const keepsFewConnections = ({ topology }: Scenario, { routing, sessions, cluster }: ClientLoad): boolean =>
+  routing.kind === 'sticky' && (sessions ?? Infinity) <= (topology.find(({ name }) => name === cluster)?.standbys ?? 0)
+
+/** Returns whether the routes of the first run can differ from real ones, however long that run lasts. */
+export const hasLuckyRouting = (scenario: Scenario): boolean =>
+  scenario.clients.some((client) => takesTurns(client) || keepsFewConnections(scenario, client))
+
+export const findTimeForDoubts = (report: MeasuredRun, doubts: readonly Doubt[]): number =>
+  Math.max(0, ...doubts.map(({ limit }) => findDecidingTime(report, limit)))
+
+/** With `doubts`, the run also has the routing that a real load balancer can give its clients. */
+export function runLonger(
+  { scenario, events }: MeasuredRun,
+  needed: number,
+  doubts: readonly Doubt[],
+  file: RepeatedFile,
+): LongerRun {
+  const first = scenario.duration ?? 0
+  const duration = micros(needed > first ? Math.ceil(needed / MICROS_PER_SECOND) * MICROS_PER_SECOND : first)
+  const scale = first === 0 ? 1 : duration / first
+  const clients = doubts.length === 0 ? [] : scenario.clients
+  const randomized = [...new Set(clients.filter(takesTurns).map(getWrittenName))]
+  const moved = clients.filter((client) => keepsFewConnections(scenario, client)).map(({ name }) => name)
+  const set = addSettings(file.set, [
+    ...(scale === 1 ? [] : [['duration', formatDuration(duration)] as const]),
+    ...randomized.map((name): Setting => [`clients.${name}.routing`, 'random']),
+  ])
+  const variant = { set, seed: scenario.seed }
+  const standby = doubts.find((doubt) => doubt.standby !== null)?.standby ?? 1
+  const move = (loaded: Scenario | null): Scenario | null =>
+    loaded && {
+      ...loaded,
+      clients: loaded.clients.map((one) =>
+        moved.includes(one.name) ? routeClient(loaded, one, ON_STANDBY, standby) : one,
+      ),
+    }
+  const routing = [
+    ...(randomized.length === 0 ? [] : ['random routing']),
+    ...(moved.length === 0 ? [] : ['the kept connections on a standby']),
+  ]
+  const isPossible = !mayEndEarly(scenario) || (scale === 1 && routing.length > 0)
+  const longer = isPossible && events * scale <= limitEvents(events) ? move(file.load(variant)) : null
+  const result = simulateVariant(longer, events)
+  const undecided = { duration, routing, happened: [], harm: null, repro: null }
+  if (longer === null || result === null) return { ...undecided, outcome: 'skipped' }
+  const harm = findRepeatHarm(scenario, result) ?? findMissedLimitHarm(scenario, result.measurements, scale)
+  if (harm === null) {
+    const held = scenario.expect.mustHappen.filter(({ metric, comparator, limit }) =>
+      isWithinLimit(result.measurements.valueOfWhole(metric, COUNT), comparator, limit),
+    )
+    return { ...undecided, outcome: 'ran', happened: held.map(({ text }) => text) }
+  }
+  const hasCalmHarm = (one: Scenario): boolean => {
+    const calm = simulateVariant({ ...one, faults: [], lag: { default: constantLag(micros(0)), links: [] } }, events)
+    const limits = calm && findMissedLimitHarm(scenario, calm.measurements, one === scenario ? 1 : scale)
+    return calm !== null && (findRepeatHarm(scenario, calm) !== null || (doubts.length > 0 && limits !== null))
+  }
+  if (hasCalmHarm(longer) && !hasCalmHarm(scenario)) return { ...undecided, outcome: 'spoiled' }
+  // No value of `--set` puts a kept connection on a standby under every mitigation.
+  return { ...undecided, outcome: 'ran', harm, repro: moved.length === 0 ? file.writeCommand(variant) : null }
+}

@@ -1,0 +1,198 @@
+/**
+ * Plans the runs in which a file's jobs have no luck with the load balancer, or with their waits between retries.
+ *
+ * Invariant: a plan chooses only among what the file leaves to chance, so its jobs could run the same way for real.
+ */
+
+import {
+  canSwitchNodes,
+  findCluster,
+  fixDelays,
+  followsActiveNode,
+  listNamedStandbys,
+  listQuickestJobs,
+  listRoutes,
+  listStandbys,
+  ON_ACTIVE,
+  removeFaults,
+  removeLag,
+  type Route,
+} from '@fourtwelve/comparison'
+import { linkId, micros, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
+import { constantLag, lagOfLink, type LagModel, type LagPlan } from '@fourtwelve/runtime-contract'
+import {
+  findHighestTried,
+  listChain,
+  measureLead,
+  statesRetry,
+  type ClientLoad,
+  type Scenario,
+} from '@fourtwelve/scenario'
+
+export interface Plan {
+  readonly scenario: Scenario
+  /** The control has the same jobs on the active node and without lag, so its harm has another cause. */
+  readonly createControl: () => Scenario
+  /** The forced routes use the standby with this number. It is null if the routes are random. */
+  readonly standby: number | null
+}
+
+/** A forced route gets a client's first job, which can differ from all others, and one that follows it. */
+const FORCED_JOBS = 2
+/** A spike is tried at no more than this many times within a job. */
+const SPIKE_STARTS_MAX = 4
+
+const isBalanced = (client: ClientLoad): boolean =>
+  (canSwitchNodes(client) || client.routing.kind === 'sticky') && client.flow.some(({ node }) => node === null)
+
+/** A client that names its nodes can still be lucky with the waits between its retries, or with a list of pauses. */
+const drawsWaits = ({ mitigation, retry, flow }: ClientLoad): boolean =>
+  mitigation !== 'none' || statesRetry(retry) || flow.some(({ longerPauses }) => longerPauses !== undefined)
+
+/** Returns whether luck can decide if a job of the file meets a lagging node, or outlasts the lag. */
+export function hasUnluckyJobs(scenario: Scenario): boolean {
+  const { clients, topology, expect } = scenario
+  const hasSecondary = topology.length > 1
+  if (expect.isOnlyInvariants === true || (listStandbys(scenario).length === 0 && !hasSecondary)) return false
+  return clients.some(
+    (client) => isBalanced(client) || (drawsWaits(client) && (hasSecondary || !followsActiveNode(client))),
+  )
+}
+
+/** Sends the requests that the load balancer would route along `route`, on which `standby` stands for the standbys. */
+export function routeClient({ topology }: Scenario, client: ClientLoad, route: Route, standby: number): ClientLoad {
+  if (!isBalanced(client)) return client
+  const flow = client.flow.map((request, at) => {
+    const { name, standbys } = topology.find((one) => one.name === findCluster(client, at)) ?? topology[0]
+    const isOnStandby = request.node === null && route(at) !== null && standbys > 0
+    return isOnStandby ? { ...request, node: nodeId(Math.min(standby, standbys), name) } : request
+  })
+  return { ...client, routing: { kind: 'active-only' }, flow }
+}
+
+/**
+ * A 412 for an earlier write can hide a stale read, because the retry outlasts both. The further routes therefore begin
+ * on the standby, which gets it up to date, and return to it for one later request.
+ */
+function listAllRoutes(client: ClientLoad): readonly Route[] {
+  if (!isBalanced(client)) return [ON_ACTIVE]
+  const positions = [...client.flow.keys()]
+  const returning = (canSwitchNodes(client) ? positions : []).flatMap((last) =>
+    positions.slice(1, last).map(
+      (leaves): Route =>
+        (at) =>
+          at < leaves || at === last ? 1 : null,
+    ),
+  )
+  const listNodes = (route: Route): string => client.flow.map(({ node }, at) => node ?? route(at)).join()
+  return [...new Map([...listRoutes(client), ...returning].map((route) => [listNodes(route), route])).values()]
+}
+
+/** Gives each link its highest lag. With `spikeStart`, the file's spikes begin at that time, and otherwise never. */
+function raiseLags({ default: usual, links }: LagPlan, spikeStart: number | null): LagPlan {
+  const raise = (model: LagModel): LagModel => {
+    const value = findHighestTried(model)
+    if (model.kind === 'raft' || model.spikes === null || spikeStart === null) return constantLag(value)
+    const spikes = { ...model.spikes, jitter: 0, first: micros(spikeStart % model.spikes.every) }
+    return { kind: 'sampled', distribution: { dist: 'constant', value }, changesEvery: model.changesEvery, spikes }
+  }
+  return { default: raise(usual), links: links.map((row) => ({ ...row, lag: raise(row.lag) })) }
+}
+
+function listSpikeStarts({ lag, clients }: Scenario): readonly number[] {
+  const models = [lag.default, ...lag.links.map((row) => row.lag)]
+  if (!models.some((model) => model.kind === 'sampled' && (model.spikes?.add ?? 0) > 0)) return []
+  const times = clients.flatMap((client) =>
+    client.flow.map(
+      (_, at) => measureLead(client, clients) + sumBy(client.flow.slice(0, at + 1), ({ pause }) => pause),
+    ),
+  )
+  return [...new Set(times)].toSorted((a, b) => a - b).slice(0, SPIKE_STARTS_MAX)
+}
+
+/** Standbys are alike if they have the same lag, and no request names them. The first stands for all such standbys. */
+function listDistinctStandbys(scenario: Scenario): readonly number[] {
+  const named = listNamedStandbys(scenario)
+  const describe = (number: number): string =>
+    JSON.stringify([
+      named.includes(number) && number,
+      scenario.topology.map(({ name, standbys }) =>
+        lagOfLink(scenario.lag, linkId(nodeId(0, name), nodeId(Math.min(number, standbys), name))),
+      ),
+    ])
+  const kinds = listStandbys(scenario).map(describe)
+  const distinct = listStandbys(scenario).filter((_, at) => kinds.indexOf(kinds[at] ?? '') === at)
+  // Without a choice of standbys, the jobs still need one run for their waits.
+  return distinct.length > 0 && scenario.clients.some(isBalanced) ? distinct : [1]
+}
+
+/** Lists a client's jobs with the shortest pauses, for the earliest and the latest start before their writer. */
+function listQuickest(client: ClientLoad): readonly ClientLoad[] {
+  const aheads: readonly Micros[] = 'ahead' in client.arrival ? client.arrival.ahead : []
+  const ends = aheads.length === 0 ? [undefined] : [...new Set([Math.max(...aheads), Math.min(...aheads)])]
+  return ends.flatMap((ahead) =>
+    listQuickestJobs(client, ahead).map(({ arrival, flow, ...job }) => ({
+      ...job,
+      arrival: 'ahead' in arrival && ahead !== undefined ? { ...arrival, ahead: [micros(ahead)] } : arrival,
+      flow: flow.map((request) => ({ ...request, longerPauses: undefined })),
+    })),
+  )
+}
+
+const limitJobs = (client: ClientLoad, jobsMax: number): ClientLoad => ({
+  ...client,
+  flowsMax: Math.min(client.flowsMax ?? Infinity, jobsMax),
+  hasShortestWaits: true,
+})
+
+const prepare = (file: Scenario, spikeStart: number | null): Scenario => ({
+  ...removeFaults(file),
+  lag: raiseLags(file.lag, spikeStart),
+  crypto: 'fake',
+  skipsIdleTime: file.skipsIdleTime ?? 'at-once',
+})
+
+const createControl = (scenario: Scenario): Scenario =>
+  removeLag({ ...scenario, clients: scenario.clients.map((client) => routeClient(scenario, client, ON_ACTIVE, 1)) })
+
+/**
+ * Lists the plans with forced routes. All clients take their nth route in the same run, unless one waits for another. A
+ * writer then stays on the active node, because a standby would delay its hand-over and so hide the lag.
+ */
+export function* listForcedPlans(file: Scenario): Generator<Plan> {
+  const depths = file.clients.map((client) => listChain(client, file.clients).length)
+  const routes = file.clients.map(listAllRoutes)
+  const quickest = file.clients.map(listQuickest)
+  const countLongest = (lists: readonly (readonly unknown[])[]): number =>
+    Math.max(...lists.map(({ length }) => length))
+  const bases = [null, ...listSpikeStarts(file)].flatMap((spikeStart) =>
+    Array.from({ length: countLongest(quickest) }, (_, nth): Scenario => {
+      const clients = file.clients.map((client, at) =>
+        limitJobs(quickest[at]?.[nth] ?? quickest[at]?.[0] ?? client, FORCED_JOBS),
+      )
+      return { ...fixDelays(prepare(file, spikeStart))[0], clients }
+    }),
+  )
+  for (let nth = 0; nth < countLongest(routes); nth += 1)
+    for (const depth of new Set(depths.filter((_, at) => routes[at]?.[nth] !== undefined)))
+      for (const base of bases)
+        for (const standby of listDistinctStandbys(base)) {
+          const clients = base.clients.map((client, at) =>
+            routeClient(base, client, (depths[at] === depth ? routes[at]?.[nth] : undefined) ?? ON_ACTIVE, standby),
+          )
+          yield { scenario: { ...base, clients }, createControl: () => createControl(base), standby }
+        }
+}
+
+/**
+ * Returns a plan with up to `jobsMax` jobs of each client, for the harm that takes several jobs on different nodes.
+ * Each request goes to a random node, and all its retries to the same one.
+ */
+export function createRandomPlan(file: Scenario, seed: number, jobsMax: number): Plan {
+  const clients = file.clients.map((client): ClientLoad => ({
+    ...limitJobs(client, jobsMax),
+    ...(canSwitchNodes(client) && { routing: { kind: 'random' }, retriesOnSameNode: true }),
+  }))
+  const scenario = { ...prepare(file, null), seed, clients }
+  return { scenario, createControl: () => createControl(scenario), standby: null }
+}

@@ -1,0 +1,206 @@
+/** Repeats a passing run with unlucky jobs, and finds the harm that its file does not allow. */
+
+import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
+import {
+  getWrittenName,
+  isUpperLimit,
+  isWithinLimit,
+  listJobLimits,
+  listMissedByJobs,
+  listUncountedJobs,
+  listWrongJobs,
+  type ClientLoad,
+  type CountedCause,
+  type FinishedJob,
+  type JobGroup,
+  type Measurements,
+  type Scenario,
+  type Threshold,
+} from '@fourtwelve/scenario'
+import { countLoadEvents, startRun, type Listeners } from '@fourtwelve/scenario/simulated'
+import { createRandomPlan, listForcedPlans, type Plan } from './plans.ts'
+
+export interface UnluckyJobs {
+  /** This flag is false if the budget has ended, or a feature was not simulated, before all routes were tried. */
+  readonly isComplete: boolean
+  readonly harm: UnluckyHarm | null
+  /** The unlucky jobs have missed these limits on all jobs together, which only a longer run can decide. */
+  readonly doubts: readonly Doubt[]
+}
+
+export interface Doubt {
+  readonly limit: Threshold
+  /** The routes that missed the limit have used the standby with this number. It is null if they were random. */
+  readonly standby: number | null
+}
+
+export interface UnluckyHarm {
+  readonly job: FinishedJob
+  /** The calls and replies of the job. */
+  readonly records: readonly (CallRecord | ReplyRecord)[]
+  /** The job has violated these thresholds of the file. There are none if it has violated only the implied one. */
+  readonly thresholds: readonly Threshold[]
+  readonly cause: CountedCause | null
+  /** This plan has the lags at which the job ran. */
+  readonly lag: Scenario['lag']
+}
+
+/**
+ * The forced routes may simulate `factor` times the first run's events, and `spare` more. The limits are not times, so
+ * that every machine gets the same verdict.
+ */
+const FORCED_EVENTS_MAX = { factor: 2, spare: 300_000 }
+/** The random routes only add to the forced ones, so they get few events. */
+const RANDOM_EVENTS_MAX = { factor: 0.2, spare: 6_000 }
+/** The random routes get up to this many jobs of each client, from up to this many seeds. */
+const RANDOM_MAX = { jobs: 200, seeds: 20 }
+
+interface Search {
+  readonly file: Scenario
+  readonly first: Measurements
+  readonly bootstrapCache: NonNullable<Listeners['bootstrapCache']>
+  readonly loadEvents: number
+  readonly doubts: Doubt[]
+  eventsLeft: number
+}
+
+export function tryUnluckyJobs(file: Scenario, first: Measurements, firstEvents: number): UnluckyJobs {
+  const search: Search = {
+    file,
+    first,
+    bootstrapCache: new Map(),
+    loadEvents: countLoadEvents(file),
+    doubts: [],
+    eventsLeft: FORCED_EVENTS_MAX.factor * firstEvents + FORCED_EVENTS_MAX.spare,
+  }
+  const { doubts } = search
+  let isComplete = true
+  for (const plan of listForcedPlans(file)) {
+    const tried = search.eventsLeft > 0 ? tryPlan(plan, search) : null
+    if (tried?.harm != null) return { isComplete, harm: tried.harm, doubts }
+    isComplete &&= tried?.isComplete === true
+    if (tried === null) break
+  }
+  search.eventsLeft = RANDOM_EVENTS_MAX.factor * firstEvents + RANDOM_EVENTS_MAX.spare
+  const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
+  const seeds = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
+  for (let nth = 0; nth < seeds && search.eventsLeft > 0; nth += 1) {
+    const seed = (file.seed % (Number.MAX_SAFE_INTEGER - RANDOM_MAX.seeds)) + nth
+    const { harm } = tryPlan(createRandomPlan(file, seed, RANDOM_MAX.jobs), search)
+    if (harm !== null) return { isComplete, harm, doubts }
+  }
+  return { isComplete, harm: null, doubts }
+}
+
+const countJobs = (measurements: Measurements, client: string): number =>
+  measurements.value({ name: 'jobs', client }, { kind: 'count' })
+
+interface Simulated {
+  readonly measurements: Measurements
+  readonly jobs: readonly FinishedJob[]
+  readonly isComplete: boolean
+}
+
+/** The simulation ends with the last job that the plan allows, so that it does not idle until the file's duration. */
+function simulate(scenario: Scenario, search: Search, eventsMax: number, observe?: Listeners['observe']): Simulated {
+  const jobs: FinishedJob[] = []
+  const jobsMax = scenario.clients.reduce((all, { flowsMax }) => all + (flowsMax ?? Infinity), 0)
+  const started = startRun(scenario, {
+    ...(observe === undefined ? { isLean: true } : { observe }),
+    onJob: (job) => void jobs.push(job),
+    bootstrapCache: search.bootstrapCache,
+    realCrypto: null,
+  })
+  const { measurements, run } = started.runAtMost(eventsMax, () => jobs.length >= jobsMax)
+  search.eventsLeft -= started.simulation.events() + search.loadEvents
+  return { measurements, jobs, isComplete: run !== null || jobs.length >= jobsMax }
+}
+
+function tryPlan(plan: Plan, search: Search): Pick<UnluckyJobs, 'harm' | 'isComplete'> {
+  const { scenario, standby } = plan
+  const eventsMax = search.eventsLeft
+  const { measurements, jobs, isComplete } = simulate(scenario, search, eventsMax)
+  if (measurements.unsupported().length > 0) return { harm: null, isComplete: false }
+  const known = search.doubts.map(({ limit }) => limit)
+  search.doubts.push(
+    ...listDoubted(search, measurements).flatMap((limit) => (known.includes(limit) ? [] : { limit, standby })),
+  )
+  const suspects = listSuspects(scenario, measurements)
+  if (suspects.length === 0) return { harm: null, isComplete }
+  // The control gets more events, so that it reaches at least the jobs that the plan has ended.
+  const control = simulate(plan.createControl(), search, 2 * eventsMax)
+  const confirmed = suspects.flatMap((suspect) => confirm(suspect, scenario, control.measurements) ?? [])
+  const [suspect] = confirmed
+  const job = suspect && chooseJob(suspect, jobs)
+  if (suspect === undefined || job === undefined) return { harm: null, isComplete }
+  const cause = job.outcome === 'failed' ? measurements.causes.findMostCommon([job.client]) : null
+  const records = recordJob(job, (observe) => simulate(scenario, search, eventsMax, observe))
+  return { harm: { job, records, thresholds: suspect.missed, cause, lag: scenario.lag }, isComplete }
+}
+
+/** A suspect is a client with jobs that the file does not allow, or with missed thresholds that one job can violate. */
+interface Suspect {
+  readonly client: ClientLoad
+  readonly uncounted: readonly JobGroup[]
+  readonly missed: readonly Threshold[]
+}
+
+function listSuspects(scenario: Scenario, measurements: Measurements): readonly Suspect[] {
+  const { thresholds, mustHappen } = scenario.expect
+  // A forced route overstates every count, so any condition that allows some failed jobs allows all of them here.
+  const allowing = mustHappen.flatMap((one) =>
+    one.limit > 0 ? { ...one, reference: '', aggregate: { kind: 'count' } as const } : [],
+  )
+  const all = listUncountedJobs(scenario, measurements, [...thresholds, ...allowing])
+  return scenario.clients.flatMap((client) => {
+    const uncounted = all.filter((group) => group.client === client.name)
+    const missed = listMissedByJobs(scenario, client, measurements)
+    return uncounted.length + missed.length === 0 ? [] : { client, uncounted, missed }
+  })
+}
+
+/** Keeps the harm that the control does not have, or returns null if none remains. */
+function confirm({ client, uncounted, missed }: Suspect, scenario: Scenario, control: Measurements): Suspect | null {
+  const usual = listWrongJobs(scenario, control).filter((group) => group.client === client.name)
+  const missedAnyway = listMissedByJobs(scenario, client, control)
+  const left = {
+    client,
+    uncounted: uncounted.filter(
+      ({ outcome, jobs }) => !usual.some((one) => one.outcome === outcome && one.jobs >= jobs),
+    ),
+    missed: missed.filter((one) => !missedAnyway.includes(one)),
+  }
+  return left.uncounted.length + left.missed.length === 0 ? null : left
+}
+
+/** Chooses the first job that has failed or read a stale value, and otherwise the slowest. */
+function chooseJob({ client, uncounted }: Suspect, jobs: readonly FinishedJob[]): FinishedJob | undefined {
+  const own = jobs.filter((job) => job.client === client.name)
+  const isShown = ({ outcome }: FinishedJob): boolean =>
+    uncounted.length === 0 ? outcome !== 'right' : uncounted.some((group) => group.outcome === outcome)
+  return own.find(isShown) ?? own.toSorted((a, b) => b.ended - b.began - (a.ended - a.began))[0]
+}
+
+function recordJob(job: FinishedJob, simulateAgain: (observe: Listeners['observe']) => void): UnluckyHarm['records'] {
+  const records: (CallRecord | ReplyRecord)[] = []
+  const calls = new Set<number>()
+  simulateAgain((record) => {
+    if (record.kind === 'call' && job.operations.includes(record.op)) calls.add(record.id)
+    if ((record.kind === 'call' || record.kind === 'reply') && calls.has(record.id)) records.push(record)
+  })
+  return records
+}
+
+/** Lists the upper limits on all jobs together that a client would miss if all its jobs were as unlucky as these. */
+const listDoubted = ({ file, first }: Search, measurements: Measurements): readonly Threshold[] =>
+  listJobLimits(file)
+    .filter(isUpperLimit)
+    .filter(({ metric, aggregate, comparator, limit }) =>
+      file.clients.some((client) => {
+        const { name } = client
+        const jobs = countJobs(measurements, name)
+        if (jobs === 0 || ![null, getWrittenName(client)].includes(metric.client)) return false
+        const scale = aggregate.kind === 'count' ? countJobs(first, name) / jobs : 1
+        return !isWithinLimit(scale * measurements.value({ ...metric, client: name }, aggregate), comparator, limit)
+      }),
+    )

@@ -1,0 +1,61 @@
+/** A variant is a run of the same file with other settings, which the user can repeat with `--set`. */
+
+import type { JsonObject } from '@fourtwelve/protocol'
+import { writeLagSettings, type LagTrial, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { startRun, type RepeatResult } from '@fourtwelve/scenario/simulated'
+
+export interface RunVariant {
+  readonly set: readonly Setting[]
+  readonly seed: number
+}
+
+export interface RepeatedFile {
+  /** `set` has the settings of the first run. */
+  readonly set: readonly Setting[]
+  readonly readWritten: () => JsonObject
+  readonly load: (variant: RunVariant) => Scenario | null
+  readonly writeCommand: (variant: RunVariant) => string
+}
+
+/**
+ * A variant may simulate `factor` times the first run's events, and `spare` more. The limit is not a time, so that
+ * every machine gets the same verdict.
+ */
+const VARIANT_EVENTS_MAX = { factor: 8, spare: 2_000_000 }
+
+export const limitEvents = (firstEvents: number): number =>
+  VARIANT_EVENTS_MAX.factor * firstEvents + VARIANT_EVENTS_MAX.spare
+
+interface SimulatedVariant extends RepeatResult {
+  readonly run: NonNullable<RepeatResult['run']>
+  readonly events: number
+}
+
+/** Returns null if the run exceeds its budget, or needs a feature that is not simulated. */
+export function simulateVariant(scenario: Scenario | null, firstEvents: number): SimulatedVariant | null {
+  if (scenario === null) return null
+  const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
+  const started = startRun({ ...scenario, crypto: 'fake' }, { isLean, realCrypto: null })
+  const { measurements, run } = started.runAtMost(limitEvents(firstEvents), () => false)
+  if (run === null || measurements.unsupported().length > 0) return null
+  return { measurements, run, events: started.simulation.events() }
+}
+
+/** Appends settings, and drops the earlier ones for the same paths. */
+export const addSettings = (set: readonly Setting[], more: readonly Setting[]): readonly Setting[] => [
+  ...set.filter(([given]) => more.every(([path]) => path !== given)),
+  ...more,
+]
+
+export function createVariant(
+  scenario: Scenario,
+  set: readonly Setting[],
+  trial: LagTrial,
+  more: readonly Setting[] = [],
+): RunVariant {
+  const lags = trial.links.size === 0 ? [] : writeLagSettings(scenario, trial)
+  const [path, value = ''] = set.at(-1) ?? []
+  // A mapping may also list links, so only a plain lag is dropped in favor of the trial's.
+  const isReplaced = path === 'lag' && lags[0]?.[0] === 'lag' && !value.includes(':')
+  return { set: addSettings([...(isReplaced ? set.slice(0, -1) : set), ...lags], more), seed: trial.seed }
+}

@@ -1,0 +1,247 @@
+/** No job passes by luck with its nodes, its waits or the moment of an outage, and a failure names its cause. */
+
+import { describe, expect, test } from 'vitest'
+import { command } from '../../memory-io.ts'
+import { flatten, listFound, repeat, runJson, runOn } from './files.ts'
+
+const LOGIN = {
+  post: 'auth/userpass/login/ci',
+  token: 'none',
+  body: { password: 'pw' },
+  save: { mine: 'auth.client_token' },
+}
+const READ = { get: 'secret/data/app', token: 'mine' }
+const WRITE = { put: 'secret/data/${session}', token: 'mine', body: { data: { a: 'b' } } }
+const READ_BACK = { get: WRITE.put, token: 'mine' }
+const AS_ROOT = [WRITE, READ_BACK].map((request) => ({ ...request, token: 'root' }))
+const SHORT_RETRIES = { mitigation: 'java-retry', retry: { max: 10, min: '25ms' } }
+const TWO_CLUSTERS = { topology: { clusters: { east: { standbys: 1 }, west: { standbys: 1 } } } }
+
+const write = (keys, client = {}) =>
+  JSON.stringify({
+    lag: '1s',
+    topology: { standbys: 2 },
+    duration: '1s',
+    given: {
+      policies: { app: 'path "secret/*" { capabilities = ["read", "create", "update"] }' },
+      users: { ci: { password: 'pw', token_policies: ['app'] } },
+      secrets: { 'secret/data/app': { color: 'blue' } },
+    },
+    clients: [{ name: 'ci', arrival: { rate: '1/s' }, flow: [LOGIN, READ], ...client }],
+    ...keys,
+  })
+const expecting = (thresholds) => ({ expect: { thresholds } })
+const readText = async (text, ...flags) => flatten((await runOn(text, 'run', ...flags)).out)
+
+describe('an unlucky job', () => {
+  test.each([
+    ['takes turns', {}, SHORT_RETRIES, ['n0', 'n1']],
+    ['keeps its connection', { dialect: 'openbao' }, { routing: 'sticky', sessions: 1, flow: AS_ROOT }, ['n1', 'n1']],
+    [
+      'reaches the one slow standby',
+      { lag: { default: '1ms', links: { 'n0->n2': '1s' } } },
+      SHORT_RETRIES,
+      ['n0', 'n2'],
+    ],
+    ['meets the top of a range', { lag: '0s..300ms' }, SHORT_RETRIES, ['n0', 'n1']],
+    [
+      'meets a spike',
+      { lag: { default: '1ms', spikes: { every: '1h', add: '1s', for: '1s' } } },
+      SHORT_RETRIES,
+      ['n0', 'n1'],
+    ],
+    [
+      'draws its shortest waits',
+      { lag: '3050ms' },
+      {
+        mitigation: 'go',
+        flow: [
+          { ...LOGIN, node: 'n0' },
+          { ...READ, node: 'n1' },
+        ],
+      },
+      ['n0', 'n1'],
+    ],
+    [
+      'draws its shortest pause',
+      {},
+      { routing: 'active-only', flow: [LOGIN, { ...READ, node: 'n1', pause: ['0s', ...Array(19).fill('2s')] }] },
+      ['n0', 'n1'],
+    ],
+    [
+      'returns to a standby that has its token',
+      { lag: '100ms' },
+      { mitigation: 'go', routing: 'sticky', flow: [LOGIN, READ, { ...WRITE, node: 'n0' }, READ_BACK] },
+      ['n1', 'n1', 'n0', 'n1'],
+    ],
+  ])('that %s fails a file whose own jobs work', async (_, keys, client, nodes) => {
+    const result = await runJson(write(keys, client))
+    expect([result.counters.wrong_jobs, result.code]).toEqual([0, 3])
+    expect(result.unlucky_job.requests.map(({ node }) => node)).toEqual(nodes)
+  })
+
+  test('is found if an earlier 412 hides its stale read on every simple route', async () => {
+    const text = write({ lag: '100ms' }, { mitigation: 'go', routing: 'random', flow: [LOGIN, READ, WRITE, READ_BACK] })
+    const results = await Promise.all([1, 2, 3].map((seed) => runJson(text, '--seed', String(seed))))
+    expect(results.map(({ code }) => code)).toEqual([3, 3, 3])
+    expect(results.some(({ unlucky_job }) => unlucky_job !== undefined)).toBe(true)
+  })
+
+  test.each([
+    ['retries that outlast the lag', {}, { ...SHORT_RETRIES, retry: { max: 40, min: '25ms' } }],
+    ['a pause as long as the lag', {}, { flow: [LOGIN, { ...READ, pause: '1s' }] }],
+    [
+      'a 412 that outlasts its write too',
+      { lag: '100ms' },
+      { mitigation: 'go', flow: [{ ...LOGIN, node: 'n0' }, { ...WRITE, node: 'n0' }, READ_BACK] },
+    ],
+    [
+      'a slow standby that its read avoids',
+      { lag: { default: '20ms', links: { 'n0->n1': '1s' } } },
+      { flow: [LOGIN, { ...READ, node: 'n2', pause: '50ms' }] },
+    ],
+    [
+      'a slow link that it does not use',
+      { ...TWO_CLUSTERS, lag: { default: '20ms', links: { 'east->west': '1s' } } },
+      SHORT_RETRIES,
+    ],
+    ['a kept connection, whose standby waits for the login', {}, { routing: 'sticky', sessions: 1 }],
+    ['a file that expects failed jobs', { duration: '9s', expect: { must_happen: ['failed_jobs >= 1'] } }, {}],
+  ])('passes with %s', async (_, keys, client) => {
+    expect(await readText(write(keys, client))).toMatch(/PASS .* tried unlucky jobs\./)
+  })
+
+  test('is shown with its requests and nodes, and its cause comes before the allowance', async () => {
+    const out = await readText(write({}, SHORT_RETRIES))
+    expect(out).toMatch(
+      /An unlucky job of ci.* n0 POST auth\/userpass\/login\/ci 200 .* n1 GET secret\/data\/app 412 .* n1 attempt 11 412/,
+    )
+    expect(out).toMatch(/failed on n1, at a lag of 1s\. .* its retries end after 250ms\. To allow some/)
+  })
+
+  test('can miss a limit on the maximum', async () => {
+    const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
+    expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')
+  })
+
+  test('fails `fuzz`, which names the command that shows it', async () => {
+    const text = write({}, SHORT_RETRIES)
+    const { code, out } = await runOn(text, 'fuzz', '--seeds', '1..1', '--jobs', '1', '--json')
+    expect([code, (await repeat(text, JSON.parse(out).repeat_command)).code]).toEqual([1, 3])
+  })
+})
+
+describe('a file that allows some failed jobs', () => {
+  // A job fails if its login reaches the active node and its three reads the standbys, which is 8 of 81 jobs.
+  const client = { mitigation: 'vault-ruby-retry', arrival: { rate: '10/s' } }
+
+  test('is judged with random routing in place of round-robin', async () => {
+    const text = write(expecting({ failed_jobs: ['rate<5%'] }), client)
+    const out = await readText(text)
+    expect(out).toMatch(/FAIL .* run of 40s with random routing, the jobs missed failed_jobs rate<5%/)
+    const again = await repeat(text, out.match(/see the repeat: (.*?) hint/)[1])
+    expect(again.counters.failed_jobs / again.counters.jobs).toBeCloseTo(8 / 81, 1)
+  })
+
+  test('is not judged by the forced route', async () => {
+    expect((await runJson(write(expecting({ failed_jobs: ['rate<20%'] }), client))).code).toBe(0)
+  })
+
+  test('has a single kept connection on a standby', async () => {
+    const keys = { dialect: 'openbao', ...expecting({ wrong_jobs: ['rate<50%'] }) }
+    const text = write(keys, { routing: 'sticky', sessions: 1, flow: AS_ROOT })
+    expect(await readText(text)).toMatch(/FAIL .* with the kept connections on a standby, the jobs missed/)
+  })
+
+  test('is UNKNOWN if it can have too few jobs', async () => {
+    expect((await runJson(write(expecting({ failed_jobs: ['rate<5%'] }), { ...client, flows_max: 3 }))).code).toBe(2)
+  })
+})
+
+describe('a single outage between two jobs', () => {
+  const crash = (client, fault = { do: 'kill', target: 'active', for: '10s' }) =>
+    write(
+      { lag: '0s', duration: '2m', faults: [{ at: '35s', ...fault }] },
+      { arrival: { rate: '2/min' }, routing: 'active-only', ...client },
+    )
+
+  test.each([{ rate: '2/min' }, { rate: '2/min', executor: 'poisson' }])(
+    'is UNKNOWN at %j, with a time that fails',
+    async (arrival) => {
+      const text = crash({ arrival })
+      const result = await runJson(text)
+      const [, time] = listFound(result, 'outage-between-jobs')[0].match(/set `at: (\S+)`/)
+      expect([result.code, (await runJson(text, '--set', `faults.0.at=${time}`)).code]).toEqual([2, 3])
+    },
+  )
+
+  test('fails `fuzz`', async () => {
+    expect((await runOn(crash({}), 'fuzz', '--seeds', '1..1', '--jobs', '1')).code).toBe(1)
+  })
+
+  test('passes if the jobs survive it at any moment', async () => {
+    expect(await readText(crash({ mitigation: 'go', retry: { max: 8 } }))).toMatch(
+      /PASS .* tried its fault `kill active for 10s` during a job/,
+    )
+    expect((await runJson(crash({}, { do: 'kill', target: 'standby', for: '10s' }))).code).toBe(0)
+  })
+})
+
+test.each([
+  ['ci does not retry a 412', {}, {}],
+  ['ci retries a 412, but its retries end after 250ms', {}, SHORT_RETRIES],
+  ['ci gives up at its timeout of 1m', { lag: '5m' }, { mitigation: 'go', retry: { max: 100 } }],
+  [
+    'ci does not retry a lost connection',
+    { lag: '0s', faults: [{ at: '0s', do: 'kill', target: 'n1', for: '1s' }] },
+    { mitigation: 'vault-ruby-retry' },
+  ],
+  ['a lagging node answered without a write that the job needs', { dialect: 'openbao' }, {}],
+])('a failure says that %s', async (cause, keys, client) => {
+  const flow = [
+    { ...LOGIN, node: 'n0' },
+    { ...READ, node: 'n1' },
+  ]
+  const stale = [
+    { ...WRITE, token: 'root', node: 'n0' },
+    { ...READ_BACK, token: 'root', node: 'n1' },
+  ]
+  const text = write(keys, { flow: keys.dialect === undefined ? flow : stale, ...client })
+  expect(await readText(text)).toContain(`FAIL 1 of 1 job failed. The cause is that ${cause}. To allow some`)
+})
+
+test('a failure names no cause for a wrong password', async () => {
+  const text = write({}, { mitigation: 'go', flow: [{ ...LOGIN, body: { password: 'wrong' } }, READ] })
+  expect(await readText(text)).toContain('failed. To allow some')
+})
+
+test.each([
+  ['secret/data/app', 0, 'PASS No step got an error'],
+  ['secret/data/none', 1, 'FAIL 1 of 1 step failed'],
+])('a step without `expect` that reads %s exits with %i', async (get, code, verdict) => {
+  const ended = await runOn(write({ clients: undefined, duration: undefined, steps: [{ node: 'n0', get }] }), 'run')
+  expect([ended.code, flatten(ended.out)]).toEqual([code, expect.stringContaining(verdict)])
+})
+
+test.each([
+  ['500ms', 0, null],
+  ['150ms', 2, 3],
+])('a plain lag between two clusters, with a pause of %s, exits with %i', async (pause, code, repeated) => {
+  const flow = [
+    { ...WRITE, token: 'root', node: 'east/n0' },
+    { ...READ_BACK, token: 'root', node: 'west/n0', pause },
+  ]
+  const text = write({ ...TWO_CLUSTERS, lag: '200ms' }, { flow })
+  const { code: exited, out } = await runOn(text, 'run')
+  const printed = out.match(/see the repeat: (.*)/)?.[1]
+  expect([exited, printed === undefined ? null : (await repeat(text, printed)).code]).toEqual([code, repeated])
+})
+
+test('a `fuzz` without a scenario is UNKNOWN, and `merge` accepts its part', async () => {
+  const parts = await Promise.all(
+    ['1/2', '2/2'].map((shard) => command(['fuzz', '--seeds', '1..1', '--shard', shard, '--jobs', '1', '--json'])),
+  )
+  const files = { 'a.json': parts[0].out, 'b.json': parts[1].out }
+  const merged = await command(['merge', 'a.json', 'b.json'], { files })
+  expect([...parts, merged].map(({ code }) => code)).toEqual([0, 2, 0])
+})
