@@ -94,7 +94,7 @@ describe.skipIf(!hasBrowser())('the playground', () => {
     const page = await open('#with=retry')
     await page.locator('.mark.ok').first().hover()
     expect(await page.locator('.mark-note').textContent()).toMatch(
-      /^n0 answers with 200: its token is usable after \d\.\d s\.$/,
+      /^n0 answers with 200: a request with its token first succeeds after \d\.\d s\.$/,
     )
   })
 

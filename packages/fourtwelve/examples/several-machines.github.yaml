@@ -28,7 +28,9 @@ jobs:
           node-version: 24
           package-manager-cache: false
       - run: npm install --global ./fourtwelve-*.tgz
-      - run: npx fourtwelve $COMMAND --shard ${{ matrix.part }}/${{ strategy.job-total }} --save parts/${{ matrix.part }}.json
+      - run: |
+          # shellcheck disable=SC2086 # COMMAND has several words.
+          npx fourtwelve $COMMAND --shard ${{ matrix.part }}/${{ strategy.job-total }} --save parts/${{ matrix.part }}.json
         env:
           COMMAND: ${{ inputs.command }}
       # Also after a violation, which fails the step before.

@@ -9,13 +9,20 @@ const CSI = '\u001B['
 /** Our own control sequences begin with this random prefix, which no file or response can imitate. */
 const OWN_PREFIX = `${CSI}${Math.random().toString().slice(2)};`
 
-/** All output of commands passes through here, where control characters in users' text are made visible. */
+/** GitHub Actions runs a line of the log that begins like `::error::` or `::add-mask::` as a command. */
+const WORKFLOW_COMMAND = /^([ \t]*)(?=::[a-z-]+(?: .*)?::)/gim
+
+/**
+ * All output of commands passes through here, where control characters in users' text are made visible, and commands
+ * for GitHub Actions get a backslash.
+ */
 export const guardOutput = (output: Output): Output => ({
   ...output,
   controlPrefix: OWN_PREFIX,
   write: (text) =>
     output.write(
       text
+        .replaceAll(WORKFLOW_COMMAND, '$1\\')
         .split(clearLine(OWN_PREFIX))
         .map((line) => line.split(OWN_PREFIX).map(showControlCharacters).join(CSI))
         .join(clearLine(CSI)),
@@ -24,7 +31,11 @@ export const guardOutput = (output: Output): Output => ({
 
 /** Node.js decides whether a terminal has colors. A pipe or a file gets colors only if FORCE_COLOR asks for them. */
 export function textStyle({ isTerminal, columns, controlPrefix = CSI }: Output, env: Io['env']): TextStyle {
-  const hasColors = (isTerminal || Boolean(env['FORCE_COLOR'])) && WriteStream.prototype.hasColors(env)
+  const { FORCE_COLOR } = env
+  // Node.js prints a warning if it sees NO_COLOR beside FORCE_COLOR, which overrides it anyway.
+  const hasColors =
+    (isTerminal || Boolean(FORCE_COLOR)) &&
+    WriteStream.prototype.hasColors(FORCE_COLOR === undefined ? env : { FORCE_COLOR })
   if (!hasColors) return { ...PLAIN, columns }
   const paint = (on: number, off: number): Paint => {
     const [start, end] = [`${controlPrefix}${on}m`, `${controlPrefix}${off}m`]

@@ -212,6 +212,11 @@ describe('the sentence about the cluster', () => {
     })
   })
 
+  it('names a paused node, and blames no standby for the entries that it holds back', () => {
+    const nodes = STATUS.nodes.map((one) => ({ ...one, paused: one.node === N0 }))
+    expect(tell({ ...STATUS, nodes })).toMatch(/^n0 is paused\b/)
+  })
+
   it('names what is worse than a lag', () => {
     const stopped = node(N2, 20, { running: false, role: null, applied: null })
     expect(tell({ ...equal, nodes: [node(N0, 20), node(N1, 20), stopped] })).toBe('n2 is not running.')

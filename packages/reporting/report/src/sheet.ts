@@ -1,6 +1,7 @@
 /** A sheet is a result as users share it. Markdown and the page of `bench` show the same sheet. */
 
 import type { Result } from '@fourtwelve/checker'
+import { showControlCharacters } from '@fourtwelve/text'
 import { describeMachine, type Origin } from '@fourtwelve/verdict'
 import { escapeMarkdown, formatCodeSpan, formatMarkdownTable } from './escape.ts'
 import { explainVerdict, listRemarks, STATUSES } from './result-text.ts'
@@ -46,16 +47,17 @@ function dropEmptyColumns({ titles, rows, ...table }: FigureTable): FigureTable 
 export function createSheet({ result, passed, subject, origin, tables, command }: SheetParts): Sheet {
   const { warnings, notes } = listRemarks(result)
   return {
-    headline:
+    headline: showControlCharacters(
       result.verdict === 'pass' ? passed : `${STATUSES[result.verdict].toUpperCase()} ${explainVerdict(result)}`,
+    ),
     tables: tables.filter(({ rows }) => rows.length > 0).map(dropEmptyColumns),
     paragraphs: [
       ...(subject === '' ? [] : [subject]),
       ...warnings.map((warning) => `Warning: ${warning}`),
       ...notes.map((note) => `Note: ${note}`),
       `Measured with ${describeOrigin(origin)}.`,
-    ],
-    command,
+    ].map(showControlCharacters),
+    command: showControlCharacters(command),
   }
 }
 

@@ -46,8 +46,11 @@ export function listSettings(file: string, text: string): readonly Setting[] {
   // Web pages and chat programs replace spaces with no-break spaces, so those are changed back.
   const document = parseHcl(text.replaceAll('\u00A0', ' ').replaceAll(/\r\n?/g, '\n'))
   if (document.kind === 'items') return document.items.flatMap((item) => flattenHcl(file, [], [], item))
-  const hint = /^[ \t]*[\w-]+: *[|>]/m.test(text) ? '. If this is YAML with the HCL inside, save the HCL alone' : ''
-  throw new UserError(`${file}: invalid HCL: ${shortenError(document.error)}${hint}`)
+  throw new UserError(
+    /^[ \t]*[\w-]+: *[|>]/m.test(text)
+      ? `${file} looks like YAML, but not like values for the Helm chart of Vault or OpenBao. If it has a configuration inside, as values for Bitnami's chart do, save the HCL alone`
+      : `${file}: invalid HCL: ${shortenError(document.error)}`,
+  )
 }
 
 /**

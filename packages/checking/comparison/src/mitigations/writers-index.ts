@@ -19,7 +19,7 @@ const RETRIES = PER_CLIENT_CHANGES['retry-per-client']
  * has the sources.
  */
 const INDEX_FROM_EVENTS =
-  "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index. A Secrets Operator after 1.5.0 may, too (not run)."
+  "With Vault 1.20+, Proxy 1.21+ sends an event's vault_index. So does Secrets Operator 1.6+ (not run)."
 
 const isOpenBao = ({ server }: Workload): boolean => server.dialect === 'openbao'
 const hasOperator = (workload: Workload): boolean => listPrograms(workload).includes('operator')
@@ -70,8 +70,7 @@ export const WRITERS_INDEX: Change = {
     return `${send}, and retry a 412. ${INDEX_FROM_EVENTS} ${RETRIES.instructions?.(workload) ?? ''}`.trimEnd()
   },
   cost(workload) {
-    if (hasOperator(workload))
-      return 'Secrets Operator 1.5.0 lacks this: check the changelog of a later release. The CSI provider is not covered.'
+    if (hasOperator(workload)) return 'This needs Secrets Operator 1.6.0 or later. The CSI provider is not covered.'
     return isOpenBao(workload) ? '' : 'A reader waits until its standby has the write.'
   },
   apply(workload) {

@@ -36,6 +36,10 @@ function control(fault: FaultName, node: NodeId, isLasting = false): Control {
   return { label: labelOf(name), fault: name, body: key === null ? {} : { [key]: node }, endsFault: isLasting }
 }
 
+/** Returns the fault of a button, or the fault that the button ends. */
+export const findStartingFault = (fault: FaultName): FaultName =>
+  BUTTONS.find((name) => faultSpec(name).endedBy === fault) ?? fault
+
 export function controlsOf(node: NodeStatusJson, status: ClusterStatus, isActive: boolean): readonly Control[] {
   const { node: name, running, paused } = node
   if (!running) return [control('kill', name, true)]

@@ -83,14 +83,20 @@ export interface ClusterFacts {
   readonly dialect?: DialectName
 }
 
-/** Describes the cluster's most serious problem. A missing active node comes first, because no write succeeds then. */
+/** Describes the cluster's most serious problem. A paused node comes first, because it can make other nodes look late. */
 export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: ClusterFacts): StateSentence {
   const does = (verb: 'refuse' | 'refuses'): string => {
     if (dialect !== 'openbao') return ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`
     return nodes.some(({ role }) => role === 'performance-standby') ? ' and may return stale values.' : '.'
   }
-  if (!figures.some(({ isActive }) => isActive))
-    return { subject: '', strong: 'No node is active', rest: ': writes have to wait.', isProblem: true }
+  const hasActive = figures.some(({ isActive }) => isActive)
+  const paused = nodes.find((node) => node.paused)
+  // A paused node serves nothing, so it must not be described as a standby that lags.
+  if (paused !== undefined) {
+    const rest = hasActive ? '.' : ', and no other node is active: writes have to wait.'
+    return { subject: `${paused.node} `, strong: 'is paused', rest, isProblem: true }
+  }
+  if (!hasActive) return { subject: '', strong: 'No node is active', rest: ': writes have to wait.', isProblem: true }
   const late = figures.filter(({ isLate }) => isLate)
   const worst = late.toSorted((a, b) => (b.behind ?? 0) - (a.behind ?? 0))[0]
   if (worst !== undefined) {
@@ -102,14 +108,9 @@ export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect
       isProblem: true,
     }
   }
-  const stopped = nodes.find(({ running, paused }) => !running || paused)
+  const stopped = nodes.find(({ running }) => !running)
   if (stopped !== undefined)
-    return {
-      subject: `${stopped.node} `,
-      strong: stopped.running ? 'is paused' : 'is not running',
-      rest: '.',
-      isProblem: true,
-    }
+    return { subject: `${stopped.node} `, strong: 'is not running', rest: '.', isProblem: true }
   if (!hasRequests) return { subject: '', strong: '', rest: 'No request has arrived yet.', isProblem: false }
   const standbys = figures.filter(({ isActive }) => !isActive)
   const slowest = standbys.toSorted((a, b) => b.lag - a.lag)[0]

@@ -3,7 +3,7 @@
 import type { ClusterStatus, NodeStatusJson } from '@fourtwelve/runtime-contract'
 import { dialectOf } from '@fourtwelve/protocol'
 import type { JSX } from 'preact'
-import { controlsOf } from './controls.ts'
+import { controlsOf, findStartingFault } from './controls.ts'
 import type { NodeFigures } from './figures.ts'
 import { LagKnob } from './lag-knob.tsx'
 import { roleOf } from './node-role.ts'
@@ -65,7 +65,8 @@ function NodeRow({ state, status, node, figures }: NodeRowProps): JSX.Element {
       <td class="controls">
         {controlsOf(node, status, isActive).map(({ label, endsFault, ...command }) => (
           <button
-            key={label}
+            // A button that changes its label stays the same element, and so keeps the focus.
+            key={findStartingFault(command.fault)}
             type="button"
             class={endsFault ? 'control on' : 'control'}
             aria-label={`${label} ${node.node}`}

@@ -18,6 +18,9 @@ export function comeAlive(createApp: (data: unknown) => App): void {
     if (element === null) throw new Error('the page has no #app')
     const { view, start } = createApp(JSON.parse(document.getElementById('data')?.textContent ?? ''))
     hydrate(view, element)
+    // The file itself keeps the title `fourtwelve`, by which a later command recognizes a page that it may replace.
+    const subject = element.querySelector('.bar > span:not(.space)')?.textContent ?? ''
+    if (subject !== '') document.title = `${subject} - fourtwelve`
     start()
     startTheme()
   })

@@ -52,7 +52,10 @@ function GradeView({ report }: { readonly report: GradeReport }): JSX.Element {
         <span>Grade of a client</span>
       </Bar>
       <main class="grade">
-        <h1 class="sentence">{writeGradeHeadline(report)}</h1>
+        <h1 class="sentence">
+          {report.verdict === 'inconclusive' ? <b class="old">UNKNOWN </b> : null}
+          {writeGradeHeadline(report)}
+        </h1>
         <p class="explanation">
           <code>{report.command}</code>
         </p>

@@ -23,6 +23,7 @@ export function openAddress(state: Playground, hash: string): void {
     at.value = opened.at
     scenario.value = opened.scenario
     dialect.value = opened.dialect
+    state.isOpening.value = isRescaled
     if (isRescaled) void openScenario(state, opened.scenario)
   })
 }
@@ -47,6 +48,7 @@ async function openScenario(state: Playground, encoded: string | null): Promise<
   batch(() => {
     if (STATES_OPENBAO.test(decoded.text)) state.dialect.value = 'openbao'
     state.problem.value = null
+    state.isOpening.value = false
     state.own.value = openWorkload(decoded.text, state.dialect.peek(), state.scale.peek())
   })
 }

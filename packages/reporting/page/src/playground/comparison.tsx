@@ -8,7 +8,7 @@ import { useWidth } from '../frame/use-width.ts'
 import { listAnswers, type Answer } from '../simulator/answers.ts'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
 import { LagAxis } from '../lag/lag-axis.tsx'
-import { findFlow, type Playground } from './store.ts'
+import { type Playground } from './store.ts'
 import { figuresAt, figuresOf, hasResult } from '../lag/sweep-data.ts'
 import { chooseClaim } from '../lag/strip.tsx'
 import { listOutdated } from '../frame/wrong-words.ts'
@@ -59,7 +59,7 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
   const isChosen = state.answer.value === answer.key
   const advice = state.advice.value
   const isBest = typeof advice !== 'string' && advice.mitigation === answer.mitigation
-  const isFileAsWritten = answer.key === 'none' && state.own.value !== null && findFlow(state) === null
+  const isFileAsWritten = answer.key === 'none' && state.isFile.value
   const isPossible = figures?.jobs !== 0
   // The limit appears only after the row's first run, which shows whether a node is overloaded.
   const limit = figures === null ? null : (state.facts.value?.[answer.key]?.limit ?? null)

@@ -49,36 +49,49 @@ export function PlaygroundView({ state }: { readonly state: Playground }): JSX.E
       <Bar actions={<CopyLink />}>
         <DialectControl state={state} />
       </Bar>
-      <main>
-        <header class="top">
-          <div>
-            <Sentence state={state} />
-            <p class="explanation">
-              <span class="intro">{describeJobs(state)} </span>
-              {state.recorded.value.hasHandOver === true
-                ? HAND_OVER
-                : EXPLANATIONS[state.wanted.value.dialect ?? 'vault']}{' '}
-              <b>Drag the underlined lag.</b>
-              {state.figures.value.weighed === undefined
-                ? ''
-                : ' This run stalls more often than the file says; the table corrects for that.'}
-            </p>
-            <Headline state={state} />
-          </div>
-          <Jobs state={state} />
-        </header>
-        <Doubt text={state.doubt.value} />
-        <Picture state={state} />
-        {state.own.value === null ? null : (
-          <SweepProgress sweep={state.sweep.value} label="The charts are incomplete" />
-        )}
-        <div class="columns">
-          <Comparison state={state} />
-          <AnswerDetails state={state} />
-        </div>
-        <noscript>Without scripts the lag stays at 1.5 s.</noscript>
-      </main>
+      {state.isWaiting.value ? <Waiting /> : <Results state={state} />}
     </>
+  )
+}
+
+const Waiting = (): JSX.Element => (
+  <main aria-busy="true">
+    <header class="top">
+      <h1 class="sentence">Simulating the jobs…</h1>
+    </header>
+    <noscript>This page needs scripts to simulate them.</noscript>
+  </main>
+)
+
+function Results({ state }: { readonly state: Playground }): JSX.Element {
+  return (
+    <main>
+      <header class="top">
+        <div>
+          <Sentence state={state} />
+          <p class="explanation">
+            <span class="intro">{describeJobs(state)} </span>
+            {state.recorded.value.hasHandOver === true
+              ? HAND_OVER
+              : EXPLANATIONS[state.wanted.value.dialect ?? 'vault']}{' '}
+            <b>Drag the underlined lag.</b>
+            {state.figures.value.weighed === undefined
+              ? ''
+              : ' This run stalls more often than the file says; the table corrects for that.'}
+          </p>
+          <Headline state={state} />
+        </div>
+        <Jobs state={state} />
+      </header>
+      <Doubt text={state.doubt.value} />
+      <Picture state={state} />
+      {state.own.value === null ? null : <SweepProgress sweep={state.sweep.value} label="The charts are incomplete" />}
+      <div class="columns">
+        <Comparison state={state} />
+        <AnswerDetails state={state} />
+      </div>
+      <noscript>Without scripts the lag stays at 1.5 s.</noscript>
+    </main>
   )
 }
 

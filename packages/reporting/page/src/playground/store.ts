@@ -77,6 +77,12 @@ export interface Playground extends LagControl {
   readonly own: Signal<OwnWorkload | null>
   /** Why the scenario from the URL cannot be shown, or null. */
   readonly problem: Signal<string | null>
+  /** Whether the workload of the URL is still being unpacked. */
+  readonly isOpening: Signal<boolean>
+  /** Whether the workload of the URL has no result yet. All figures then belong to another workload. */
+  readonly isWaiting: ReadonlySignal<boolean>
+  /** Whether the workload is a scenario of the user, whose clients may already have a mitigation. */
+  readonly isFile: ReadonlySignal<boolean>
   /** Whether the animation of the first visit is moving the lag. */
   readonly isShowing: Signal<boolean>
   /** The request whose tooltip is shown. */
@@ -99,6 +105,11 @@ export interface Playground extends LagControl {
   readonly cursor: ReadonlySignal<number>
 }
 
+const AS_WRITTEN: Pick<Answer, 'who' | 'text'> = {
+  who: 'and clients work as in the scenario',
+  text: 'The clients and the servers keep the retries and the settings that the scenario gives them.',
+}
+
 /** Creates the initial state. `keepSimulating` and `openAddress` update it later. */
 export function createPlayground(data: PlaygroundData): Playground {
   const { initial } = data
@@ -111,8 +122,13 @@ export function createPlayground(data: PlaygroundData): Playground {
   const recorded = signal<Recorded>({ ...data, ...initial, hasAllJobs: false })
   const recording = computed(() => recorded.value.recording)
   const recordedJob = computed(() => recording.value.jobs[job.value - 1])
+  const isFile = computed(() => own.value !== null && !Object.hasOwn(data.flows, own.value.text))
+  const isOpening = signal(/[#&](?:scenario|dialect)=/.test(data.hash ?? ''))
   // While a scenario from the URL is being unpacked, `answer` may already name a mitigation of the other dialect.
-  const current = computed(() => answerOf(answer.value, own.value?.dialect))
+  const current = computed((): Answer => {
+    const chosen = answerOf(answer.value, own.value?.dialect)
+    return chosen.key === 'none' && isFile.value ? { ...chosen, ...AS_WRITTEN } : chosen
+  })
   const wanted = computed((): Wanted => ({
     lag: lag.value,
     answer: current.value.key,
@@ -141,10 +157,13 @@ export function createPlayground(data: PlaygroundData): Playground {
     advice: signal(data.advice),
     doubt: signal(''),
     problem: signal(null),
+    isOpening,
+    isWaiting: computed(() => isOpening.value || (own.value !== null && !isSameWorkload(recorded.value, wanted.value))),
+    isFile,
     isShowing: signal(false),
     pointed: signal(null),
     current,
-    // The previous figures stay until a new scenario has its first result.
+    // The previous figures stay until another mitigation has its first result.
     figures: computed(() => (latest = figuresAt(sweep.value, answer.value, lag.value) ?? latest)),
     isEstimate: computed(() => !hasResult(sweep.value, answer.value, lag.value)),
     isStale: computed(
@@ -181,11 +200,12 @@ export function moveCursor({ at, recordedJob }: Playground, time: number): void 
 }
 
 /** Switches back to the default workload. `why` says why the scenario from the URL cannot be shown. */
-export function showUsualJob({ data, own, job, problem, lag, scale }: Playground, why: string | null): void {
+export function showUsualJob({ data, own, job, problem, lag, scale, isOpening }: Playground, why: string | null): void {
   batch(() => {
     scale.value = USUAL_SCALE
     if (!USUAL_SCALE.lags.includes(lag.value)) lag.value = data.initial.lag
     own.value = null
+    isOpening.value = false
     problem.value = why
     if (data.recording.jobs[job.value - 1] === undefined) job.value = data.initial.job
   })

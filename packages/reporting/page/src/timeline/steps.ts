@@ -106,7 +106,7 @@ function tokenWords({ operation }: RecordedRequest, recording: Recording): strin
   const job = recording.jobs.find(({ operations }) => operations.includes(operation))
   const requests = job === undefined ? [] : requestsOf(recording, job)
   const time = usableTokenTime(requests, operation)
-  if (time !== null) return `: its token is usable after ${formatTime(time)}`
+  if (time !== null) return `: a request with its token first succeeds after ${formatTime(time)}`
   return requests.at(-1)?.operation === operation ? '' : ', but no request with its token succeeds'
 }
 

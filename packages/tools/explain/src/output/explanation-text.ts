@@ -181,7 +181,10 @@ const ROLES: Readonly<Record<NodeStatus['role'], readonly [name: string, meaning
     'It copies the writes of the primary cluster, so that lag causes 412s and stale reads here, too.',
   ],
   'dr-secondary': ['a node of a disaster recovery secondary', 'It serves no clients until its cluster is promoted.'],
-  single: ['a node without high availability', 'It has no standbys, so lag causes none of its errors.'],
+  single: [
+    'a node without high availability',
+    'It has no standbys, so lag causes none of its errors. But several such servers on one storage return stale values.',
+  ],
   sealed: ['a sealed node', 'It serves nothing until it is unsealed. That is not lag.'],
 }
 

@@ -77,7 +77,7 @@ function signItems(request: PluginContext, key: Key | undefined): Outcome {
   const { input = '', context, signature_context, batch_input: batch, key_version: version = 0 } = given
   const options = readOptions(given)
   if (key === undefined) reject('signing key not found')
-  checkKey(key, options)
+  checkKey(request, key, options)
   const items: readonly LooseItem[] =
     batch === undefined ? [{ input, context, signature_context }] : readLooseItems(batch)
   checkBatchSize(items, key)
@@ -109,7 +109,7 @@ function verifyItems(request: PluginContext, key: Key | undefined): Outcome {
   }
   const options = readOptions(given)
   if (key === undefined) reject('signature verification key not found')
-  checkKey(key, options)
+  checkKey(request, key, options)
   checkBatchSize(items, key)
   const results = runItems(items, (item, at) => {
     const start = 'failed to parse item: '
@@ -162,8 +162,10 @@ function parseSaltLength(text: string): SignatureOptions['saltLength'] {
   return length === 0 ? 'auto' : length === -1 ? 'hash' : length
 }
 
-function checkKey(key: Key, { hash, isPrehashed, scheme }: SignatureOptions): void {
+function checkKey(request: PluginContext, key: Key, { hash, isPrehashed, scheme }: SignatureOptions): void {
   if (!canSign(KEY_TYPES[key.type])) reject(`key type ${key.type} does not support signing`)
+  // OpenBao checks the hash only for keys that use one (its `path_sign_verify.go`).
+  if (key.type === 'ed25519' && request.isAmong('openbao')) return
   if (hash === null && (!isPrehashed || scheme !== 'pkcs1v15'))
     reject('hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15')
 }
