@@ -53,6 +53,18 @@ describe.skipIf(!hasBrowser())('the playground', () => {
     await page.close()
   })
 
+  it("shows no figures before a file's first run, and does not say that its clients do nothing", async () => {
+    const text =
+      'lag: 1s\nduration: 2s\nclients: [{ name: a, mitigation: go, arrival: { rate: 5/s }, flow: [{ get: auth/token/lookup-self }] }]'
+    const { files } = await command(['playground', 'a.yaml', '--out', FILE], { files: { 'a.yaml': text } })
+    const html = files.get(FILE) ?? ''
+    expect(/<main.*?<\/main>/s.exec(html)?.[0]).toMatch(/^\D*<h1\D*Simulating the jobs\D*h1>\D*$/)
+    writeFileSync(join(folder, 'own.html'), html)
+    const { page } = await openPage(browser, pathToFileURL(join(folder, 'own.html')).href)
+    await page.locator('.stale').first().waitFor({ state: 'detached' })
+    expect(await page.locator('h1').innerText()).toMatch(/and clients work as in the scenario, all \d+ jobs succeed/)
+  })
+
   it('changes to OpenBao and back, and keeps that in its address', async () => {
     const page = await open('#with=batch')
     await page.getByRole('button', { name: 'OpenBao' }).click()

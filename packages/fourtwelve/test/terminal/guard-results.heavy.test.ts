@@ -171,3 +171,15 @@ test('mutants replaces its earlier scenario', async () => {
   expect([(await run(line)).code, (await run(line)).code]).toEqual([0, 0])
   expect(readdirSync(at('out'))).toEqual(['no-token-index-check.yaml'])
 })
+
+test.skipIf(lacksOnWindows('symbolic links'))('a link to a missing file counts as that file', async () => {
+  symlinkSync('out/a', at('link'))
+  const { code, err } = await run('run ./in.yaml --junit ./out/a --report ./link')
+  expect([code, err]).toEqual([4, expect.stringContaining('is also the file of')])
+  expect((await run('fuzz --seeds 1..1 --jobs 1 --save ./link')).code).toBe(0)
+  expect(readFileSync(at('out/a'), 'utf8')).toContain('"kind":"fuzz"')
+})
+
+test.each(['-', './new/', `./${'x'.repeat(300)}`])('--junit %s is refused before the run', async (path) => {
+  expect(await run(`run ./in.yaml --junit ${path}`)).toMatchObject({ code: 4, out: '' })
+})

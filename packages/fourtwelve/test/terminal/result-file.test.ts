@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { linkSync, lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
@@ -36,6 +36,16 @@ test.skipIf(lacksOnWindows('file modes'))(
     }
   },
 )
+
+test.each(['new', 'longer than before'])('every name of a file with a hard link gets the content %j', (content) => {
+  const folder = createFolder('fourtwelve-result-')
+  writeFileSync(join(folder, 'a'), 'earlier')
+  linkSync(join(folder, 'a'), join(folder, 'b'))
+  const file = createFile(join(folder, 'a'), 'replace')
+  file.write(content)
+  file.close()
+  expect(readFileSync(join(folder, 'b'), 'utf8')).toBe(content)
+})
 
 test('a path that cannot be written is refused at once', () => {
   const folder = createFolder('fourtwelve-result-')

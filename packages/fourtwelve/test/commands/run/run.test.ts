@@ -343,11 +343,18 @@ describe('colors', () => {
     [false, {}, false],
     [false, { CI: 'true', GITHUB_ACTIONS: 'true' }, false],
     [false, { FORCE_COLOR: '1' }, true],
+    [false, { FORCE_COLOR: '1', NO_COLOR: '1' }, true],
     [false, { FORCE_COLOR: '0' }, false],
     [false, { FORCE_COLOR: '' }, false],
   ])('on a terminal (%s) with %o: %s', async (isTerminal, env, expected) => {
     expect(await hasColors(isTerminal, { TERM: 'xterm-256color', ...env })).toBe(expected)
   })
+})
+
+it('starts no line with a command for GitHub Actions', async () => {
+  const text = "question: '::error::Is it?'\nsteps: [{ get: sys/health, node: n0, expect: 200 }]"
+  const { out } = await command(['run', 'a.yaml'], { files: { 'a.yaml': text } })
+  expect(out).toMatch(/^\\::error::Is it\?$/m)
 })
 
 it.each([

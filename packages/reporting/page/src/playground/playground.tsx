@@ -55,7 +55,7 @@ export function PlaygroundView({ state }: { readonly state: Playground }): JSX.E
 }
 
 const Waiting = (): JSX.Element => (
-  <main aria-busy="true">
+  <main class="stale" aria-busy="true">
     <header class="top">
       <h1 class="sentence">Simulating the jobs…</h1>
     </header>

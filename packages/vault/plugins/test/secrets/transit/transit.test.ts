@@ -156,3 +156,12 @@ test.each([
     }
   },
 )
+
+test.each([
+  ['vault', 400],
+  ['openbao', 200],
+] as const)('in %s, an Ed25519 signature with hash_algorithm=none gets a %i', (dialect, status) => {
+  const { ask, data } = mountTransit(DEFAULT_SERVER_CONFIGS[dialect])
+  data('keys/e', { type: 'ed25519' })
+  expect(ask('sign/e', { input: BLUE, hash_algorithm: 'none' }).status).toBe(status)
+})
