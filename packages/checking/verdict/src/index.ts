@@ -20,18 +20,28 @@ export {
 export type { LiveReport, MeasuredRun, Pings, ReportedCondition, RunReport } from './run-report.ts'
 export { listSkippedChecks } from './skipped-checks.ts'
 export { joinUnmet, nameUnmet, warnOfUnmet } from './unmet-text.ts'
+export { describeTolerance, skipComparison } from './baseline/change-findings.ts'
+export { compareWithBaseline } from './baseline/compare-sides.ts'
 export {
-  compareWithBaseline,
   describeMachine,
+  isCompared,
+  type BaselineComparison,
+  type Compared,
+  type ComparedFigures,
+  type Definition,
+  type Origin,
+  type Side,
+} from './figures/comparison.ts'
+export {
+  FIGURES,
   formatFigure,
   formatPercent,
-  isCompared,
-  listBaselineFindings,
-  type Baseline,
-  type BaselineComparison,
-  type Origin,
-  type SampledRow,
-} from './baseline.ts'
-export { FIGURES, type FigureChange } from './compare-samples.ts'
-export { SAMPLED_PERCENTS, type Sample } from './sample.ts'
-export { simulateForSample, takeSample } from './take-sample.ts'
+  isOk,
+  type Figure,
+  type FigureChange,
+  type Tolerances,
+} from './figures/figures.ts'
+export { normalizePath, pairFiles, type NamedFile } from './baseline/pair-files.ts'
+export { SAMPLED_PERCENTS, type Sample, type Samples, type SavedSample } from './figures/sample.ts'
+export { haveSameJobs, JOBS_WANTED, type SimulateOptions } from './baseline/simulate-both.ts'
+export { simulateForSample, takeSample, takeSamples } from './baseline/take-sample.ts'

@@ -4,7 +4,7 @@ import type { Result } from '@fourtwelve/checker'
 import type { Micros } from '@fourtwelve/protocol'
 import type { RangeCheck, RunEvaluation, Scenario, ScenarioRun, UnmetCondition } from '@fourtwelve/scenario'
 import type { ConditionOutcome, RepeatHarm } from '@fourtwelve/scenario/simulated'
-import type { BaselineComparison } from './baseline.ts'
+import type { BaselineComparison } from './figures/comparison.ts'
 import type { UnluckyJobs } from './unlucky/try-plans.ts'
 
 export interface MeasuredRun extends Repeats {

@@ -1,5 +1,6 @@
 /** Chance and noise leave a change undecided. */
 
+import { decideResult } from '@fourtwelve/checker'
 import { compareWithBaseline, SAMPLED_PERCENTS } from '@fourtwelve/verdict'
 import { expect, test } from 'vitest'
 
@@ -22,16 +23,19 @@ const origin = { version: '1', seed: 1 }
 const SLOWER = writeTimes(() => 100)
 const SLOW_TAIL = writeTimes((percent) => (percent >= 97 ? 900 : 60))
 
-function listOutcomes(before: object, after: object, simulated?: object): string {
-  const writeRow = (changes: object, inSimulation: object) => ({
-    keys: [],
+function compare(before: object, after: object, simulated?: object) {
+  const writeSide = (changes: object, inSimulation: object) => ({
     origin,
-    sample: { ...SAMPLE, ...changes },
-    simulated_sample: simulated && { ...SAMPLE, ...inSimulation },
+    definition: null,
+    samples: new Map([['app', { ...SAMPLE, ...changes }]]),
+    simulated: simulated && new Map([['app', { ...SAMPLE, ...inSimulation }]]),
   })
-  const baseline = { path: 'a', tolerance: 0.1, rows: [writeRow(before, {})] }
-  const { changes } = compareWithBaseline(baseline, writeRow(after, simulated), () => false)
-  return changes.map(({ outcome }) => ({ ok: '.', undecided: '?', worse: 'W' })[outcome]).join('')
+  const tolerances = { common: 0.1, byFigure: {} }
+  const { comparison, findings } = compareWithBaseline(writeSide(before, {}), writeSide(after, simulated), {
+    tolerances,
+  })
+  const outcomes = comparison.changes.map(({ outcome }) => ({ ok: '.', undecided: '?', worse: 'W' })[outcome]).join('')
+  return { outcomes, verdict: decideResult(findings).verdict }
 }
 
 test.each([
@@ -64,13 +68,15 @@ test.each([
     '......?',
   ],
 ])('%s', (_, before, after, outcomes) => {
-  expect(listOutcomes(before, after)).toBe(outcomes)
+  const verdict = outcomes.includes('W') ? 'threshold-missed' : outcomes.includes('?') ? 'inconclusive' : 'pass'
+  expect(compare(before, after)).toEqual({ outcomes, verdict })
 })
 
 test.each([
-  [SLOWER, SLOWER, 'WWW....'],
-  [SLOWER, {}, '???....'],
-  [{}, SLOWER, '.......'],
-])('on a noisy machine, a change counts only if the simulations show it too (%#)', (live, simulated, outcomes) => {
-  expect(listOutcomes({}, { noise_share: 0.9, ...live }, simulated)).toBe(outcomes)
+  [SLOWER, SLOWER, 'WWW....', 'threshold-missed'],
+  [SLOWER, {}, '???....', 'pass'],
+  [SLOWER, SLOW_TAIL, '???....', 'inconclusive'],
+  [{}, SLOWER, '.......', 'threshold-missed'],
+])('on a noisy machine, the simulations decide (%#)', (live, simulated, outcomes, verdict) => {
+  expect(compare({}, { noise_share: 0.9, ...live }, simulated)).toEqual({ outcomes, verdict })
 })

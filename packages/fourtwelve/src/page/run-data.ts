@@ -2,7 +2,7 @@
 
 import { medianLag } from '@fourtwelve/runtime-contract'
 import { findCause, findCauseOfSimilarRun, zoneKindsOf, type RunData } from '@fourtwelve/page'
-import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { describeOrigin, describePass, tabulateChanges } from '@fourtwelve/report'
 import type { RunReport } from '@fourtwelve/verdict'
 import { findOrigin } from '../terminal/origin.ts'
@@ -15,6 +15,14 @@ export interface RunOrigin {
   /** Whether the command line has changed the scenario, so that the file's `answer` is about another run. */
   readonly isChanged?: boolean
 }
+
+const BASELINE_CODES: ReadonlySet<string> = new Set(['worse-than-baseline', 'undecided-change', 'not-compared'])
+
+const isDecidedByBaseline = ({ result: { verdict, findings } }: RunReport): boolean =>
+  findings.some(({ code, severity }) => severity === verdict && BASELINE_CODES.has(code))
+
+const describeSetup = ({ runtime, scenario: { duration } }: RunReport): string =>
+  `This run was ${runtime === 'live' ? 'measured live' : 'simulated'}${duration === null ? '' : `, with jobs for ${formatDuration(duration)}`}.`
 
 export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunOrigin): RunData {
   const { scenario, seed, runtime, evaluation } = report
@@ -29,6 +37,10 @@ export function runData(report: RunReport, { file, recording, command, isChanged
     answer: report.result.verdict === 'pass' && !isChanged ? scenario.answer : null,
     seed,
     origin: describeOrigin(findOrigin(seed, runtime === 'live')),
+    ...(report.baseline && {
+      setup: describeSetup(report),
+      isDecidedByBaseline: isDecidedByBaseline(report),
+    }),
     tables: tabulateChanges(report.baseline),
     ...resultData(report.result, describePass(report)),
     scenario: runtime === 'live' ? null : scenario,

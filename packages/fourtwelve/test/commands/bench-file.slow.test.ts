@@ -200,3 +200,15 @@ test('a baseline names what has measured it, and new harm fails in the text and 
     /<h1>FAIL none at 1m: Worse[^]*<img src="data:image[^]*<tr class="bad"><td>stale/,
   )
 })
+
+test('an earlier scenario is measured live too, and its simulation decides what a live run leaves out', async () => {
+  const earlier = STALE.replace('4/s', '10/s')
+  const files = { 'main.yaml': earlier, 'a.yaml': `${earlier}\nserver: { service_time: { read: 30ms } }` }
+  const { code, out, err } = await command('bench a.yaml --mitigation none --baseline main.yaml --json'.split(' '), {
+    files,
+  })
+  expect(err).toMatch(/none at a lag of 1m, the baseline\n.*none at a lag of 1m\n/)
+  const { findings } = JSON.parse(out)
+  expect([code, findings[0].text]).toEqual([3, expect.stringMatching(/Worse than the baseline.*job time p50/)])
+  expect(findings.at(-1).text).toContain('Changed since the baseline: server: unset to')
+})

@@ -1,50 +1,123 @@
-/** Shows how the figures of a row differ from those of the baseline. */
+/** Shows how the figures of a file or a row differ from those of the baseline. */
 
-import { textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
+import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { count, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
-import { FIGURES, formatFigure, formatPercent, type BaselineComparison, type FigureChange } from '@fourtwelve/verdict'
+import {
+  describeTolerance,
+  FIGURES,
+  formatFigure,
+  formatPercent,
+  isCompared,
+  isOk,
+  type BaselineComparison,
+  type ComparedFigures,
+  type FigureChange,
+} from '@fourtwelve/verdict'
 import { describeOrigin, type FigureTable } from './sheet.ts'
 
-function formatChange({ before, after }: FigureChange): string {
+const TITLES = ['figure', 'baseline', 'now', 'change', 'result']
+
+function formatChange({ before, after, invalid }: FigureChange): string {
+  if (invalid !== undefined) return '-'
   if (before === after) return '0%'
   if (before === null || after === null) return '-'
   if (before === 0) return 'new'
   return `${after > before ? '+' : ''}${formatPercent(Number((after / before - 1).toFixed(3)))}`
 }
 
-/** Returns no table for a row that was not compared. */
+function listCells(change: FigureChange): readonly string[] {
+  const { figure, invalid, outcome } = change
+  const format = (side: 'before' | 'after'): string =>
+    invalid?.includes(side) === true ? 'invalid' : formatFigure(figure, change[side])
+  return [
+    FIGURES[figure].title,
+    format('before'),
+    format('after'),
+    formatChange(change),
+    change.is_accepted === true ? 'accepted' : outcome,
+  ]
+}
+
+const nameClient = (client: string | null): string => client ?? 'all clients'
+
+function describeSource({ origin, simulation }: ComparedFigures, client: string | null, isSimulated: boolean): string {
+  if (simulation === undefined || !isSimulated) return `The baseline is from ${describeOrigin(origin)}.`
+  if (simulation.seeds === 0) return 'The baseline has the same jobs, so they were run only once.'
+  const duration = formatDuration(micros(simulation.duration_ms * MICROS_PER_MS))
+  const jobs = count(simulation.jobs[client ?? ''] ?? 0, 'job')
+  return `Both scenarios were simulated with the same seeds, for ${duration} with each. The figures rest on ${jobs}.`
+}
+
+/** Returns a table for each client, and none for a file that was not compared. */
 export function tabulateChanges(comparison: BaselineComparison | undefined, label?: string): readonly FigureTable[] {
-  if (comparison === undefined || 'why_not' in comparison) return []
-  const { changes, origin } = comparison
-  const rows = changes.map((change) => {
-    const { figure, before, after, outcome } = change
-    return [FIGURES[figure], formatFigure(figure, before), formatFigure(figure, after), formatChange(change), outcome]
-  })
-  const heading = `${label === undefined ? 'Compared' : `${label}, compared`} with the baseline`
-  const titles = ['figure', 'baseline', 'now', 'change', 'result']
-  return [{ heading, titles, rows, names: 1, notes: [`The baseline is from ${describeOrigin(origin)}.`] }]
+  if (!isCompared(comparison)) return []
+  const { changes, simulated_changes: simulated } = comparison
+  const tabulate = (all: readonly FigureChange[], verb: string, isSimulated: boolean): readonly FigureTable[] =>
+    [...new Set(all.map(({ client }) => client))].map((client) => ({
+      heading: `${label === undefined ? '' : `${label}: `}The jobs of ${nameClient(client)}, ${verb} with the baseline`,
+      titles: TITLES,
+      rows: all.filter((change) => change.client === client).map(listCells),
+      names: 1,
+      notes: [describeSource(comparison, client, isSimulated)],
+    }))
+  return [
+    ...tabulate(changes, 'compared', simulated === undefined),
+    ...tabulate(simulated?.every(isOk) === false ? simulated : [], 'simulated and compared', true),
+  ]
 }
 
 export const hasChanges = (comparison: BaselineComparison | undefined): boolean =>
-  comparison !== undefined && 'changes' in comparison && comparison.changes.some(({ outcome }) => outcome !== 'ok')
+  isCompared(comparison) && ![...comparison.changes, ...(comparison.simulated_changes ?? [])].every(isOk)
 
-/** The terminal gets a heading only with a label, because the titles already name the baseline. */
-export const formatChanges = (comparison: BaselineComparison | undefined, style: TextStyle, label?: string): Section =>
-  tabulateChanges(comparison, label).flatMap(({ heading, titles, rows }) => [
-    ...(label === undefined ? [] : wrapText(heading, textWidth(style))),
-    ...textTable(
-      titles.map((title, at): Column => ({ title, align: at === 0 || at === titles.length - 1 ? 'left' : 'right' })),
-      rows.map((cells) => ({
-        cells: cells.map((text) => ({ text, ...(cells.includes('worse') && { paint: style.red }) })),
-      })),
-      { style },
-    ),
-  ])
+interface ChangesOptions {
+  /** The terminal gets a heading only with a label, because the titles already name the baseline. */
+  readonly label?: string
+  /** The table shows only the figures that are not `ok` if all would take more lines than this. */
+  readonly room?: number
+}
+
+export function formatChanges(
+  comparison: BaselineComparison | undefined,
+  style: TextStyle,
+  { label, room = Infinity }: ChangesOptions = {},
+): Section {
+  if (!isCompared(comparison)) return []
+  const simulated = (comparison.simulated_changes ?? []).filter((change) => !isOk(change))
+  const all = [...comparison.changes, ...simulated]
+  const shown = all.length < room ? all : all.filter((change) => !isOk(change) || change.is_accepted === true)
+  if (shown.length === 0) return []
+  const hasClients = all.some(({ client }) => client !== all[0]?.client)
+  const titles = [...(hasClients ? ['client'] : []), ...TITLES]
+  const rows = shown.map((change) => {
+    const [figure, ...rest] = listCells(change)
+    const names = [
+      ...(hasClients ? [nameClient(change.client)] : []),
+      `${simulated.includes(change) ? 'simulated ' : ''}${figure}`,
+    ]
+    return {
+      cells: [...names, ...rest].map((text) => ({ text, ...(change.outcome === 'worse' && { paint: style.red }) })),
+    }
+  })
+  const columns = titles.map((title): Column => ({
+    title,
+    align: ['client', 'figure', 'result'].includes(title) ? 'left' : 'right',
+  }))
+  return [
+    ...(label === undefined ? [] : wrapText(`${label}, compared with the baseline`, textWidth(style))),
+    ...textTable(columns, rows, { style }),
+  ]
+}
 
 /** Returns the sentence that a pass adds about the baseline, or nothing if no row was compared. */
 export function describeBaselinePass(comparisons: readonly (BaselineComparison | undefined)[]): readonly string[] {
-  const compared = comparisons.find((one) => one !== undefined && 'changes' in one)
-  if (compared === undefined) return []
-  const limit = `worse than the baseline by over ${formatPercent(compared.tolerance)}`
-  return [comparisons.some(hasChanges) ? `No figure is clearly ${limit}.` : `No figure is ${limit}.`]
+  const compared = comparisons.filter(isCompared)
+  const [first] = compared
+  if (first === undefined) return []
+  const limit = `worse than the baseline ${describeTolerance(first)}`
+  // A figure can be `ok` beyond its tolerance, as the 412s are if the jobs have gained from them.
+  const isExcused = compared.some(({ changes }) => changes.some((change) => change.is_accepted === true))
+  return [
+    `No figure is ${comparisons.some(hasChanges) ? 'clearly ' : ''}${limit}${isExcused ? ', other than those marked as accepted' : ''}.`,
+  ]
 }

@@ -27,7 +27,7 @@ Examples:
   $ fourtwelve bench mine.yaml
   $ fourtwelve bench mine.yaml --lags 50ms,3s --mitigation go,batch --csv
   $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
-  $ fourtwelve bench mine.yaml --baseline main.json --report bench.html
+  $ fourtwelve bench mine.yaml --baseline ../main --report bench.html
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
 With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. It exits with 2 if the figures are not valid. --check exits with 3 if a row misses a threshold, or has failed jobs that the file does not allow for, and --baseline if a figure is worse.

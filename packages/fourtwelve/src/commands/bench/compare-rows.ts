@@ -1,47 +1,147 @@
-/** Compares the rows of `bench FILE` with a baseline. */
+/** Compares the runs of `bench FILE` with a baseline. */
 
 import type { Finding } from '@fourtwelve/checker'
+import { sumBy } from '@fourtwelve/protocol'
+import { describeLagPlan } from '@fourtwelve/report'
+import type { Scenario } from '@fourtwelve/scenario'
+import { UserError } from '@fourtwelve/text'
 import {
-  compareWithBaseline,
-  listBaselineFindings,
-  type Baseline,
+  haveSameJobs,
+  isCompared,
+  skipComparison,
+  takeSamples,
   type BaselineComparison,
+  type Compared,
+  type FigureChange,
   type Origin,
+  type Samples,
+  type Side,
 } from '@fourtwelve/verdict'
-import { labelRun } from './check-rows.ts'
-import type { MeasuredRow } from './measure-row.ts'
+import { compareSides, loadFileSide, loadSavedSide, type EarlierSide } from '../../baselines/compare-with-partner.ts'
+import { findPartners } from '../../baselines/find-partners.ts'
+import type { SavedRun } from '../../baselines/saved-results.ts'
+import { createDefinition } from '../../baselines/source.ts'
+import { readTolerances } from '../../inputs/baseline.ts'
+import { checkGiven } from '../../inputs/workload.ts'
+import { runLive } from '../../runners/live-run.ts'
+import type { Io } from '../../terminal/io.ts'
+import { countTraffic } from './count-traffic.ts'
+import type { BenchFlags } from './outcome.ts'
+import type { Plan, PlannedRow } from './plan-rows.ts'
 
-interface ComparedRow {
-  readonly label: string
-  readonly comparison: BaselineComparison
+/** Says what a planned row is compared with. */
+export interface RowBaseline {
+  readonly earlier: EarlierSide
+  /** This earlier scenario must be measured live, right before the row. */
+  readonly toMeasure: Scenario | null
 }
 
-const listKeys = ({ name, client, lag, standbys }: MeasuredRow): readonly (string | number | null)[] => [
+const listKeys = ({ name, scenario }: PlannedRow): SavedRun['keys'] => [
   name,
-  client,
-  lag,
-  standbys,
+  describeLagPlan(scenario.lag),
+  sumBy(scenario.topology, ({ standbys }) => standbys),
 ]
 
-export const compareRows = (baseline: Baseline, rows: readonly MeasuredRow[], origin: Origin): readonly ComparedRow[] =>
-  rows.map((row) => {
-    const keys = listKeys(row)
-    const isVaried = (at: number): boolean => rows.some((other) => listKeys(other)[at] !== keys[at])
-    return {
-      label: `${labelRun(row, rows)}${row.client === null ? '' : ` for ${row.client}`}`,
-      comparison: compareWithBaseline(
-        baseline,
-        { keys, origin, sample: row.sample, simulated_sample: row.simulated },
-        isVaried,
-      ),
-    }
-  })
+/** A key is ignored if it has only one value in both results, so that a pull request may change it. */
+function findSavedRun(row: PlannedRow, rows: readonly PlannedRow[], saved: readonly SavedRun[]): SavedRun | undefined {
+  let matches = saved
+  for (const [at, key] of listKeys(row).entries())
+    if (
+      rows.some((other) => listKeys(other)[at] !== key) ||
+      matches.some(({ keys }) => keys[at] !== matches[0]?.keys[at])
+    )
+      matches = matches.filter(({ keys }) => keys[at] === key)
+  return matches[0]
+}
 
-/** Each finding begins with the name of its row. If no row was compared, equal reasons are left to be merged. */
-export function listChangeFindings(rows: readonly ComparedRow[], hasCompared: boolean): readonly Finding[] {
-  return rows.flatMap(({ label, comparison }) =>
-    listBaselineFindings(comparison, hasCompared).map((one) =>
-      hasCompared ? { ...one, text: `${label}: ${one.text}` } : one,
-    ),
+/** Returns the baseline of each row, or nothing without `--baseline`. Throws UserError if it cannot be read. */
+export async function planBaselines(
+  file: string,
+  flags: BenchFlags,
+  plan: Plan,
+  origin: Origin,
+): Promise<readonly RowBaseline[]> {
+  readTolerances(flags)
+  if (flags.baseline === undefined) return []
+  const { rows, scenario, readText } = plan
+  const [partner] = await findPartners(
+    flags.baseline,
+    'bench',
+    [{ path: file, name: scenario.name, hasClients: true }],
+    readText,
   )
+  if (partner === undefined) throw new Error('each file has a partner or an outcome')
+  if ('comparison' in partner) return rows.map(() => ({ earlier: partner, toMeasure: null }))
+  if ('location' in partner)
+    return Promise.all(
+      rows.map(async (row) => planLiveRun(await loadFileSide(partner, row.flags, origin, readText), row)),
+    )
+  const matches = rows.map((row) => findSavedRun(row, rows, partner.runs))
+  const severity = partner.runs.every((run) => matches.includes(run)) && matches.some(Boolean) ? 'note' : 'inconclusive'
+  const unmatched = skipComparison(`${flags.baseline} has no such row. Save it with the same flags.`, severity)
+  return Promise.all(
+    matches.map(async (run) => ({
+      earlier: run === undefined ? unmatched : await loadSavedSide(partner, run),
+      toMeasure: null,
+    })),
+  )
+}
+
+function planLiveRun(earlier: EarlierSide, { scenario }: PlannedRow): RowBaseline {
+  const before = 'comparison' in earlier ? undefined : earlier.definition?.scenario
+  // Two measurements of the same scenario could differ only by noise.
+  if (before === undefined || haveSameJobs(before, scenario)) return { earlier, toMeasure: null }
+  try {
+    checkGiven(before)
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error
+    return { earlier: skipComparison(`The baseline cannot be run: ${error.message}`), toMeasure: null }
+  }
+  const { seed, duration } = scenario
+  return { earlier, toMeasure: before.runtime === 'simulation' ? null : { ...before, seed, duration } }
+}
+
+/** The earlier scenario is observed like a row, so that both put the same load on the machine. */
+export const measureEarlier = async (scenario: Scenario, signal: AbortSignal | undefined): Promise<Samples> =>
+  takeSamples(await runLive(scenario, countTraffic(), signal))
+
+interface MeasuredPair extends Pick<Side, 'origin' | 'samples' | 'simulated'> {
+  /** These are the samples of the earlier scenario, if it was measured live. */
+  readonly earlierSamples: Samples | null
+}
+
+export function compareRow(
+  { earlier }: RowBaseline,
+  row: PlannedRow,
+  { earlierSamples, ...measured }: MeasuredPair,
+  { flags, plan, io }: { readonly flags: BenchFlags; readonly plan: Plan; readonly io: Io },
+): Compared {
+  const before = earlierSamples === null || 'comparison' in earlier ? earlier : { ...earlier, samples: earlierSamples }
+  const after = { ...measured, definition: createDefinition(row.scenario, plan.source, row.flags) }
+  return compareSides(before, after, { tolerances: readTolerances(flags) }, io)
+}
+
+/** Each finding begins with the name of its run, unless all of several runs have it or it is about the file. */
+export const listChangeFindings = (runs: readonly (Compared & { readonly label: string })[]): readonly Finding[] =>
+  runs.flatMap(({ label, findings }) =>
+    findings.map((one) => {
+      const isCommon = runs.every((run) => run.findings.some(({ text }) => text === one.text))
+      const isOfFile = one.code === 'scenario-changed' || (isCommon && (runs.length > 1 || one.code === 'not-compared'))
+      return isOfFile ? one : { ...one, text: `${label}: ${one.text}` }
+    }),
+  )
+
+/** Keeps the changes of one client, for its row of `--by-client`. */
+export function selectClient(
+  comparison: BaselineComparison | undefined,
+  client: string | null,
+): BaselineComparison | undefined {
+  if (client === null || !isCompared(comparison)) return comparison
+  const { changes, simulated_changes: simulated } = comparison
+  const isOwn = (change: FigureChange): boolean => change.client === client || change.client === null
+  return {
+    ...comparison,
+    changes: changes.filter(isOwn),
+    ...(simulated && { simulated_changes: simulated.filter(isOwn) }),
+  }
 }

@@ -3,9 +3,19 @@
 import type { FileRow } from '@fourtwelve/benchmark'
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
-import { describeOverload, simulateForSample, takeSample, type LiveReport, type Sample } from '@fourtwelve/verdict'
+import {
+  describeOverload,
+  simulateForSample,
+  takeSample,
+  takeSamples,
+  type LiveReport,
+  type Sample,
+  type Samples,
+  type Side,
+} from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
 import { getWrittenName, type CountName, type Warn } from '@fourtwelve/scenario'
+import type { SourceFlags } from '../../baselines/source.ts'
 import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
 import { checkRun } from './check-rows.ts'
 import { countTraffic, type Traffic } from './count-traffic.ts'
@@ -16,28 +26,38 @@ export interface MeasuredRow extends FileRow {
   readonly sample: Sample
   /** Only `--json` and `--baseline` need a simulation. */
   readonly simulated: Sample | null
+  /** These are the samples of each client of the row's run. */
+  readonly samples: Samples
+  readonly flags: SourceFlags
 }
 
 /** Returns one row for all clients, or with `--by-client` a row for each. */
 export async function measureRow(
-  { name, scenario, source }: PlannedRow,
+  { name, scenario, source, flags: ofRow }: PlannedRow,
   flags: BenchFlags,
   warn: Warn,
   signal?: AbortSignal,
-): Promise<{ readonly report: LiveReport; readonly rows: readonly MeasuredRow[] }> {
+): Promise<
+  Pick<Side, 'samples' | 'simulated'> & { readonly report: LiveReport; readonly rows: readonly MeasuredRow[] }
+> {
   const traffic = countTraffic()
   const report = await runLive(scenario, { ...traffic, warn }, signal)
   const whyInvalid = explainInvalidRun(report)
   const check = flags.check && checkRun(report, source)
   const simulation = flags.json === true || flags.baseline !== undefined ? simulateForSample(scenario) : null
   const clients = flags.byClient === true ? [...new Set(scenario.clients.map(getWrittenName))] : [null]
+  const [samples, simulated] = [takeSamples(report), simulation === null ? undefined : takeSamples(simulation)]
   return {
     report,
+    samples,
+    simulated,
     rows: clients.map((client) => ({
       name,
       whyInvalid,
       check,
-      simulated: simulation && takeSample(simulation, client),
+      simulated: simulated?.get(client) ?? null,
+      samples,
+      flags: ofRow,
       ...summarizeRun(report, traffic, client),
     })),
   }
@@ -55,7 +75,7 @@ function summarizeRun(
   report: LiveRun,
   traffic: Traffic,
   client: string | null,
-): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check' | 'simulated'> {
+): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check' | 'simulated' | 'samples' | 'flags'> {
   const { scenario, run, live } = report
   const { measurements } = run
   const names = scenario.clients

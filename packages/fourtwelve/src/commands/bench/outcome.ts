@@ -6,7 +6,8 @@ import type { Sheet } from '@fourtwelve/report'
 import type { Setting, Unmet } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
 import { type Result } from '@fourtwelve/checker'
-import type { Origin, SampledRow, BaselineComparison } from '@fourtwelve/verdict'
+import type { BaselineComparison, Origin, Sample } from '@fourtwelve/verdict'
+import type { Source, SourceFlags } from '../../baselines/source.ts'
 import type { BaselineFlags } from '../../inputs/baseline.ts'
 
 export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'>, BaselineFlags {
@@ -31,7 +32,11 @@ export interface BenchDeps {
   readonly onRows: (summarize: () => Outcome) => void
 }
 
-interface RowSample extends Pick<SampledRow, 'sample' | 'simulated_sample'> {
+interface RowSample {
+  readonly sample: Sample
+  readonly simulated_sample: Sample | null
+  readonly client_samples: Readonly<Record<string, Sample>>
+  readonly flags: SourceFlags
   readonly baseline: BaselineComparison | undefined
 }
 
@@ -46,6 +51,8 @@ export interface Outcome {
   readonly rows: readonly JsonRow[]
   /** JSON adds these fields to the rows of a file. They are no columns of the CSV. */
   readonly samples?: readonly RowSample[]
+  /** JSON has these fields of a file, so that a later comparison can simulate it. */
+  readonly saved?: { readonly baseline_format: number; readonly scenario: string; readonly source: Source }
   readonly whyInvalid: string | undefined
   /** Maps each mitigation that has no row to the reason. */
   readonly notApplicable: Readonly<Record<string, string>>

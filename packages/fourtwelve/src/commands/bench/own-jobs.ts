@@ -8,7 +8,7 @@ import {
   summarizeFileJobs,
 } from '@fourtwelve/benchmark'
 import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
-import { describeBaselinePass, formatChanges, hasChanges, tabulateChanges } from '@fourtwelve/report'
+import { describeBaselinePass, formatChanges, tabulateChanges } from '@fourtwelve/report'
 import {
   assessRange,
   findUnmetByAny,
@@ -20,25 +20,35 @@ import {
 } from '@fourtwelve/scenario'
 import { count, countOutOf, formatVerdict, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
 import { join } from 'node:path'
-import { describeNotApplied, isCompared, warnOfUnmet, type Baseline, type LiveReport } from '@fourtwelve/verdict'
+import {
+  describeNotApplied,
+  isCompared,
+  warnOfUnmet,
+  type Compared,
+  type LiveReport,
+  type Samples,
+} from '@fourtwelve/verdict'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
-import { listBaselineFlags, readBaseline } from '../../inputs/baseline.ts'
+import { BASELINE_FORMAT, listClientSamples } from '../../baselines/source.ts'
+import { listBaselineFlags } from '../../inputs/baseline.ts'
 import { checkLiveTime } from '../../runners/live-run.ts'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import { textStyle } from '../../terminal/output.ts'
-import { compareRows, listChangeFindings } from './compare-rows.ts'
+import { compareRow, listChangeFindings, measureEarlier, planBaselines, selectClient } from './compare-rows.ts'
 import { labelLag, measureRow, type MeasuredRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { listSettings, planRows, type Plan } from './plan-rows.ts'
-import { listRowFindings, listRuns, listStepErrors } from './check-rows.ts'
+import { labelRun, listRowFindings, listRuns, listStepErrors } from './check-rows.ts'
 import { formatOutcome } from './print-outcome.ts'
 
 /** The mitigations share this time for the warm-up. */
 const WARM_UP_TIME = seconds(5)
 /** A row takes about this long beyond its duration, to start its cluster, end its last jobs and check its history. */
 const ROW_OVERHEAD = seconds(1.5)
+/** A single run shows all its figures if they fit into this many lines, and else those that may be worse. */
+const CHANGE_LINES_MAX = 10
 
 export async function benchOwnJobs(
   file: string,
@@ -49,14 +59,17 @@ export async function benchOwnJobs(
   const plan = planRows(file, flags, io)
   const { scenario } = plan
   checkLiveTime(scenario, 'shorten it, as with --set duration=1m')
-  const baseline = readBaseline(flags, 'bench', io.readText)
+  const origin = findOrigin(scenario.seed, true)
+  const baselines = await planBaselines(file, flags, plan, origin)
+  const comparisons = new Map<Samples, Compared>()
   const rows: MeasuredRow[] = []
   const findings = [...plan.findings]
   let unmet: readonly Unmet[] = []
-  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, findings, unmet, baseline }, rows, io)
+  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, findings, unmet, comparisons }, rows, io)
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
-  const time = WARM_UP_TIME + plan.rows.length * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
+  const runs = plan.rows.length + baselines.filter(({ toMeasure }) => toMeasure !== null).length
+  const time = WARM_UP_TIME + runs * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
   const estimate = formatDuration(seconds(wholeSeconds(micros(time))))
   io.stderr.write(
     `Measuring ${count(plan.rows.length, 'row')} takes about ${estimate}. --set duration=TIME changes that.\n`,
@@ -64,12 +77,29 @@ export async function benchOwnJobs(
   const signal = io.watchSignals?.()
   onStage(`1 of ${plan.rows.length + 1}, warming up`)
   const mitigated = new Map(plan.rows.map((row) => [row.name, row.scenario]))
-  for (const one of mitigated.values()) await warmUp(one, WARM_UP_TIME / mitigated.size, signal)
+  const earlierJobs = baselines[0]?.toMeasure ?? []
+  const warmed = [earlierJobs, ...mitigated.values()].flat()
+  for (const one of warmed) await warmUp(one, WARM_UP_TIME / warmed.length, signal)
 
   for (const [at, row] of plan.rows.entries()) {
-    onStage(`${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}`)
-    const { report, rows: measured } = await measureRow(row, flags, (_, finding) => findings.push(finding), signal)
+    const stage = `${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}`
+    const baseline = baselines[at]
+    const earlier = baseline?.toMeasure ?? null
+    if (earlier !== null) onStage(`${stage}, the baseline`)
+    const earlierSamples = earlier && (await measureEarlier(earlier, signal))
     signal?.throwIfAborted()
+    onStage(stage)
+    const {
+      report,
+      rows: measured,
+      ...sampled
+    } = await measureRow(row, flags, (_, finding) => findings.push(finding), signal)
+    signal?.throwIfAborted()
+    if (baseline !== undefined)
+      comparisons.set(
+        sampled.samples,
+        compareRow(baseline, row, { ...sampled, origin, earlierSamples }, { flags, plan, io }),
+      )
     rows.push(...measured)
     unmet = findUnmetByAny([unmet, listUnmetLive(report)])
     if (flags.check !== true) findings.push(...listRemarks(report))
@@ -109,29 +139,36 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
 function summarizeRows(
   file: string,
   flags: BenchFlags,
-  plan: Plan & { readonly unmet: readonly Unmet[]; readonly baseline: Baseline | null },
+  plan: Plan & { readonly unmet: readonly Unmet[]; readonly comparisons: ReadonlyMap<Samples, Compared> },
   rows: readonly MeasuredRow[],
   io: Io,
 ): Outcome {
-  const { scenario, notApplicable, unmet, baseline } = plan
+  const { scenario, notApplicable, unmet, comparisons } = plan
   const jobs = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
   const whyInvalid = explainInvalidFile(jobs)
   const isVerbose = flags.verbose === true
   const origin = findOrigin(scenario.seed, true)
-  const compared = baseline === null ? [] : compareRows(baseline, rows, origin)
+  // The rows of all clients in a run share their samples, and one comparison.
+  const compared = [...new Map(rows.map((row) => [row.samples, row])).values()].flatMap((row) => {
+    const one = comparisons.get(row.samples)
+    return one === undefined ? [] : [{ ...one, label: labelRun(row, rows) }]
+  })
   const hasCompared = compared.some(({ comparison }) => isCompared(comparison))
   const runs = listRuns(rows).length
   const passed = [
     ...(flags.check ? [`${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`] : []),
     ...describeBaselinePass(compared.map(({ comparison }) => comparison)),
   ].join(' ')
-  // Of several rows, the terminal shows the comparison only for those that may be worse.
-  const changed = compared.filter(({ comparison }) => isVerbose || rows.length === 1 || hasChanges(comparison))
   const summarize = (style: TextStyle): Screen => {
     const screen = summarizeFileJobs(jobs, style, isVerbose)
     const results = [
       ...screen.results,
-      ...changed.map(({ comparison, label }) => formatChanges(comparison, style, label)),
+      ...compared.map(({ comparison, label }) =>
+        formatChanges(comparison, style, {
+          label,
+          room: isVerbose ? Infinity : compared.length === 1 ? CHANGE_LINES_MAX : 0,
+        }),
+      ),
     ]
     return { ...screen, results, ...(passed !== '' && { verdict: formatVerdict('pass', passed, style) }) }
   }
@@ -140,7 +177,7 @@ function summarizeRows(
     ...plan.findings,
     ...listFindings('delayed-jobs', 'warning', plain.warnings ?? []),
     ...(flags.check === true ? listRowFindings(rows) : listPlainFindings(scenario, whyInvalid, unmet, hasCompared)),
-    ...listChangeFindings(compared, hasCompared),
+    ...listChangeFindings(compared),
   ]
   const result = decideResult([...new Map(findings.map((one) => [one.text, one])).values()], flags.strict)
   const command = formatCommand(file, flags, plan)
@@ -173,11 +210,14 @@ function summarizeRows(
     origin,
     result,
     rows: listFileRows(jobs),
-    samples: rows.map(({ sample, simulated }, at) => ({
-      sample,
-      simulated_sample: simulated,
-      baseline: compared[at]?.comparison,
+    samples: rows.map((row) => ({
+      sample: row.sample,
+      simulated_sample: row.simulated,
+      client_samples: listClientSamples(row.samples),
+      flags: row.flags,
+      baseline: selectClient(comparisons.get(row.samples)?.comparison, row.client),
     })),
+    saved: { baseline_format: BASELINE_FORMAT, scenario: scenario.name, source: plan.source },
     whyInvalid,
     notApplicable,
     unmet,

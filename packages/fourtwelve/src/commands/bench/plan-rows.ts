@@ -5,6 +5,7 @@ import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { convertFlag, type ReadText, type Scenario, type Setting, type Warn } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { listFindings, type Finding } from '@fourtwelve/checker'
+import { pickFlags, recordSource, type Source, type SourceFlags } from '../../baselines/source.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import { addMitigation, listMitigationFindings, readMitigation } from '../../inputs/mitigation-option.ts'
 import { checkGiven } from '../../inputs/workload.ts'
@@ -19,6 +20,7 @@ export interface PlannedRow {
   readonly scenario: Scenario
   /** The source loads the row's scenario again, for the simulations that `--check` needs. */
   readonly source: RunSource
+  readonly flags: SourceFlags
 }
 
 export interface Plan {
@@ -27,6 +29,9 @@ export interface Plan {
   readonly rows: readonly PlannedRow[]
   readonly notApplicable: Readonly<Record<string, string>>
   readonly findings: readonly Finding[]
+  readonly source: Source
+  /** `readText` returns the same text whenever it reads a path. */
+  readonly readText: ReadText
 }
 
 export const listLagModels = (plan: LagPlan): readonly LagPlan['default'][] => [
@@ -41,8 +46,8 @@ export const listSettings = ({ set = [], rate }: BenchFlags, standbys: number | 
   ...(rate === undefined ? [] : convertFlag('rate', `${rate}/s`, `--rate ${rate}`)),
 ]
 
-function loadJobs(file: string, flags: BenchFlags, set: readonly Setting[], readText: ReadText, warn: Warn): Scenario {
-  const loaded = loadRun(file, { ...flags, set, acceptsOnlyInvariants: false }, readText, warn)
+function loadJobs(file: string, flags: Parameters<typeof loadRun>[1], readText: ReadText, warn: Warn): Scenario {
+  const loaded = loadRun(file, { ...flags, acceptsOnlyInvariants: false }, readText, warn)
   if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
   const { scenario } = loaded
   if (scenario.clients.length === 0)
@@ -58,13 +63,14 @@ function loadJobs(file: string, flags: BenchFlags, set: readonly Setting[], read
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   const { standbys = [undefined], lags = [undefined], mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
   const readText = rememberFiles(io.readText)
+  const { source, traces } = recordSource(file, flags.set ?? [], readText)
   const findings: Finding[] = []
   const rows: PlannedRow[] = []
   const notApplicable: Record<string, string> = {}
   const [first] = standbys.flatMap((size) =>
     lags.map((ms) => {
       const set = [...listSettings(flags, size), ...convertFlag('lag', ms === undefined ? ms : `${ms}ms`, '--lags')]
-      const scenario = loadJobs(file, flags, set, readText, (_, finding) => findings.push(finding))
+      const scenario = loadJobs(file, { ...flags, set, traces }, readText, (_, finding) => findings.push(finding))
       for (const one of mitigation) {
         const changed = tryMitigation(one, scenario)
         if ('reason' in changed) {
@@ -75,6 +81,7 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
         rows.push({
           name: one.name,
           scenario: changed,
+          flags: pickFlags({ ...options, seed: flags.seed }),
           source: { file, options, readText, mitigate: (varied) => addMitigation(one, varied) },
         })
         if (!isBaseline(one)) findings.push(...listMitigationFindings(one, scenario))
@@ -89,6 +96,8 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
   return {
     scenario: first,
     rows,
+    source,
+    readText,
     notApplicable,
     findings: [...findings, ...listFindings('not-applied', severity, reasons)],
   }

@@ -4,6 +4,7 @@ import { chooseTables, formatRowsAsCsv, outlineFileRows, outlineFixedRows } from
 import { createSheet, formatResult, sheetMarkdown, type Sheet } from '@fourtwelve/report'
 import { formatScreen, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
 import { decideResult, type Finding } from '@fourtwelve/checker'
+import { escapeNonAscii } from '../../baselines/source.ts'
 import type { Io } from '../../terminal/io.ts'
 import { textStyle } from '../../terminal/output.ts'
 import type { BenchFlags, Outcome } from './outcome.ts'
@@ -57,8 +58,9 @@ export function printOutcome(
     command,
     complete: isComplete,
     ...result,
+    ...outcome.saved,
   }
-  if (flags.json === true) io.stdout.write(`${JSON.stringify(json)}\n`)
+  if (flags.json === true) io.stdout.write(`${escapeNonAscii(JSON.stringify(json))}\n`)
   else if (flags.csv === true) io.stdout.write(formatBenchCsv(rows, call))
   else io.stdout.write(sheetMarkdown(shareOutcome(outcome, flags)))
   const style = textStyle(io.stderr, io.env)

@@ -6,7 +6,7 @@ import { convertFlag } from '@fourtwelve/scenario'
 import { openHistory } from '@fourtwelve/files/history'
 import { PLAIN, UserError, type TextStyle } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
-import { addBaselineOptions, readBaseline } from '../../inputs/baseline.ts'
+import { addBaselineOptions } from '../../inputs/baseline.ts'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { textStyle } from '../../terminal/output.ts'
@@ -16,7 +16,7 @@ import { exitCodeOfResult, STRICT_HELP, worstExitCode, type ExitCode } from '../
 import type { Io } from '../../terminal/io.ts'
 import { startComparing } from './compare-files.ts'
 import { formatLoggedVerdict, joinResults, summarizeFiles } from './join-results.ts'
-import { loadFile } from './load-file.ts'
+import { loadRunFile, refuseJsonTarget } from './load-file.ts'
 import { findHeading, listLabels } from './name-files.ts'
 import { runFile, type RunFileResult } from './run-file.ts'
 import {
@@ -35,7 +35,7 @@ Examples:
   $ fourtwelve run "scenarios/01*.yaml"          a bundled scenario, from any directory
   $ fourtwelve run scenario.yaml --lag 5s --mitigation new-token-forwarding
   $ fourtwelve run *.yaml --junit report.xml
-  $ fourtwelve run scenario.yaml --baseline main.json --markdown
+  $ fourtwelve run *.yaml --baseline ../main --markdown
   $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
   $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
 
@@ -116,8 +116,9 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   if (options.report !== undefined && files.length > 1)
     throw new UserError('--report is for one scenario: run the others separately')
   const readText = rememberFiles(io.readText)
-  const loaded = files.map((file) => loadFile(file, options, readText))
-  const compare = startComparing(readBaseline(options, 'run', io.readText), files)
+  if (options.json === true) refuseJsonTarget(files, readText)
+  const loaded = files.map((file) => loadRunFile(file, options, readText))
+  const compare = await startComparing(loaded, options, readText)
   const history = options.history === undefined ? null : openHistory(options.history, io.results)
   const runs: RunFileResult[] = []
   const isList = (files.length > 1 || options.steps === true) && options.verbose !== true && options.markdown !== true

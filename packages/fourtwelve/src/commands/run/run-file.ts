@@ -21,9 +21,10 @@ import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, NOT_DETERMINISTIC, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
+import { BASELINE_FORMAT, escapeNonAscii, listClientSamples, pickFlags } from '../../baselines/source.ts'
 import { listBaselineFlags } from '../../inputs/baseline.ts'
 import type { Mitigate } from '../../inputs/load-mitigation.ts'
-import type { LoadedFile } from './load-file.ts'
+import type { LoadedFile, ValidFile } from './load-file.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import type { CompareFile } from './compare-files.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
@@ -34,7 +35,7 @@ import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { GivenError } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { listFindings } from '@fourtwelve/checker'
-import { judgeRun, takeSample, type Origin, type RunReport } from '@fourtwelve/verdict'
+import { judgeRun, takeSamples, type Origin, type RunReport } from '@fourtwelve/verdict'
 import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
 import { showUntilOutput, textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
@@ -86,17 +87,17 @@ export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFil
         options.twice === true
           ? compareRuns({ ...once, report: repeated }, await runAgain(scenario, source, shown))
           : null
-      const { baseline, findings: ofBaseline } = deps.compare(file, repeated, origin)
+      const compared = await deps.compare(loaded, repeated, origin, shown)
       const more = [
         ...listFindings(NOT_DETERMINISTIC, 'fail', difference && `The run is not deterministic: ${difference}.`),
         ...findings,
         ...checkLoggedReads(repeated, source),
-        ...ofBaseline,
+        ...(compared?.findings ?? []),
       ]
-      return { ...once, report: judgeRun({ ...repeated, baseline }, more, options.strict) }
+      return { ...once, report: judgeRun({ ...repeated, baseline: compared?.comparison }, more, options.strict) }
     })
     const { report } = first
-    print(first, { file, repro, origin }, deps)
+    print(first, { ...loaded, repro, origin }, deps)
     if (options.updateExpected === true) await updateExpected(file, first, io)
     const { recording } = first
     if (recording !== null) {
@@ -217,14 +218,21 @@ const isChanged = ({ set, mitigation, mutant }: RunOptions): boolean =>
 
 function print(
   { report, wrongJobs }: OneRun,
-  { file, repro, origin }: { readonly file: string; readonly repro: string; readonly origin: Origin },
+  { file, source, repro, origin }: ValidFile & { readonly repro: string; readonly origin: Origin },
   { io, options, label, heading }: RunDeps,
 ): void {
   const { stdout, env } = io
   if (options.json === true) {
     printWarnings(report.result, io)
-    const more = { file, ...origin, sample: takeSample(report), baseline: report.baseline }
-    return stdout.write(`${runJsonLine(report, repro, more)}\n`)
+    const samples = takeSamples(report)
+    const saved = report.scenario.clients.length > 0 && {
+      baseline_format: BASELINE_FORMAT,
+      client_samples: listClientSamples(samples),
+      source,
+      flags: pickFlags(options),
+    }
+    const more = { file, ...origin, sample: samples.get(null), baseline: report.baseline, ...saved }
+    return stdout.write(`${escapeNonAscii(runJsonLine(report, repro, more))}\n`)
   }
   const { set, mitigation } = options
   if (options.markdown === true) return stdout.write(runMarkdown(report, { heading, origin, repro, mitigation }))

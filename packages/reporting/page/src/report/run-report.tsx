@@ -36,14 +36,17 @@ interface RunReportProps {
 }
 
 export function RunReportView({ state }: RunReportProps): JSX.Element {
-  const { title, seed, origin, verdict, reason } = state.data
+  const { title, seed, origin, verdict, reason, isDecidedByBaseline = false } = state.data
+  const word = isDecidedByBaseline && verdict === 'threshold-missed' ? 'fail' : verdict?.replace('-', ' ')
   return (
     <>
       <Bar actions={<CopyLink />}>
         <span>{title}</span>
         <span>{origin ?? `seed ${seed}`}</span>
         {verdict === null ? null : (
-          <span class={`outcome ${VERDICTS[verdict]}`}>{`${verdict.replace('-', ' ')}: ${reason}`}</span>
+          <span
+            class={`outcome ${VERDICTS[verdict]}`}
+          >{`${state.isAsItRan.value ? '' : 'original run: '}${word}${isDecidedByBaseline ? '' : `: ${reason}`}`}</span>
         )}
       </Bar>
       <main>
@@ -54,7 +57,9 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
 }
 
 export function RunDetails({ state }: RunReportProps): JSX.Element {
-  const { question, answer, violation, command, remarks = [], tables = [] } = state.data
+  const { question, answer, violation, command, setup, remarks = [], tables = [] } = state.data
+  const leadsWithBaseline = state.data.isDecidedByBaseline === true && state.isAsItRan.value
+  const figures = <FigureTables tables={state.isAsItRan.value ? tables : []} />
   const recording = state.recording.value
   const jobs = clientJobs(recording)
   const part = state.part.value
@@ -65,7 +70,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
     <>
       <header class="top">
         <div>
-          <RunSentence state={state} />
+          {leadsWithBaseline ? <BaselineSentence state={state} /> : <RunSentence state={state} />}
           {question === null ? null : (
             <p class="explanation">
               {question} {answer !== null && state.isAsItRan.value ? `The file says: ${answer}` : null}
@@ -75,6 +80,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
             <p class="explanation">{describeStaleReads(recording)} No job depended on that.</p>
           ) : null}
           {remarks.length > 0 && state.isAsItRan.value ? <p class="explanation">{remarks.join(' ')}</p> : null}
+          {setup !== undefined && state.isAsItRan.value ? <p class="explanation">{setup}</p> : null}
           <Handles state={state} />
           {tests.length === 0 ? null : <p class="explanation">{tests.join(' ')}</p>}
           {state.error.value === null ? null : (
@@ -93,8 +99,9 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
           {violation.text}
         </p>
       )}
+      {leadsWithBaseline ? figures : null}
       <Picture state={state} job={part?.job} />
-      <FigureTables tables={state.isAsItRan.value ? tables : []} />
+      {leadsWithBaseline ? null : figures}
       <div class="columns">
         <section>
           <h2>{isJob ? `What this job ${hasNames ? `of ${part?.job.client} ` : ''}did` : 'What happened'}</h2>
@@ -116,6 +123,12 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
     </>
   )
 }
+
+const BaselineSentence = ({ state: { data } }: RunReportProps): JSX.Element => (
+  <h1 class="sentence short" aria-live="polite">
+    <b class={VERDICTS[data.verdict ?? 'fail']}>{data.verdict === 'inconclusive' ? 'UNKNOWN' : 'FAIL'}</b> {data.reason}
+  </h1>
+)
 
 function Jobs({ state, jobs }: { readonly state: RunState; readonly jobs: readonly RecordedJob[] }): JSX.Element {
   const { unit } = state.data

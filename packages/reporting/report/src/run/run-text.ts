@@ -93,7 +93,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
     { rank: 5, format: (room: number) => fitSteps(run.steps, room, style) },
     { rank: 2, format: (room: number) => formatJob(report, options, Math.min(room, JOB_LINES_MAX), style) },
     { rank: 0, format: (room: number) => cutLines(formatViolations(report, style), room, style) },
-    { rank: 1, format: () => formatChanges(report.baseline, style) },
+    { rank: 1, format: (room: number) => cutLines(formatChanges(report.baseline, style, { room }), room, style) },
     {
       rank: 4,
       format: (room: number) => cutLines(answer, scenario.clients.length > 0 ? room : room - reserved, style),
@@ -213,7 +213,7 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
     ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
     ...formatJob(report, options, JOB_LINES_MAX, inner),
-    ...(hasChanges(report.baseline) ? formatChanges(report.baseline, inner) : []),
+    ...(hasChanges(report.baseline) ? formatChanges(report.baseline, inner, { room: 0 }) : []),
     ...warnings.flatMap((warning) => formatWarning(warning, inner)),
     ...notes.flatMap((note) => formatNote(note, inner)),
     ...(isPass ? [] : [formatHint(`run it alone: ${findRepeatCommand(report) ?? repro}`, inner), ...verdict]),

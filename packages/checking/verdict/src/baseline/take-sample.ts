@@ -1,11 +1,12 @@
 /** Summarizes the jobs of a run in a sample. */
 
-import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { findPercentile, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { listVaryingLags, type CountName, type Scenario, type Threshold } from '@fourtwelve/scenario'
 import { GivenError, startRun } from '@fourtwelve/scenario/simulated'
-import { describeOverload } from './live-findings.ts'
-import type { MeasuredRun } from './run-report.ts'
-import { SAMPLED_PERCENTS, type Sample } from './sample.ts'
+import { describeOverload } from '../live-findings.ts'
+import type { MeasuredRun } from '../run-report.ts'
+import { listClientNames } from './pair-clients.ts'
+import { SAMPLED_PERCENTS, type Sample, type Samples } from '../figures/sample.ts'
 
 /** Even on a quiet machine, the time of a live job differs by up to this much between two runs. */
 const LIVE_NOISE_MS = 10
@@ -13,7 +14,7 @@ const LIVE_NOISE_MS = 10
 /** A simulation beside a live run may have this many events, which take a few seconds. */
 const SIMULATED_EVENTS_MAX = 2_000_000
 
-type SampledRun = Pick<MeasuredRun, 'scenario' | 'run' | 'live'> & {
+export type SampledRun = Pick<MeasuredRun, 'scenario' | 'run' | 'live'> & {
   readonly isDisturbed?: (figure: Pick<Threshold, 'metric' | 'aggregate'>) => boolean
 }
 
@@ -29,16 +30,26 @@ export function simulateForSample(scenario: Scenario): SampledRun | null {
   }
 }
 
+/** `findTime` returns microseconds, Infinity for a failed job, or undefined if there is no job. */
+export const listPercentiles = (findTime: (percent: number) => number | undefined): Sample['job_time_ms'] =>
+  Object.fromEntries(
+    SAMPLED_PERCENTS.map((percent) => {
+      const time = findTime(percent) ?? Infinity
+      return [`p${percent}`, Number.isFinite(time) ? time / MICROS_PER_MS : null]
+    }),
+  )
+
+/** Returns the sample of each client, and that of all together. */
+export const takeSamples = (report: SampledRun): Samples =>
+  new Map([null, ...listClientNames(report.scenario)].map((client) => [client, takeSample(report, client)]))
+
 /** `client` is a name as the file has it, or null for the jobs of all clients. */
 export function takeSample(report: SampledRun, client: string | null = null): Sample {
   const { scenario, live, run } = report
   const { measurements } = run
   const count = (name: CountName): number => measurements.valueOfWhole({ name, client }, { kind: 'count' })
   const jobs = count('jobs')
-  const findTime = (percent: number): number | null => {
-    const time = measurements.valueOfWhole({ name: 'job_time', client }, { kind: 'percentile', percent })
-    return jobs > 0 && Number.isFinite(time) ? time / MICROS_PER_MS : null
-  }
+  const times = listPercentiles((percent) => findPercentile(measurements.jobTimes(client).sorted(), percent))
   const load = measurements.jobLoad(client)
   const requestsPerJob = count('requests') / Math.max(1, jobs)
   return {
@@ -49,12 +60,15 @@ export function takeSample(report: SampledRun, client: string | null = null): Sa
     failed_jobs: count('failed_jobs'),
     stale_jobs: count('old_value_jobs') + count('missed_hand_over_jobs'),
     forwarded_jobs: load.forwardedJobs,
+    forwarded_requests: count('forwarded'),
     active_requests: load.activeRequests,
     active_squares: load.activeSquares,
-    job_time_ms: Object.fromEntries(SAMPLED_PERCENTS.map((percent) => [`p${percent}`, findTime(percent)])),
+    http_412: load.rejections,
+    http_412_squares: load.rejectionSquares,
+    job_time_ms: times,
     invalid_percentiles: [95, 99].filter(
       (percent) =>
-        findTime(percent) !== null &&
+        times[`p${percent}`] !== null &&
         report.isDisturbed?.({ metric: { name: 'job_time', client }, aggregate: { kind: 'percentile', percent } }) ===
           true,
     ),

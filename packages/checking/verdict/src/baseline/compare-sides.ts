@@ -1,0 +1,114 @@
+/** Compares a file of `run` or a row of `bench` with its partner in the baseline. */
+
+import { listFindings } from '@fourtwelve/checker'
+import { MICROS_PER_MS } from '@fourtwelve/protocol'
+import { listChangeFindings, listEditFindings, skipComparison } from './change-findings.ts'
+import { compareFigures } from '../figures/compare-figures.ts'
+import { compareSamples } from '../figures/compare-samples.ts'
+import type { Compared, ComparedFigures, Definition, Side } from '../figures/comparison.ts'
+import { findCounterpart, isWorse, type FigureChange, type Tolerances } from '../figures/figures.ts'
+import { listEdits } from './list-edits.ts'
+import { listClientNames, pairClients, type PairedClients } from './pair-clients.ts'
+import type { SavedSample } from '../figures/sample.ts'
+import { haveSameJobs, simulateBoth, type SimulateOptions } from './simulate-both.ts'
+
+type Changes = Pick<ComparedFigures, 'changes' | 'simulated_changes' | 'simulation'>
+type Outcome = Changes | { readonly why_not: string }
+
+const ADVICE = {
+  simulated: 'If the change is acceptable, raise its --tolerance.',
+  saved: 'Save the baseline again, so that its scenario can be simulated with more jobs.',
+}
+
+const isLive = ({ origin, samples }: Side<SavedSample>): boolean => origin.machine !== undefined && samples.size > 0
+
+export function compareWithBaseline(before: Side<SavedSample>, after: Side, options: SimulateOptions): Compared {
+  const { tolerances } = options
+  const conclude = (outcome: Outcome, edits: readonly string[], advice: string): Compared => {
+    if ('why_not' in outcome) return skipComparison(outcome.why_not)
+    if (outcome.changes.length === 0) return skipComparison('No client has run a job in both scenarios.')
+    const own = Object.entries(tolerances.byFigure).map(([figure, share]) => [
+      figure,
+      share === Infinity ? null : share,
+    ])
+    const comparison: ComparedFigures = {
+      origin: before.origin,
+      tolerance: tolerances.common,
+      tolerances: Object.fromEntries(own) as ComparedFigures['tolerances'],
+      ...outcome,
+      edits,
+    }
+    return { comparison, findings: listChangeFindings(comparison, advice) }
+  }
+  if (before.definition === null || after.definition === null)
+    return conclude(compareSaved(before, after, tolerances), [], ADVICE.saved)
+
+  const paired = pairClients(before.definition.scenario, after.definition.scenario)
+  const { partners, doubtful } = paired
+  const edits = listEdits(before.definition.written, after.definition.written, partners)
+  const rename = 'Rename a client in a change of its own.'
+  if (partners.size === 0) {
+    const { comparison, findings } = skipComparison(`No client has a partner in the baseline. ${rename}`)
+    return { comparison, findings: [...findings, ...listEditFindings(edits)] }
+  }
+  const simulated = compareSimulations(paired, after.definition, after, options)
+  const outcome =
+    isLive(before) && isLive(after)
+      ? joinOutcomes(compareFigures(before, after, tolerances, partners), simulated)
+      : simulated
+  const { comparison, findings } = conclude(outcome, edits, ADVICE.simulated)
+  const doubts = doubtful.map(
+    ({ name, gone }) =>
+      `The client ${name} was not compared, but it sends the requests of ${gone}, which is gone. ${rename}`,
+  )
+  return {
+    comparison,
+    findings: [...findings, ...listFindings('not-compared', 'inconclusive', doubts), ...listEditFindings(edits)],
+  }
+}
+
+function compareSimulations(
+  { partners, renamed }: PairedClients,
+  { scenario }: Definition,
+  { samples }: Side,
+  options: SimulateOptions,
+): Outcome {
+  if (haveSameJobs(renamed, scenario)) {
+    const changes = listClientNames(scenario).flatMap((client) => {
+      const sample = samples.get(client)
+      if (sample === undefined || sample.jobs === 0) return []
+      const steady = { ...sample, invalid_percentiles: [] }
+      return compareSamples(steady, steady, options.tolerances, client)
+    })
+    return { changes, simulation: { seeds: 0, duration_ms: 0, jobs: {} } }
+  }
+  const simulated = simulateBoth(renamed, scenario, [...partners.keys()], options)
+  if ('why_not' in simulated) return simulated
+  const { seeds, duration, jobs, changes } = simulated
+  return { changes, simulation: { seeds, duration_ms: duration / MICROS_PER_MS, jobs: Object.fromEntries(jobs) } }
+}
+
+function compareSaved(before: Side<SavedSample>, after: Side, tolerances: Tolerances): Outcome {
+  const measured = compareFigures(before, after, tolerances)
+  if (before.simulated === undefined || after.simulated === undefined) return measured
+  const simulated = compareFigures(
+    { ...before, origin: after.origin, samples: before.simulated },
+    { ...after, samples: after.simulated },
+    tolerances,
+  )
+  return joinOutcomes(measured, simulated)
+}
+
+/** A simulation that is worse decides, even if the live figures could not be compared. */
+function joinOutcomes(live: Outcome, simulated: Outcome): Outcome {
+  if ('why_not' in simulated) return live
+  if ('why_not' in live) return simulated.changes.some(isWorse) ? simulated : live
+  // Noise does not explain a change that the simulations show too.
+  const confirm = (change: FigureChange): FigureChange =>
+    change.outcome === 'undecided' &&
+    change.invalid === undefined &&
+    findCounterpart(change, simulated.changes)?.outcome === 'worse'
+      ? { ...change, outcome: 'worse' }
+      : change
+  return { ...simulated, changes: live.changes.map(confirm), simulated_changes: simulated.changes }
+}

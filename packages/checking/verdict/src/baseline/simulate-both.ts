@@ -1,0 +1,159 @@
+/** Simulates two scenarios with the same seeds, until each client has enough jobs to compare its figures. */
+
+import { micros, type Micros } from '@fourtwelve/protocol'
+import { getWrittenName, listChain, type Scenario } from '@fourtwelve/scenario'
+import { GivenError, givenRequests, startRun } from '@fourtwelve/scenario/simulated'
+import { compareSamples } from '../figures/compare-samples.ts'
+import { findCounterpart, isOk, isWorse, type FigureChange, type Tolerances } from '../figures/figures.ts'
+import { sortedJson } from './pair-clients.ts'
+import { SamplePool } from './sample-pool.ts'
+import type { SampledRun } from './take-sample.ts'
+
+/** With this many jobs, a p99 rests on 20 of them. */
+export const JOBS_WANTED = 2_000
+/** While a figure is undecided, a client gets up to this many jobs. */
+const JOBS_MAX = 8_000
+
+/**
+ * Both scenarios together may simulate `factor` times the events of the file's own run, and `spare` more. The limit is
+ * not a time, so that every machine gets the same verdict.
+ */
+const BASELINE_EVENTS_MAX = { factor: 8, spare: 2_000_000 }
+/** The start of a cluster takes about as long as this many events, and so does each request of `given`. */
+const START_EVENTS = { cluster: 200, given: 20 }
+
+export interface SimulateOptions {
+  readonly tolerances: Tolerances
+  /** The file's own simulation saves that of the first seed. */
+  readonly firstRun?: (SampledRun & { readonly events: number }) | undefined
+  /** Is called after each seed, with the jobs of the client that has the fewest. */
+  readonly onSeed?: ((jobs: number) => void) | undefined
+}
+
+export interface SimulatedChanges {
+  readonly seeds: number
+  readonly duration: Micros
+  /** Maps each client to the number of its jobs in the scenario that gave it fewer. */
+  readonly jobs: ReadonlyMap<string, number>
+  readonly changes: readonly FigureChange[]
+}
+
+type Outcome = SimulatedChanges | { readonly why_not: string }
+
+/** Returns a text with all that the jobs depend on, except for the seed and the duration. */
+function describeJobs(scenario: Scenario): string {
+  const { given, clients } = scenario
+  return sortedJson({
+    ...scenario,
+    ...{ name: null, question: null, answer: null, seed: null, duration: null, expect: null },
+    given: Object.values(given).map((rows: readonly object[]) => rows.map((row) => ({ ...row, place: null }))),
+    clients: Object.fromEntries(clients.map((client) => [client.name, client])),
+  })
+}
+
+export const haveSameJobs = (before: Scenario, after: Scenario): boolean => describeJobs(before) === describeJobs(after)
+
+/** `clients` has the names of those to compare. */
+export function simulateBoth(
+  before: Scenario,
+  after: Scenario,
+  clients: readonly string[],
+  options: SimulateOptions,
+): Outcome {
+  const whole = addSeeds(before, after, clients, options)
+  if ('why_not' in whole || whole.changes.some(isWorse)) return whole
+  // A busy client can use up the budget before a rare one has shown its slowest jobs, so rare ones also run alone.
+  const rare = clients.filter((name) => (whole.jobs.get(name) ?? 0) < JOBS_WANTED)
+  if (rare.length === 0) return whole
+  const [from, to] = [keepClients(before, rare), keepClients(after, rare)]
+  if (to.clients.length === after.clients.length && from.clients.length === before.clients.length) return whole
+  const { tolerances, onSeed } = options
+  // The other clients cannot have hidden a change that the rare ones do not have.
+  if (haveSameJobs(from, to)) return whole
+  const alone = addSeeds(from, to, rare, { tolerances, onSeed })
+  if ('why_not' in alone) return whole
+  const changes = whole.changes.map((change) => {
+    const other = findCounterpart(change, alone.changes)
+    // A doubt that the busy clients may have caused remains.
+    return other === undefined || (isOk(other) && !isOk(change)) ? change : other
+  })
+  return { ...whole, changes, jobs: new Map([...whole.jobs, ...alone.jobs]) }
+}
+
+/** Keeps the named clients, and the writers that they wait for. */
+function keepClients(scenario: Scenario, names: readonly string[]): Scenario {
+  const { clients } = scenario
+  const needed = clients.filter((one) => names.includes(getWrittenName(one))).flatMap((one) => listChain(one, clients))
+  const kept = new Set([...names, ...needed.map(getWrittenName)])
+  return { ...scenario, clients: clients.filter((one) => kept.has(getWrittenName(one))) }
+}
+
+function addSeeds(
+  before: Scenario,
+  after: Scenario,
+  clients: readonly string[],
+  { tolerances, firstRun, onSeed }: SimulateOptions,
+): Outcome {
+  const duration = micros(Math.max(before.duration ?? 0, after.duration ?? 0))
+  const pools = clients.map((client) => ({ client, before: new SamplePool(client), after: new SamplePool(client) }))
+  const countJobs = (pool: (typeof pools)[number]): number => Math.min(pool.before.jobs, pool.after.jobs)
+  const compare = (seed: number | null): readonly FigureChange[] =>
+    pools.flatMap((pool) =>
+      countJobs(pool) === 0
+        ? []
+        : compareSamples(pool.before.take(seed), pool.after.take(seed), tolerances, pool.client),
+    )
+  const budget = BASELINE_EVENTS_MAX.spare + BASELINE_EVENTS_MAX.factor * (firstRun?.events ?? 0)
+  const bootstrapCache = new Map()
+  let [seeds, events, nextLook] = [0, 0, 1]
+  const simulate = (scenario: Scenario, subject: string): SampledRun | string => {
+    const varied: Scenario = {
+      ...scenario,
+      seed: (after.seed + seeds) % Number.MAX_SAFE_INTEGER,
+      duration,
+      crypto: 'fake',
+    }
+    try {
+      const { simulation, runAtMost } = startRun(varied, { isLean: true, bootstrapCache, realCrypto: null })
+      const { run, measurements } = runAtMost(budget, () => false)
+      events += simulation.events() + START_EVENTS.cluster + START_EVENTS.given * givenRequests(varied.given).length
+      const [unsupported] = measurements.unsupported()
+      if (unsupported !== undefined) return `${subject} needs ${unsupported}, which is not simulated.`
+      return run === null
+        ? `${subject} takes over ${budget} events to simulate. Shorten both scenarios, as with --set duration=1m.`
+        : { scenario: varied, run }
+    } catch (error) {
+      if (error instanceof GivenError) return `${subject} cannot be simulated: ${error.message}`
+      throw error
+    }
+  }
+  const isReusable = duration === after.duration && after.crypto === 'fake'
+  // The next seed is expected to take as many events as each earlier one.
+  while (seeds === 0 || events + events / seeds <= budget) {
+    const from = simulate(before, 'The baseline')
+    if (typeof from === 'string') return { why_not: from }
+    const to = (seeds === 0 && isReusable ? firstRun : undefined) ?? simulate(after, 'The new scenario')
+    if (typeof to === 'string') return { why_not: to }
+    for (const pool of pools) {
+      pool.before.add(from)
+      pool.after.add(to)
+    }
+    seeds += 1
+    const fewest = Math.min(...pools.map(countJobs))
+    onSeed?.(fewest)
+    if (fewest >= JOBS_MAX) break
+    if (fewest >= JOBS_WANTED) {
+      const changes = compare(after.seed)
+      if (changes.some(isWorse) || changes.every(isOk)) break
+    } else if (seeds >= nextLook) {
+      // Each early look is a chance of a false alarm, so looks are rare, and count each shared lag or fault only once.
+      // The 412s end nothing early, because only more jobs may show the gain that excuses them.
+      if (compare(null).some((change) => isWorse(change) && change.figure !== 'http_412_per_job')) break
+      nextLook *= 2
+    }
+  }
+  const lost = pools.find((pool) => pool.before.jobs > 0 && pool.after.jobs === 0)
+  if (lost !== undefined) return { why_not: `The client ${lost.client} no longer runs any job.` }
+  const jobs = new Map(pools.map((pool) => [pool.client, countJobs(pool)]))
+  return { seeds, duration, jobs, changes: compare(after.seed) }
+}

@@ -1,0 +1,123 @@
+/** Decides for each figure whether it has become worse than in a baseline, by more than chance or noise explains. */
+
+import { isOk, type Figure, type FigureChange, type Tolerances } from './figures.ts'
+import { SAMPLED_PERCENTS, type Sample, type SavedSample } from './sample.ts'
+
+/** A difference must exceed this many standard errors. Chance does that in about 1 of 740 tests. */
+const Z_MIN = 3
+
+/** More 412s are the cost of retrying sooner or longer, if the p95 or the share of failed jobs falls to this part. */
+const GAIN = { p95: 2 / 3, failed: 0.9 }
+
+/** The mean of a number that each job has, and the mean of its square. For a share, the number is 0 or 1. */
+interface Moments {
+  readonly mean: number
+  readonly square: number
+}
+
+const fromShare = (share: number): Moments => ({ mean: share, square: share })
+
+/**
+ * Tests whether a mean has risen, with the pooled variance and a continuity correction. For shares, this is the usual
+ * test of two proportions.
+ */
+function hasRisen(before: SavedSample, after: SavedSample, from: Moments, to: Moments): boolean {
+  // Runs with the same draws differ only in what each job draws for itself.
+  const hasSameDraws = before.seed !== null && before.seed === after.seed && before.draws === after.draws
+  const countIndependent = ({ jobs, draws }: SavedSample): number =>
+    hasSameDraws ? jobs : Math.min(jobs, draws ?? jobs)
+  const [m, n] = [countIndependent(before), countIndependent(after)]
+  const pool = (key: keyof Moments): number => (m * from[key] + n * to[key]) / (m + n)
+  const weight = 1 / m + 1 / n
+  const noise = Math.max(before.noise_share, after.noise_share) * Math.max(1, to.mean)
+  const rise = to.mean - from.mean - noise - weight / 2
+  return rise > Z_MIN * Math.sqrt(Math.max(0, pool('square') - pool('mean') ** 2) * weight)
+}
+
+const isWithin = (from: number, to: number, tolerance: number): boolean =>
+  tolerance === Infinity || to <= from || to <= from + from * tolerance
+
+const readTime = ({ job_time_ms }: SavedSample, percent: number): number => job_time_ms[`p${percent}`] ?? Infinity
+
+const readFailed = ({ failed_jobs, jobs }: SavedSample): Moments => fromShare(failed_jobs / jobs)
+
+function hasGained(before: SavedSample, after: Sample): boolean {
+  const [from, to] = [readFailed(before), readFailed(after)]
+  const failsLess = to.mean < from.mean * GAIN.failed || hasRisen(after, before, to, from)
+  const p95 = { before: readTime(before, 95), after: readTime(after, 95) }
+  return failsLess || (p95.after < p95.before && p95.after <= p95.before * GAIN.p95)
+}
+
+/** Both samples must have jobs. A figure that the earlier sample lacks is left out. */
+export function compareSamples(
+  before: SavedSample,
+  after: Sample,
+  { common, byFigure }: Tolerances,
+  client: string | null,
+): readonly FigureChange[] {
+  const judge = (figure: Figure, from: number, to: number, isDecided: boolean): FigureChange => ({
+    client,
+    figure,
+    before: Number.isFinite(from) ? from : null,
+    after: Number.isFinite(to) ? to : null,
+    outcome: isWithin(from, to, byFigure[figure] ?? common) ? 'ok' : isDecided ? 'worse' : 'undecided',
+  })
+  const savedPercents = SAMPLED_PERCENTS.filter((percent) => `p${percent}` in before.job_time_ms)
+  const compareTime = (percent: 50 | 95 | 99): readonly FigureChange[] => {
+    if (!savedPercents.includes(percent)) return []
+    const figure = `job_time_p${percent}_ms` as const
+    const [time, tolerance] = [readTime(after, percent), byFigure[figure] ?? common]
+    // A percentile has risen if more jobs than before are slower than some cut between its two values.
+    const isDecided = savedPercents.some((earlier) => {
+      const cut = readTime(before, earlier) * (1 + tolerance) + Math.max(before.noise_ms, after.noise_ms)
+      const later = SAMPLED_PERCENTS.find((one) => readTime(after, one) > cut) ?? 100
+      const [from, to] = [fromShare(1 - earlier / 100), fromShare(1 - later / 100)]
+      return earlier >= percent && cut < time && hasRisen(before, after, from, to)
+    })
+    const change = judge(figure, readTime(before, percent), time, isDecided)
+    const invalid = (['before', 'after'] as const).filter((side) =>
+      (side === 'before' ? before : after).invalid_percentiles.includes(percent),
+    )
+    return [
+      invalid.length === 0 ? change : { ...change, outcome: tolerance === Infinity ? 'ok' : 'undecided', invalid },
+    ]
+  }
+  const compareMean = (figure: Figure, total: Total, squares: Total = total): readonly FigureChange[] => {
+    const earlier = before[total]
+    if (earlier === undefined) return []
+    const to = { mean: after[total] / after.jobs, square: after[squares] / after.jobs }
+    const mean = earlier / before.jobs
+    // If the squares were not saved, the earlier number is taken to vary as much as the new one.
+    const square = (before[squares] ?? before.jobs * (mean ** 2 + to.square - to.mean ** 2)) / before.jobs
+    return [judge(figure, mean, to.mean, hasRisen(before, after, { mean, square }, to))]
+  }
+  const forwarded = compareMean('forwarded_share', 'forwarded_jobs')
+  // A tolerance for forwarding also accepts the forwarded requests on the active node, unless the load has its own.
+  const acceptsForwarding =
+    byFigure.forwarded_share !== undefined && byFigure.active_requests_per_job === undefined && forwarded.every(isOk)
+  const isLoadForwarded = isWithin(readDirectLoad(before), readDirectLoad(after), common)
+  return [
+    ...compareTime(50),
+    ...compareTime(95),
+    ...compareTime(99),
+    ...compareMean('failed_share', 'failed_jobs'),
+    ...compareMean('stale_share', 'stale_jobs'),
+    ...forwarded,
+    ...acceptIf(
+      acceptsForwarding && isLoadForwarded,
+      compareMean('active_requests_per_job', 'active_requests', 'active_squares'),
+    ),
+    ...acceptIf(hasGained(before, after), compareMean('http_412_per_job', 'http_412', 'http_412_squares')),
+  ]
+}
+
+type Total = keyof Sample & (`${string}_jobs` | `active_${string}` | `http_412${string}`)
+
+/** Returns the requests that a job sent straight to the active node. A forwarded job has at least one other. */
+const readDirectLoad = ({ jobs, active_requests = 0, forwarded_jobs = 0, forwarded_requests }: SavedSample): number =>
+  (active_requests - (forwarded_requests ?? forwarded_jobs)) / jobs
+
+const acceptIf = (isAccepted: boolean, changes: readonly FigureChange[]): readonly FigureChange[] =>
+  isAccepted
+    ? changes.map((change) => (isOk(change) ? change : { ...change, outcome: 'ok', is_accepted: true }))
+    : changes

@@ -1,0 +1,66 @@
+/** Defines the two sides of a comparison with a baseline, and its outcome as `--json` prints it. */
+
+import type { Finding } from '@fourtwelve/checker'
+import type { JsonObject } from '@fourtwelve/protocol'
+import type { Scenario } from '@fourtwelve/scenario'
+import type { Figure, FigureChange } from './figures.ts'
+import type { Sample, Samples, SavedSample } from './sample.ts'
+
+/** Says what has measured a result. Only live figures have a date and a machine. */
+export interface Origin {
+  readonly version: string
+  /** The fixed job of `bench` has no seed. */
+  readonly seed: number | null
+  readonly date?: string | undefined
+  readonly machine?: { readonly cpu: string; readonly cores: number; readonly platform: string } | undefined
+}
+
+export const describeMachine = ({ machine }: Origin): string =>
+  machine === undefined ? 'a simulation' : `${machine.cpu}, ${machine.cores} cores, ${machine.platform}`
+
+export interface Definition {
+  readonly scenario: Scenario
+  /** This is the scenario's file as plain data, with its flags. */
+  readonly written: JsonObject
+}
+
+/** A side is a file of `run`, a row of `bench`, or the counterpart of either in the baseline. */
+export interface Side<One extends SavedSample = Sample> {
+  readonly origin: Origin
+  /** A side without a definition is compared by its figures alone. */
+  readonly definition: Definition | null
+  /** The samples are those of the side's own run. A scenario that has not been run has none. */
+  readonly samples: Samples<One>
+  /** A live side may have the samples of one simulation, which no machine disturbs. */
+  readonly simulated?: Samples<One> | undefined
+}
+
+export interface ComparedFigures {
+  /** This is the origin of the baseline. */
+  readonly origin: Origin
+  readonly tolerance: number
+  /** These figures have a tolerance of their own. Null accepts any change. */
+  readonly tolerances: Readonly<Partial<Record<Figure, number | null>>>
+  readonly changes: readonly FigureChange[]
+  /** If `changes` has live figures, these are the changes of the simulations beside them. */
+  readonly simulated_changes?: readonly FigureChange[]
+  /** Says how both scenarios were simulated. `seeds` is 0 if they have the same jobs. */
+  readonly simulation?: {
+    readonly seeds: number
+    readonly duration_ms: number
+    readonly jobs: Readonly<Record<string, number>>
+  }
+  /** Each text names a change in the scenario, such as `lag: 40ms to 10ms`. */
+  readonly edits: readonly string[]
+}
+
+/** `why_not` has whole sentences. */
+export type BaselineComparison = ComparedFigures | { readonly why_not: string }
+
+export interface Compared {
+  readonly comparison: BaselineComparison
+  readonly findings: readonly Finding[]
+}
+
+export const isCompared = (comparison: BaselineComparison | undefined): comparison is ComparedFigures =>
+  comparison !== undefined && 'changes' in comparison

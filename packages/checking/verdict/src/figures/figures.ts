@@ -1,0 +1,52 @@
+/** Defines the figures that are compared with a baseline, and how much worse each may be. */
+
+import { formatMeasuredTime } from '@fourtwelve/scenario'
+
+/** Maps the name of each figure in JSON to its names in text and in `--tolerance`. */
+export const FIGURES = {
+  job_time_p50_ms: { title: 'job time p50', flag: 'p50' },
+  job_time_p95_ms: { title: 'job time p95', flag: 'p95' },
+  job_time_p99_ms: { title: 'job time p99', flag: 'p99' },
+  failed_share: { title: 'failed jobs', flag: 'failed' },
+  stale_share: { title: 'stale jobs', flag: 'stale' },
+  forwarded_share: { title: 'forwarded jobs', flag: 'forwarded' },
+  active_requests_per_job: { title: 'active node load', flag: 'load' },
+  http_412_per_job: { title: '412 responses', flag: '412s' },
+} as const
+
+export type Figure = keyof typeof FIGURES
+
+/** A tolerance is a share, such as 0.1. Infinity accepts any change. */
+export interface Tolerances {
+  readonly common: number
+  readonly byFigure: Readonly<Partial<Record<Figure, number>>>
+}
+
+export interface FigureChange {
+  /** The client is null if the figure covers all clients together. */
+  readonly client: string | null
+  readonly figure: Figure
+  /** A time is null if it falls on a failed job. */
+  readonly before: number | null
+  readonly after: number | null
+  /** `ok` means that the figure is within the tolerance, or better. */
+  readonly outcome: 'ok' | 'undecided' | 'worse'
+  /** The figure is `ok` beyond its tolerance, because it is the cost of a gain or of a tolerated change. */
+  readonly is_accepted?: true
+  /** The stalls of the machine have distorted these values. */
+  readonly invalid?: readonly ('before' | 'after')[]
+}
+
+export const isWorse = ({ outcome }: FigureChange): boolean => outcome === 'worse'
+export const isOk = ({ outcome }: FigureChange): boolean => outcome === 'ok'
+
+export const findCounterpart = (change: FigureChange, others: readonly FigureChange[]): FigureChange | undefined =>
+  others.find(({ client, figure }) => client === change.client && figure === change.figure)
+
+export const formatPercent = (share: number): string => `${Number((100 * share).toPrecision(3))}%`
+
+export function formatFigure(figure: Figure, value: number | null): string {
+  if (value === null) return 'never'
+  if (figure.endsWith('_ms')) return formatMeasuredTime(Number((1000 * value).toPrecision(3)))
+  return figure.endsWith('_share') ? formatPercent(value) : `${Number(value.toPrecision(3))}/job`
+}

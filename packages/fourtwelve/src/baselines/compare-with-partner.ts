@@ -1,0 +1,69 @@
+/** Loads the earlier side of a comparison, and compares a new one with it. */
+
+import { listFindings } from '@fourtwelve/checker'
+import type { ReadText } from '@fourtwelve/scenario'
+import { formatNumber } from '@fourtwelve/text'
+import {
+  compareWithBaseline,
+  JOBS_WANTED,
+  skipComparison,
+  type Compared,
+  type Origin,
+  type SavedSample,
+  type Side,
+  type SimulateOptions,
+} from '@fourtwelve/verdict'
+import type { Io } from '../terminal/io.ts'
+import { startProgressLine } from '../terminal/output.ts'
+import type { EarlierFile } from './earlier-files.ts'
+import type { SavedFile, SavedRun } from './saved-results.ts'
+import { loadEarlierFile, loadSavedSource, type SourceFlags } from './source.ts'
+
+export type EarlierSide = Side<SavedSample> | Compared
+
+const skipInvalid = (problem: string): Compared =>
+  skipComparison(
+    `The scenario of the baseline is not valid: ${problem.replaceAll(/\s+/g, ' ').replace(/(?<![.?])$/, '.')}`,
+  )
+
+/** The earlier file gets the flags of the new one. */
+export async function loadFileSide(
+  { location }: EarlierFile,
+  flags: SourceFlags,
+  origin: Origin,
+  readText: ReadText,
+): Promise<EarlierSide> {
+  const definition = await loadEarlierFile(location, flags, readText)
+  return 'problem' in definition ? skipInvalid(definition.problem) : { origin, definition, samples: new Map() }
+}
+
+/** A saved scenario keeps the flags that it ran with. */
+export async function loadSavedSide({ path, source }: SavedFile, run: SavedRun): Promise<EarlierSide> {
+  const definition =
+    source === undefined || run.flags === undefined ? null : await loadSavedSource(path, source, run.flags)
+  return definition !== null && 'problem' in definition ? skipInvalid(definition.problem) : { ...run, definition }
+}
+
+const ONLY_FIGURES = 'The baseline has no scenario, so only the jobs of one run were compared. Save it again.'
+
+export function compareSides(
+  before: EarlierSide,
+  after: Side,
+  options: Omit<SimulateOptions, 'onSeed'>,
+  io: Io,
+): Compared {
+  if ('comparison' in before) return before
+  const line = startProgressLine(io)
+  const onSeed = (jobs: number): void =>
+    line.update(() => `comparing with the baseline: ${formatNumber(jobs)} of ${formatNumber(JOBS_WANTED)} jobs`)
+  try {
+    const { comparison, findings } = compareWithBaseline(before, after, { ...options, onSeed })
+    const isWeak = before.definition === null && findings.every(({ severity }) => severity === 'note')
+    return {
+      comparison,
+      findings: [...findings, ...listFindings('only-figures', 'note', isWeak ? ONLY_FIGURES : null)],
+    }
+  } finally {
+    line.end()
+  }
+}

@@ -1,0 +1,185 @@
+/** Reads the results that `run --json` and `bench FILE --json` have saved. */
+
+import { getOrCreate } from '@fourtwelve/protocol'
+import { SAMPLED_PERCENTS, type NamedFile, type Origin, type Samples, type SavedSample } from '@fourtwelve/verdict'
+import { z } from 'zod'
+import { BASELINE_FORMAT, type Source, type SourceFlags } from './source.ts'
+
+/** A saved run is the run of a file, or of one mitigation at one lag and size in `bench`. */
+export interface SavedRun {
+  /** The keys of a run of `bench` are its mitigation, its lag and its number of standbys. */
+  readonly keys: readonly (string | number)[]
+  readonly origin: Origin
+  readonly flags: SourceFlags | undefined
+  readonly samples: Samples<SavedSample>
+  readonly simulated?: Samples<SavedSample> | undefined
+}
+
+export interface SavedFile extends NamedFile {
+  readonly hasClients: boolean
+  /** Release 2.0.0 saved no source. */
+  readonly source: Source | undefined
+  readonly runs: readonly SavedRun[]
+}
+
+const amount = z.number().nonnegative()
+const text = z.string()
+
+const sample = z.object({
+  valid: z.boolean(),
+  jobs: amount,
+  draws: z.number().positive().nullable(),
+  seed: amount.nullable(),
+  failed_jobs: amount,
+  stale_jobs: amount,
+  forwarded_jobs: amount,
+  forwarded_requests: amount.optional(),
+  active_requests: amount,
+  active_squares: amount,
+  http_412: amount.optional(),
+  http_412_squares: amount.optional(),
+  job_time_ms: z.object(Object.fromEntries(SAMPLED_PERCENTS.map((percent) => [`p${percent}`, amount.nullable()]))),
+  invalid_percentiles: z.array(amount),
+  noise_ms: amount,
+  noise_share: amount.max(1),
+})
+
+const origin = z.object({
+  version: text,
+  seed: amount,
+  date: text.optional(),
+  machine: z.object({ cpu: text, cores: amount, platform: text }).optional(),
+})
+
+const withSource = origin.extend({
+  source: z
+    .object({
+      text,
+      traces: z.array(z.object({ file: text, column: text, values_us: z.array(z.int().nonnegative()).min(1) })),
+    })
+    .optional(),
+})
+
+const ofRun = {
+  sample,
+  client_samples: z.record(text, sample).optional(),
+  flags: z
+    .object({
+      set: z.array(z.tuple([text, text])),
+      seed: z.int().nonnegative().nullable(),
+      mitigation: text.nullable(),
+    })
+    .optional(),
+}
+
+const client = z.object({
+  name: text,
+  counters: z.object({
+    jobs: amount,
+    failed_jobs: amount,
+    old_value_jobs: amount,
+    missed_hand_over_jobs: amount,
+    http_412: amount,
+  }),
+  job_time_ms: z.object({ p50: amount.nullable(), p95: amount.nullable() }),
+})
+
+/** Release 2.0.0 saved one sample for all clients, but some figures of each client beside it. */
+function deriveSamples(
+  all: SavedSample,
+  clients: readonly z.infer<typeof client>[],
+): readonly (readonly [string, SavedSample])[] {
+  const { valid, draws, seed, invalid_percentiles, noise_ms, noise_share } = all
+  return clients.map(({ name, counters, job_time_ms }) => {
+    const { jobs, failed_jobs, http_412 } = counters
+    const stale_jobs = counters.old_value_jobs + counters.missed_hand_over_jobs
+    const partial = {
+      valid,
+      draws,
+      seed,
+      invalid_percentiles,
+      noise_ms,
+      noise_share,
+      jobs,
+      failed_jobs,
+      stale_jobs,
+      job_time_ms,
+    }
+    return [name, { ...(clients.length === 1 ? all : partial), http_412 }]
+  })
+}
+
+const runResult = withSource
+  .extend({ ...ofRun, scenario: text, file: text, clients: z.array(client) })
+  .transform((one): SavedFile => {
+    const ofClients =
+      one.client_samples === undefined ? deriveSamples(one.sample, one.clients) : Object.entries(one.client_samples)
+    const samples = new Map<string | null, SavedSample>([[null, one.sample], ...ofClients])
+    return {
+      path: one.file,
+      name: one.scenario,
+      hasClients: one.clients.length > 0,
+      source: one.source,
+      runs: [{ keys: [], origin: origin.parse(one), flags: one.flags, samples }],
+    }
+  })
+
+const benchRow = z.object({
+  ...ofRun,
+  mitigation: text,
+  client: text.optional(),
+  lag: text,
+  standbys: amount,
+  simulated_sample: sample.nullable(),
+})
+
+const benchResult = withSource
+  .extend({ workload: text, scenario: text.optional(), rows: z.array(benchRow) })
+  .transform((one): SavedFile => {
+    type Sampled = Map<string | null, SavedSample>
+    const runs = new Map<string, SavedRun & { readonly samples: Sampled; readonly simulated: Sampled }>()
+    for (const row of one.rows) {
+      const keys = [row.mitigation, row.lag, row.standbys]
+      const { samples, simulated } = getOrCreate(runs, JSON.stringify(keys), () => ({
+        keys,
+        origin: origin.parse(one),
+        flags: row.flags,
+        samples: new Map(Object.entries(row.client_samples ?? {})),
+        simulated: new Map(),
+      }))
+      samples.set(row.client ?? null, row.sample)
+      if (row.simulated_sample !== null) simulated.set(row.client ?? null, row.simulated_sample)
+    }
+    return {
+      path: one.workload,
+      name: one.scenario ?? null,
+      hasClients: true,
+      source: one.source,
+      runs: [...runs.values()],
+    }
+  })
+
+const RESULTS = { run: runResult, bench: benchResult }
+
+/** A release before 2.0.0 printed these fields, and no `version`. */
+const OLDER = {
+  run: z.object({ scenario: text, job_time_ms: z.object({}), version: z.never().optional() }),
+  bench: z.object({ workload: text, not_applicable: z.array(text), version: z.never().optional() }),
+}
+
+const NEWER = z.object({ baseline_format: z.number().gt(BASELINE_FORMAT) })
+
+/** Returns null for the result of a release that saved no samples. `problem` continues a sentence about the file. */
+export function readSavedResult(
+  value: unknown,
+  command: 'run' | 'bench',
+): SavedFile | null | { readonly problem: string } {
+  if (NEWER.safeParse(value).success) return { problem: 'is from a newer release of fourtwelve' }
+  const { data, error } = RESULTS[command].safeParse(value)
+  if (data !== undefined) return data
+  if (OLDER[command].safeParse(value).success) return null
+  const field = error.issues[0]?.path.join('.') ?? ''
+  return {
+    problem: `is no result of \`${command} FILE --json\`${field === '' ? '' : `, because \`${field}\` is missing or wrong`}`,
+  }
+}
