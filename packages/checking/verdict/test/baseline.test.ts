@@ -80,3 +80,10 @@ test.each([
 ])('on a noisy machine, the simulations decide (%#)', (live, simulated, outcomes, verdict) => {
   expect(compare({}, { noise_share: 0.9, ...live }, simulated)).toEqual({ outcomes, verdict })
 })
+
+test.each([
+  [{}, 'pass'],
+  [SLOWER, 'threshold-missed'],
+])('the simulations decide a live run that is not valid (%#)', (simulated, verdict) => {
+  expect(compare({}, { valid: false }, simulated).verdict).toBe(verdict)
+})

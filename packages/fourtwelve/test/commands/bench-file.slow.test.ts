@@ -193,8 +193,6 @@ test('a baseline names what has measured it, and new harm fails in the text and 
   })
   files['main.json'] = JSON.stringify(saved)
   const { code, out, files: written } = await bench('--baseline main.json --report a.html')
-  // A machine that did not keep up has no figures to compare.
-  if (/not\s+valid/.test(out)) return expect(code).toBe(2)
   expect([code, out]).toEqual([3, expect.stringMatching(/^stale jobs +0% +100% +new +worse$/m)])
   expect(written.get('a.html')).toMatch(
     /<h1>FAIL none at 1m: Worse[^]*<img src="data:image[^]*<tr class="bad"><td>stale/,

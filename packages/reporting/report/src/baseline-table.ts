@@ -1,7 +1,7 @@
 /** Shows how the figures of a file or a row differ from those of the baseline. */
 
 import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
-import { count, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
+import { count, joinWords, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import {
   describeTolerance,
@@ -115,9 +115,9 @@ export function describeBaselinePass(comparisons: readonly (BaselineComparison |
   const [first] = compared
   if (first === undefined) return []
   const limit = `worse than the baseline ${describeTolerance(first)}`
-  // A figure can be `ok` beyond its tolerance, as the 412s are if the jobs have gained from them.
-  const isExcused = compared.some(({ changes }) => changes.some((change) => change.is_accepted === true))
-  return [
-    `No figure is ${comparisons.some(hasChanges) ? 'clearly ' : ''}${limit}${isExcused ? ', other than those marked as accepted' : ''}.`,
-  ]
+  const accepted = compared.flatMap(({ changes }) =>
+    changes.flatMap((one) => (one.is_accepted ? FIGURES[one.figure].title : [])),
+  )
+  const exception = accepted.length === 0 ? '' : `, except for the accepted ${joinWords([...new Set(accepted)])}`
+  return [`No figure is ${comparisons.some(hasChanges) ? 'clearly ' : ''}${limit}${exception}.`]
 }

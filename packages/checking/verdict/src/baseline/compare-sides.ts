@@ -13,7 +13,11 @@ import type { SavedSample } from '../figures/sample.ts'
 import { haveSameJobs, simulateBoth, type SimulateOptions } from './simulate-both.ts'
 
 type Changes = Pick<ComparedFigures, 'changes' | 'simulated_changes' | 'simulation'>
-type Outcome = Changes | { readonly why_not: string }
+type Outcome =
+  /** `whyNotLive` says why only the simulations of a live run were compared. */
+  | (Changes & { readonly whyNotLive?: string })
+  /** `isNoise` is true if the machine did not keep up. */
+  | { readonly why_not: string; readonly isNoise?: true }
 
 const ADVICE = {
   simulated: 'If the change is acceptable, raise its --tolerance.',
@@ -31,14 +35,19 @@ export function compareWithBaseline(before: Side<SavedSample>, after: Side, opti
       figure,
       share === Infinity ? null : share,
     ])
+    const { whyNotLive, ...changes } = outcome
     const comparison: ComparedFigures = {
       origin: before.origin,
       tolerance: tolerances.common,
       tolerances: Object.fromEntries(own) as ComparedFigures['tolerances'],
-      ...outcome,
+      ...changes,
       edits,
     }
-    return { comparison, findings: listChangeFindings(comparison, advice) }
+    const warning = whyNotLive === undefined ? null : `Only the simulations were compared. ${whyNotLive}`
+    return {
+      comparison,
+      findings: [...listChangeFindings(comparison, advice), ...listFindings('simulated-instead', 'warning', warning)],
+    }
   }
   if (before.definition === null || after.definition === null)
     return conclude(compareSaved(before, after, tolerances), [], ADVICE.saved)
@@ -99,10 +108,11 @@ function compareSaved(before: Side<SavedSample>, after: Side, tolerances: Tolera
   return joinOutcomes(measured, simulated)
 }
 
-/** A simulation that is worse decides, even if the live figures could not be compared. */
+/** The simulations decide alone if noise has spoiled the live figures, or if they are worse. */
 function joinOutcomes(live: Outcome, simulated: Outcome): Outcome {
   if ('why_not' in simulated) return live
-  if ('why_not' in live) return simulated.changes.some(isWorse) ? simulated : live
+  if ('why_not' in live)
+    return live.isNoise === true || simulated.changes.some(isWorse) ? { ...simulated, whyNotLive: live.why_not } : live
   // Noise does not explain a change that the simulations show too.
   const confirm = (change: FigureChange): FigureChange =>
     change.outcome === 'undecided' &&

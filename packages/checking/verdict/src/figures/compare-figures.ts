@@ -14,15 +14,16 @@ export function compareFigures(
   after: Side,
   tolerances: Tolerances,
   partners?: ReadonlyMap<string, string>,
-): { readonly changes: readonly FigureChange[] } | { readonly why_not: string } {
+): { readonly changes: readonly FigureChange[] } | { readonly why_not: string; readonly isNoise?: true } {
   const [savedOn, measuredOn] = [describeMachine(before.origin), describeMachine(after.origin)]
   if (savedOn !== measuredOn)
     return {
       why_not: `The baseline is from ${savedOn}, but this result is from ${measuredOn}. Measure both alike, or pass the earlier scenario file.`,
     }
   if (![...before.samples.values()].every(({ valid }) => valid))
-    return { why_not: 'The figures of the baseline are not valid. Measure them again.' }
-  if (![...after.samples.values()].every(({ valid }) => valid)) return { why_not: 'The new figures are not valid.' }
+    return { why_not: 'The figures of the baseline are not valid. Measure them again.', isNoise: true }
+  if (![...after.samples.values()].every(({ valid }) => valid))
+    return { why_not: 'The new figures are not valid.', isNoise: true }
   const compare = (client: string | null, earlier: string | null): readonly FigureChange[] => {
     const [from, to] = [before.samples.get(earlier), after.samples.get(client)]
     return from && to && from.jobs > 0 && to.jobs > 0 ? compareSamples(from, to, tolerances, client) : []

@@ -153,7 +153,9 @@ function summarizeRows(
     const one = comparisons.get(row.samples)
     return one === undefined ? [] : [{ ...one, label: labelRun(row, rows) }]
   })
-  const hasCompared = compared.some(({ comparison }) => isCompared(comparison))
+  const hasCompared = rows.some(
+    ({ sample, samples }) => sample.valid && isCompared(comparisons.get(samples)?.comparison),
+  )
   const runs = listRuns(rows).length
   const passed = [
     ...(flags.check ? [`${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`] : []),

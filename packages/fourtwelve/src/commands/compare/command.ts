@@ -218,6 +218,7 @@ function print(report: ComparisonReport, { json, csv, markdown, all, only, verbo
           ? comparisonMarkdown(report)
           : comparisonText(report, textStyle(io.stdout, io.env), { rows, isVerbose: verbose === true })
   io.stdout.write(text)
+  if (markdown === true && !io.stdout.isTerminal) sayUnknown(report.result, io)
   if (csv !== true) return
   for (const sentence of groupByReason('Not applicable', report.notApplicable)) say(io.stderr, sentence)
   for (const warning of listStorageWarnings(report.scenario)) say(io.stderr, `warning: ${warning}`)
