@@ -37,7 +37,22 @@ export {
   type Recommendation,
   type Verdict,
 } from './recommending/recommend.ts'
-export { addRateUnit, AXES, combinations, parseAxis, type Axis, type AxisName, type Coordinates } from './sweep/axes.ts'
+export {
+  addRateUnit,
+  combinations,
+  FLAG_SCALES,
+  formatAxis,
+  formatValue,
+  isFlagName,
+  isList,
+  parseAxis,
+  VALUE_KINDS,
+  type Axis,
+  type Coordinates,
+  type FlagName,
+  type Scale,
+} from './sweep/axes.ts'
+export { nextTriedValues } from './sweep/search.ts'
 export { compareMitigations, startComparison, type Comparison } from './compare.ts'
 export { explainFailuresWithoutLag, explainInvalidTotals, judgeFigures } from './judge-figures.ts'
 export { RUNS_MAX } from './steps/simulate-candidates.ts'

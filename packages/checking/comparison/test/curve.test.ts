@@ -1,5 +1,6 @@
 import {
-  AXES,
+  formatAxis,
+  nextTriedValues,
   breakPoints,
   combinations,
   isSampleTooSmall,
@@ -107,6 +108,41 @@ describe('breakPoints', () => {
   })
 })
 
+describe('nextTriedValues', () => {
+  function search(to: number, isExact: boolean, listObstacles: (x: number) => string[]): number[] {
+    const tried: { x: number; obstacles: string[] }[] = []
+    const next = () => nextTriedValues(range(0, to), isExact, tried)
+    for (let values = next(); values.length > 0; values = next())
+      tried.push(...values.map((x) => ({ x, obstacles: listObstacles(x) })))
+    return tried.flatMap(({ x, obstacles }) => (obstacles.length === 0 ? [x] : []))
+  }
+  const between = (from: number, to: number) => (x: number) => (x < from ? ['harm'] : x > to ? ['threshold'] : [])
+
+  it('finds both ends of any window of integers', () => {
+    fc.assert(
+      fc.property(fc.nat(90_000), fc.nat(3), (from, width) => {
+        const working = search(100_000, true, between(from, from + width))
+        expect([Math.min(...working), Math.max(...working)]).toEqual([from, from + width])
+      }),
+    )
+  })
+
+  it('rounds a duration toward the safe side, by at most 1% or 1 ms', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 400_000_000 }), (micros) => {
+        const [from, to] = [micros / 1000, (micros / 1000) * 1.03 + 2]
+        const working = search(500_000, false, between(from, to))
+        expect(Math.min(...working) - from).toBeLessThanOrEqual(Math.max(1, from / 100))
+        expect(to - Math.max(...working)).toBeLessThanOrEqual(Math.max(1, to / 100))
+      }),
+    )
+  })
+
+  it('ends without a value if the threshold is missed before the harm ends', () => {
+    expect(search(2000, false, between(500, 300))).toEqual([])
+  })
+})
+
 describe('parseAxis', () => {
   it.each([
     ['lag=10ms..5s', { name: 'lag', values: range(10, 5000) }],
@@ -114,16 +150,45 @@ describe('parseAxis', () => {
     ['standbys=1,3,5', { name: 'standbys', values: [1, 3, 5] }],
     ['standbys=1..3', { name: 'standbys', values: [1, 2, 3] }],
     ['rate=30/min,8/s', { name: 'rate', values: [0.5, 8] }],
-  ])('reads %s', (text, axis) => expect(parseAxis(text)).toEqual(axis))
+  ])('reads %s', (text, axis) => expect(parseAxis(text)).toMatchObject(axis))
 
-  it.each(['lag', 'lag=', 'lag=5', 'lag=5s..1s', 'lag=1s..2s..3s', 'speed=1', 'standbys=many', 'rate=0/s', 'lag=-1s'])(
-    'rejects %s',
-    (text) => expect(parseAxis(text)).toHaveProperty('error'),
-  )
+  it.each([
+    ['a.max=0..50', { kind: 'integer', values: { from: 0, to: 50, precision: 1 } }],
+    ['a.pause=0..2s', { kind: 'duration', values: { from: 0, to: 2000 } }],
+    ['a.skew=-5s..5s', { kind: 'duration', values: { from: -5000, to: 5000 } }],
+    ['a.jitter=0.0..1.0', { kind: 'decimal', values: { from: 0, to: 1 } }],
+    ['a.rate=30/min..8/s', { kind: 'rate', values: { from: 0.5, to: 8 } }],
+    ['active_busy=10%..90%', { kind: 'percent', values: { from: 10, to: 90 } }],
+    ['a.max=5, 1,5', { kind: 'integer', values: [5, 1] }],
+    ['server.version=1.9,1.10', { kind: 'text', texts: ['1.9', '1.10'] }],
+    ['a.retry={max: 1, min: 1s},{max: 2}', { kind: 'text', texts: ['{max: 1, min: 1s}', '{max: 2}'] }],
+    [`a.note="b,c",it's,'d,e',f=g`, { texts: ['"b,c"', "it's", "'d,e'", 'f=g'] }],
+    ['a.file=../lags.csv', { texts: ['../lags.csv'] }],
+    ['lag=130ms,50ms..440ms,raft', { texts: ['130ms', '50ms..440ms', 'raft'] }],
+  ])('reads the path in %s, and writes it back', (text, expected) => {
+    const axis = parseAxis(text)
+    expect(axis).toMatchObject(expected)
+    expect(parseAxis(formatAxis(axis))).toEqual(axis)
+  })
+
+  it.each([
+    'lag',
+    'lag=',
+    'lag=5',
+    'lag=5s..1s',
+    'lag=1s..2s..3s',
+    '=1',
+    'a=1..2s',
+    'a=1,,2',
+    'a=1..b',
+    'standbys=many',
+    'rate=0/s',
+    'lag=-1s',
+  ])('rejects %s', (text) => expect(parseAxis(text)).toHaveProperty('error'))
 
   it('formats values as it reads them', () => {
-    expect(AXES.lag.format(1500)).toBe('1.5s')
-    expect(AXES.rate.format(0.5)).toBe('0.5/s')
+    expect(formatAxis(parseAxis('lag=1500ms'))).toBe('lag=1.5s')
+    expect(formatAxis(parseAxis('rate=30/min'))).toBe('rate=0.5/s')
   })
 
   it('combines the other axes', () => {

@@ -1,23 +1,25 @@
 /** Prints the result of a sweep, for `sweep` and `merge`. */
 
 import { judgeFigures } from '@fourtwelve/comparison'
-import { listSweepGaps, sweepCsv, sweepText, type SweepJson } from '@fourtwelve/report'
+import { listConclusions, listSweepGaps, sweepCsv, sweepMarkdown, sweepText, type SweepJson } from '@fourtwelve/report'
 import { exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'
 import { say } from '../terminal/say.ts'
 import { sayUnknown } from '../terminal/say-unknown.ts'
+import { VERSION } from '../terminal/version.ts'
 
 export interface SweepOutput {
   readonly json?: true
   readonly csv?: true
+  readonly markdown?: true
   readonly verbose?: true
 }
 
 /** A saved part has no verdict, because the verdict of a sweep follows from the rows of all parts. */
 export function printSweep(
   sweep: SweepJson,
-  { json, csv, verbose }: SweepOutput,
+  { json, csv, markdown, verbose }: SweepOutput,
   io: Io,
   warnings: readonly string[] = [],
 ): ExitCode {
@@ -28,9 +30,11 @@ export function printSweep(
   if (json === true) io.stdout.write(`${JSON.stringify({ ...sweep, ...result })}\n`)
   else if (csv === true) {
     io.stdout.write(sweepCsv(sweep))
-    for (const sentence of listSweepGaps(sweep)) say(io.stderr, sentence)
+    const answers = (sweep.answers ?? []).length === 0 ? [] : listConclusions(sweep)
+    for (const sentence of [...listSweepGaps(sweep), ...answers]) say(io.stderr, sentence)
     sayUnknown(result, io)
-  } else io.stdout.write(sweepText(sweep, result, textStyle(io.stdout, io.env), verbose === true))
+  } else if (markdown === true) io.stdout.write(sweepMarkdown(sweep, result, VERSION))
+  else io.stdout.write(sweepText(sweep, result, textStyle(io.stdout, io.env), verbose === true))
   if (result.verdict === 'pass') warn()
   return exitCodeOf(result.verdict)
 }

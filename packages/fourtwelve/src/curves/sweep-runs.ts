@@ -2,9 +2,9 @@
 
 import type { Coordinates } from '@fourtwelve/comparison'
 import type { PointRun } from '@fourtwelve/page'
-import type { SweepPoint } from '@fourtwelve/report'
+import { keyOf, type SweepPoint } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
-import { keyOf, type CoordinatesOf } from './sweep.ts'
+import type { CoordinatesOf } from './sweep.ts'
 
 export interface SweepRuns {
   /** Points that differ only in their lag share a scenario, because the page can set a lag. */
@@ -17,7 +17,7 @@ export const NO_RUNS: SweepRuns = { scenarios: {}, points: {} }
 
 interface SweptWorkload {
   readonly coordinatesOf: CoordinatesOf
-  readonly scenarioAt: (at: Omit<Coordinates, 'lag'>) => Scenario
+  readonly scenarioAt: (at: Coordinates) => Scenario
   readonly commandAt: (at: Coordinates, mitigation: string) => string
 }
 
@@ -29,11 +29,18 @@ export function sweepRuns(
   const points = { ...NO_RUNS.points }
   for (const point of swept) {
     const at = coordinatesOf(point)
+    // The page repeats a run of `run` from its own scenario, in which the lag can also be a range.
     const { lag, ...others } = at
-    const scenario = JSON.stringify(others)
-    scenarios[scenario] ??= scenarioAt(others)
+    const shared = point.values === undefined ? others : at
+    const scenario = JSON.stringify(shared)
+    scenarios[scenario] ??= scenarioAt(shared)
     for (const { mitigation } of point.rows)
-      points[keyOf(point, mitigation)] = { scenario, lag, mitigation, command: commandAt(at, mitigation) }
+      points[keyOf(point, mitigation)] = {
+        scenario,
+        lag: shared === at ? undefined : lag,
+        mitigation,
+        command: commandAt(at, mitigation),
+      }
   }
   return { scenarios, points }
 }

@@ -2,7 +2,6 @@
 
 import {
   addTotals,
-  AXES,
   applyMitigation,
   explainFailuresWithoutLag,
   explainInvalidTotals,
@@ -13,11 +12,12 @@ import {
   rateOf,
   removeLag,
   type Axis,
-  type AxisName,
+  formatValue,
+  isList,
+  nextTriedValues,
   type Coordinates,
   type JobTotals,
   type Mitigation,
-  type Range,
 } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import {
@@ -25,11 +25,13 @@ import {
   figureRow,
   listKeptLags,
   SWEEP_MODEL,
-  type FigureRow,
+  keyOf,
+  type Place,
   type SweepPoint,
   type SweepRow,
 } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
+import type { PointVerdict } from '../runners/judge-point.ts'
 
 /** One mitigation, at fixed values of all axes but one. */
 export interface Curve {
@@ -40,11 +42,14 @@ export interface Curve {
 export interface SweepOptions {
   readonly curves: readonly Curve[]
   readonly axis: Axis
+  readonly over: readonly Axis[]
   readonly scenarioAt: (at: Coordinates) => Scenario
   /** `first` is the workload at the first value of each axis. It shows whether jobs fail even without lag. */
   readonly first: Scenario
   readonly replacesLinks: boolean
   readonly run: (scenario: Scenario) => Promise<JobTotals>
+  /** If `judge` is given, the points are judged by `run`, and have its figures instead of those of a larger sample. */
+  readonly judge: ((at: Coordinates, mitigation: Mitigation) => Promise<PointVerdict>) | null
   /** The points from an earlier run of the same sweep, which are not simulated again. */
   readonly known: readonly SweepPoint[]
   /** Gets each new point, in no particular order. */
@@ -102,23 +107,40 @@ export async function sweep(options: SweepOptions): Promise<Visited> {
     }
   }
 
-  const measure = async ({ mitigation, at }: Curve, x: number): Promise<FigureRow> => {
+  const measureRow = async (mitigation: Mitigation, scenario: Scenario, at: Coordinates): Promise<SweepRow> => {
+    if (options.judge === null) return simulateRow(mitigation, scenario)
+    const { totals, summary, whyInvalid } = await options.judge(at, mitigation)
+    return {
+      ...figureRow({ mitigation, totals }, scenario),
+      model: SWEEP_MODEL,
+      ...(whyInvalid.length === 0 ? {} : { why_invalid: whyInvalid }),
+      run: summary,
+    }
+  }
+
+  const measure = async ({ mitigation, at }: Curve, x: number): Promise<MeasuredValue> => {
     const here = { ...at, [options.axis.name]: x }
     const scenario = options.scenarioAt(here)
-    const place: Place = { ...placeOf(scenario), ...(options.replacesLinks && { replaces_links: true }) }
+    const place: Place = {
+      ...placeOf(scenario),
+      ...(options.replacesLinks && { replaces_links: true }),
+      ...(options.judge !== null && { values: listValues(options.over, here) }),
+    }
     coordinates.set(keyOf(place), here)
     const earlier = known.get(keyOf(place, mitigation.name))
-    const row = earlier ?? (await simulateRow(mitigation, scenario))
+    const row = earlier ?? (await measureRow(mitigation, scenario, here))
     points += 1
     if (earlier === undefined) options.onPoint({ ...place, rows: [row] }, { points, finishedCurves })
     else places.push({ ...place, rows: [] })
-    return row
+    return { x, row }
   }
 
   const runCurve = async (curve: Curve): Promise<void> => {
-    const { values } = options.axis
-    if (isList(values)) await Promise.all(values.map((x) => measure(curve, x)))
-    else await runRange(values, (x) => measure(curve, x))
+    const measured: MeasuredValue[] = []
+    const listNext = (): readonly number[] => listNextValues(options.axis, options.judge !== null, measured)
+    // This loop ends, because the number of points of a curve is limited.
+    for (let values = listNext(); values.length > 0; values = listNext())
+      measured.push(...(await Promise.all(values.map((x) => measure(curve, x)))))
     finishedCurves += 1
   }
 
@@ -137,26 +159,37 @@ async function runEnough(scenario: Scenario, run: SweepOptions['run']): Promise<
   return totals
 }
 
-async function runRange(range: Range, measure: (x: number) => Promise<FigureRow>): Promise<void> {
-  let points: Parameters<typeof nextValues>[1] = []
-  // This loop ends, because `nextValues` limits the number of points of a curve.
-  for (let values = nextValues(range, points); values.length > 0; values = nextValues(range, points)) {
-    const added = await Promise.all(
-      values.map(async (x) => {
-        const row = await measure(x)
-        return { x, failedShare: row.failed_share, oldValueShare: addOutdatedShares(row) }
-      }),
-    )
-    points = [...points, ...added]
-  }
+interface MeasuredValue {
+  readonly x: number
+  readonly row: SweepRow
 }
 
-export const isList = (values: Axis['values']): values is readonly number[] => Array.isArray(values)
+/** Returns the values to run next. A range gets more where its verdict changes, or else where its curve bends. */
+export function listNextValues(
+  { kind, values }: Axis,
+  isJudged: boolean,
+  measured: readonly MeasuredValue[] = [],
+): readonly number[] {
+  if (isList(values)) return measured.length === 0 ? values : []
+  return isJudged
+    ? nextTriedValues(
+        values,
+        kind === 'integer',
+        measured.map(({ x, row }) => ({ x, obstacles: row.run?.obstacles ?? [] })),
+      )
+    : nextValues(
+        values,
+        measured.map(({ x, row }) => ({ x, failedShare: row.failed_share, oldValueShare: addOutdatedShares(row) })),
+      )
+}
 
-type Place = Omit<SweepPoint, 'rows'>
-
-export const keyOf = ({ lag_ms, standbys, jobs_per_second }: Place, mitigation?: string): string =>
-  JSON.stringify([lag_ms, standbys, jobs_per_second, mitigation])
+const listValues = (over: readonly Axis[], at: Coordinates): NonNullable<Place['values']> =>
+  Object.fromEntries(
+    over.map((axis) => {
+      const value = at[axis.name] ?? 0
+      return [axis.name, axis.kind === 'text' ? formatValue(axis, value) : value]
+    }),
+  )
 
 function placeOf(scenario: Scenario): Place {
   const lag = scenario.lag.default
@@ -169,7 +202,3 @@ function placeOf(scenario: Scenario): Place {
     ...(kept.length === 0 ? {} : { kept_lags: kept }),
   }
 }
-
-/** Converts coordinates to the values of `--lag`, `--standbys` and `--rate`. */
-export const convertToFlags = (at: Coordinates): Readonly<Partial<Record<AxisName, string>>> =>
-  Object.fromEntries(Object.entries(at).map(([name, value]) => [name, AXES[name as AxisName].format(value)]))

@@ -1,9 +1,13 @@
 /** The report of `sweep --report` and `merge --report`. */
 
-import { AXES, judgeFigures } from '@fourtwelve/comparison'
+import { formatValue, judgeFigures } from '@fourtwelve/comparison'
 import { ticksOf, type ComparedRow, type ComparisonData, type PointRun } from '@fourtwelve/page'
 import {
-  AXIS_KEYS,
+  getScale,
+  keyOf,
+  readPosition,
+  listConclusions,
+  tabulateCosts,
   breakPointTexts,
   curvesOf,
   describeChargedLogin,
@@ -13,12 +17,12 @@ import {
   listSweepGaps,
   listUnknownSpans,
   nameCurves,
+  STATUSES,
   type SweepJson,
   type SweepPoint,
 } from '@fourtwelve/report'
 import { hasHandOver } from '@fourtwelve/scenario'
 import type { SweepRuns } from '../curves/sweep-runs.ts'
-import { keyOf } from '../curves/sweep.ts'
 
 export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
   // The scenarios are sorted, so that the order of the shards does not change the page.
@@ -27,8 +31,10 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     const run = runs.points[keyOf(point, mitigation)]
     return run === undefined ? null : { ...run, scenario: scenarios.findIndex(([key]) => key === run.scenario) }
   }
-  const { axis } = sweep
-  const values = sweep.points.map((point) => point[AXIS_KEYS[axis]] ?? 0)
+  const scale = getScale(sweep)
+  const locate = (point: SweepPoint): number => readPosition(scale, point)
+  const { answers } = sweep
+  const values = sweep.points.map(locate)
   const [from, to] = [Math.min(...values), Math.max(...values)]
   const nameOf = nameCurves(sweep)
   const curves = curvesOf(sweep, sweep.points)
@@ -39,24 +45,27 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     seed: sweep.seed,
     result: judgeFigures(sweep.why_invalid),
     workload: jobText(sweep.workload),
-    keptLags: describeKeptLags(sweep),
+    ...(answers === undefined
+      ? { keptLags: describeKeptLags(sweep) }
+      : { answers: { texts: listConclusions(sweep), costs: tabulateCosts(sweep) } }),
     advice: null,
     clients: null,
-    main: [],
+    // Rows with answers are not grouped by their worst point, because most searches begin with a value that fails.
+    main: answers === undefined ? [] : curves.map(nameOf),
     exclusions: [...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
     hasHandOver:
       scenarios.some(([, { clients }]) => hasHandOver(clients)) ||
       sweep.points.some(({ rows }) => rows.some((row) => (row.missed_hand_over ?? 0) > 0)),
-    range: { from, to, name: axis, ticks: ticksOf(values).map((at) => ({ at, text: AXES[axis].format(at) })) },
+    range: { from, to, name: scale.name, ticks: ticksOf(values).map((at) => ({ at, text: formatValue(scale, at) })) },
     rows: curves.map(({ mitigation, points }): ComparedRow => {
       const rows = points.map(({ row }) => row)
       const times = rows.map((row) => row.job_time_ms.p95)
       const loads = rows.flatMap((row) => ('active_busy' in row ? Number(row.active_busy) : []))
-      const name = points[0] === undefined ? mitigation : nameOf(mitigation, points[0])
+      const name = nameOf({ mitigation, points })
       return {
         mitigation: name,
         phrase: texts.get(name) ?? '',
-        change: rows[0]?.change ?? '',
+        change: mitigation === 'none' ? '' : (rows[0]?.change ?? ''),
         failed: Math.max(...rows.map((row) => row.failed_share)),
         oldValue: Math.max(...rows.map((row) => row.old_value_share)),
         missedHandOver: Math.max(...rows.map((row) => row.missed_hand_over_share ?? 0)),
@@ -68,10 +77,10 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
         cost: '',
         limit: null,
         picture: null,
-        fullSpans: listFullSpans({ mitigation, points }, axis),
-        unknownSpans: listUnknownSpans({ mitigation, points }, axis),
+        fullSpans: listFullSpans({ mitigation, points }, sweep),
+        unknownSpans: listUnknownSpans({ mitigation, points }, sweep),
         curve: points.map((point) => ({
-          at: point[AXIS_KEYS[axis]] ?? 0,
+          at: locate(point),
           failed: point.row.failed_share,
           oldValue: point.row.old_value_share,
           missedHandOver: point.row.missed_hand_over_share ?? 0,
@@ -79,7 +88,8 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
           load:
             point.row.standby_busy === undefined ? null : Math.max(point.row.active_busy ?? 0, point.row.standby_busy),
           maxRate: point.row.max_jobs_per_second ?? null,
-          text: AXES[axis].format(point[AXIS_KEYS[axis]] ?? 0),
+          text: formatValue(scale, locate(point)),
+          ...(point.row.run && { status: STATUSES[point.row.run.verdict] }),
           run: runAt(point, mitigation),
         })),
       }

@@ -7,7 +7,8 @@ import { UserError } from '@fourtwelve/text'
 import { Tinypool } from 'tinypool'
 import { explainThreadError, isFullHeap } from './check-heap.ts'
 import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
-import { simulateWorkload, type WorkloadResult } from './workload-worker.ts'
+import type { PointTask, PointVerdict } from './judge-point.ts'
+import { simulateWorkload, type PointResult, type WorkloadResult } from './workload-worker.ts'
 import { WORKLOAD_ENTRY } from './workload-entry.ts'
 
 export interface WorkloadRunner {
@@ -15,14 +16,17 @@ export interface WorkloadRunner {
   stop(): Promise<void>
 }
 
+interface WorkloadPool extends WorkloadRunner {
+  judge(task: PointTask): Promise<PointVerdict>
+}
+
 /** A sweep queues at most 6,400 runs: two for each of 100 values of 32 curves. */
 const QUEUED_RUNS_MAX = 20_000
 
-export function createWorkloadPool(threads: number): WorkloadRunner {
+export function createWorkloadPool(threads: number): WorkloadPool {
   limitInlining('comparison')
   const pool = new Tinypool({
     filename: WORKLOAD_ENTRY.href,
-    name: 'simulateWorkload',
     minThreads: threads,
     maxThreads: threads,
     maxQueue: QUEUED_RUNS_MAX,
@@ -33,12 +37,14 @@ export function createWorkloadPool(threads: number): WorkloadRunner {
     if (!isFullHeap(error)) throw error
   }
   pool.on('error', ignoreFullHeap)
+  const call = (name: string, task: Scenario | PointTask): Promise<unknown> =>
+    pool.run(task, { name }).catch((error: unknown) => Promise.reject(explainThreadError(error)))
   return {
-    async run(scenario) {
-      const result: unknown = await pool
-        .run(scenario)
-        .catch((error: unknown) => Promise.reject(explainThreadError(error)))
-      return unwrap(result as WorkloadResult)
+    run: async (scenario) => unwrap((await call('simulateWorkload', scenario)) as WorkloadResult),
+    async judge(task) {
+      const result = (await call('judgeTask', task)) as PointResult
+      if ('invalid' in result) throw new UserError(result.invalid)
+      return result
     },
     stop: () => pool.destroy().catch(ignoreFullHeap),
   }

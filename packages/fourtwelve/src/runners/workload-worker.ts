@@ -3,10 +3,24 @@
 import { totalsOf, type JobTotals, type Workload } from '@fourtwelve/comparison'
 import { listUnmet } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
+import { UserError } from '@fourtwelve/text'
 import { limitPatterns } from '../inputs/limit-patterns.ts'
+import type { PointTask, PointVerdict } from './judge-point.ts'
 
 /** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
+
+export type PointResult = PointVerdict | { readonly invalid: string }
+
+/** The judge is loaded on demand, because a comparison would start more slowly with it. */
+export async function judgeTask(task: PointTask): Promise<PointResult> {
+  try {
+    return await (await import('./judge-point.ts')).judgePoint(task)
+  } catch (error) {
+    if (error instanceof GivenError || error instanceof UserError) return { invalid: error.message }
+    throw error
+  }
+}
 
 export function simulateWorkload(scenario: Workload): WorkloadResult {
   limitPatterns()

@@ -43,7 +43,7 @@ const OLD_VALUE_STEP = 0.4
 
 /** The values to run next, in increasing order. None if the curve is finished. */
 export function nextValues(range: Range, points: readonly CurvePoint[]): readonly number[] {
-  if (points.length === 0) return roundValues(range)
+  if (points.length === 0) return roundValues(range, FIRST_VALUES_MAX)
   const smallest = (range.to - range.from) * RESOLUTION
   const sorted = points.toSorted((a, b) => a.x - b.x)
   return sorted
@@ -57,7 +57,8 @@ export function nextValues(range: Range, points: readonly CurvePoint[]): readonl
 }
 
 /** Rounds to a multiple of `precision`. It divides by the inverse, because multiplying by 0.01 adds rounding errors. */
-const roundTo = (precision: number, value: number): number => Math.round(value / precision) / Math.round(1 / precision)
+export const roundTo = (precision: number, value: number): number =>
+  Math.round(value / precision) / Math.round(1 / precision)
 
 function bends(a: CurvePoint, b: CurvePoint): boolean {
   const startsToFail = (a.failedShare === 0) !== (b.failedShare === 0)
@@ -71,9 +72,9 @@ function bends(a: CurvePoint, b: CurvePoint): boolean {
   )
 }
 
-/** Both ends, and round numbers between them. */
-function roundValues({ from, to, precision }: Range): readonly number[] {
-  const step = roundStep((to - from) / (FIRST_VALUES_MAX - 1), precision)
+/** Returns both ends, and round numbers between them. `valuesMax` is the approximate limit on their number. */
+export function roundValues({ from, to, precision }: Range, valuesMax: number): readonly number[] {
+  const step = roundStep((to - from) / (valuesMax - 1), precision)
   const inner: number[] = []
   for (let nth = Math.floor(from / step) + 1; nth * step < to; nth += 1) inner.push(roundTo(precision, nth * step))
   return [from, ...inner, to]

@@ -49,6 +49,7 @@ export function addMergeCommand(program: Command, { io, finish }: CommandContext
     .option('--junit <file>', 'write the result of fuzz as JUnit XML')
     .option('--json', 'print JSON')
     .addOption(new Option('--csv', 'print a sweep as CSV').conflicts('json'))
+    .addOption(new Option('--markdown', 'print a sweep as Markdown').conflicts(['json', 'csv']))
     .addHelpText('after', EXAMPLES)
     .action((paths: readonly string[], options: MergeOptions) => finish(merge(paths, options, io)))
 }
@@ -76,7 +77,7 @@ function mergeParts(
   const [first] = files
   if (first === undefined) throw new Error('commander requires a part')
   const kind = kindOf(first)
-  for (const flag of ['report', 'csv'] as const)
+  for (const flag of ['report', 'csv', 'markdown'] as const)
     if (kind !== 'sweep' && options[flag] !== undefined) throw new UserError(`--${flag} is for sweeps: remove it`)
   for (const flag of ['junit', 'strict'] as const)
     if (kind === 'sweep' && options[flag] !== undefined) throw new UserError(`--${flag} is for fuzz: remove it`)
@@ -136,6 +137,7 @@ const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = {
   10: '1.9.0',
   11: '1.10.0',
   12: '1.11.0',
+  13: '2.0.0',
 }
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {

@@ -1,31 +1,23 @@
-/** `fourtwelve sweep [FILE] --over lag=10ms..5s` */
+/** `fourtwelve sweep [FILE] --over PATH=VALUES` */
 
 import {
-  AXES,
-  findObstacle,
-  getSituation,
-  isEligible,
-  listMitigations,
-  listPlatformObstacles,
+  formatAxis,
+  isBaseline,
+  isFlagName,
+  isList,
   shareRuns,
-  tryMitigation,
   combinations,
-  nextValues,
-  parseAxis,
-  parseMitigation,
   type Axis,
   type Coordinates,
-  type Mitigation,
-  type Workload,
 } from '@fourtwelve/comparison'
 import { listAssumptions, sweepJson, type Shard, type SweepHead, type SweepPoint } from '@fourtwelve/report'
-import { listStorageWarnings, PARTS } from '@fourtwelve/scenario'
+import { listStorageWarnings } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
-import { InvalidArgumentError, Option, type Command } from 'commander'
+import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
 import { createWorkloadPool } from '../../runners/pool.ts'
-import { checkGiven, loadWorkload } from '../../inputs/workload.ts'
+import { checkGiven, listFlags, loadWorkload } from '../../inputs/workload.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../../shards/options.ts'
 import { sweepData } from '../../page/sweep-data.ts'
@@ -42,20 +34,24 @@ import { continueHead, isSameWorkInFormats1To4 } from './upgrade-sweep-part.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { hasKeptLinks, isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { sweepRuns } from '../../curves/sweep-runs.ts'
-import { convertToFlags, isList, sweep, type Curve, type Visited } from '../../curves/sweep.ts'
+import { applyCoordinates, readAxis } from '../../inputs/over-option.ts'
+import { chooseMitigations } from './choose-mitigations.ts'
+import { checkPathSweep, openJudgedFile } from './judged-file.ts'
+import { listNextValues, sweep, type Curve, type Visited } from '../../curves/sweep.ts'
 
 const EXAMPLES = `
 Examples:
+  $ fourtwelve sweep deploy.yaml --over clients.deploy.retry.max=0..50
+  $ fourtwelve sweep deploy.yaml --over clients.deploy.flow.1.pause=0s..2s --over lag=100ms,1s
   $ fourtwelve sweep --over lag=500ms..6s
   $ fourtwelve sweep --over lag=10ms..5s --over standbys=1,3,5 --only go,fast-retry --save sweep.json
-  $ fourtwelve sweep --dialect openbao --over lag=10ms..3s
   $ fourtwelve sweep ci.yaml --over rate=1/s..100/s --lag 1s --csv > rates.csv
   $ fourtwelve sweep --over lag=10ms..5s --shard 2/4 --save part-2.json
 
 A range of lags takes a minute or two on two cores, for each number of standbys and each rate. --only is faster.
 With --save, repeat the command to continue a sweep that was stopped. \`fourtwelve merge\` joins the parts of several machines.
 
-It exits with 2 if its figures do not hold, as when the jobs fail even without lag.
+It exits with 2 if its figures do not hold, as when the jobs fail even without lag. Otherwise it exits with 0, even if no value works.
 `
 
 interface SweepOptions extends ComparedWorkloadOptions, SweepOutput {
@@ -66,30 +62,20 @@ interface SweepOptions extends ComparedWorkloadOptions, SweepOutput {
   readonly report?: string
 }
 
-/** A sweep covers the most common mitigations by default. `compare` has more. */
-const DEFAULT_MITIGATIONS: readonly string[] = [
-  'none',
-  'go',
-  'fast-retry',
-  'read-your-writes',
-  'fast-read-your-writes',
-  'conditional-forward',
-  'new-token-forwarding',
-  'proxy-forward',
-  'sticky',
-  'sleep',
-  'batch',
-  'batch+fast-read-your-writes',
-]
+type Flags = Omit<SweepOptions, 'over'> & Partial<Pick<SweepOptions, 'over'>>
 
 export function addSweepCommand(program: Command, { io, finish }: CommandContext): void {
   const command = program
     .command('sweep')
     .description(
-      'Simulates the jobs of compare over a range of lags, numbers of standbys or rates, and finds where each mitigation stops working. It measures more points where the results change.',
+      'Varies a value of a scenario file, such as a number of retries or a pause, and finds the values at which `run` passes. Over only the lag, the standbys or the rate, it finds where each mitigation stops working.',
     )
     .argument('[file]', 'a scenario file with clients')
-    .requiredOption('--over <name=values>', 'lag=10ms..5s, standbys=1,3,5 or rate=8/s,20/s (repeatable)', readAxis)
+    .option(
+      '--over <path=values>',
+      'a path of --set with a range or a list: lag=10ms..5s, standbys=1,3,5 or clients.ci.retry.max=0..50 (repeatable)',
+      readAxis,
+    )
   addWorkloadOptions(command)
   command
     .addOption(shardOption(io.env))
@@ -98,72 +84,52 @@ export function addSweepCommand(program: Command, { io, finish }: CommandContext
     .option('--verbose', 'also print failures, p95, load and highest rate in tables, and the assumptions')
     .option('--json', 'print JSON')
     .addOption(new Option('--csv', 'print CSV').conflicts('json'))
+    .addOption(new Option('--markdown', 'print Markdown, for a pull request or a wiki').conflicts(['json', 'csv']))
     .addHelpText('after', EXAMPLES)
-    .action(async (file: string | undefined, options: SweepOptions) => finish(await run(file, options, io)))
-}
-
-function readAxis(text: string, before: readonly Axis[] = []): readonly Axis[] {
-  const axis = parseAxis(text)
-  if ('error' in axis) throw new InvalidArgumentError(axis.error)
-  if (before.some(({ name }) => name === axis.name)) throw new InvalidArgumentError(`${axis.name} is given twice.`)
-  if (!isList(axis.values) && before.some(({ values }) => !isList(values)))
-    throw new InvalidArgumentError(
-      `Only one range is possible: list the values of ${axis.name}, as in ${AXES[axis.name].example}.`,
-    )
-  return [...before, axis]
+    // The action checks for --over, because Commander would report its absence instead of a misspelled flag.
+    .action(async (file: string | undefined, options: Flags) => finish(await run(file, { over: [], ...options }, io)))
 }
 
 async function run(file: string | undefined, options: SweepOptions, io: Io): Promise<ExitCode> {
   const { over, jobs, save, shard = null } = options
-  const axis = over.find(({ values }) => !isList(values)) ?? over[0]
-  if (axis === undefined) throw new Error('commander requires --over')
-  for (const { name } of over)
-    if (options[name] !== undefined)
-      throw new UserError(`--${name} and --over ${name}=... exclude each other: remove one`)
+  const path = over.find(({ name }) => !isFlagName(name))
+  const axis = over.find(({ values }) => !isList(values)) ?? path ?? over[0]
+  if (axis === undefined)
+    throw new UserError(`sweep needs --over, as in --over lag=10ms..5s, or FILE --over clients.ci.retry.max=0..50`)
+  checkAxes(options, path !== undefined)
+  const judged = path === undefined ? null : openJudgedFile(file, path.name, options, io.readText)
+  const readText = judged?.readText ?? io.readText
+  const optionsAt = (at: Coordinates): SweepOptions => applyCoordinates(options, over, at)
   const load = (at: Coordinates, onWarning?: (warning: string) => void) =>
-    loadWorkload(file, { ...options, ...convertToFlags(at) }, io.readText, onWarning)
-  const scenarioAt = (at: Coordinates) => load(at).scenario
+    loadWorkload(file, optionsAt(at), readText, onWarning)
+  const scenarioAt = (at: Coordinates) => judged?.load(at) ?? load(at).scenario
+  const firstValues = listNextValues(axis, judged !== null)
   const others = combinations(
     over.flatMap(({ name, values }) => (name !== axis.name && isList(values) ? [{ name, values }] : [])),
   )
-  const first = isList(axis.values) ? axis.values[0] : axis.values.from
+  const [first = 0] = firstValues
   const fileWarnings = new Set<string>()
   const warn = (warning: string): void => void fileWarnings.add(warning)
+  // `checkPathSweep` finds the warnings of a sweep over a path.
+  const warnOfWorkload = judged === null ? warn : undefined
   const origin = { ...others[0], [axis.name]: first }
-  const loaded = load(origin, warn)
+  const loaded = load(origin, warnOfWorkload)
   const { name: workload, scenario } = loaded
   checkGiven(scenario)
   for (const warning of listStorageWarnings(scenario)) warn(`warning: ${warning}`)
   // Both ends of each axis are loaded first, so that an invalid value is refused before any point is simulated.
   for (const { name, values } of over)
     for (const end of isList(values) ? [Math.min(...values), Math.max(...values)] : [values.to])
-      load({ ...origin, [name]: end }, warn)
+      load({ ...origin, [name]: end }, warnOfWorkload)
 
-  const mitigations = options.only ?? chooseMitigations(scenario)
-  const leftOut = new Map(
-    mitigations.flatMap((mitigation) => {
-      const changed = tryMitigation(mitigation, scenario)
-      const [reason] = 'reason' in changed ? [changed.reason] : listPlatformObstacles(mitigation, scenario)
-      return reason === undefined ? [] : [[mitigation.name, reason] as const]
-    }),
-  )
-  const applicable = mitigations.filter(({ name }) => !leftOut.has(name))
-  if (applicable.length === 0) {
-    const reasons = Array.from(leftOut, ([name, reason]) => `${name} (${reason})`)
-    throw new UserError(`none of these mitigations applies to ${workload}: ${reasons.join(', ')}`)
-  }
-  const { identity, work, replacesLinks } = identifyWorkload(
-    loaded,
-    { ...options, ...convertToFlags(origin) },
-    io.readText,
-  )
+  const { applicable, leftOut } = chooseMitigations(loaded, options.only, judged !== null)
+  const { identity, work, replacesLinks } = identifyWorkload(loaded, optionsAt(origin), readText)
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 13,
+    version: 14,
     command: workloadWords('sweep', file, options, [
-      ...over.flatMap((one) => ['--over', `${one.name}=${valuesText(one)}`]),
-      '--seed',
-      String(scenario.seed),
+      ...over.flatMap((one) => ['--over', formatAxis(one)]),
+      ...(over.some(({ name }) => name === 'seed') ? [] : ['--seed', String(scenario.seed)]),
     ]),
     digest: digestOf(identity, SWEEP_SALT),
     shard,
@@ -174,8 +140,10 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     mitigations: applicable.map(({ name }) => name),
     not_applicable: [...leftOut.keys()],
     left_out: Object.fromEntries(leftOut),
-    assumptions: listAssumptions(scenario),
+    // Unlike a comparison, `run` guesses nothing about the user's programs.
+    ...(judged === null && { assumptions: listAssumptions(scenario) }),
     axis: axis.name,
+    ...(judged !== null && { axes: over.map(({ values, ...scale }) => ({ ...scale, is_range: !isList(values) })) }),
   }
   const saved = openSavedPart(
     save,
@@ -193,14 +161,27 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const swept = applicable.filter(({ name }) => head.mitigations.includes(name))
   const curves = others.flatMap((at) => swept.map((mitigation): Curve => ({ mitigation, at })))
   const mine = curves.filter((_, nth) => shard === null || nth % shard.of === shard.place - 1)
-  checkLength(mine.length * countPoints(axis), options, io)
+  checkLength(mine.length * firstValues.length, options, io)
+  if (judged !== null) {
+    const places = others.flatMap((at) => firstValues.map((value) => ({ ...at, [axis.name]: value })))
+    checkPathSweep(
+      judged,
+      over,
+      places,
+      swept.filter((one) => !isBaseline(one)),
+      warn,
+    )
+  }
   if (isOfOtherRelease(head, saved.earlier?.points ?? []))
     io.stderr.write(
       `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,
     )
   const pool = createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
-  const line = startProgressLine(io, `running ${count(mine.length, 'curve')} of ${pointsText(axis)}`)
+  const line = startProgressLine(
+    io,
+    `running ${count(mine.length, 'curve')} of ${count(firstValues.length, 'point')}${isList(axis.values) ? '' : ' or more'}`,
+  )
   let visited: Visited
   try {
     visited = await unlessInterrupted(
@@ -208,10 +189,12 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
       sweep({
         curves: mine,
         axis,
+        over,
         scenarioAt,
         first: scenario,
         replacesLinks,
         run: shareRuns(pool.run),
+        judge: judged && ((at, mitigation) => pool.judge(judged.createTask(at, mitigation))),
         known: [...points],
         onPoint(point, { points: done, finishedCurves }) {
           points.push(point)
@@ -226,7 +209,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   }
   const result = sweepJson({ ...head, finished: true }, [...points, ...visited.places])
   const commandAt = (at: Coordinates, mitigation: string): string => {
-    const flags = { ...options, ...convertToFlags(at), only: applicable.filter(({ name }) => name === mitigation) }
+    if (judged !== null) return judged.writeCommand(at, mitigation)
+    const flags = { ...optionsAt(at), only: applicable.filter(({ name }) => name === mitigation) }
     return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
   }
   const runs = sweepRuns(result.points, {
@@ -240,14 +224,24 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   return printSweep(part, options, io, [...fileWarnings])
 }
 
+function checkAxes(options: SweepOptions, hasPath: boolean): void {
+  const flags = new Set([...listFlags(options).map(([path]) => path), ...(options.seed === undefined ? [] : ['seed'])])
+  for (const { name, kind } of options.over) {
+    if (flags.has(name))
+      throw new UserError(`--${name.replace('_', '-')} and --over ${name}=... exclude each other: remove one`)
+    if (kind === 'text' && !hasPath)
+      throw new UserError(
+        `--over ${name} takes only fixed times, as in lag=10ms,1s, unless another --over varies a value of a file`,
+      )
+  }
+}
+
 /** A point of the default workload takes about this long on one core. */
 const POINT_SECONDS = 0.3
 /** A sweep with more points than this first prints how long it will take. */
 const QUICK_POINTS_MAX = 2_000
 /** The most points that a sweep may start with on one machine, because their results stay in memory. */
 const POINTS_MAX = 50_000
-
-const countPoints = ({ values }: Axis): number => (isList(values) ? values : nextValues(values, [])).length
 
 function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: Io): void {
   if (points <= QUICK_POINTS_MAX) return
@@ -262,33 +256,5 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
   )
 }
 
-/**
- * Returns the mitigations that the user can apply. On Vault, a user who has stated no constraints gets the default
- * list.
- */
-const chooseMitigations = (workload: Workload): readonly Mitigation[] => {
-  const { programs, canChange, platform } = getSituation(workload)
-  if (workload.server.dialect === 'openbao')
-    return listMitigations(workload).filter((one) => isEligible(one, workload) && findObstacle(one, workload) === null)
-  return programs.length === 0 && canChange.length === PARTS.length && platform === undefined
-    ? DEFAULT_MITIGATIONS.map(defaultMitigation)
-    : listMitigations(workload).filter((mitigation) => findObstacle(mitigation, workload) === null)
-}
-
-/** Describes the size of a curve. For a range it is a minimum, because points are added where the curve bends. */
-const pointsText = ({ values }: Axis): string =>
-  isList(values) ? count(values.length, 'point') : `${nextValues(values, []).length} points or more`
-
 const progressText = (points: number, finished: number, curves: number): string =>
   `${progressBar(finished / curves)} ${finished} of ${curves} curves, ${points} points`
-
-function defaultMitigation(name: string): Mitigation {
-  const parsed = parseMitigation(name)
-  if ('error' in parsed) throw new Error(parsed.error)
-  return parsed
-}
-
-function valuesText({ name, values }: Axis): string {
-  const { format } = AXES[name]
-  return isList(values) ? values.map(format).join(',') : `${format(values.from)}..${format(values.to)}`
-}

@@ -56,12 +56,12 @@ describe('sweep', () => {
   )
 
   it.each([
-    [['--over', 'speed=1'], 'Use one of lag=10ms..5s'],
+    [['--over', 'speed=1'], 'the built-in jobs vary only in lag, standbys and rate'],
     [['--over', 'lag=1s..2s', '--over', 'rate=1/s..9/s'], 'Only one range is possible'],
     [['--over', 'lag=1s..2s', '--lag', '1s'], '--lag and --over lag=... exclude each other'],
     [['--over', 'lag=1s..2s', '--shard', '3/2'], 'from 1/n to n/n'],
     [['--over', 'lag=1s..2s', '--shard', '/2'], 'JOB_COMPLETION_INDEX is not set'],
-    [[], "required option '--over"],
+    [[], 'sweep needs --over'],
   ])('rejects %s', async (argv, message) => {
     const { code, out, err } = await command(['sweep', ...argv])
     expect({ code, out }).toEqual({ code: 4, out: '' })

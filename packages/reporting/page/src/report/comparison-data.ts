@@ -2,8 +2,9 @@
 
 import type { Result } from '@fourtwelve/checker'
 import type { Snippet, Workload } from '@fourtwelve/comparison'
+import type { FigureTable } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
-import { shellQuote } from '@fourtwelve/text'
+import { shellQuote, type Status } from '@fourtwelve/text'
 import { ticks } from 'd3-array'
 import type { ZoneKinds } from '../timeline/marks.ts'
 import type { ClientTableProps } from '../frame/client-table.tsx'
@@ -27,11 +28,13 @@ export interface ComparisonData {
   readonly workload: string
   /** In a sweep, this sentence names the parts of the lag that the charts do not show. */
   readonly keptLags?: string
+  /** A sweep over a path has sentences about the values that work, and a table of their cost. */
+  readonly answers?: { readonly texts: readonly string[]; readonly costs: FigureTable }
   /** The recommendation, or null in a sweep. */
   readonly advice: PageAdvice | null
   /** What well-known clients would do with these jobs. Null in a sweep. */
   readonly clients: ClientTableProps | null
-  /** Names the baseline, the recommendation and a few alternatives. The other rows are folded. Empty in a sweep. */
+  /** Names the rows that come first, such as the baseline and the recommendation. The others are grouped. */
   readonly main: readonly string[]
   /** Sentences about the mitigations that could not be simulated, or that the user cannot apply. */
   readonly exclusions: readonly string[]
@@ -132,6 +135,8 @@ export interface CurvePoint extends WrongJobs {
   readonly load: number | null
   /** The jobs a second at which the first node is full, or null if that is unknown. */
   readonly maxRate: number | null
+  /** In a sweep over a path, `status` is the verdict of `run` at this point. */
+  readonly status?: Status
   /** How to repeat this point, or null if the report has no scenarios. */
   readonly run: PointRun | null
 }

@@ -48,6 +48,13 @@ export const TableLegend = ({ state: { data } }: StateProps): JSX.Element => (
         stale value, by {data.range?.name ?? 'lag'}. <Legend hasHandOver={data.hasHandOver} />
       </p>
     )}
+    {data.answers === undefined ? null : (
+      <p>
+        The marks above a chart show the verdict of <code>run</code> at each value that was tried: <b class="ok">●</b>{' '}
+        pass, <b class="bad">×</b> fail, <b class="old">?</b> unknown. A value can fail although the chart shows no
+        failed job, because <code>run</code> also tries an unlucky job, and checks the thresholds.
+      </p>
+    )}
     {chooseCharts(data).hasCosts ? (
       <p>
         No job failed. The lines show the time within which 95 % of the jobs finish, the load of the busiest node, and

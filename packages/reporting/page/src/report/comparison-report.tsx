@@ -5,13 +5,14 @@ import { getStatedLag } from '@fourtwelve/comparison'
 import type { ComponentChildren, JSX } from 'preact'
 import { AdviceBody, Doubt } from '../playground/advice.tsx'
 import { Bar } from '../frame/bar.tsx'
+import { FigureTables } from '../frame/figure-tables.tsx'
 import { keepUnits } from '../frame/keep-units.tsx'
 import { changeLag, describeLag } from '../lag/handle-lag.ts'
 import { CommandBlock, CopyLink } from '../frame/copy.tsx'
 import { LagWord } from '../lag/lag-word.tsx'
 import { KnownClients, OtherRows, Progress, TableLegend } from './comparison-parts.tsx'
 import type { ComparisonState } from './comparison-store.ts'
-import { groupOf, writeCommand } from './comparison-data.ts'
+import { groupOf, writeCommand, type ComparisonData } from './comparison-data.ts'
 import { ComparisonTable } from './comparison-table.tsx'
 import { Jump } from '../frame/jump.tsx'
 import { OpenedRunView } from './opened-run-view.tsx'
@@ -23,7 +24,7 @@ interface ComparisonReportProps {
 }
 
 export function ComparisonReportView({ state, opened }: ComparisonReportProps): JSX.Element {
-  const { title, seed, result, advice, clients, exclusions, workload } = state.data
+  const { title, seed, result, advice, answers, clients, exclusions, workload } = state.data
   const choice = state.opened.value
   const isValid = result.verdict === 'pass'
   return (
@@ -47,7 +48,7 @@ export function ComparisonReportView({ state, opened }: ComparisonReportProps): 
             {clients === null ? null : <KnownClients {...clients} />}
           </div>
         )}
-        <Sentence state={state} />
+        {answers === undefined || !isValid ? <Sentence state={state} /> : <Answers {...answers} />}
         <Explanation state={state} />
         {state.problem.value === null ? null : (
           <p class="error" role="alert">
@@ -85,16 +86,32 @@ const Unknown = ({ result }: { readonly result: Result }): JSX.Element => (
   </div>
 )
 
+/** The heading is the first sentence of an only answer, which names the values that work. */
+function Answers({ texts, costs }: NonNullable<ComparisonData['answers']>): JSX.Element {
+  const [first = '', ...others] = texts
+  const [heading = '', ...reasons] = first.split(/(?<=\.) (?=At |From )/)
+  const isOnly = !first.startsWith('With ')
+  return (
+    <section class="answers">
+      <h1 class="sentence short">{isOnly ? heading : 'The values at which run passes'}</h1>
+      {(isOnly ? [...reasons, ...others] : texts).map((text) => (
+        <p key={text}>{text}</p>
+      ))}
+      <FigureTables tables={costs.rows.length === 0 ? [] : [costs]} />
+    </section>
+  )
+}
+
 /** The hidden one of the two texts still takes up space, so that the table does not move during a drag. */
 function Explanation({ state }: { readonly state: ComparisonState }): JSX.Element {
-  const { range, lag, again, scenarios, keptLags } = state.data
+  const { range, lag, again, scenarios, keptLags, answers } = state.data
   const isAsCompared = state.isAsCompared.value
   return (
     <div class="explanation either">
       <p class={isAsCompared ? '' : 'invisible'}>
         {keptLags}
         {again === null ? '' : 'Drag the underlined lag to see the same jobs at another one.'}
-        {range === null ? '' : ' The figures are the worst in the range.'}
+        {range === null ? '' : ` The figures${answers ? ' of each curve' : ''} are the worst in the range.`}
         {scenarios.length === 0 ? '' : ' Click a curve to see the run at that point.'}
         {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}
       </p>
@@ -182,9 +199,9 @@ function Words({ state, children }: WordsProps): JSX.Element {
 
 /** Shows the command that reproduces the figures of the visible rows. */
 function Command({ state }: { readonly state: ComparisonState }): JSX.Element | null {
-  const { command, again, main } = state.data
+  const { command, again } = state.data
   // Without `--all`, the terminal shows only the rows that fit its screen.
-  const needsAll = main.length > 0 && !command.includes(' --only ')
+  const needsAll = state.data.range === null && state.main.length > 0 && !command.includes(' --only ')
   const names = state.shown.value.map(({ mitigation }) => mitigation)
   const text =
     again === null || state.isAsCompared.value

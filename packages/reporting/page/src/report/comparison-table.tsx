@@ -15,7 +15,7 @@ import { chooseClaim, describeLimit } from '../lag/strip.tsx'
 import { useWidth } from '../frame/use-width.ts'
 import type { ComparedRow, Group } from './comparison-data.ts'
 import type { ComparisonState } from './comparison-store.ts'
-import { Curve, RangeAxis } from './sweep-curve.tsx'
+import { Curve, RangeAxis, Verdicts } from './sweep-curve.tsx'
 import { RunOpener } from './opened-run-view.tsx'
 import { openRun } from './opened-run.ts'
 
@@ -150,6 +150,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
         )}
         {range === null ? null : (
           <td class="axis">
+            <Verdicts points={curve} range={range} width={width} />
             <Curve
               data={state.data}
               points={curve}

@@ -1,5 +1,6 @@
 /** Draws the charts of one row of a sweep, and the axis that all rows share. */
 
+import type { Status } from '@fourtwelve/text'
 import type { JSX } from 'preact'
 import { countWrong } from '../frame/fates.ts'
 import { OutcomeAreas } from '../lag/outcome-areas.tsx'
@@ -29,6 +30,35 @@ export const RangeAxis = ({ range, width }: { readonly range: Range; readonly wi
 )
 
 const placeOn = ({ from, to }: Range, at: number, width: number): number => ((at - from) / (to - from || 1)) * width
+
+const VERDICT_MARKS: Readonly<Record<Status, { readonly mark: string; readonly color: string }>> = {
+  pass: { mark: '●', color: 'var(--ok)' },
+  fail: { mark: '×', color: 'var(--bad)' },
+  unknown: { mark: '?', color: 'var(--old)' },
+}
+
+interface VerdictsProps {
+  readonly points: readonly CurvePoint[]
+  readonly range: Range
+  readonly width: number
+}
+
+/** Marks the verdict of `run` at each point. It draws nothing for a sweep whose points have no verdict. */
+export function Verdicts({ points, range, width }: VerdictsProps): JSX.Element | null {
+  const judged = points.flatMap(({ at, text, status }) => (status === undefined ? [] : [{ at, text, status }]))
+  if (judged.length === 0) return null
+  const label = judged.map(({ text, status }) => `${text}: ${status}`).join(', ')
+  return (
+    <svg class="strip verdicts" width={width} height="22" role="img" aria-label={`The verdicts of run: ${label}`}>
+      {judged.map(({ at, text, status }) => (
+        <text key={at} x={placeOn(range, at, width)} y="16" text-anchor="middle" fill={VERDICT_MARKS[status].color}>
+          <title>{`${text}: ${status}`}</title>
+          {VERDICT_MARKS[status].mark}
+        </text>
+      ))}
+    </svg>
+  )
+}
 
 const CURVE_HEIGHT = 44
 const FULL_LABEL_WIDTH = 90

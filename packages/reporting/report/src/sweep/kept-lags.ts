@@ -4,7 +4,7 @@ import { getStatedLag, type Workload } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
 import { describeLag, isDelay, type LagModel } from '@fourtwelve/runtime-contract'
 import { joinWords } from '@fourtwelve/text'
-import type { SweepJson } from './sweep-json.ts'
+import type { SweepJson } from './sweep-result.ts'
 
 const describeCalmLag = (lag: LagModel): string => describeLag(lag.kind === 'raft' ? lag : { ...lag, spikes: null })
 

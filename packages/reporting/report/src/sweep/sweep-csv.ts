@@ -2,7 +2,8 @@
 
 import { FIGURE_COLUMNS } from '../compare/comparison-json.ts'
 import { formatCsv } from '../escape.ts'
-import { AXIS_KEYS, type SweepJson } from './sweep-json.ts'
+import { AXIS_KEYS } from './sweep-axes.ts'
+import type { SweepJson } from './sweep-result.ts'
 
 /** These fields are empty in a row from a release that did not compute them. */
 const OPTIONAL_COLUMNS = [
@@ -13,15 +14,21 @@ const OPTIONAL_COLUMNS = [
   'max_jobs_per_second',
 ] as const
 
-export function sweepCsv({ points }: SweepJson): string {
+const RUN_COLUMNS = ['verdict', 'http_412_per_job', 'forwarded_share', 'why'] as const
+
+export function sweepCsv({ points, axes: swept }: SweepJson): string {
+  const paths = (swept ?? []).map(({ name }) => name).filter((name) => name !== 'standbys')
+  const ofRun = swept === undefined ? [] : RUN_COLUMNS
   const axes = Object.values(AXIS_KEYS)
   return formatCsv([
-    [...axes, ...Object.keys(FIGURE_COLUMNS), ...OPTIONAL_COLUMNS, 'kept_lags'],
+    [...axes, ...paths, ...Object.keys(FIGURE_COLUMNS), ...OPTIONAL_COLUMNS, ...ofRun, 'kept_lags'],
     ...points.flatMap((point) =>
       point.rows.map((row) => [
         ...axes.map((key) => point[key]),
+        ...paths.map((path) => point.values?.[path] ?? null),
         ...Object.values(FIGURE_COLUMNS).map((read) => read(row)),
         ...OPTIONAL_COLUMNS.map((key) => row[key] ?? null),
+        ...ofRun.map((key) => row.run?.[key] ?? null),
         point.kept_lags?.join('; ') ?? null,
       ]),
     ),

@@ -1,0 +1,42 @@
+/**
+ * Searches a range for the values at which a file begins and ceases to pass.
+ *
+ * Invariant: the next values depend on the points so far only, so a search can be continued, or run elsewhere.
+ */
+
+import { roundTo, roundValues, type Range } from './curve.ts'
+
+export interface TriedValue {
+  readonly x: number
+  /** The names of what prevents a pass at this value, such as a threshold. The list is empty if the value works. */
+  readonly obstacles: readonly string[]
+}
+
+/** The approximate limit on the number of values with which a search starts. */
+const FIRST_VALUES_MAX = 7
+const TRIED_VALUES_MAX = 120
+/** Neighbors with this many significant digits differ by at most 1%. */
+const DIGITS = 3
+
+/** Returns the values to try next, in increasing order. The list is empty if the search is finished. */
+export function nextTriedValues(range: Range, isExact: boolean, tried: readonly TriedValue[]): readonly number[] {
+  if (tried.length === 0) return roundValues(range, FIRST_VALUES_MAX)
+  const sorted = tried.toSorted((a, b) => a.x - b.x)
+  return sorted
+    .flatMap((below, at) => {
+      const above = sorted[at + 1]
+      if (above === undefined || !mayHideEnd(below, above)) return []
+      const half = (below.x + above.x) / 2
+      const digit = isExact ? 0 : Number(`1e${Number(half.toExponential().split('e')[1]) + 1 - DIGITS}`)
+      const middle = digit > 1 ? Math.round(half / digit) * digit : roundTo(Math.max(digit, range.precision), half)
+      return middle > below.x && middle < above.x ? [middle] : []
+    })
+    .slice(0, Math.max(0, TRIED_VALUES_MAX - tried.length))
+}
+
+/**
+ * If two values fail for different reasons, the first reason can end before the second begins, however close they are.
+ * For example, a short pause harms jobs, and a long one misses a threshold.
+ */
+const mayHideEnd = ({ obstacles: below }: TriedValue, { obstacles: above }: TriedValue): boolean =>
+  below.length + above.length > 0 && !below.some((obstacle) => above.includes(obstacle))

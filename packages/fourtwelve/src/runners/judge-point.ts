@@ -1,0 +1,73 @@
+/** Judges a scenario file as `run` does, for a point of a sweep. It runs in a thread of the pool. */
+
+import type { Finding } from '@fourtwelve/checker'
+import {
+  explainFailuresWithoutLag,
+  explainInvalidTotals,
+  removeLag,
+  totalsOf,
+  type JobTotals,
+} from '@fourtwelve/comparison'
+import { summarizeRun, type RunSummary } from '@fourtwelve/report'
+import type { ReadText, Scenario, Setting, Warn } from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
+import { UserError } from '@fourtwelve/text'
+import { judgeRun, type RunReport } from '@fourtwelve/verdict'
+import { loadMitigation } from '../inputs/load-mitigation.ts'
+import { loadRun } from '../inputs/load-run.ts'
+import type { RunSource } from '../inputs/repeated-file.ts'
+import { checkLoggedReads, completeRun } from './complete-run.ts'
+import { simulateScenario, ViolationError } from './simulate-scenario.ts'
+
+/** A task holds the arguments of `run`. */
+export interface PointTask {
+  readonly file: string
+  readonly set: readonly Setting[]
+  readonly seed: number
+  readonly mitigation: string | undefined
+  /** `texts` has what the main thread has read from each path, because a pipe can be read only once. */
+  readonly texts: ReadonlyMap<string, ReturnType<ReadText>>
+}
+
+export interface PointVerdict {
+  readonly totals: JobTotals
+  readonly summary: RunSummary
+  /** These sentences say why the figures do not hold. */
+  readonly whyInvalid: readonly string[]
+}
+
+export async function judgePoint({ file, set, seed, mitigation, texts }: PointTask): Promise<PointVerdict> {
+  const readText: ReadText = (path) => texts.get(path) ?? { error: 'was not read before the sweep began' }
+  const findings: Finding[] = []
+  const warn: Warn = (_, finding) => void findings.push(finding)
+  const loaded = loadRun(file, { set, seed }, readText, warn)
+  if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
+  const mitigate = await loadMitigation(mitigation)
+  const source = { file, options: { set, ...(mitigation !== undefined && { mitigation }) }, readText, mitigate }
+  const scenario = mitigate(loaded.scenario, findings)
+  const report = await judge(scenario, source, findings)
+  const totals = totalsOf(report.run, scenario)
+  // A job that ends with a 412 has failed because of the lag.
+  const mayFailAnyway = report.result.verdict !== 'pass' && totals.failed > report.run.measurements.counts().failed_412
+  const whyInvalid = [...explainInvalidTotals(totals), ...(mayFailAnyway ? explainOwnFailures(scenario) : [])]
+  return { totals, summary: summarizeRun(report), whyInvalid }
+}
+
+async function judge(scenario: Scenario, source: RunSource, findings: readonly Finding[]): Promise<RunReport> {
+  // The real cryptography is loaded only if it is needed, because it comes with the live runtime.
+  const realCrypto =
+    scenario.crypto === 'fake' ? null : await (await import('./scenario-crypto.ts')).realCryptoFor(scenario)
+  try {
+    const repeated = judgeRun(completeRun(simulateScenario(scenario, { realCrypto }), source))
+    return judgeRun(repeated, [...findings, ...checkLoggedReads(repeated, source)])
+  } catch (error) {
+    if (error instanceof ViolationError) return error.report
+    throw error
+  }
+}
+
+function explainOwnFailures(scenario: Scenario): readonly string[] {
+  const calm = removeLag({ ...scenario, crypto: 'fake' })
+  const totals = totalsOf(runWorkload(calm, { isLean: true }), calm)
+  return totals.failed === 0 || totals.unsupported.length > 0 ? [] : [explainFailuresWithoutLag(totals, scenario)]
+}

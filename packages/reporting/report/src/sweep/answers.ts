@@ -1,0 +1,127 @@
+/** Finds the values of a path at which `run` passes the file. An answer names only values that were run. */
+
+import { groupBy } from '@fourtwelve/protocol'
+import { count, joinWords } from '@fourtwelve/text'
+import type { RunSummary } from './summarize-run.ts'
+import { describeOtherValues, formatPosition, getScale, listOtherScales, type SweptAxes } from './sweep-axes.ts'
+import type { SweepAnswer, SweepCurve, SweepHead, SweepJson, SweepPoint, SweepRow, SweptValue } from './sweep-result.ts'
+
+export type JudgedPoint = SweepPoint & { readonly row: SweepRow; readonly run: RunSummary }
+
+/** A span is a series of neighboring points. */
+interface Span {
+  readonly first: JudgedPoint
+  readonly last: JudgedPoint
+  readonly below: JudgedPoint | undefined
+  readonly above: JudgedPoint | undefined
+}
+
+export const listJudgedPoints = ({ points }: SweepCurve): readonly JudgedPoint[] =>
+  points.flatMap((point) => (point.row.run === undefined ? [] : [{ ...point, run: point.row.run }]))
+
+export const works = ({ run }: JudgedPoint): boolean => run.verdict === 'pass'
+
+/** Divides the points wherever `classify` changes. */
+function listSpans(points: readonly JudgedPoint[], classify: (point: JudgedPoint) => unknown): readonly Span[] {
+  const spans: Span[] = []
+  for (const [at, point] of points.entries()) {
+    const previous = spans.at(-1)
+    const end = { last: point, above: points[at + 1] }
+    if (previous !== undefined && classify(previous.last) === classify(point))
+      spans[spans.length - 1] = { ...previous, ...end }
+    else spans.push({ first: point, below: points[at - 1], ...end })
+  }
+  return spans
+}
+
+export const listWorkingSpans = (points: readonly JudgedPoint[]): readonly Span[] =>
+  listSpans(points, works).filter(({ first }) => works(first))
+
+export const isRange = ({ axis, axes = [] }: SweptAxes): boolean =>
+  axes.some(({ name, is_range }) => name === axis && is_range)
+
+/** Names a curve by what tells it from the others, as in `batch, lag=1s`. The name of an only curve is empty. */
+export function nameJudgedCurve(head: SweepHead, { mitigation, points: [first] }: SweepCurve): string {
+  const parts = [head.mitigations.join() === 'none' ? '' : mitigation, first ? describeOtherValues(head, first) : '']
+  return parts.filter((part) => part !== '').join(', ')
+}
+
+export function findAnswer(head: SweepHead, curve: SweepCurve): SweepAnswer {
+  const points = listJudgedPoints(curve)
+  const read = (point: SweepPoint | undefined, name: string): SweptValue => point?.values?.[name] ?? ''
+  const name = nameJudgedCurve(head, curve).replace(/^none(?=,|$)/, 'no mitigation')
+  return {
+    mitigation: curve.mitigation,
+    values: Object.fromEntries(listOtherScales(head).map((other) => [other.name, read(points[0], other.name)])),
+    works: listWorkingSpans(points).map(({ first, last }) => ({
+      from: read(first, head.axis),
+      to: read(last, head.axis),
+    })),
+    tried: points.length,
+    text: `${name === '' ? '' : `With ${name}, `}${head.axis} ${describeValues(head, points).join(' ')}`,
+  }
+}
+
+/** An answer gives the reasons for at most this many groups of values, so that it fits on a screen. */
+const REASONS_MAX = 4
+
+/** Returns sentences, of which the first lacks its subject. */
+function describeValues(head: SweepHead, points: readonly JudgedPoint[]): readonly string[] {
+  const scale = getScale(head)
+  const format = (point: JudgedPoint): string => formatPosition(scale, point)
+  const spans = listWorkingSpans(points)
+  const none = `works at none of the ${count(points.length, 'value')} tried.`
+  if (!isRange(head)) {
+    const failing = groupBy(
+      points.filter((point) => !works(point)),
+      ({ run }) => run.why,
+    )
+    const reasons = Array.from(failing, ([why, group]) => `At ${joinWords(group.map(format))}, ${why}.`)
+    const start = spans.length === 0 ? none : `works at ${joinWords(points.filter(works).map(format))}.`
+    return [points.length === 1 && spans.length === 0 ? 'does not work.' : start, ...reasons.slice(0, REASONS_MAX)]
+  }
+  if (spans.length === 0) {
+    const reasons = listSpans(points, ({ run }) => run.why).map(
+      ({ first, last }) =>
+        `${first === last ? `At ${format(first)}` : `From ${format(first)} to ${format(last)}`}, ${first.run.why}.`,
+    )
+    return [none, ...reasons.slice(0, REASONS_MAX)]
+  }
+  const describeSpan = ({ first, last, below, above }: Span): string => {
+    const ends = `from ${format(first)} to ${format(last)}`
+    if (below === undefined && above === undefined) return `at all ${points.length} values tried, ${ends}`
+    if (first === last && above !== undefined) return `at ${format(first)}`
+    if (below === undefined) return `up to ${format(last)}`
+    return above === undefined ? `from ${format(first)}` : ends
+  }
+  const beyond = new Set(spans.flatMap(({ below, above }) => [below ?? [], above ?? []].flat()))
+  return [
+    `works ${joinWords(spans.map(describeSpan))}.`,
+    ...Array.from(beyond, (point) => `At ${format(point)}, ${point.run.why}.`).slice(0, REASONS_MAX),
+  ]
+}
+
+/**
+ * Returns why a sweep over a path is UNKNOWN. Some values may fail for any reason, because finding those values is the
+ * purpose of the sweep. So it is UNKNOWN only if no value works, and the values cannot be blamed for that.
+ */
+export function explainMissingAnswer(head: SweepHead, curves: readonly SweepCurve[]): readonly string[] {
+  const points = curves.flatMap(listJudgedPoints)
+  if (points.some(works)) return []
+  if (points.every(({ row }) => row.why_invalid !== undefined)) return points.at(-1)?.row.why_invalid ?? []
+  return curves.flatMap((curve) =>
+    listJudgedPoints(curve).some(({ run }) => run.verdict === 'inconclusive') ? findAnswer(head, curve).text : [],
+  )
+}
+
+/** Returns the sentence that limits the answers to their lag. The list is empty if no value works. */
+export function describeAnswerScope(sweep: SweepJson): readonly string[] {
+  const runs = sweep.points.flatMap(({ rows }) => rows.flatMap(({ run }) => (run?.verdict === 'pass' ? [run] : [])))
+  const lag = runs[0]?.lag
+  if (lag === undefined) return []
+  const subject = sweep.answers?.length === 1 ? 'The answer' : 'Each answer'
+  const stall = runs.some(({ has_stalls }) => has_stalls) ? 'a longer stall' : 'a stall'
+  const variesLag = sweep.axes?.some(({ name }) => /^lag(\.|$)/.test(name)) === true
+  const lags = variesLag ? 'the lag that it names' : `a lag of ${lag}`
+  return [`${subject} holds for ${lags}, and has no margin for ${stall}.`]
+}

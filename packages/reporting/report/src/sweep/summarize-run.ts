@@ -1,0 +1,47 @@
+/** Keeps what a sweep needs of the verdict of `run` at one value. */
+
+import type { Verdict } from '@fourtwelve/checker'
+import { formatDuration, sumBy } from '@fourtwelve/protocol'
+import { findHighestTried, type CountName, type Scenario } from '@fourtwelve/scenario'
+import type { RunReport } from '@fourtwelve/verdict'
+import { describeWholeLag } from '../compare/comparison-report.ts'
+import { findObstacles } from './obstacles.ts'
+
+export interface RunSummary {
+  readonly verdict: Verdict
+  /** The list has `harm`, `unknown`, or the texts of the missed thresholds. It is empty for a pass. */
+  readonly obstacles: readonly string[]
+  /** `why` is a clause such as `a job gets a 412 in its last attempt`, or null for a pass. */
+  readonly why: string | null
+  /** `lag` describes the lags and faults that the verdict covers. */
+  readonly lag: string
+  readonly has_stalls: boolean
+  readonly http_412_per_job: number
+  /** The share of the jobs' requests that a standby has forwarded. */
+  readonly forwarded_share: number
+}
+
+const DIGITS = 4
+
+export function summarizeRun(report: RunReport): RunSummary {
+  const { scenario, run, result } = report
+  const count = (name: CountName): number =>
+    sumBy(scenario.clients, ({ name: client }) => run.measurements.value({ name, client }, { kind: 'count' }))
+  const divide = (part: CountName, whole: CountName): number =>
+    Number((count(part) / Math.max(1, count(whole))).toPrecision(DIGITS))
+  const lags = [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)]
+  return {
+    verdict: result.verdict,
+    ...findObstacles(report),
+    lag: describeWholeLag(scenario) + describeHighestLag(scenario),
+    has_stalls: lags.some((lag) => lag.kind === 'sampled' && lag.spikes !== null),
+    http_412_per_job: divide('http_412', 'jobs'),
+    forwarded_share: divide('forwarded', 'requests'),
+  }
+}
+
+/** The description of a constant lag or a range already has its highest value. */
+const describeHighestLag = ({ lag: { default: lag } }: Scenario): string =>
+  lag.kind === 'raft' || ['constant', 'uniform'].includes(lag.distribution.dist)
+    ? ''
+    : `, tried up to ${formatDuration(findHighestTried(lag))}`

@@ -1,0 +1,120 @@
+/** The types of a sweep's result, which is also its saved format. */
+
+import type { BreakPointKind, Scale } from '@fourtwelve/comparison'
+import type { Unmet } from '@fourtwelve/scenario'
+import type { FigureRow, SituationFigures } from '../compare/comparison-rows.ts'
+import type { RunSummary } from './summarize-run.ts'
+
+export interface SweepJson {
+  readonly kind: 'sweep'
+  /**
+   * Format 2 adds `assumptions`, `left_out`, and the `active_busy` and `parts` of rows. Format 3 adds hand-overs.
+   * Format 4 adds `earlier_digests`. Format 5 adds `release`, and leaves the release and all prose out of `digest`.
+   * Its rows have `standby_busy` and `max_jobs_per_second`, unless an earlier release has simulated them.
+   * Format 6 adds the `model` of rows. Format 7 has rows of model 4, with new meanings of `client` and `--lag`.
+   * Format 8 has rows of model 5, in which a stated switch wins, and an old version ignores a request's own headers.
+   * Format 9 has rows of model 6, in which waits keep to `max_wait`, and a standby on Consul sees every write.
+   * Format 10 has rows of model 7, in which a failover adds no lag, `retry` changes a preset's formula, and `batch`
+   * and the limits on writes also apply to the tokens that jobs create.
+   * Format 11 has rows of model 8, in which a Vault standby tries a write before it forwards it. It adds the
+   * `kept_lags` of points.
+   * Format 12 has rows of model 9, with corrected Java presets and rules of forwarding. It adds `unmet_conditions`.
+   * Format 13 has rows of model 10, in which an unchanged role is not outdated. The swept lag replaces a file's links.
+   * It adds `why_invalid`, and the `replaces_links` of points.
+   * Format 14 adds sweeps over any path: `axes`, `answers`, the `values` of points, and the `run` of rows.
+   */
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 13 | 14
+  /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
+  readonly release?: string
+  /** The command that repeats the sweep. It is the same for all shards. */
+  readonly command: string
+  /** A digest of the workload, so that results of different files are not merged. */
+  readonly digest: string
+  /** The digests of the same workload in the earlier releases that have saved this part. */
+  readonly earlier_digests?: readonly string[]
+  /** The shard that this result covers, or null for the whole sweep. */
+  readonly shard: Shard | null
+  /** This is false while the sweep runs, and if it was interrupted. */
+  readonly finished: boolean
+  readonly workload: string
+  readonly seed: number
+  /** The names of the mitigations, in the order of each point's rows. */
+  readonly mitigations: readonly string[]
+  readonly not_applicable: readonly string[]
+  /** Why each mitigation that has no curve was left out. */
+  readonly left_out?: Readonly<Record<string, string>>
+  readonly assumptions?: readonly string[]
+  /** The axis of the curves. */
+  readonly axis: string
+  /** `axes` is present if a path other than `lag`, `standbys` and `rate` is swept. Then `run` judges each point. */
+  readonly axes?: readonly (Scale & { readonly is_range: boolean })[]
+  readonly points: readonly SweepPoint[]
+  readonly break_points: readonly SweepBreakPoint[]
+  /** A sweep with `axes` has answers instead of break points: one for each curve, once it is finished and valid. */
+  readonly answers?: readonly SweepAnswer[]
+  /** `unmet_conditions` has the conditions, such as a fault, that some row did not test. */
+  readonly unmet_conditions?: readonly Unmet[]
+  /** `why_invalid` has the reasons of all rows, and is empty if the figures hold. */
+  readonly why_invalid?: readonly string[]
+}
+
+export interface Shard {
+  /** The shard's number, from 1. */
+  readonly place: number
+  readonly of: number
+}
+
+/** A duration is given in milliseconds, and a rate in jobs a second. */
+export type SweptValue = number | string
+
+export interface SweepPoint {
+  /** The default lag, or null if it is not constant. */
+  readonly lag_ms: number | null
+  readonly standbys: number
+  /** The total rate of jobs, or null if the clients have no rate. */
+  readonly jobs_per_second: number | null
+  /** `values` has the point's value on each of the sweep's `axes`. */
+  readonly values?: Readonly<Record<string, SweptValue>>
+  /** This text names the delays besides the default lag, such as `600ms on n0->n1`. It is absent if there are none. */
+  readonly kept_lags?: readonly string[]
+  /** This field is true if the command's lag has replaced that of a link which format 12 and older kept. */
+  readonly replaces_links?: true
+  readonly rows: readonly SweepRow[]
+}
+
+export type SweepRow = FigureRow &
+  Partial<SituationFigures> & {
+    /** The SWEEP_MODEL of the release that has simulated the row. It is absent if that was 1.4.0 or older. */
+    readonly model?: number
+    /** No run of this row has met these conditions of the file. The field is absent if there are none. */
+    readonly unmet_conditions?: readonly Unmet[]
+    /** These sentences say why the row's figures do not hold. The field is absent if they do. */
+    readonly why_invalid?: readonly string[]
+    /** In a sweep with `axes`, the figures are those of `run`, and this field has its verdict. */
+    readonly run?: RunSummary
+  }
+
+export interface SweepBreakPoint extends Omit<SweepPoint, 'rows' | 'values' | 'kept_lags' | 'replaces_links'> {
+  readonly mitigation: string
+  readonly kind: BreakPointKind
+  /** A description such as `jobs begin to fail between 3.188s and 3.203s of lag`. */
+  readonly text: string
+}
+
+export type SweepHead = Omit<SweepJson, 'points' | 'break_points' | 'answers' | 'unmet_conditions' | 'why_invalid'>
+
+export interface SweepCurve {
+  readonly mitigation: string
+  /** A curve has at least one point. The points are sorted along the axis. */
+  readonly points: readonly (SweepPoint & { readonly row: SweepRow })[]
+}
+
+export interface SweepAnswer {
+  readonly mitigation: string
+  /** `values` has the values of the other axes. */
+  readonly values: Readonly<Record<string, SweptValue>>
+  /** Each span of neighboring values works at both ends, and at all values that were tried between them. */
+  readonly works: readonly { readonly from: SweptValue; readonly to: SweptValue }[]
+  readonly tried: number
+  readonly text: string
+}
