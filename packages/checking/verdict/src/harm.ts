@@ -124,7 +124,9 @@ export function findRepeatHarm(
   const severity = 'threshold-missed'
   if (jobs.length > 0)
     return { text: describeJobGroups(jobs, scenario, measurements), severity, cause: findCause(jobs, measurements) }
-  return missed[0] === undefined ? null : { text: `the run missed ${missed[0].text}`, severity, cause: null }
+  return missed[0] === undefined
+    ? null
+    : { text: `the run missed ${missed[0].text}`, severity, cause: null, threshold: missed[0] }
 }
 
 /** Judges the limits on all jobs together, in a run that has had `scale` times the file's jobs. */
@@ -140,5 +142,6 @@ export function findMissedLimitHarm(scenario: Scenario, measurements: Measuremen
     text: `the jobs missed ${text} (got ${got})`,
     severity: 'threshold-missed',
     cause: findCause(counted, measurements),
+    threshold: missed,
   }
 }

@@ -9,6 +9,7 @@
 import { micros, type JsonObject } from '@fourtwelve/protocol'
 import type { BootstrapCache } from '@fourtwelve/simulation'
 import type { CountedCause } from '../evaluate/failure-causes.ts'
+import type { Threshold } from '../model/metric-expression.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { listPlannedFaults } from '../run/describe-fault.ts'
 import { findMissedJobLimit } from '../run/range-check.ts'
@@ -24,6 +25,8 @@ export interface RepeatHarm {
   /** A failed step has the severity `fail`, as it has in the first run. */
   readonly severity: 'fail' | 'threshold-missed'
   readonly cause: CountedCause | null
+  /** `threshold` is present if the harm is that the repeat has missed this threshold. */
+  readonly threshold?: Threshold
 }
 
 export type ConditionOutcome =
