@@ -28,6 +28,19 @@ export function reproCommand({ file, seed, set, live = false, mitigation }: Repr
 export const compareCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>): string =>
   commandOf(['compare', named(file), ...flagsOf(set)])
 
+/** Varies one value of the same file, in place of a `--set` of that value. */
+export const sweepCommand = ({ file, seed, set, mitigation }: ReproOptions, path: string, values: string): string =>
+  commandOf([
+    'sweep',
+    named(file),
+    '--over',
+    `${path}=${values}`,
+    ...flagsOf(set.filter(([given]) => given !== path)),
+    ...(mitigation === undefined ? [] : ['--only', mitigation]),
+    '--seed',
+    String(seed),
+  ])
+
 /** Runs the same file under random lags, which replace a lag from the command line. */
 export const fuzzCommand = ({ file, set, mitigation }: Pick<ReproOptions, 'file' | 'set' | 'mitigation'>): string =>
   commandOf([

@@ -64,7 +64,7 @@ clients: [{ name: client, sessions: 1, arrival: once, flow: [{ get: sys/health }
 expect: { thresholds: { http_412: [count==0] } }
 `)
     const run = handMadeRun({ scenario, steps: [], measurements: threeStepMeasurements() })
-    const text = runText(run, { ...plain, compare: 'npx fourtwelve compare a.yaml' })
+    const text = runText(run, { ...plain, source: { file: 'a.yaml', set: [] } })
     expect(text).toContain('hint: find a fix: npx fourtwelve compare a.yaml\n\n')
     expect(lastLine(text)).toMatch(/^FAIL /)
   })
@@ -81,7 +81,8 @@ expect: { thresholds: { http_412: [count==0] } }
 
   it('gives no hint that the result does not call for', () => {
     const runs = [handMadeRun(), handMadeRun({ steps: [FAILED_STEP] })]
-    for (const run of runs) expect(runText(run, { ...plain, compare: 'compare' })).not.toContain('hint:')
+    for (const run of runs)
+      expect(runText(run, { ...plain, source: { file: 'a.yaml', set: [] } })).not.toContain('hint:')
   })
 
   it('prints the failures of a step below it', () => {

@@ -5,7 +5,6 @@
 
 import {
   collectWrongJobs,
-  compareCommand,
   runJsonLine,
   runLine,
   runMarkdown,
@@ -239,7 +238,7 @@ function print(
   const text = {
     style: textStyle(stdout, env),
     repro,
-    compare: compareCommand({ file, set }),
+    source: { file, set },
     mitigation,
     heading,
     wrongJobs,

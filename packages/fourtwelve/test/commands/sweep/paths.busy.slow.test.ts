@@ -105,6 +105,16 @@ it('prints a sweep over the lag as Markdown', async () => {
   expect(out).toMatch(/^\| 1s \| \d+% \| 0% \|/m)
 })
 
+it('is the hint of a run whose retries end too soon', async () => {
+  const file = writeDeploy(RETRYING)
+  const { code, out } = await run(file, '--lag', '1s', '--set', `${RETRIES}=39`)
+  expect(code).toBe(3)
+  const [, flags = ''] = /npx fourtwelve sweep a\.yaml (.*)/.exec(out) ?? []
+  expect((await sweep(file, flags)).text).toContain(`${RETRIES} works from 40.`)
+  expect((await run(writeDeploy())).out).not.toContain('sweep')
+  expect((await run(file, '--lag', '6s', '--mitigation', 'go')).out).not.toContain('sweep')
+})
+
 const jobs = fc.record({
   lag: fc.integer({ min: 20, max: 600 }),
   isRange: fc.boolean(),

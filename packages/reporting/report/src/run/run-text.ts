@@ -26,6 +26,8 @@ import { lagTable } from './lag-table.ts'
 import { describePace } from './live-text.ts'
 import { listRejectionHints, rejectionLines } from './rejections.ts'
 import { findRepeatCommand, listDecisiveJobs, listHarm, type RunReport } from '@fourtwelve/verdict'
+import { suggestRetries } from './retries-hint.ts'
+import { compareCommand, type ReproOptions } from '../repro-command.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
 import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
@@ -38,8 +40,8 @@ export interface RunTextOptions {
   readonly style: TextStyle
   /** The heading replaces the name of the scenario above the tables of `isVerbose`. */
   readonly heading?: string
-  /** The command that compares mitigations for the same clients. */
-  readonly compare?: string
+  /** The file and its settings, for the hints that continue with another command. */
+  readonly source?: Pick<ReproOptions, 'file' | 'set'>
   /** The name that was given to `--mitigation`. */
   readonly mitigation?: string | undefined
   /**
@@ -157,7 +159,7 @@ function formatJob(report: RunReport, { wrongJobs = [] }: RunTextOptions, room: 
 const formatViolations = ({ evaluation }: RunReport, style: TextStyle): Section =>
   evaluation.invariants.flatMap((result) => (result.verdict === 'violated' ? violationLines(result, style) : []))
 
-function listHints(report: RunReport, { compare, isVerbose = false }: RunTextOptions): readonly string[] {
+function listHints(report: RunReport, { source, mitigation, isVerbose = false }: RunTextOptions): readonly string[] {
   const { scenario, run, result } = report
   if (result.verdict === 'pass') return []
   const counts = run.measurements.counts()
@@ -172,7 +174,10 @@ function listHints(report: RunReport, { compare, isVerbose = false }: RunTextOpt
   return [
     ...(isVerbose ? [] : listRejectionHints(report)),
     ...(repeat === null ? [] : [`see the repeat: ${repeat}`]),
-    ...(needsFix && compare !== undefined && (hasCause || counts.wrong_jobs === 0) ? [`find a fix: ${compare}`] : []),
+    ...(needsFix && source !== undefined ? suggestRetries(report, { ...source, mitigation }) : []),
+    ...(needsFix && source !== undefined && (hasCause || counts.wrong_jobs === 0)
+      ? [`find a fix: ${compareCommand(source)}`]
+      : []),
   ]
 }
 

@@ -1,0 +1,23 @@
+/** Suggests the sweep that finds how many retries a client needs. */
+
+import { parseMitigation } from '@fourtwelve/comparison'
+import { getWrittenName, RETRIES_MAX } from '@fourtwelve/scenario'
+import { findDecisiveCause, type RunReport } from '@fourtwelve/verdict'
+import { sweepCommand, type ReproOptions } from '../repro-command.ts'
+
+/** The list is empty unless the run has failed because the retries of a client ended too soon. */
+export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'seed'>): readonly string[] {
+  const cause = findDecisiveCause(report)
+  const client = report.scenario.clients.find(({ name }) => name === cause?.client)
+  if (cause?.kind !== 'retries-ended' || client === undefined || replacesRetries(flags.mitigation)) return []
+  const path = `clients.${getWrittenName(client)}.retry.max`
+  return [`find enough retries: ${sweepCommand({ ...flags, seed: report.seed }, path, `0..${RETRIES_MAX}`)}`]
+}
+
+/** `sweep` refuses such a mitigation, because the number of retries in the file would have no effect. */
+function replacesRetries(name: string | undefined): boolean {
+  const mitigation = name === undefined || name === 'none' ? null : parseMitigation(name)
+  return (
+    mitigation !== null && ('error' in mitigation || mitigation.changes.some(({ decides }) => decides === 'retries'))
+  )
+}
