@@ -195,7 +195,7 @@ test('a baseline names what has measured it, and new harm fails in the text and 
   const { code, out, files: written } = await bench('--baseline main.json --report a.html')
   expect([code, out]).toEqual([3, expect.stringMatching(/^stale jobs +0% +100% +new +worse$/m)])
   expect(written.get('a.html')).toMatch(
-    /<h1>FAIL none at 1m: Worse[^]*<img src="data:image[^]*<tr class="bad"><td>stale/,
+    /<h1><b class="bad">FAIL<\/b> none at 1m: Worse[^]*<img src="data:image[^]*<tr class="bad"><td>stale/,
   )
 })
 

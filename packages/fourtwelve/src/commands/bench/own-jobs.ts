@@ -18,7 +18,16 @@ import {
   type Scenario,
   type Unmet,
 } from '@fourtwelve/scenario'
-import { count, countOutOf, formatVerdict, PLAIN, shellQuote, type Screen, type TextStyle } from '@fourtwelve/text'
+import {
+  count,
+  countOutOf,
+  formatVerdict,
+  PLAIN,
+  shellQuote,
+  showControlCharacters,
+  type Screen,
+  type TextStyle,
+} from '@fourtwelve/text'
 import { join } from 'node:path'
 import {
   describeNotApplied,
@@ -186,7 +195,9 @@ function summarizeRows(
   const chart = join(flags.out, 'jobs.svg')
   const svg = drawFileJobs(jobs)
   const files = {
-    [join(flags.out, 'jobs.txt')]: `${command}\n\n${formatOutcome({ screen: plain, result }, PLAIN)}`,
+    [join(flags.out, 'jobs.txt')]: showControlCharacters(
+      `${command}\n\n${formatOutcome({ screen: plain, result }, PLAIN)}`,
+    ),
     [chart]: svg,
   }
   const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`

@@ -12,13 +12,23 @@ export interface BenchData extends Sheet {
   readonly chart: string | null
 }
 
+function Headline({ text }: { readonly text: string }): JSX.Element {
+  const [verdict = ''] = /^(?:FAIL|UNKNOWN)\b/.exec(text) ?? []
+  return (
+    <h1>
+      {verdict === '' ? null : <b class={verdict === 'FAIL' ? 'bad' : 'old'}>{verdict}</b>}
+      {text.slice(verdict.length)}
+    </h1>
+  )
+}
+
 export const BenchReportView = ({ data }: { readonly data: BenchData }): JSX.Element => (
   <>
     <Bar>
       <span>Benchmark</span>
     </Bar>
     <main class="bench">
-      <h1>{data.headline}</h1>
+      <Headline text={data.headline} />
       {data.paragraphs.map((text) => (
         <p key={text} class="explanation">
           {text}

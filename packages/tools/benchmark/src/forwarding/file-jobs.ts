@@ -109,7 +109,10 @@ function describeGroup(own: Group): Pick<FigureTable, 'heading' | 'notes'> {
   const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
   return {
     heading: markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid),
-    notes: invalid.length > 0 && invalid.length < own.length ? [`Not valid: ${invalid.join(', ')}`] : [],
+    notes:
+      invalid.length > 0 && invalid.length < own.length
+        ? [`Not valid: the ${invalid.length === 1 ? 'row' : 'rows'} ${invalid.join(', ')}`]
+        : [],
   }
 }
 

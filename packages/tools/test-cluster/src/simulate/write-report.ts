@@ -1,8 +1,8 @@
 /** Writes the HTML report of a failed run, for the `report` option of `simulate`. */
 
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { holdsOtherContent } from '@fourtwelve/files'
+import { holdsOtherContent, replaceFile } from '@fourtwelve/files'
 import { createRecorder, renderPage, withOperations } from '@fourtwelve/page'
 import { readTemplate } from '@fourtwelve/page/templates'
 import type { HistoryRecord } from '@fourtwelve/protocol'
@@ -41,7 +41,9 @@ export function writeReport(file: string, history: readonly HistoryRecord[], mes
     if (holdsOtherContent(file, 'page'))
       return `\nThe report was not written, because ${resolve(file)} is no page of fourtwelve: choose another file.\n`
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, page)
+    // Renaming keeps the earlier report if the disk is full, but would remove a device or a pipe.
+    if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) writeFileSync(file, page)
+    else replaceFile(file, page)
     return `\nReport: ${resolve(file)}\n`
   } catch (error) {
     return `\nThe report was not written: ${describeError(error)}\n`
