@@ -95,8 +95,9 @@ export function formatChanges(
       ...(hasClients ? [nameClient(change.client)] : []),
       `${simulated.includes(change) ? 'simulated ' : ''}${figure}`,
     ]
+    const paint = { ok: null, undecided: style.yellow, worse: style.red }[change.outcome]
     return {
-      cells: [...names, ...rest].map((text) => ({ text, ...(change.outcome === 'worse' && { paint: style.red }) })),
+      cells: [...names, ...rest].map((text) => ({ text, ...(paint && { paint }) })),
     }
   })
   const columns = titles.map((title): Column => ({

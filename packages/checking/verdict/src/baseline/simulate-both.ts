@@ -30,7 +30,7 @@ export interface SimulateOptions {
   readonly onSeed?: ((jobs: number) => void) | undefined
 }
 
-export interface SimulatedChanges {
+interface SimulatedChanges {
   readonly seeds: number
   readonly duration: Micros
   /** Maps each client to the number of its jobs in the scenario that gave it fewer. */
@@ -45,7 +45,12 @@ function describeJobs(scenario: Scenario): string {
   const { given, clients } = scenario
   return sortedJson({
     ...scenario,
-    ...{ name: null, question: null, answer: null, seed: null, duration: null, expect: null },
+    name: null,
+    question: null,
+    answer: null,
+    seed: null,
+    duration: null,
+    expect: null,
     given: Object.values(given).map((rows: readonly object[]) => rows.map((row) => ({ ...row, place: null }))),
     clients: Object.fromEntries(clients.map((client) => [client.name, client])),
   })

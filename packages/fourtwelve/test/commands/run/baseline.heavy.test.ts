@@ -41,6 +41,7 @@ test('a slower job fails, and every output names the figure and the edit', async
     expect(text).toContain(`fourtwelve ${VERSION}, seed 1`)
     expect(text).toContain('Both scenarios were simulated with the same seeds, for 3s')
   }
+  expect(files.get('a.html')).toMatch(/<h1[^>]*><b class="bad">FAIL<\/b> Worse than[^]*was simulated, with jobs for 3s/)
   expect(markdown.err).toMatch(/^FAIL +Worse than the baseline/)
   expect(markdown.out).toMatch(/^\| job time p95 \| 60\.\dms \| 101ms \| .* \| worse \|$/m)
   expect(markdown.out).toContain('`npx fourtwelve run a.yaml --seed 1 --baseline main.yaml`')

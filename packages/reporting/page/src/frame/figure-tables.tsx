@@ -3,6 +3,12 @@
 import type { FigureTable } from '@fourtwelve/report'
 import type { JSX } from 'preact'
 
+/** Maps the result of a comparison with a baseline to the class of its row. */
+const MARKS: ReadonlyMap<string | undefined, string> = new Map([
+  ['worse', 'bad'],
+  ['undecided', 'old'],
+])
+
 export const FigureTables = ({ tables }: { readonly tables: readonly FigureTable[] }): JSX.Element => (
   <>
     {tables.map(({ heading, titles, rows, names, notes }) => (
@@ -21,7 +27,7 @@ export const FigureTables = ({ tables }: { readonly tables: readonly FigureTable
             </thead>
             <tbody>
               {rows.map((cells, nth) => (
-                <tr key={nth} class={cells.at(-1) === 'worse' ? 'bad' : undefined}>
+                <tr key={nth} class={MARKS.get(cells.at(-1))}>
                   {cells.map((cell, at) => (
                     <td key={at} class={at < names ? undefined : 'number'}>
                       {cell}

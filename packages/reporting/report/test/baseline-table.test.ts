@@ -1,0 +1,17 @@
+/** The table of a comparison with a baseline. */
+
+import { tabulateChanges } from '@fourtwelve/report'
+import { expect, test } from 'vitest'
+
+test('a percentile that the machine has distorted is shown as invalid', () => {
+  const change = {
+    client: 'app',
+    figure: 'job_time_p95_ms',
+    before: 900,
+    after: 60,
+    outcome: 'undecided',
+    invalid: ['before'],
+  }
+  const [table] = tabulateChanges({ origin: { version: '2.0.0', seed: 1 }, changes: [change] })
+  expect(table.rows).toEqual([['job time p95', 'invalid', '60ms', '-', 'undecided']])
+})
