@@ -19,7 +19,7 @@ export function comeAlive(createApp: (data: unknown) => App): void {
     const { view, start } = createApp(JSON.parse(document.getElementById('data')?.textContent ?? ''))
     hydrate(view, element)
     // The file itself keeps the title `fourtwelve`, by which a later command recognizes a page that it may replace.
-    const subject = element.querySelector('.bar > span:not(.space)')?.textContent ?? ''
+    const subject = element.querySelector('.bar > span:not(.space, :has(*))')?.textContent ?? ''
     if (subject !== '') document.title = `${subject} - fourtwelve`
     start()
     startTheme()

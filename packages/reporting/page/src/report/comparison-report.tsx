@@ -153,10 +153,13 @@ function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element |
 
 const NUMBERS = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten']
 
-function countWords(right: number, all: number): string {
+/** A sweep can have several rows for one mitigation, such as one for each number of standbys. */
+function countWords(right: number, names: readonly string[]): string {
+  const all = names.length
   if (all === 1) return 'the mitigation'
+  const noun = new Set(names).size === all ? 'mitigations' : 'setups'
   const some = right === 0 || right === all ? (all === 2 ? 'both' : 'all') : `${NUMBERS[right] ?? right} of the`
-  return some === 'both' ? 'both mitigations' : `${some} ${NUMBERS[all] ?? all} mitigations`
+  return some === 'both' ? `both ${noun}` : `${some} ${NUMBERS[all] ?? all} ${noun}`
 }
 
 interface WordsProps {
@@ -192,7 +195,11 @@ function Words({ state, children }: WordsProps): JSX.Element {
         {children === null ? result.charAt(0).toUpperCase() + result.slice(1) : result}
       </b>{' '}
       {range === null ? '' : right > 0 ? 'over the whole range ' : 'somewhere in the range '}under{' '}
-      {countWords(right, mitigations.length)} below.
+      {countWords(
+        right,
+        mitigations.map(({ mitigation }) => mitigation),
+      )}{' '}
+      below.
     </>
   )
 }
