@@ -51,13 +51,17 @@ const withoutYamlWriter: Plugin = {
   },
 }
 
-/** This Vite plugin removes zod's conversion to JSON Schema, which only the command `schema` uses. */
-const withoutJsonSchema: Plugin = {
-  name: 'without-json-schema',
+/**
+ * This Vite plugin removes zod's conversion to JSON Schema, which only the command `schema` uses, and deprecated
+ * methods such as `z.string().email()`, which keep the checks of all string formats in a bundle.
+ */
+const withoutUnusedZod: Plugin = {
+  name: 'without-unused-zod',
   transform: {
     filter: { id: /zod.v4.classic.schemas\.js/ },
     handler: (code) =>
       code
+        .replaceAll(/^ {4}\w+\(params\) \{\n *return this\.check\(core\._\w+\(Zod\w+, params\)\);\n {4}\},$/gm, '')
         .replaceAll(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
         .replaceAll(/create\w*JSONSchemaMethod\(this, [^)]*\)/g, 'undefined'),
   },
@@ -90,7 +94,7 @@ export async function bundle(
       withoutHelp,
       !keepsFaultHelp && withoutFaultHelp,
       withoutYamlWriter,
-      withoutJsonSchema,
+      withoutUnusedZod,
       listInputs,
     ],
     build: { write: false, target: 'es2022', lib: { entry, formats: ['iife'], name: 'fourtwelve' } },
