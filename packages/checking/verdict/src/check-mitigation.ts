@@ -34,13 +34,7 @@ const isOpen = (findings: readonly Finding[]): boolean =>
 const expectOnly = (scenario: Scenario, thresholds: readonly Threshold[]): Scenario => ({
   ...scenario,
   crypto: 'fake',
-  expect: { ...scenario.expect, thresholds, mustHappen: [] },
-})
-
-/** No step fails in a simulation of the returned scenario. Its jobs must be judged by the original scenario. */
-const allowFailedSteps = (scenario: Scenario): Scenario => ({
-  ...scenario,
-  expect: { ...scenario.expect, isOnlyInvariants: true },
+  expect: { ...scenario.expect, thresholds, mustHappen: [], allowsFailedSteps: true },
 })
 
 /**
@@ -70,22 +64,20 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
   const judge = (expected: readonly Threshold[]): readonly Finding[] => {
     const scenario = expectOnly(first.scenario, expected)
     const report = { ...first, scenario, evaluation: evaluateRun(scenario, first.run, [], false) }
-    const load: RepeatedFile['load'] = (variant) => {
-      const varied = mitigate(file.load(variant), expected)
-      return varied && allowFailedSteps(varied)
-    }
-    return listRunFindings(addRepeats(report, { ...file, load }))
+    return listRunFindings(addRepeats(report, { ...file, load: (variant) => mitigate(file.load(variant), expected) }))
   }
   const together = judge([NO_HARM, ...others])
-  if (!isMissed(together) && (!isOpen(together) || others.length === 0))
-    return { harmsJobs: false, missed: [], unchecked: [] }
+  if (!isMissed(together) && !isOpen(together)) return { harmsJobs: false, missed: [], unchecked: [] }
 
   // The repeats end at the first harm, so each threshold is judged alone to find all that are missed.
-  const harmsJobs = isMissed(together) && (others.length === 0 || isMissed(judge([NO_HARM])))
-  const judged = (harmsJobs ? thresholds : others).map((one) => ({
+  const judgeAlone = (one: Threshold): { text: string; found: readonly Finding[] } => ({
     text: one.text,
-    found: !harmsJobs && others.length === 1 ? together : judge([ANY_HARM, one]),
-  }))
+    found: judge([ANY_HARM, one]),
+  })
+  const ofOthers = others.map(judgeAlone)
+  const isExplained = ofOthers.some(({ found }) => isMissed(found))
+  const harmsJobs = isMissed(together) && (!isExplained || isMissed(judge([NO_HARM])))
+  const judged = [...(harmsJobs ? thresholds.filter(limitsHarm).map(judgeAlone) : []), ...ofOthers]
   const findValue = (text: string): number | null =>
     first.evaluation.thresholds.find((one) => one.text === text && !one.holds)?.value ?? null
   return {
@@ -98,7 +90,7 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
 function simulate(scenario: Scenario | null, eventsMax: number): MeasuredRun | null {
   if (scenario === null) return null
   const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
-  const { simulation, runAtMost } = startRun(allowFailedSteps(scenario), { isLean, realCrypto: null })
+  const { simulation, runAtMost } = startRun(scenario, { isLean, realCrypto: null })
   const { run } = runAtMost(eventsMax, () => false)
   if (run === null) return null
   const evaluation = evaluateRun(scenario, run, [], false)

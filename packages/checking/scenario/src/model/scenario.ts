@@ -370,6 +370,8 @@ export interface Expectation {
   readonly mustHappen: readonly CountCondition[]
   /** With `isOnlyInvariants`, no step or job can fail the run, and the scenario has no other expectation. */
   readonly isOnlyInvariants?: true
+  /** With `allowsFailedSteps`, no step can fail the run. `compare` sets it, because it judges only the jobs. */
+  readonly allowsFailedSteps?: true
 }
 
 /** This default is not defined beside its schema, because importing it would then pull zod into the web pages. */

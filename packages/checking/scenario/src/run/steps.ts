@@ -145,7 +145,8 @@ export function runSteps(
     if (step === undefined) return done(results)
     const began = cluster.now()
     const end = (action: string, result: Partial<StepResult> = {}): void => {
-      const isAllowed = result.verdict === 'fail' && scenario.expect.isOnlyInvariants === true
+      const { isOnlyInvariants, allowsFailedSteps } = scenario.expect
+      const isAllowed = result.verdict === 'fail' && (isOnlyInvariants ?? allowsFailedSteps) === true
       results.push({
         step: at + 1,
         at: began,
