@@ -5,7 +5,7 @@ import { tryMitigation, type CheckInRun, type Mitigation, type RunCheck } from '
 import { evaluateRun, interpretScenario, isUpperLimit, type Scenario, type Threshold } from '@fourtwelve/scenario'
 import { startRun } from '@fourtwelve/scenario/simulated'
 import { addRepeats } from './add-repeats.ts'
-import { listRunFindings } from './judge-run.ts'
+import { listSimulatedHarm } from './repeat-findings.ts'
 import type { MeasuredRun } from './run-report.ts'
 import type { RepeatedFile } from './variants.ts'
 
@@ -28,8 +28,7 @@ const limitsHarm = (threshold: Threshold): boolean => threshold.metric.name.ends
 const isMissed = (findings: readonly Finding[]): boolean =>
   findings.some(({ severity }) => severity === 'threshold-missed')
 
-const isOpen = (findings: readonly Finding[]): boolean =>
-  findings.some(({ code }) => code === 'not-tested' || code === 'empty-condition')
+const isOpen = (findings: readonly Finding[]): boolean => findings.some(({ code }) => code === 'not-tested')
 
 const expectOnly = (scenario: Scenario, thresholds: readonly Threshold[]): Scenario => ({
   ...scenario,
@@ -64,10 +63,13 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
   const judge = (expected: readonly Threshold[]): readonly Finding[] => {
     const scenario = expectOnly(first.scenario, expected)
     const report = { ...first, scenario, evaluation: evaluateRun(scenario, first.run, [], false) }
-    return listRunFindings(addRepeats(report, { ...file, load: (variant) => mitigate(file.load(variant), expected) }))
+    return listSimulatedHarm(addRepeats(report, { ...file, load: (variant) => mitigate(file.load(variant), expected) }))
   }
   const together = judge([NO_HARM, ...others])
-  if (!isMissed(together) && !isOpen(together)) return { harmsJobs: false, missed: [], unchecked: [] }
+  const isEmpty = (text: string): boolean =>
+    first.evaluation.thresholds.some((one) => one.text === text && one.unchecked !== undefined)
+  if (!isMissed(together) && !isOpen(together))
+    return { harmsJobs: false, missed: [], unchecked: others.map(({ text }) => text).filter(isEmpty) }
 
   // The repeats end at the first harm, so each threshold is judged alone to find all that are missed.
   const judgeAlone = (one: Threshold): { text: string; found: readonly Finding[] } => ({
@@ -83,7 +85,7 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
   return {
     harmsJobs,
     missed: judged.flatMap(({ text, found }) => (isMissed(found) ? { text, value: findValue(text) } : [])),
-    unchecked: judged.flatMap(({ text, found }) => (!isMissed(found) && isOpen(found) ? text : [])),
+    unchecked: judged.flatMap(({ text, found }) => (!isMissed(found) && (isOpen(found) || isEmpty(text)) ? text : [])),
   }
 }
 
