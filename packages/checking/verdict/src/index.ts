@@ -37,6 +37,7 @@ export {
   formatFigure,
   formatPercent,
   isOk,
+  nameFigure,
   type Figure,
   type FigureChange,
   type Tolerances,

@@ -4,7 +4,7 @@ import { decideResult } from '@fourtwelve/checker'
 import { compareWithBaseline, SAMPLED_PERCENTS } from '@fourtwelve/verdict'
 import { expect, test } from 'vitest'
 
-const writeTimes = (findTime: (percent: number) => number) => ({
+const writeTimes = (findTime: (percent: number) => number | null) => ({
   job_time_ms: Object.fromEntries(SAMPLED_PERCENTS.map((percent) => [`p${percent}`, findTime(percent)])),
 })
 const COUNTS = { failed_jobs: 0, stale_jobs: 0, forwarded_jobs: 0, active_requests: 0, active_squares: 0 }
@@ -21,6 +21,11 @@ const SAMPLE = {
 }
 const origin = { version: '1', seed: 1 }
 const SLOWER = writeTimes(() => 100)
+const writeFailing = (failed: number, time: number) => ({
+  failed_jobs: failed,
+  ...writeTimes((percent) => (percent > 100 - failed ? null : time)),
+  succeeded: { jobs: 100 - failed, ...writeTimes(() => time) },
+})
 const SLOW_TAIL = writeTimes((percent) => (percent >= 97 ? 900 : 60))
 
 function compare(before: object, after: object, simulated?: object) {
@@ -45,6 +50,9 @@ test.each([
   ['a slow tail of many jobs', { jobs: 1000 }, { jobs: 1000, ...SLOW_TAIL }, '..W....'],
   ['little new harm', {}, { failed_jobs: 3 }, '...?...'],
   ['much new harm', {}, { failed_jobs: 12, stale_jobs: 12 }, '...WW..'],
+  ['new harm beside much harm', { jobs: 1e5, failed_jobs: 5e4 }, { jobs: 1e5, failed_jobs: 52_500 }, '...W...'],
+  ['slower jobs behind failed ones', writeFailing(20, 60), writeFailing(20, 100), 'WWW....'],
+  ['slow jobs that no longer fail', writeFailing(20, 60), writeFailing(10, 100), 'W......'],
   ['three lags with the same seed', { draws: 3 }, { draws: 3, ...SLOWER }, 'WWW....'],
   ['three lags with another seed', { draws: 3 }, { draws: 3, seed: 2, ...SLOWER }, '???....'],
   ['further lags of the same seed', { draws: 3 }, { draws: 4, ...SLOWER }, '???....'],

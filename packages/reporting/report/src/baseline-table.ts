@@ -5,11 +5,11 @@ import { count, joinWords, textWidth, wrapText, type Section, type TextStyle } f
 import { textTable, type Column } from '@fourtwelve/text/table'
 import {
   describeTolerance,
-  FIGURES,
   formatFigure,
   formatPercent,
   isCompared,
   isOk,
+  nameFigure,
   type BaselineComparison,
   type ComparedFigures,
   type FigureChange,
@@ -31,7 +31,7 @@ function listCells(change: FigureChange): readonly string[] {
   const format = (side: 'before' | 'after'): string =>
     invalid?.includes(side) === true ? 'invalid' : formatFigure(figure, change[side])
   return [
-    FIGURES[figure].title,
+    nameFigure(change),
     format('before'),
     format('after'),
     formatChange(change),
@@ -116,9 +116,7 @@ export function describeBaselinePass(comparisons: readonly (BaselineComparison |
   const [first] = compared
   if (first === undefined) return []
   const limit = `worse than the baseline ${describeTolerance(first)}`
-  const accepted = compared.flatMap(({ changes }) =>
-    changes.flatMap((one) => (one.is_accepted ? FIGURES[one.figure].title : [])),
-  )
+  const accepted = compared.flatMap(({ changes }) => changes.flatMap((one) => (one.is_accepted ? nameFigure(one) : [])))
   const exception = accepted.length === 0 ? '' : `, except for the accepted ${joinWords([...new Set(accepted)])}`
   return [`No figure is ${comparisons.some(hasChanges) ? 'clearly ' : ''}${limit}${exception}.`]
 }

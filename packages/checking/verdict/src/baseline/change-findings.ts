@@ -4,7 +4,7 @@ import { listFindings, type Finding } from '@fourtwelve/checker'
 import { count, joinWords } from '@fourtwelve/text'
 import type { Compared, ComparedFigures } from '../figures/comparison.ts'
 import {
-  FIGURES,
+  nameFigure,
   findCounterpart,
   formatFigure,
   formatPercent,
@@ -45,7 +45,7 @@ export function listChangeFindings(comparison: ComparedFigures, advice: string):
   const hasClients = new Set([...changes, ...simulated].map(({ client }) => client)).size > 1
   const name = (change: FigureChange): string => {
     const client = hasClients ? ` of ${change.client ?? 'all clients'}` : ''
-    return `${simulated.includes(change) ? 'simulated ' : ''}${FIGURES[change.figure].title}${client}`
+    return `${simulated.includes(change) ? 'simulated ' : ''}${nameFigure(change)}${client}`
   }
   const describe = (change: FigureChange): string =>
     `${name(change)} (${formatFigure(change.figure, change.before)} to ${formatFigure(change.figure, change.after)})`
@@ -53,7 +53,11 @@ export function listChangeFindings(comparison: ComparedFigures, advice: string):
   const further = simulated.filter((change) => findCounterpart(change, changes)?.outcome !== 'worse')
   const worse = [...changes, ...further].filter(isWorse)
   if (worse.length > 0) {
-    const text = `Worse than the baseline ${describeTolerance(comparison)}: ${list(worse.map(describe))}.`
+    // A share of harmed jobs can be worse within the tolerance, if it leaves few jobs unharmed.
+    const isBeyond = worse.every(
+      ({ before, after }) => (after ?? Infinity) > (before ?? 0) * (1 + comparison.tolerance),
+    )
+    const text = `Worse than the baseline${isBeyond ? ` ${describeTolerance(comparison)}` : ''}: ${list(worse.map(describe))}.`
     return listFindings('worse-than-baseline', 'threshold-missed', text)
   }
   const open = changes.filter((change) => !isOk(change))

@@ -4,7 +4,7 @@ import { findPercentile, sumBy } from '@fourtwelve/protocol'
 import type { Sample } from '../figures/sample.ts'
 import { listPercentiles, takeSample, type SampledRun } from './take-sample.ts'
 
-type Total = { [Key in keyof Sample]: Sample[Key] extends number ? Key : never }[keyof Sample]
+type Total = { [Key in keyof Sample]: Sample[Key] extends number ? Key : never }[Exclude<keyof Sample, 'succeeded'>]
 
 export class SamplePool {
   readonly #client: string
@@ -28,6 +28,7 @@ export class SamplePool {
     const samples = this.#samples
     const add = (total: Total): number => sumBy(samples, (one) => one[total])
     const times = Float64Array.from(this.#times).sort()
+    const finite = times.filter(Number.isFinite)
     return {
       valid: samples.every(({ valid }) => valid),
       jobs: this.jobs,
@@ -42,6 +43,7 @@ export class SamplePool {
       http_412: add('http_412'),
       http_412_squares: add('http_412_squares'),
       job_time_ms: listPercentiles((percent) => findPercentile(times, percent)),
+      succeeded: { jobs: finite.length, job_time_ms: listPercentiles((percent) => findPercentile(finite, percent)) },
       invalid_percentiles: [],
       noise_ms: 0,
       noise_share: 0,

@@ -9,6 +9,15 @@ const Z_MIN = 3
 /** More 412s are the cost of retrying sooner or longer, if the p95 or the share of failed jobs falls to this part. */
 const GAIN = { p95: 2 / 3, failed: 0.9 }
 
+/**
+ * If many jobs are harmed already, a tenth of them is a large part of the others. So the common tolerance applies to at
+ * most this part of the unharmed jobs: with 10%, up to 2% of them may be harmed too.
+ */
+const HARM: { readonly figures: readonly Figure[]; readonly ofOthers: number } = {
+  figures: ['failed_share', 'stale_share'],
+  ofOthers: 0.2,
+}
+
 /** The mean of a number that each job has, and the mean of its square. For a share, the number is 0 or 1. */
 interface Moments {
   readonly mean: number
@@ -41,11 +50,38 @@ const readTime = ({ job_time_ms }: SavedSample, percent: number): number => job_
 
 const readFailed = ({ failed_jobs, jobs }: SavedSample): Moments => fromShare(failed_jobs / jobs)
 
-function hasGained(before: SavedSample, after: Sample): boolean {
+function failsLess(before: SavedSample, after: Sample): boolean {
   const [from, to] = [readFailed(before), readFailed(after)]
-  const failsLess = to.mean < from.mean * GAIN.failed || hasRisen(after, before, to, from)
+  return to.mean < from.mean * GAIN.failed || hasRisen(after, before, to, from)
+}
+
+function hasGained(before: SavedSample, after: Sample): boolean {
   const p95 = { before: readTime(before, 95), after: readTime(after, 95) }
-  return failsLess || (p95.after < p95.before && p95.after <= p95.before * GAIN.p95)
+  return failsLess(before, after) || (p95.after < p95.before && p95.after <= p95.before * GAIN.p95)
+}
+
+/** Returns whether more jobs than before are slower than some cut between the two values of a percentile. */
+function hasTimeRisen(before: SavedSample, after: Sample, percent: number, tolerance: number): boolean {
+  return SAMPLED_PERCENTS.some((earlier) => {
+    const cut = readTime(before, earlier) * (1 + tolerance) + Math.max(before.noise_ms, after.noise_ms)
+    const later = SAMPLED_PERCENTS.find((one) => readTime(after, one) > cut) ?? 100
+    const [from, to] = [fromShare(1 - earlier / 100), fromShare(1 - later / 100)]
+    return earlier >= percent && cut < readTime(after, percent) && hasRisen(before, after, from, to)
+  })
+}
+
+/**
+ * Returns the samples of the jobs that succeeded if a percentile falls on a failed job in both, where it would hide any
+ * slowdown. Jobs that no longer fail may rightly be slow, so they get no such comparison.
+ */
+function selectSucceeded(before: SavedSample, after: Sample, percent: number): readonly [SavedSample, Sample] | null {
+  const isHidden = [before, after].every((one) => readTime(one, percent) === Infinity && (one.succeeded?.jobs ?? 0) > 0)
+  return isHidden && !failsLess(before, after)
+    ? [
+        { ...before, ...before.succeeded },
+        { ...after, ...after.succeeded },
+      ]
+    : null
 }
 
 /** Both samples must have jobs. A figure that the earlier sample lacks is left out. */
@@ -55,26 +91,26 @@ export function compareSamples(
   { common, byFigure }: Tolerances,
   client: string | null,
 ): readonly FigureChange[] {
+  const findTolerance = (figure: Figure, from: number): number =>
+    byFigure[figure] ??
+    (HARM.figures.includes(figure) ? common * Math.min(1, (HARM.ofOthers * (1 - from)) / from) : common)
   const judge = (figure: Figure, from: number, to: number, isDecided: boolean): FigureChange => ({
     client,
     figure,
     before: Number.isFinite(from) ? from : null,
     after: Number.isFinite(to) ? to : null,
-    outcome: isWithin(from, to, byFigure[figure] ?? common) ? 'ok' : isDecided ? 'worse' : 'undecided',
+    outcome: isWithin(from, to, findTolerance(figure, from)) ? 'ok' : isDecided ? 'worse' : 'undecided',
   })
-  const savedPercents = SAMPLED_PERCENTS.filter((percent) => `p${percent}` in before.job_time_ms)
   const compareTime = (percent: 50 | 95 | 99): readonly FigureChange[] => {
-    if (!savedPercents.includes(percent)) return []
+    if (!(`p${percent}` in before.job_time_ms)) return []
     const figure = `job_time_p${percent}_ms` as const
-    const [time, tolerance] = [readTime(after, percent), byFigure[figure] ?? common]
-    // A percentile has risen if more jobs than before are slower than some cut between its two values.
-    const isDecided = savedPercents.some((earlier) => {
-      const cut = readTime(before, earlier) * (1 + tolerance) + Math.max(before.noise_ms, after.noise_ms)
-      const later = SAMPLED_PERCENTS.find((one) => readTime(after, one) > cut) ?? 100
-      const [from, to] = [fromShare(1 - earlier / 100), fromShare(1 - later / 100)]
-      return earlier >= percent && cut < time && hasRisen(before, after, from, to)
-    })
-    const change = judge(figure, readTime(before, percent), time, isDecided)
+    const tolerance = byFigure[figure] ?? common
+    const succeeded = selectSucceeded(before, after, percent)
+    const [from, to] = succeeded ?? [before, after]
+    const change: FigureChange = {
+      ...judge(figure, readTime(from, percent), readTime(to, percent), hasTimeRisen(from, to, percent, tolerance)),
+      ...(succeeded && { is_of_succeeded: true }),
+    }
     const invalid = (['before', 'after'] as const).filter((side) =>
       (side === 'before' ? before : after).invalid_percentiles.includes(percent),
     )

@@ -33,9 +33,14 @@ export interface FigureChange {
   readonly outcome: 'ok' | 'undecided' | 'worse'
   /** The figure is `ok` beyond its tolerance, because it is the cost of a gain or of a tolerated change. */
   readonly is_accepted?: true
+  /** The percentile falls on a failed job in both results, so the values are those of the jobs that succeeded. */
+  readonly is_of_succeeded?: true
   /** The stalls of the machine have distorted these values. */
   readonly invalid?: readonly ('before' | 'after')[]
 }
+
+export const nameFigure = ({ figure, is_of_succeeded }: FigureChange): string =>
+  is_of_succeeded === true ? `${FIGURES[figure].flag} without failures` : FIGURES[figure].title
 
 export const isWorse = ({ outcome }: FigureChange): boolean => outcome === 'worse'
 export const isOk = ({ outcome }: FigureChange): boolean => outcome === 'ok'

@@ -22,6 +22,8 @@ export interface Sample {
   readonly http_412_squares: number
   /** Maps a name such as `p50` to the time of that percentile, or to null if it falls on a failed job. */
   readonly job_time_ms: Readonly<Record<string, number | null>>
+  /** A sample of many simulations also has the number and the times of the jobs that did not fail. */
+  readonly succeeded?: Pick<Sample, 'jobs' | 'job_time_ms'>
   /** The stalls of the machine have distorted these of the percentiles 95 and 99. */
   readonly invalid_percentiles: readonly number[]
   /** The machine may have added `noise_ms` to every job, and may have changed anything in `noise_share` of them. */

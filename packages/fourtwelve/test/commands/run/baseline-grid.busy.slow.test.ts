@@ -129,7 +129,7 @@ const cross = <A, B>(files: readonly (readonly [string, A])[], edits: readonly (
 const REGRESSIONS = [
   ...cross(GRID, [...listSlowdowns(SHARES, [20, 50, 100, 700]), ...listFailures([1, 5])]),
   ...cross(OTHERS, [...listSlowdowns(SHARES.slice(0, 1), [50]), ...listFailures([5])]),
-  ...cross(OTHERS.slice(1), listSlowdowns(SHARES.slice(1), [50])),
+  ...cross(OTHERS, listSlowdowns(SHARES.slice(1), [50])),
 ]
 
 const HARMLESS = cross(
