@@ -19,8 +19,9 @@ const HELP = execFileSync(process.execPath, [...GRADE, '--help'], { encoding: 'u
 /** The corpus can be copied into an earlier release to compare the results, so it uses only flags that exist. */
 const hasFlag = (flag: string): boolean => HELP.includes(`  ${flag} `)
 
-function listFlags({ output, dialect, ignoredFields = [] }: CorpusClient): readonly string[] {
-  const flags = ['--json', '--no-token', '--config', locate('vault.yaml')]
+function listFlags({ output, dialect, getsToken = false, ignoredFields = [] }: CorpusClient): readonly string[] {
+  const flags = ['--json', '--config', locate('vault.yaml')]
+  if (!getsToken) flags.push('--no-token')
   if (dialect !== undefined) flags.push('--dialect', dialect, '--set', 'replication.allow_forwarding_via_header=false')
   if (output === 'daemon') flags.push('--until', HAS_PASSWORD)
   if (output === 'daemon' && hasFlag('--always')) flags.push('--always', HAS_PASSWORD)

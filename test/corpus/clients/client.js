@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
  *   The status is 0 if the connection failed.
  * @typedef {object} Surroundings
  * @property {string} url
+ * @property {string} [providedToken] The value of VAULT_TOKEN, if it is set.
  * @property {(password: string) => void} deliver Hands the password on to the application.
  * @property {number} polls How often a daemon polls before it ends.
  * @property {(load: () => Promise<string>) => Promise<string>} [cache] Returns what an earlier run has loaded, if any.
@@ -24,6 +25,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
  * @property {typeof Client} Client
  * @property {'file' | 'daemon'} [output] Without it, the program prints the password.
  * @property {'openbao'} [dialect] Without it, the cluster follows Vault's rules.
+ * @property {boolean} [getsToken] Whether its author leaves out `--no-token`.
  * @property {string[]} [ignoredFields] The fields that its author would tell `grade` to ignore.
  */
 
@@ -53,8 +55,9 @@ export class Client {
   index = ''
 
   /** @param {Surroundings} surroundings */
-  constructor({ url, deliver, polls, cache = (load) => load() }) {
+  constructor({ url, providedToken, deliver, polls, cache = (load) => load() }) {
     this.url = url
+    this.providedToken = providedToken
     this.deliver = deliver
     this.polls = polls
     this.cache = cache

@@ -11,6 +11,7 @@ import {
   LeaderClient,
   LockingClient,
   RenamingClient,
+  ProvidedTokenClient,
   RestartingClient,
   TokenStoringClient,
 } from './styles.js'
@@ -91,6 +92,12 @@ export const CORRECT = [
     },
   },
   { name: 'stores-a-token', description: 'Creates a child token, and stores it.', Client: TokenStoringClient },
+  {
+    name: 'uses-provided-token',
+    description: 'Logs in only if `VAULT_TOKEN` is not set.',
+    getsToken: true,
+    Client: ProvidedTokenClient,
+  },
   {
     name: 'batch-token',
     description: 'Logs in for a batch token.',

@@ -28,4 +28,5 @@ class Program extends variation.Client {
 // An earlier run's file must not count as this run's result.
 if (variation.output !== undefined) rmSync('password', { force: true })
 const deliver = variation.output === undefined ? (password) => console.log(`DB_PASSWORD=${password}`) : replaceFile
-await new Program({ url: process.env.VAULT_ADDR, deliver, polls: Infinity, cache }).run()
+const { VAULT_ADDR: url, VAULT_TOKEN: providedToken } = process.env
+await new Program({ url, providedToken, deliver, polls: Infinity, cache }).run()

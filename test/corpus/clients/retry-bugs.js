@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Client } from './client.js'
-import { LeaderClient, RestartingClient } from './styles.js'
+import { LeaderClient, ProvidedTokenClient, RestartingClient } from './styles.js'
 
 const EXTRA_READS = 33
 const { now: clockAtImport } = Date
 
-const withoutRetryOf = (status) =>
-  class extends Client {
+const withoutRetryOf = (status, Base = Client) =>
+  class extends Base {
     isRetryable(reply) {
       return reply.status !== status && super.isRetryable(reply)
     }
@@ -48,6 +48,13 @@ export const RETRY_BUGS = [
     source: 'https://github.com/jopenlibs/vault-java-driver/pull/68',
     changes: 'exit code',
     Client: withoutRetryOf(412),
+  },
+  {
+    name: 'prefers-provided-token',
+    description: 'Treats a 412 as a final error, and logs in only if `VAULT_TOKEN` is not set.',
+    changes: 'exit code',
+    getsToken: true,
+    Client: withoutRetryOf(412, ProvidedTokenClient),
   },
   {
     name: 'no-retry-of-429',

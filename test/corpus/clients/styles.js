@@ -137,3 +137,11 @@ export class Daemon extends Client {
     }
   }
 }
+
+/** Uses VAULT_TOKEN if it is set, and logs in otherwise. */
+export class ProvidedTokenClient extends Client {
+  async login() {
+    if (this.providedToken === undefined) await super.login()
+    else this.token = this.providedToken
+  }
+}

@@ -4,9 +4,7 @@ import { listFindings, type Finding } from '@fourtwelve/checker'
 import { groupByCause, listTrials, type GradedTrial, type GradeReport, type TrialName } from '@fourtwelve/report'
 import { count, countOutOf, joinWords } from '@fourtwelve/text'
 
-type Graded = Pick<GradeReport, 'trials' | 'incomplete' | 'dialect' | 'only_root_token'>
-
-const TOKEN_TRIALS: readonly TrialName[] = ['new-token', 'long-lag', 'stuck-standby', 'bad-login']
+type Graded = Pick<GradeReport, 'trials' | 'incomplete' | 'dialect'>
 
 /** `chosen` has the trials that the flags ask for. `hasStopped` says that the last trial's run could not be judged. */
 export function listTrialFindings(
@@ -32,7 +30,6 @@ export function listTrialFindings(
     ...listFindings('no-fault', 'inconclusive', isDecided ? null : explainNoFault(trials.slice(1))),
     ...listFindings('untested-request', 'inconclusive', selectGaps(true)),
     ...listFindings('partial-coverage', 'warning', selectGaps(false)),
-    ...listFindings('only-root-token', 'warning', graded.only_root_token ? describeRootToken(trials) : null),
     ...listFindings('left-out', 'note', nameAll('This grade leaves out', leftOut)),
     ...listFindings('not-run', 'note', nameAll('Once these failures are fixed, grade also runs', waiting)),
   ]
@@ -62,11 +59,4 @@ function listGaps(trials: readonly GradedTrial[], isIncomplete: boolean): readon
     const remedy = isIncomplete && !names.includes('baseline') ? ` To accept that, add --skip ${names.join(',')}.` : ''
     return `The client was not fully tested in ${joinWords(names)}. ${gap}${remedy}`
   })
-}
-
-function describeRootToken(trials: readonly GradedTrial[]): string {
-  const names = trials.flatMap(({ name, result }) =>
-    result === 'not-exercised' && TOKEN_TRIALS.includes(name) ? [name] : [],
-  )
-  return `It only used the root token, which left untested: ${['its policies', ...names].join(', ')}. If it can log in, add --no-token.`
 }

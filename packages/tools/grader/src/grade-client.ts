@@ -124,6 +124,7 @@ export async function gradeClient(options: GradeOptions, machine: Machine = REAL
         stage,
         address,
         nodeAddresses,
+        provided: Object.values({ root: env['VAULT_TOKEN'], ...variables }).flatMap((value) => value || []),
         startClient: () => machine.startClient(words, env),
         until,
         always,

@@ -57,7 +57,11 @@ export async function runTrialPlan(plan: TrialPlan, limit: number, runOnce: RunO
   if (second === null) return null
   const durationMs = first.durationMs + second.durationMs
   if (second.run?.breakdown != null) return { ...second, untestable: first.untestable, durationMs }
-  const counted = second.outcomes.filter(({ result, obstacle }) => result === 'fail' || obstacle !== undefined)
+  // A plan for only the first request leaves out the others on purpose.
+  const obstacles = plan.sequel.share === 'first' ? ['delay'] : ['delay', 'limit']
+  const counted = second.outcomes.filter(
+    ({ result, obstacle = '' }) => result === 'fail' || obstacles.includes(obstacle),
+  )
   if (second.verdict.result !== 'fail' && counted.length === 0) return { ...first, durationMs }
   const byPosition = new Map([...first.outcomes, ...counted].map((outcome) => [outcome.position, outcome]))
   const outcomes = [...byPosition.values()].toSorted((a, b) => a.position.number - b.position.number)

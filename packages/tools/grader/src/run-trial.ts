@@ -16,6 +16,7 @@ import { chooseNode } from './gateway/choose-node.ts'
 import { ExchangeLog, isFailure, isRenewal, type Position } from './gateway/exchanges.ts'
 import { PathRedirects } from './gateway/path-redirects.ts'
 import { createLocator } from './gateway/positions.ts'
+import { decideWithoutToken } from './gateway/provided-token.ts'
 import type { Stage } from './gateway/stage.ts'
 import { removeWaitWarning } from './gateway/write-wait.ts'
 import { isHammering, judgeHammering } from './trials/hammering.ts'
@@ -32,6 +33,8 @@ export interface RunSetup {
   /** The URL of the gateway, which the client gets as VAULT_ADDR. */
   readonly address: string
   readonly nodeAddresses: Readonly<Record<NodeId, string>>
+  /** The values that `grade` has put into the client's environment and that can be tokens. */
+  readonly provided: readonly string[]
   readonly startClient: () => ClientProcess
   readonly until: StartCheck | null
   readonly always: StartCheck | null
@@ -124,7 +127,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const timeout = setTimeout(end, timeoutMs, overdue)
   timers.push(timeout)
 
-  const log = new ExchangeLog(stage.dialect, createLocator(positions))
+  const log = new ExchangeLog(stage.dialect, createLocator(positions), setup.provided)
   const repeated = new Set([
     ...positions.flatMap(({ occurrence, usual }) => (occurrence > 1 ? [usual.key] : [])),
     ...(setup.baseline?.exchanges ?? []).flatMap(({ isAbandoned, key }) => (isAbandoned ? [key] : [])),
@@ -174,14 +177,18 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
         const isWithdrawn = peer.closedAt !== null && listed.previous === null
         const arrival = isWithdrawn ? log.withdraw(listed) : listed
         if (arrival.position !== null) awaited.delete(arrival.position)
-        const send: Send = async ({ node: chosen, fault, rewrite, isWrong } = {}) => {
+        const send: Send = async ({ node: chosen, lacksProvidedToken = false, fault, rewrite, isWrong } = {}) => {
           const node = await chooseNode(stage, arrival, chosen, findActive)
+          const lacksToken = lacksProvidedToken && arrival.hasProvidedToken && node === chosen
+          const decision = lacksToken ? decideWithoutToken(stage, request, arrival) : null
+          const [forwarded, rejection] = typeof decision === 'string' ? [decision, null] : [undefined, decision]
+          const backend = stage.backendOf(forwarded === undefined ? node : await findActive())
           const answered =
             fault === 'redirect'
               ? writeRedirect(setup.address, request, arrival.attempt)
               : fault === 'bad-gateway' || fault === 'unavailable'
                 ? ERROR_PAGES[fault]
-                : removeWaitWarning(await forward(stage.backendOf(node), rewrite?.(request.body), request.target))
+                : (rejection ?? removeWaitWarning(await forward(backend, rewrite?.(request.body), request.target)))
           // Only a load balancer returns a 502. At a node's own address, the connection breaks instead.
           const response = addressee !== null && answered?.status === 502 ? null : answered
           const abandonedAt = peer.closedAt === null ? null : Math.max(at, peer.closedAt - began)
@@ -189,6 +196,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
           const exchange = log.add(arrival, response, {
             ...answer,
             totalQueuedMs: readQueuedMs(),
+            forwarded,
             isLost: fault === 'lose',
             hasAvoidedStandby: chosen !== undefined && chosen !== node && response !== null,
           })

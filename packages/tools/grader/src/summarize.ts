@@ -1,6 +1,6 @@
 /** Builds the report of `grade` from the results of the trials. */
 
-import { decideResult, type Finding } from '@fourtwelve/checker'
+import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
 import type { GradedClient, GradedTrial, GradeFix, GradeReport, TrialName } from '@fourtwelve/report'
 import type { Words } from './client-process.ts'
 import { findCoverage, findLeftOut } from './coverage.ts'
@@ -22,6 +22,9 @@ export interface SummaryOptions {
   /** Returns the command line with which the user can run these trials again. */
   readonly repeat: (trials: readonly TrialName[]) => string
 }
+
+const TOKEN_TRIALS: readonly TrialName[] = ['new-token', 'long-lag', 'stuck-standby']
+const PROVIDED_TOKEN = `The token from grade counts as new, as after a login step. If your token is always old, add --skip ${TOKEN_TRIALS.join()}.`
 
 export type Grades = Omit<GradeReport, 'version' | 'command'>
 
@@ -112,7 +115,14 @@ export function summarize(
     longest_lag: measureLag(completed),
     warnings: blindSpots.map(({ text }) => text),
   }
-  const found = [...listTrialFindings(graded, options.only, stoppedAt !== null), ...blindSpots]
+  const hasFailedWithProvidedToken = failed.some(
+    (name) => TOKEN_TRIALS.includes(name) && completed.get(name)?.verdict.met[0]?.hasProvidedToken === true,
+  )
+  const found = [
+    ...listTrialFindings(graded, options.only, stoppedAt !== null),
+    ...listFindings('provided-token', 'note', hasFailedWithProvidedToken ? PROVIDED_TOKEN : null),
+    ...blindSpots,
+  ]
   const decided = decideResult(found, options.isStrict)
   return { ...decided, result: decided.verdict, ...graded }
 }

@@ -82,13 +82,13 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
   })
 
   leaveToLong(() =>
-    test('is told what the root token has left untested', async () => {
+    test('retries the 412s of the root token that it was given', async () => {
       const { report, trials } = await grade(
         ['--only', 'new-token,step-down'],
-        ['sh', '-c', `${CURL} --retry 1 ${READ}`],
+        ['sh', '-c', `${CURL} --retry 2 --retry-all-errors ${READ}`],
       )
-      expect([report.only_root_token, trials['new-token']?.coverage]).toEqual([true, 'not-applicable'])
-      expect(report.findings).toContainEqual(expect.objectContaining({ code: 'only-root-token', severity: 'warning' }))
+      expect([report.only_root_token, trials['new-token']?.result]).toEqual([true, 'pass'])
+      expect(trials['new-token']?.requests.map(({ status }) => status)).toEqual([412, 412, 200])
     }),
   )
 })

@@ -57,7 +57,7 @@ test.each([
   const markdown = await startGrade([...flags, '--markdown'], words).ended
   const report = JSON.parse(json.out)
   expect([report.verdict, json.code, text.code, markdown.code]).toEqual([verdict, code, code, code])
-  expect(report.findings.map((finding) => finding.code)).toEqual(expect.arrayContaining([...codes, 'only-root-token']))
+  expect(report.findings.map((finding) => finding.code)).toEqual(expect.arrayContaining(codes))
   const xml = readFileSync(junit, 'utf8')
   expect(/<failure|<error/.test(xml)).toBe(verdict !== 'pass')
   // The page also contains its data, which must not count as shown.

@@ -47,10 +47,7 @@ describe.concurrent('a client', () => {
 
   test('that only reads with VAULT_TOKEN passes no trial whose fault it has not met', async () => {
     const { code, results, report } = await grade([], client({ ...GOOD, steps: ['health', 'read'] }))
-    const unmet = ['new-token', 'own-write', 'long-lag', 'stuck-standby', 'bad-login'].map((name) => [
-      name,
-      'not-exercised',
-    ])
+    const unmet = ['own-write', 'bad-login'].map((name) => [name, 'not-exercised'])
     expect([code, results]).toEqual([0, resultsOf('pass', Object.fromEntries(unmet))])
     expect(report.only_root_token).toBe(true)
   })

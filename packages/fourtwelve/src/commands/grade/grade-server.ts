@@ -48,7 +48,7 @@ export const simulateServer =
         advertised: nodePorts.addresses,
         onReset: () => undefined,
         use(running, caFile) {
-          const stage = createSimulatedStage(running, plan.served.config.switches.failover === 'real')
+          const stage = createSimulatedStage(running, served.config)
           const listVariables: GradeServer['listVariables'] = (address) => {
             // Give the client the gateway's address for every node, because a request sent directly to a node would
             // bypass the injected faults.

@@ -12,6 +12,7 @@ import {
   isReadMethod,
   parseJson,
   type Dialect,
+  type ForwardCause,
   type JsonValue,
   type NodeId,
   type ServeInfo,
@@ -45,6 +46,8 @@ export interface Arrival {
   readonly token: string | null
   /** Whether the request has a service token that was created in this run. On Vault, only one with an index counts. */
   readonly hasNewToken: boolean
+  /** Whether the request has a service token that the client got from `grade`, such as VAULT_TOKEN. */
+  readonly hasProvidedToken: boolean
   /** Whether the request has an X-Vault-Index header. */
   readonly hasIndex: boolean
   /** The values of X-Vault-Index, joined. */
@@ -144,6 +147,8 @@ interface Answer {
   /** The node has answered, but the client does not get the response. */
   readonly isLost?: boolean
   readonly hasAvoidedStandby?: boolean
+  /** The reason why the gateway has forwarded the request in a standby's place. */
+  readonly forwarded?: ForwardCause | undefined
   readonly isWrong: ((exchange: Exchange) => boolean) | undefined
 }
 
@@ -199,7 +204,7 @@ export const hasWritten = ({ served, status }: Exchange): boolean => served.last
 
 export const isStored = (exchange: Exchange): boolean => hasWritten(exchange) && !exchange.createsToken
 
-export const hasBatchToken = ({ token }: Arrival): boolean => /^(?:hv)?b\./.test(token ?? '')
+export const hasBatchToken = ({ token }: Pick<Arrival, 'token'>): boolean => /^(?:hv)?b\./.test(token ?? '')
 
 /** Whether a login was refused because of the data in Vault, and not because of a fault. */
 const isRefusedLogin = ({ kind, status, isWrong }: Exchange): boolean =>
@@ -236,8 +241,11 @@ export class ExchangeLog {
   #isAtRisk = false
   readonly #dialect: Dialect
   readonly #locator: Locator
+  readonly #provided: readonly string[]
 
-  constructor(dialect: Dialect, locator: Locator) {
+  /** `provided` has the values that `grade` has put into the client's environment, of which some are tokens. */
+  constructor(dialect: Dialect, locator: Locator, provided: readonly string[] = []) {
+    this.#provided = provided
     this.#dialect = dialect
     this.#locator = locator
   }
@@ -282,6 +290,7 @@ export class ExchangeLog {
       addressee,
       token,
       hasNewToken: token !== null && this.#newTokens.has(token),
+      hasProvidedToken: token !== null && this.#provided.includes(token) && !hasBatchToken({ token }),
       hasIndex: index.length > 0,
       index: index.join(),
       hasInlineLogin: this.#dialect.name === 'openbao' && findHeader(headers, 'x-vault-inline-auth-path') !== undefined,
@@ -308,7 +317,7 @@ export class ExchangeLog {
   }
 
   add(arrival: Arrival, response: HttpResponse | null, answer: Answer): Exchange {
-    const { node, at, totalQueuedMs = 0, isAbandoned, isLost, hasAvoidedStandby = false, isWrong } = answer
+    const { node, at, totalQueuedMs = 0, isAbandoned, isLost, hasAvoidedStandby = false, isWrong, forwarded } = answer
     const body = parseBody(response?.body ?? null)
     const token = fieldOf(fieldOf(body, 'auth'), 'client_token')
     const errors = fieldOf(body, 'errors')
@@ -317,6 +326,7 @@ export class ExchangeLog {
     const isCreated = typeof token === 'string' && token !== '' && token !== arrival.token
     const isPlain = isCreated && this.#dialect.name === 'openbao' && token.startsWith('s.')
     if (isPlain || (isCreated && isConsistentToken(token))) this.#newTokens.add(token)
+    const served = parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name))
     const seen: Exchange = {
       ...arrival,
       answeredAt: at,
@@ -328,7 +338,7 @@ export class ExchangeLog {
       isBehind: response !== null && isBehind({ status: response.status, body: isJsonObject(body) ? body : null }),
       hasAvoidedStandby,
       location: findHeader(response?.headers ?? [], 'location') ?? '',
-      served: parseDebugHeaders(node, (name) => findHeader(response?.headers ?? [], name)),
+      served: forwarded === undefined ? served : { ...served, forwarded },
       createsToken: isCreated,
       grant: isRenewal(arrival) ? null : readGrant(body, isCreated ? token : null),
       bodyHash: hashBody(body, response?.body ?? ''),

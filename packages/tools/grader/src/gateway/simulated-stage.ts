@@ -5,7 +5,7 @@
 
 import { activeNode, partOfCluster, type ClusterState } from '@fourtwelve/runtime-contract'
 import type { Backend } from '@fourtwelve/http'
-import { clusterOf, type JsonObject, type JsonValue, type NodeId } from '@fourtwelve/protocol'
+import { clusterOf, type JsonObject, type JsonValue, type NodeId, type ServerConfig } from '@fourtwelve/protocol'
 import { testControl, type RunningCluster } from '@fourtwelve/test-cluster'
 import { Agent, request } from 'undici'
 import { parseBody } from './exchanges.ts'
@@ -21,7 +21,7 @@ const CATCH_UP_MS_MAX = 30_000
  */
 export function createSimulatedStage(
   running: RunningCluster,
-  isRealFailover: boolean,
+  config: ServerConfig,
 ): Stage & { close(): Promise<void> } {
   const control = testControl(running.control)
   const [first] = running.active
@@ -53,7 +53,8 @@ export function createSimulatedStage(
 
   return {
     dialect: running.dialect,
-    isRealFailover,
+    config,
+    isRealFailover: config.switches.failover === 'real',
     testsWrites: true,
     rootToken: running.rootToken(),
     first,

@@ -4,10 +4,11 @@
  */
 
 import type { Backend } from '@fourtwelve/http'
-import type { Dialect, NodeId } from '@fourtwelve/protocol'
+import type { Dialect, NodeId, ServerConfig } from '@fourtwelve/protocol'
 
 export interface Stage {
   readonly dialect: Dialect
+  readonly config: ServerConfig
   readonly isRealFailover: boolean
   /**
    * Whether a write that is sent to a standby gets the response of a standby, with either value of `standby_writes`. If

@@ -95,6 +95,7 @@ export async function withRealStage<Result>(
     }
     const result = await use({
       dialect: dialectOf(config),
+      config,
       isRealFailover: false,
       testsWrites: false,
       rootToken,

@@ -1,16 +1,17 @@
 /**
  * The trials `new-token`, `long-lag` and `stuck-standby`. They send requests to a held standby (one that applies no
- * writes), which rejects them because it is behind.
+ * writes), which rejects them because it is behind. A token that `grade` has provided counts as new.
  */
 
 import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
 import { findLongestRetries, isAnswered, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { noticesNewTokens } from '../gateway/provided-token.ts'
 import { doubtBackoff } from './delays.ts'
 import { HASTY_RETRIES_MAX, isHammering } from './hammering.ts'
 import { createStormDetector, HASTY_REQUESTS_MAX } from './request-storm.ts'
 import { createSurvivalRun, type Fault, type Hit } from './survival.ts'
-import type { RequestVerdict, RunContext, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
+import type { RequestVerdict, RunContext, Send, Trial, TrialContext, TrialPlan, TrialRun } from './trial.ts'
 import { AVOIDED_STANDBY, countNewTokens, describeRetries, NO_STANDBY } from './verdicts.ts'
 
 /**
@@ -19,34 +20,51 @@ import { AVOIDED_STANDBY, countNewTokens, describeRetries, NO_STANDBY } from './
  */
 const STUCK_MS = 10_000
 
+const NO_TOKEN_CHECK = 'The standbys of this cluster never reject a token as too new.'
+const NO_SERVICE_TOKEN = 'It used no new service token.'
+
 interface Lag {
   readonly share: TrialPlan['share']
   /**
-   * Returns whether a lagging standby would reject the request, because it needs a new token or an index that the
-   * standby lacks. `hasWritten` says whether the client has written anything before this request.
+   * Returns whether a lagging standby would reject the request, because it needs a token or an index that the client
+   * has obtained in this run. `hasWritten` says whether the client has written anything before this request.
    */
   readonly needsLog: (arrival: Arrival, hasWritten: boolean) => boolean
+  /** Whether the trial also tests the requests with a token that `grade` has provided. */
+  readonly testsProvidedToken: boolean
   readonly whyUnmet: string
   readonly start: (context: TrialContext, run: RunContext, standby: NodeId) => TrialRun
 }
 
+type Need = Pick<Lag, 'needsLog' | 'testsProvidedToken' | 'whyUnmet'>
+
 const createTrial =
-  ({ share, needsLog, whyUnmet, start }: Lag): Trial =>
+  ({ share, needsLog, testsProvidedToken, whyUnmet, start }: Lag): Trial =>
   (context) => {
     const { stage, positions } = context
     const [standby] = stage.standbys
     if (standby === undefined) return NO_STANDBY
     const firstWrite = positions.find(({ usual }) => usual.served.lastWritten > 0)?.number ?? Infinity
+    const requests = positions.filter(({ usual }) => usual.kind !== 'login')
+    const own = new Set(requests.filter(({ usual, number }) => needsLog(usual, number > firstWrite)))
+    const isProvidedNew = testsProvidedToken && noticesNewTokens(stage.config)
     return {
-      exposed: positions.filter(({ usual, number }) => usual.kind !== 'login' && needsLog(usual, number > firstWrite)),
+      exposed: requests.filter((each) => own.has(each) || (isProvidedNew && each.usual.hasProvidedToken)),
+      preferred: [...own],
       share,
       isHopeless: share === 'first',
-      whyUnmet,
+      whyUnmet: noticesNewTokens(stage.config) ? whyUnmet : NO_TOKEN_CHECK,
       start: (run) => stage.hold(standby).then(() => start(context, run, standby)),
     }
   }
 
 export const isForwarded = ({ served }: Exchange): boolean => served.forwarded !== null && served.forwarded !== 'always'
+
+/** Sends a request to the held standby. */
+const sendTo = ({ stage }: TrialContext, node: NodeId): Parameters<Send>[0] => ({
+  node,
+  lacksProvidedToken: noticesNewTokens(stage.config),
+})
 
 const describeForwarding = ({ stage }: TrialContext): string =>
   `It was forwarded, so it got no ${stage.dialect.behind.status}.`
@@ -60,7 +78,7 @@ const startLag =
   (isLasting: Required<Fault>['isLasting'], amend: Required<Fault>['amend'] = (outcome) => outcome): Lag['start'] =>
   (context, run, standby) =>
     createSurvivalRun(context, run, {
-      inject: (send) => send({ node: standby }),
+      inject: (send) => send(sendTo(context, standby)),
       isMet: ({ isBehind }) => isBehind,
       isLasting,
       amend: (outcome, hit) =>
@@ -76,7 +94,8 @@ const startLag =
 export const newToken: Trial = createTrial({
   share: 'all',
   needsLog: ({ hasNewToken }) => hasNewToken,
-  whyUnmet: 'It used no new token but root or batch tokens.',
+  testsProvidedToken: true,
+  whyUnmet: NO_SERVICE_TOKEN,
   start: startLag((_, { isFirst, met }) => isFirst && met.length < 2),
 })
 
@@ -87,10 +106,11 @@ export const newToken: Trial = createTrial({
 export const unknownToken: Trial = createTrial({
   share: 'all',
   needsLog: ({ hasNewToken }) => hasNewToken,
-  whyUnmet: 'It used no new token but root or batch tokens.',
+  testsProvidedToken: true,
+  whyUnmet: NO_SERVICE_TOKEN,
   start: (context, run, standby) =>
     createSurvivalRun(context, run, {
-      inject: (send) => send({ node: standby, isWrong: (exchange) => isRefusedBy(standby, exchange) }),
+      inject: (send) => send({ ...sendTo(context, standby), isWrong: (exchange) => isRefusedBy(standby, exchange) }),
       amend: (outcome, { position, met, attempts }) =>
         met.length === 0 && attempts[0].served.servedBy !== standby
           ? { position, result: 'pass', reason: 'The standby forwarded its request.', met: attempts }
@@ -110,10 +130,11 @@ export const isRefusedBy = (standby: NodeId, { served, status, position }: Excha
  * Vault, a new token or an index causes a rejection. On OpenBao only an index does, because a request with an unknown
  * token is forwarded.
  */
-function describeNeed({ stage: { dialect } }: TrialContext): Pick<Lag, 'needsLog' | 'whyUnmet'> {
+function describeNeed({ stage: { dialect } }: TrialContext): Need {
   const includesToken = dialect.name === 'vault'
   return {
     needsLog: ({ hasNewToken, hasIndex }, hasWritten) => (includesToken && hasNewToken) || (hasIndex && hasWritten),
+    testsProvidedToken: includesToken,
     whyUnmet: includesToken
       ? 'It sent no new service token or X-Vault-Index.'
       : 'It sent no X-Vault-Index after a write.',
@@ -185,17 +206,28 @@ function requireOneToken(outcome: RequestVerdict, { attempts, met }: Hit): Reque
  * The trial `stuck-standby`, in which a standby never catches up. Each request that needs an index or, on Vault, a new
  * token is sent to that standby, which rejects it unless it forwards it. The client passes unless it keeps retrying
  * without waiting.
+ *
+ * A client that is stuck with a provided token never obtains one of its own, so each kind of token gets its own run.
  */
 export const stuckStandby: Trial = (context) => {
-  const { needsLog, whyUnmet } = describeNeed(context)
+  const need = describeNeed(context)
+  const own = planStuckStandby(context, { ...need, testsProvidedToken: false })
+  const provided = planStuckStandby(context, { ...need, needsLog: () => false })
+  if (typeof own === 'string' || typeof provided === 'string' || provided.exposed.length === 0) return own
+  return own.exposed.length === 0 ? provided : { ...own, sequel: provided }
+}
+
+function planStuckStandby(context: TrialContext, need: Need): ReturnType<Trial> {
+  const { needsLog, testsProvidedToken } = need
   const start: Lag['start'] = (_, { targets, endAfter }, standby) => {
     const met: Exchange[] = []
     const detectStorm = createStormDetector()
     let [hasWritten, hasForwarded, isStorm] = [false, false, false]
     return {
       async handle(arrival, send) {
-        const isDue = !hasForwarded && ['read', 'write'].includes(arrival.kind) && needsLog(arrival, hasWritten)
-        const exchange = await send(isDue ? { node: standby } : {})
+        const isLacked = needsLog(arrival, hasWritten) || (testsProvidedToken && arrival.hasProvidedToken)
+        const isDue = !hasForwarded && ['read', 'write'].includes(arrival.kind) && isLacked
+        const exchange = await send(isDue ? { node: standby, lacksProvidedToken: testsProvidedToken } : {})
         hasWritten ||= exchange.served.lastWritten > 0
         // If the standby forwards the client's requests, stop using it, because it rejects nothing.
         hasForwarded ||= isDue && met.length === 0 && isForwarded(exchange)
@@ -229,7 +261,7 @@ export const stuckStandby: Trial = (context) => {
       },
     }
   }
-  return createTrial({ share: 'first', needsLog, whyUnmet, start })(context)
+  return createTrial({ ...need, share: 'first', start })(context)
 }
 
 const describeRefusals = (refused: readonly Exchange[]): string =>

@@ -103,6 +103,7 @@ export function createSimulatedStage(options: object, requests: readonly object[
     send(first, { method, target: `/v1/${path}`, headers, body: Buffer.from(JSON.stringify(body) ?? '') }, address)
   return {
     dialect: dialectOf(settings.config),
+    config: settings.config,
     isRealFailover: settings.config.switches.failover === 'real',
     testsWrites: true,
     rootToken: 'root',

@@ -1,0 +1,46 @@
+/**
+ * Lets a standby treat a token that `grade` has provided as new, as if a login step had just created it. Every node
+ * really has that token, so the gateway decides in the standby's place.
+ */
+
+import { jsonResponse, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
+import { NO_INDEX, type ClusterId, type ForwardCause, type ServerConfig } from '@fourtwelve/protocol'
+import { decideOnNode, type EmulatedNode } from '../real-server/standby-rules.ts'
+import type { Arrival } from './exchanges.ts'
+import type { Stage } from './stage.ts'
+
+/** Returns whether the standbys reject or forward a new token. Before Vault 1.10, they take it for an invalid one. */
+export function noticesNewTokens({ dialect, switches, disable_performance_standby }: ServerConfig): boolean {
+  if (disable_performance_standby) return false
+  if (dialect === 'openbao') return true
+  const isChecked = switches.storage === 'raft' || switches.consul_index_check === 'on'
+  return switches.edition === 'enterprise' && switches.consistent_tokens === 'on' && isChecked
+}
+
+/**
+ * Returns the response of a standby that lacks the request's token, or the reason why that standby forwards the
+ * request. Returns null if the token makes no difference, so that the real standby can decide.
+ */
+export function decideWithoutToken(
+  { config }: Stage,
+  request: HttpRequest,
+  { path, hasIndex }: Arrival,
+): HttpResponse | ForwardCause | null {
+  // OpenBao checks the index before the token.
+  if (config.dialect === 'openbao' && hasIndex) return null
+  // Every index that the client has is newer than its token, so the standby lacks that index, too.
+  const standby: EmulatedNode = {
+    config,
+    cluster: '' as ClusterId,
+    role: 'performance-standby',
+    localIndex: NO_INDEX,
+    signer: { mac: () => new Uint8Array() },
+    findTokenIndex: (token) => Number(token === headers.token),
+  }
+  const headers = readVaultHeaders(request.headers, config.dialect)
+  const decision = decideOnNode(standby, { path, headers, body: request.body })
+  if (decision === 'unknown-token' && config.switches.consistent_tokens === 'on')
+    return jsonResponse(403, { errors: ['permission denied'] })
+  if (decision === null || decision === 'always') return null
+  return typeof decision === 'string' ? decision : jsonResponse(decision.status, decision.body)
+}
