@@ -40,7 +40,17 @@ function runPiped(...words: string[]) {
 test.each([
   ['run', 'a.yaml', './a.yaml', '--set', 'lag.default.file=/dev/stdin'],
   ['compare', 'jobs.yaml', '--lag', trace('slow_ms'), '--only', 'none', '--runs', '1', '--jobs', '1'],
-  ['exec', '--standbys', '1', '--lag', trace('slow_ms'), '--', 'true'],
+  [
+    'exec',
+    '--standbys',
+    '1',
+    '--lag',
+    trace('slow_ms'),
+    '--',
+    process.execPath,
+    '-e',
+    'fetch(process.env.VAULT_ADDR + `/v1/sys/leader`)',
+  ],
 ])('%s reads a pipe that is named on the command line', (...words) => {
   const { status, text } = runPiped(...words)
   expect(status, text).toBe(0)

@@ -38,9 +38,17 @@ test('shows the requests, the fix and the command of a failure in every form, an
   for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
 })
 
+test.each([[[]], [['--verbose']]])('the text with %j masks a secret in the output', async (flags) => {
+  const script = `console.log('sending', process.env.DB_PASSWORD); process.exit(1)`
+  const words = ['env', 'DB_PASSWORD=made-up-81723', process.execPath, '-e', script]
+  const { out } = await startGrade(['--standbys', '0', ...flags], words).ended
+  expect(out).toContain('sending REDACTED')
+  expect(out).not.toContain('made-up-81723')
+})
+
 test.each([
   ['pass', 0, ['--only', 'own-write'], ['left-out']],
-  ['inconclusive', 2, ['--only', 'own-write', '--strict'], ['strict', 'left-out']],
+  ['inconclusive', 2, ['--only', 'own-write', '--strict', '--setup', 'true'], ['strict', 'idle-setup', 'left-out']],
   ['fail', 1, ['--only', 'step-down'], ['trial-failed', 'left-out']],
 ])('every form shows the verdict %s, and the same findings', async (verdict, code, chosen, codes) => {
   const folder = createFolder('fourtwelve-grade-')

@@ -37,7 +37,7 @@ The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.
 With --set switches.failover=real, a failover takes as long as in Vault.
 
-Exit codes: the command's own code, or 128 + the signal that ended it. 1 if the command succeeded but --require-412 saw no 412, 4 invalid input, 5 internal error.
+Exit codes: the command's own code, or 128 + the signal that ended it. If the command succeeded: 1 if --require-412 saw no 412, and otherwise 2 if there is a lag but no request arrived. 4 invalid input, 5 internal error.
 `
 
 type ExecFlags = Pick<

@@ -1,6 +1,6 @@
 /** Runs the user's command for `fourtwelve exec`, attached to the user's terminal, and forwards signals to it. */
 
-import { createMarker, trackProcessTree } from '@fourtwelve/grader/process-tree'
+import { createMarker, trackProcessTree, type ProcessTree } from '@fourtwelve/grader/process-tree'
 import { systemError, UserError } from '@fourtwelve/text'
 import spawn from 'cross-spawn'
 import { constants } from 'node:os'
@@ -9,10 +9,9 @@ import { deliverSignals } from '../../terminal/signals.ts'
 
 export type Words = readonly [file: string, ...rest: string[]]
 
-/**
- * How long the command's child processes may outlive it after fourtwelve was interrupted, before they are killed. This
- * gives Terraform time to write its state.
- */
+/** How long a child process may outlive the command before it gets a signal. A `tee` needs that time to finish. */
+const LINGER_MS_MAX = 1_000
+/** How long a child process may take to end after the signal. This gives Terraform time to write its state. */
 const SURVIVOR_MS_MAX = 5_000
 const POLL_INTERVAL_MS = 50
 /**
@@ -26,9 +25,8 @@ const isFromTerminal = (signal: NodeJS.Signals): boolean => TERMINAL_SIGNALS.has
 export const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal]
 
 /**
- * Runs the command and returns its exit code, or 128 plus the signal's number if a signal has ended it. If fourtwelve
- * was interrupted by a signal, this function also waits up to `SURVIVOR_MS_MAX` for the command's child processes to
- * end, and then kills them.
+ * Runs the command and returns its exit code, or 128 plus the signal's number if a signal has ended it. The command's
+ * child processes are ended too, because they could otherwise write the user's files after those have been restored.
  */
 export async function runCommand(
   [file, ...rest]: Words,
@@ -56,15 +54,19 @@ export async function runCommand(
     // before checking for an interruption.
     await deliverSignals()
     const interruption = await Promise.race([signal, Promise.resolve(null)])
-    if (interruption !== null) {
-      // Signal the command's child processes too, because a shell exits on a signal without forwarding it.
-      if (!isFromTerminal(interruption)) tree.signal(interruption)
-      const end = performance.now() + SURVIVOR_MS_MAX
-      while (tree.hasSurvivors() && performance.now() < end) await sleep(POLL_INTERVAL_MS)
-      kill()
-    }
+    if (interruption === null && (await endsWithin(tree, LINGER_MS_MAX))) return code
+    // The child processes need a signal of their own, because a shell exits on a signal without forwarding it.
+    if (interruption === null || !isFromTerminal(interruption)) tree.signal(interruption ?? 'SIGTERM')
+    await endsWithin(tree, SURVIVOR_MS_MAX)
+    kill()
     return code
   } finally {
     process.off('exit', kill)
   }
+}
+
+async function endsWithin(tree: ProcessTree, ms: number): Promise<boolean> {
+  for (const end = performance.now() + ms; tree.hasSurvivors(); await sleep(POLL_INTERVAL_MS))
+    if (performance.now() >= end) return false
+  return true
 }

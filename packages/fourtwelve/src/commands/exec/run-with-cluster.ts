@@ -14,7 +14,7 @@ import type { Io } from '../../terminal/io.ts'
 import { say } from '../../terminal/say.ts'
 import { listAffectedRequests } from './affected-requests.ts'
 import { codeOfSignal, runCommand, type Words } from './run-command.ts'
-import { summarizeRequests } from './summary.ts'
+import { NO_REQUEST, summarizeRequests } from './summary.ts'
 
 interface ExecOptions {
   readonly requires412: boolean
@@ -76,15 +76,20 @@ export function runWithCluster(
       }
       await running.cluster.collectRecords()
       const counts = tally.count()
+      const hasLag = chooseDefaultBalancer(plan.served) !== null
+      const isUntested = code === EXIT.pass && hasLag && counts.requests === 0 && !requires412
       const missingFlags = [
-        ...(chooseDefaultBalancer(plan.served) === null ? ['--lag 1s'] : []),
+        ...(hasLag ? [] : ['--lag 1s']),
         ...((plan.flags.balancer ?? 'worst-case') === 'worst-case' ? [] : ['--balancer worst-case']),
       ]
       const width = textWidth(io.stderr)
       const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), tally.listUnchecked(), width)
-      const summary = summarizeRequests(counts, requires412, missingFlags, dialect, listed.length > 0)
+      const summary = isUntested
+        ? NO_REQUEST
+        : summarizeRequests(counts, requires412, missingFlags, dialect, listed.length > 0)
       const lines = [...listed, ...summary.flatMap((line) => wrapText(line, width))]
       io.stderr.write(`${lines.join('\n')}\n`)
+      if (isUntested) return EXIT.inconclusive
       return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code
     },
   }).finally(() => files.end())

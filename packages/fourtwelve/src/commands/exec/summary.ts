@@ -4,6 +4,12 @@ import type { Dialect } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import type { RequestCounts } from '@fourtwelve/test-cluster'
 
+/** The summary of a command that has succeeded without a request, although the user has stated a lag. */
+export const NO_REQUEST: readonly string[] = [
+  'hint: the command must read VAULT_ADDR, and send more than sys/health to it',
+  'fourtwelve: error: no request reached VAULT_ADDR, so the lag was not tested.',
+]
+
 /** Warns that no write was refused. That matters because several HTTP libraries retry a GET, but not a POST. */
 const noteOnlyReads = ({ behind, newToken }: Dialect): readonly string[] => [
   `fourtwelve: note: only reads got a ${behind.status}, but a standby refuses writes too.`,

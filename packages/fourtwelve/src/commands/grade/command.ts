@@ -32,7 +32,8 @@ ${TRIAL_NAMES.map((name) => `  ${name.padEnd(15)}${TRIALS[name]}`).join('\n')}
 
 The trials from long-lag on are slow. After a failure, they run only if --only names them. long-outage waits up to --timeout for the client to give up.
 With --dialect openbao, a standby that is behind returns 429, and overload does not run. In new-token, the standby forwards or refuses a request whose token it does not know yet.
-A trial is reported as not-exercised if the client sent no request that its fault could affect. For example, new-token cannot affect a client that only uses VAULT_TOKEN. The same result replaces a pass if slow commands or a lack of CPU time explain the client's waits.
+new-token, long-lag and stuck-standby treat VAULT_TOKEN as a new token. If your client's token is always old, skip them.
+A trial is reported as not-exercised if the client sent no request that its fault could affect. The same result replaces a pass if slow commands or a lack of CPU time explain the client's waits.
 To pass, the command must exit with 0, get an up-to-date response to each read, and store the same data and print the same secrets as in two runs without faults. The command runs once or more for each trial, with the environment of fourtwelve exec, on a cluster that is reset in between.
 To set an environment variable for the command, let --setup append a line NAME=value to the file $FOURTWELVE_ENV.
 Create the command's users, roles and secrets with --setup, or under \`given\` in --config:
@@ -42,7 +43,7 @@ Create the command's users, roles and secrets with --setup, or under \`given\` i
     secrets: { secret/data/app: { color: blue } }
 
 What your commands write to ~/.vault-token and to local Terraform state is undone afterwards, and every run starts from the state that --setup left. A call of Terraform that would change a remote state or an existing resource outside Vault is refused. See docs/guides/your-files.md.
---json, --markdown, --junit and --report show REDACTED in place of anything that looks like a secret in the command and its output. The text output is not redacted.
+The text and all reports show REDACTED in place of anything that looks like a secret in the command and its output.
 
 Exit codes: 0 pass, 1 a trial fails, 2 the client fails without faults, is not repeatable, got no fault, or left out a request or a wait that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `

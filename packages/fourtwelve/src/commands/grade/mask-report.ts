@@ -1,5 +1,5 @@
 /**
- * Masks secrets in the reports of `grade` that users attach to tickets or publish in CI
+ * Masks secrets in the output and the reports of `grade`, which users attach to tickets or publish in CI
  * (docs/guides/grade.md#secrets-in-reports).
  */
 
@@ -57,7 +57,7 @@ interface SecretSources {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
-/** Returns the report with its secrets masked. Only the terminal gets the unmasked one, so that its commands run. */
+/** Returns the report with its secrets masked. */
 export function maskReport(
   report: GradeReport,
   words: readonly string[],

@@ -37,7 +37,7 @@ export async function runGrade(
   if (flags.json === true) io.stdout.write(`${JSON.stringify(shown, null, 2)}\n`)
   else
     io.stdout.write(
-      flags.markdown === true ? gradeMarkdown(shown) : gradeText(report, textStyle(io.stdout, io.env), flags.verbose),
+      flags.markdown === true ? gradeMarkdown(shown) : gradeText(shown, textStyle(io.stdout, io.env), flags.verbose),
     )
   if (flags.junit !== undefined) io.results.write(flags.junit, gradeJunit(shown))
   writeReport(flags.report, io, () => ({ view: 'grade', report: shown }))

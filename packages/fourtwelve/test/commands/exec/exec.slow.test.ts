@@ -1,7 +1,8 @@
 /** `fourtwelve exec` with real processes. */
 
 import { execFileSync, spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { once } from 'node:events'
+import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { BIN, startIn } from '../../start-process.ts'
 
@@ -92,6 +93,28 @@ test('warns if lag affected no request, and fails for that with --require-412', 
     code: 1,
     err: expect.stringContaining('error: no request got a 412'),
   })
+})
+
+test.each([
+  [['--lag', '1s'], 0, 2, 'error: no request reached VAULT_ADDR'],
+  [['--set', 'lag=1s'], 0, 2, 'error: no request reached VAULT_ADDR'],
+  [['--lag', '1s', '--require-412'], 0, 1, 'error: no request got a 412'],
+  [['--lag', '1s'], 7, 7, '0 requests'],
+  [['--lag', '0s'], 0, 0, 'warning'],
+])('with %j, a command that sends no request and exits with %d ends with %d', (flags, own, expected, text) => {
+  const { code, err } = exec('--standbys', '1', ...flags, ...script(`process.exit(${own})`))
+  expect([code, err]).toEqual([expected, expect.stringContaining(text)])
+})
+
+test.skipIf(process.platform !== 'linux')('a closed pipe ends the children of the command too', async () => {
+  const argv = [BIN, 'exec', '--standbys', '0', '--', 'sh', '-c', 'sleep 600 & while echo $!; do :; done']
+  const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'ignore'] })
+  const [chunk] = await once(child.stdout, 'data')
+  child.stdout.destroy()
+  await once(child, 'exit')
+  // The command line of a process that has ended is empty until its parent collects it.
+  const file = `/proc/${Number.parseInt(chunk, 10)}/cmdline`
+  expect(existsSync(file) ? readFileSync(file, 'utf8') : '').toBe('')
 })
 
 test('counts stale reads of any path, also before a reset, but not what the reset has removed', () => {
