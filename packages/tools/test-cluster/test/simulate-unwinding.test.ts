@@ -1,8 +1,8 @@
 /** What an aborted or endless program leaves behind for the test runner and for later runs. */
 
 import { simulate, type SimulatedCluster, type SimulateOptions } from '@fourtwelve/test-cluster/fixture'
-import { getEventListeners, once } from 'node:events'
-import { createServer } from 'node:http'
+import { EventEmitter, getEventListeners, on, once } from 'node:events'
+import { createServer, request } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
@@ -39,6 +39,20 @@ const FINITE_WAITS: Record<string, Wait> = {
   'a response': ({ pause, address }) => pause('n1').then(() => ping(address('n1'))),
   'endless polls': repeat(({ url }) => ping(url).then(() => sleep(300))),
 }
+const PATIENT_WAITS: Record<string, Wait> = {
+  'a deadline of a day, with a retry every 100 ms': async ({ url }) => {
+    for (const end = Date.now() + 86_400_000; Date.now() < end; await sleep(100)) await ping(url).catch(ignore)
+  },
+  'a thousand short waits': async () => {
+    for (let left = 1_000; left > 0; left--) await sleep(100)
+  },
+  '40 workers with five retries': ({ url }) =>
+    Promise.all(
+      Array.from({ length: 40 }, async () => {
+        for (let left = 6; left > 0; left--) await sleep(1_100).then(() => ping(url).catch(ignore))
+      }),
+    ),
+}
 const ENDLESS_WAITS: Record<string, Wait> = {
   'a promise that never settles': () => new Promise(ignore),
   'endless retries': repeat(({ url }) =>
@@ -55,11 +69,14 @@ describe.each<[string, (program: Wait) => Promise<unknown>]>([
   ['an abort', abort],
   ['limits.time', (program) => exceed({ time: '1s' }, (cluster) => Promise.all([program(cluster), sleep(2_000)]))],
 ])('after %s', (_, cutShort) => {
-  test.each(Object.keys(FINITE_WAITS))('the finally block of a program that waits for %s runs', async (name) => {
-    let isCleanedUp = false
-    await cutShort((cluster) => WAITS[name](cluster).finally(() => (isCleanedUp = true)))
-    expect(isCleanedUp).toBe(true)
-  })
+  test.each(Object.entries({ ...FINITE_WAITS, ...PATIENT_WAITS }))(
+    'the finally block of a program that waits for %s runs',
+    async (_name, wait) => {
+      let isCleanedUp = false
+      await cutShort((cluster) => wait(cluster).finally(() => (isCleanedUp = true)))
+      expect(isCleanedUp).toBe(true)
+    },
+  )
 
   test.each(Object.keys(WAITS))('the service of a program that waits for %s is closed', async (name) => {
     const service = createServer()
@@ -111,6 +128,35 @@ function createQueue(): (url: string) => Promise<unknown> {
       else wake()
     })
 }
+
+test('a run that waits for the lock of an endless program names that program', async () => {
+  const controller = new AbortController()
+  let isLocked = false
+  const holdLock = () =>
+    simulate({ signal: controller.signal }, async () => {
+      isLocked = true
+      controller.abort()
+      for (;;) await sleep(100)
+    })
+  await expect(holdLock()).rejects.toHaveProperty('name', 'AbortError')
+  const later = simulate({ limits: { time: '1s' } }, async () => {
+    while (isLocked as boolean) await sleep(100)
+  })
+  await expect(later).rejects.toThrow(/^An earlier simulation at holdLock .*simulate-unwinding.* was aborted/m)
+})
+
+test('a shared request loop works although other code has a tick pending', async () => {
+  const jobs = new EventEmitter()
+  const work = async () => {
+    for await (const [url, done] of on(jobs, 'job')) request(url, (reply) => reply.resume().on('end', done)).end()
+  }
+  let worker: Promise<void> | undefined
+  const get = (url: string) =>
+    new Promise((done) => ((worker ??= work()), jobs.emit('job', `${url}/v1/sys/leader`, done)))
+  await exceed({ time: '1s' }, ({ url }) => get(url).then(() => sleep(2_000)))
+  process.nextTick(ignore)
+  expect(await simulate({}, ({ url, requests }) => get(url).then(requests))).toMatchObject([{ status: 200 }])
+})
 
 test('a program that retries without a pause sends nothing to a later run, however long that lasts', async () => {
   await exceed(

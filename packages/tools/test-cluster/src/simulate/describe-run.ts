@@ -20,6 +20,7 @@ import type { LoggedRequest } from './cluster/request-log.ts'
 import { isNodeFault, WORST_CASE } from './conditions/conditions.ts'
 import type { SimulateOptions } from './options/options.ts'
 import type { FaultPlan, Settings } from './options/read-options.ts'
+import { describeUnfinishedRuns } from './unfinished-runs.ts'
 
 export interface Failure {
   /** A sentence that says what went wrong and, where possible, what to do about it. */
@@ -69,6 +70,7 @@ export function createRunError({ problem, ...cause }: Failure, run: FailedRun): 
   const advice = explainJwtDate(run.log.map(({ note }) => note))
   const lines = [
     `simulate: ${problem}`,
+    ...describeUnfinishedRuns(problem),
     ...advice,
     '',
     'Conditions:',

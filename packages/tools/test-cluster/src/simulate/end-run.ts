@@ -1,11 +1,19 @@
 /** Ends a run, so that its program neither keeps the process running nor disturbs later runs. */
 
+import { milliseconds } from '@fourtwelve/protocol'
 import type { Run } from './drive.ts'
 import { readRealTime, waitInRealTime } from './process/event-loop.ts'
 import { abandonProgram } from './process/scope.ts'
 
-/** The most timers and broken connections that an unfinished program gets, because it may retry forever. */
-const UNWIND_STEPS_MAX = 200
+/**
+ * An unfinished program may retry forever, so it is unwound for at most this many steps and this much CPU time. A step
+ * breaks all its connections, or fires all its timers. Real time is no limit, because it depends on the machine's load.
+ */
+const UNWIND_STEPS_MAX = 5_000
+const UNWIND_CPU_MS_MAX = 600
+/** After this many steps, each step doubles the time that the program's clocks skip, so that any deadline passes. */
+const PATIENT_STEPS = 100
+const SKIPPED_MS_MAX = 86_400_000
 /**
  * The most times that the program's connections are closed at the end of a run. Once may not be enough, because a
  * client can reconnect.
@@ -17,13 +25,13 @@ const LAST_WAIT_MAX_MS = 1_000
 /**
  * Unwinds an unfinished or aborted program, waits for pending I/O, closes the program's connections, and then releases
  * its timers. In this order, the errors from the closed connections are still caught, and any retry timers that they
- * cause never become real timers.
+ * cause never become real timers. Returns false if the program could not be unwound.
  */
-export async function endRun(run: Run, isAborted: boolean): Promise<void> {
+export async function endRun(run: Run, isAborted: boolean): Promise<boolean> {
   const { sockets, io, loop, timers, status } = run
   status.phase = 'ending'
   const isCutShort = isAborted || !status.hasSettled
-  if (isCutShort) await unwind(run)
+  const isUnwound = !isCutShort || (await unwind(run))
   const end = readRealTime() + LAST_WAIT_MAX_MS
   for (let round = 0; round < CLOSE_ROUNDS_MAX; round++) {
     // Wait for pending I/O. Otherwise the program could resume later, and send its requests to the next run's cluster.
@@ -35,24 +43,34 @@ export async function endRun(run: Run, isAborted: boolean): Promise<void> {
   timers.release()
   status.phase = 'ended'
   if (isCutShort || (!status.hasReturned && isUsingIo(run))) abandonProgram()
+  return isUnwound
 }
 
 const isUsingIo = ({ io }: Run): boolean => (io.findOperation() ?? io.findPeer()) !== null
 
 /**
  * Breaks the program's connections and fires its timers until it waits for nothing, so that it runs out of retries and
- * reaches its `finally` blocks. Then closes the servers that it has left open.
+ * reaches its `finally` blocks. Then closes the servers that it has left open. Returns whether the program has ended.
  */
-async function unwind(run: Run): Promise<void> {
-  const { sockets, timers, loop, ownServers } = run
-  const end = readRealTime() + LAST_WAIT_MAX_MS
-  for (let steps = 0; steps < UNWIND_STEPS_MAX; await loop.settle()) {
-    const taken = sockets.closeAll() ? 1 : timers.fireAwaited()
-    steps += taken
-    if (taken > 0) continue
-    if (!isUsingIo(run) || readRealTime() > end) break
-    await waitInRealTime()
+async function unwind(run: Run): Promise<boolean> {
+  const { sockets, timers, loop, ownServers, status } = run
+  const [end, cpuEnd] = [readRealTime() + LAST_WAIT_MAX_MS, readCpuMs() + UNWIND_CPU_MS_MAX]
+  const mayGoOn = (steps: number): boolean =>
+    steps < PATIENT_STEPS || (steps < UNWIND_STEPS_MAX && readCpuMs() < cpuEnd)
+  let steps = 0
+  for (; mayGoOn(steps); await loop.settle()) {
+    const skippedMs = steps < PATIENT_STEPS ? 0 : Math.min(2 ** (steps - PATIENT_STEPS), SKIPPED_MS_MAX)
+    if (sockets.closeAll() || timers.fireAwaited(milliseconds(skippedMs)) > 0) steps += 1
+    else if (isUsingIo(run) && readRealTime() <= end) await waitInRealTime()
+    else break
   }
+  const isAtRest = timers.nextDue() === null
   ownServers.closeAll()
   await loop.settle()
+  return status.hasSettled && isAtRest
+}
+
+function readCpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1_000
 }

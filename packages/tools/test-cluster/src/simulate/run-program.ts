@@ -35,8 +35,14 @@ import { interceptSockets, waitForClosingSockets } from './process/sockets.ts'
 import { createTimers } from './process/timers.ts'
 import { readOptions, type Settings } from './options/read-options.ts'
 import { runInTurn } from './take-turns.ts'
+import { noteUnfinishedRun } from './unfinished-runs.ts'
 
-export async function queueProgram<Result>(options: SimulateOptions, program: Program<Result>): Promise<Result> {
+/** `call` has the stack of the call of `simulate`. */
+export async function queueProgram<Result>(
+  options: SimulateOptions,
+  program: Program<Result>,
+  call: Error,
+): Promise<Result> {
   const given: unknown = options
   if (!isMapping(given) || typeof program !== 'function')
     throw new Error('simulate: it takes options and a function, as in simulate({}, async ({ url }) => { ... })')
@@ -47,7 +53,7 @@ export async function queueProgram<Result>(options: SimulateOptions, program: Pr
     const failed: { history?: readonly HistoryRecord[] } = {}
     try {
       return await runInScope((undo) =>
-        runProgram(undo, options, settings, program, (history) => (failed.history = history)),
+        runProgram(undo, options, settings, program, call, (history) => (failed.history = history)),
       )
     } catch (error) {
       if (options.report !== undefined && failed.history !== undefined && error instanceof Error)
@@ -62,6 +68,7 @@ async function runProgram<Result>(
   options: SimulateOptions,
   settings: Settings,
   program: Program<Result>,
+  call: Error,
   onFailure: (history: readonly HistoryRecord[]) => void,
 ): Promise<Result> {
   const status: RunStatus = {
@@ -122,6 +129,7 @@ async function runProgram<Result>(
     () => (status.hasReturned = true),
     (error: unknown) => fail('the program failed', error),
   )
+  let problem: string | null = null
   try {
     const endless = await drive(run, options.signal)
     throwIfAborted('simulate', options.signal)
@@ -130,6 +138,7 @@ async function runProgram<Result>(
       if (hasOverflowed()) warnOfOverflow(program, now())
       return await result
     }
+    problem = failure.problem
     if (isSkip(failure.cause)) throw failure.cause
     cluster.control.history(onFailure)
     throw createRunError(failure, {
@@ -141,7 +150,7 @@ async function runProgram<Result>(
       endedAt: now(),
     })
   } finally {
-    await endRun(run, options.signal?.aborted === true)
+    if (!(await endRun(run, options.signal?.aborted === true))) noteUnfinishedRun(call, problem)
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import type { Program, SimulateOptions } from './options/options.ts'
+import type { queueProgram as Queue } from './run-program.ts'
 
 /** These runtimes lack the private fields of Node.js through which `simulate` replaces timers and sockets. */
 const OTHER_RUNTIMES = ['Bun', 'Deno']
@@ -17,8 +18,10 @@ export async function simulate<Result>(options: SimulateOptions, program: Progra
   const runtime = OTHER_RUNTIMES.find((name) => name.toLowerCase() in process.versions)
   if (runtime !== undefined)
     throw new Error(`simulate: it needs Node.js, but this is ${runtime}: run the test with node`)
+  const call = new Error('simulate is called')
+  Error.captureStackTrace(call, simulate)
   const { queueProgram } = await (loading ??= import('./run-program.ts'))
-  return queueProgram(options, program)
+  return queueProgram(options, program, call)
 }
 
-let loading: Promise<{ queueProgram: typeof simulate }> | undefined
+let loading: Promise<{ queueProgram: typeof Queue }> | undefined

@@ -67,8 +67,11 @@ export interface Timers {
   nextDue(): Micros | null
   /** Returns the time of the program's clocks, which `fireAwaited` moves ahead of the cluster's. */
   now(this: void): Micros
-  /** Fires every timer that the program may be waiting for, without running the cluster, and returns their number. */
-  fireAwaited(): number
+  /**
+   * Fires every timer that the program may be waiting for, `late` after its due time and without running the cluster.
+   * Returns their number.
+   */
+  fireAwaited(late: Micros): number
   fired(): number
   /** Describes each of the program's pending timers that would keep a real process from exiting. */
   listLeft(): readonly string[]
@@ -215,12 +218,12 @@ export function createTimers(undo: Undo, options: TimerOptions): Timers {
       return next
     },
     now,
-    fireAwaited() {
+    fireAwaited(late) {
       const awaited = listAwaited().toSorted(([, a], [, b]) => a.due - b.due)
       for (const [timeout, timer] of awaited) {
         // The callback of an earlier timer may have cleared this one.
         if (!isParked(timeout)) continue
-        skippedTo = Math.max(skippedTo, timer.due)
+        skippedTo = Math.max(skippedTo, timer.due + late)
         fire(timeout, timer)
       }
       return awaited.length
