@@ -118,16 +118,8 @@ export { NODE_ROLES, USUAL_SITUATION } from './model/scenario.ts'
 export { interpretScenario } from './interpret/interpret-scenario.ts'
 export { findClaimOfJob } from './interpret/claims-of-jobs.ts'
 export { statesSwitch } from './interpret/infer-switch.ts'
-export {
-  FEATURES_SINCE,
-  findVersion,
-  isCommunity,
-  isOlder,
-  isTooOld,
-  nameServers,
-  predates,
-  type Feature,
-} from './model/versions.ts'
+export { findVersion, isCommunity, isTooOld, nameServers } from './model/versions.ts'
+export { FEATURES_SINCE, isOlder, predates, type Feature } from '@fourtwelve/protocol'
 export {
   DEFAULT_CORES,
   findScaledLogin,

@@ -3,32 +3,25 @@
  */
 
 import { CLIENT_PRESETS, type ClientPolicy, type ClientPreset } from '@fourtwelve/client'
-import { DEFAULT_SERVER_CONFIGS, dialectOf, isEqualJson } from '@fourtwelve/protocol'
+import { fitServerToVersion, isEqualJson } from '@fourtwelve/protocol'
 import type { RequestTemplate } from '../model/request-template.ts'
 import type { RetryOverride, Scenario } from '../model/scenario.ts'
-import { findVersion, isOlder, isTooOld } from '../model/versions.ts'
-import { inferSwitch } from './infer-switch.ts'
-
-/** From this version on, Vault's standbys skip the check of a token's index if the storage is Consul. */
-const CONSUL_FIXED_IN = '1.10.5'
+import { isTooOld } from '../model/versions.ts'
 
 export function fitToVersion(scenario: Scenario): Scenario {
-  const version = findVersion(scenario)
-  if (version === null) return scenario
-  let fitted = isTooOld(scenario, 'index') ? removeIndex(scenario) : scenario
-  if (isTooOld(scenario, 'standby-reads'))
-    fitted = { ...fitted, server: { ...fitted.server, disable_performance_standby: true } }
-  if (isTooOld(scenario, 'token-index')) return inferSwitch(fitted, 'consistent_tokens', 'off')
-  const hasConsulDefect = dialectOf(scenario.server).name === 'vault' && isOlder(version, CONSUL_FIXED_IN)
-  return hasConsulDefect ? inferSwitch(fitted, 'consul_index_check', 'on') : fitted
+  const server = fitServerToVersion(scenario.server, scenario.statedSwitches ?? [])
+  const fitted = server === scenario.server ? scenario : { ...scenario, server }
+  return isTooOld(scenario, 'index') ? removeIndex(fitted) : fitted
 }
 
-/** Removes the consistency headers and their settings, because a simulated node obeys them in every version. */
+/**
+ * Removes the consistency headers from the clients. The node ignores those headers anyway, but verdicts and advice
+ * conclude from a client's preset what protects it.
+ */
 function removeIndex(scenario: Scenario): Scenario {
-  const { server, clients, steps } = scenario
+  const { clients, steps } = scenario
   return {
     ...scenario,
-    server: { ...server, listener: DEFAULT_SERVER_CONFIGS[dialectOf(server).name].listener },
     clients: clients.map((client) => ({
       ...keepOnlyRetries(client),
       flow: client.flow.map(removeHeaders),
@@ -44,6 +37,7 @@ const removeHeaders = <Request extends RequestTemplate>(request: Request): Reque
   index: [],
   forward: false,
   inconsistent: '',
+  save: request.save.filter(({ from }) => from !== 'index'),
 })
 
 const sendsHeaders = ({ index, forward }: ClientPolicy): boolean => index.kind !== 'forget' || forward !== 'never'

@@ -1,10 +1,10 @@
 /** Finds the settings that contradict the stated version of the servers. */
 
-import type { ServerConfig } from '@fourtwelve/protocol'
+import { lacksFeature, type ServerConfig } from '@fourtwelve/protocol'
 import { exactJson } from '@fourtwelve/text'
 import { fitToVersion } from '../interpret/fit-to-version.ts'
 import type { Scenario } from '../model/scenario.ts'
-import { isCommunity, isTooOld, nameServers } from '../model/versions.ts'
+import { nameServers } from '../model/versions.ts'
 import type { Remark } from '../problems/problem.ts'
 
 const HEADERS = 'X-Vault-Index and the headers that ask for forwarding'
@@ -23,31 +23,17 @@ function describeIgnored(scenario: Scenario): string | null {
   const listUses = ({ server, clients, steps }: Scenario): string => exactJson([server.listener, clients, steps])
   if (listUses(fitted) !== listUses(scenario))
     return `${nameServers(scenario)} lacks ${HEADERS}, so the file's headers and settings for them have no effect, and its presets only retry`
-  const { switches, replication } = fitted.server
-  return isTooOld(scenario, 'token-index') &&
-    switches.consistent_tokens === 'off' &&
-    replication.allow_forwarding_via_token !== ''
-    ? `${nameServers(scenario)} lacks consistent tokens, so allow_forwarding_via_token has no effect`
-    : null
+  return describeIgnoredForwarding(fitted.server)
 }
 
-/**
- * Warns about features that the cluster has although its `version` lacks them. Outside scenarios, `version` turns
- * nothing off, so a client could pass a test and still fail on the user's servers.
- */
-export function listSurplusFeatures(server: ServerConfig): readonly string[] {
-  const servers = { server, situation: { version: server.version } }
-  const warn = (feature: string, remedy: string): string =>
-    `${nameServers(servers)} lacks ${feature}, but this cluster has them, because \`version\` is only reported. ${remedy}`
-  const servesReads = !server.disable_performance_standby && !isCommunity(servers)
-  if (servesReads && isTooOld(servers, 'standby-reads'))
-    return [warn('reads on standbys', 'To turn them off, set disable_standby_reads to true.')]
-  return [
-    ...(server.switches.consistent_tokens === 'on' && isTooOld(servers, 'token-index')
-      ? [warn('consistent tokens', 'To turn them off, set switches.consistent_tokens to off.')]
-      : []),
-    ...(servesReads && isTooOld(servers, 'index')
-      ? [warn(HEADERS, 'No setting turns them off, so test your client without them.')]
-      : []),
-  ]
+/** Warns if the configuration allows a kind of forwarding that its `version` lacks. */
+export function describeIgnoredForwarding(server: ServerConfig): string | null {
+  const { switches, replication, version } = server
+  const name = nameServers({ server, situation: { version } })
+  if (lacksFeature(server, 'index') && replication.allow_forwarding_via_header)
+    return `${name} lacks ${HEADERS}, so allow_forwarding_via_header has no effect`
+  const lacksTokens = lacksFeature(server, 'token-index') && switches.consistent_tokens === 'off'
+  return lacksTokens && replication.allow_forwarding_via_token !== ''
+    ? `${name} lacks consistent tokens, so allow_forwarding_via_token has no effect`
+    : null
 }

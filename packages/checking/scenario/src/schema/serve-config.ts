@@ -4,7 +4,7 @@
  */
 
 import { oneCluster, type Topology, type LagPlan } from '@fourtwelve/runtime-contract'
-import { clusterName, seconds, type ServerConfig } from '@fourtwelve/protocol'
+import { clusterName, fitServerToVersion, seconds, type ServerConfig } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type { SchemaContext } from './context.ts'
 import type { Given, Scenario } from '../model/scenario.ts'
@@ -81,12 +81,13 @@ export function serveConfigSchema(context: SchemaContext, isForTests = false): z
   }).transform(({ standbys, clusters, lag, given: data, ...server }, zod): ServeConfig => {
     refuseOtherDialect(zod, server, [])
     refuseClusters(zod, server, clusters ?? 1, ['clusters'])
+    const config = serverConfig({
+      ...(isForTests ? withQuickFailover(server) : server),
+      replication: { ...(server.dialect === 'openbao' ? {} : WITH_CANARY), ...server.replication },
+    })
     return {
       topology: serveTopology(clusters ?? 1, standbys ?? DEFAULT_SERVE_STANDBYS),
-      config: serverConfig({
-        ...(isForTests ? withQuickFailover(server) : server),
-        replication: { ...(server.dialect === 'openbao' ? {} : WITH_CANARY), ...server.replication },
-      }),
+      config: fitServerToVersion(config, Object.keys(server.switches ?? {})),
       lag: lag ?? raftLag(context.topology),
       isLagStated: lag !== undefined,
       given: data ?? NOTHING_GIVEN,

@@ -6,6 +6,7 @@
 import { inspectProgram, withRealStage, type ServerProgram } from '@fourtwelve/grader'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { GivenError } from '@fourtwelve/scenario/simulated'
+import { lacksFeature } from '@fourtwelve/protocol'
 import { chooseTls } from '@fourtwelve/test-cluster/preflight'
 import { UserError } from '@fourtwelve/text'
 import { listVaultVariables } from '../../cluster/client-variables.ts'
@@ -32,6 +33,10 @@ export async function planRealServer(
   if (config.switches.failover === 'real')
     throw new UserError(
       '--failover real needs an election, but --real-server runs one server: leave out one of the two',
+    )
+  if (lacksFeature(config, 'index') || lacksFeature(config, 'token-index'))
+    throw new UserError(
+      `--real-server cannot imitate the standbys of version ${config.version}: leave out one of the two`,
     )
   if (topology.length > 1)
     throw new UserError('--clusters needs replication, but --real-server runs one server: leave out one of the two')

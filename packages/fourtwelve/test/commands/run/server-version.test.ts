@@ -1,7 +1,8 @@
-/** A scenario runs without the features that its version lacks, and a served cluster warns that it has them. */
+/** A scenario and a served cluster run without the features that their version lacks. */
 
 import { listMitigations, tryMitigation } from '@fourtwelve/comparison'
 import { interpretScenario, parseScenario, parseServeConfig } from '@fourtwelve/scenario'
+import { simulate } from '@fourtwelve/test-cluster/fixture'
 import { expect, test } from 'vitest'
 import { loadRun } from '../../../dist/inputs/load-run.js'
 import { command } from '../../memory-io.ts'
@@ -57,26 +58,46 @@ test.each([
   expect(listAccepted(interpretScenario(written))).toEqual(expect.arrayContaining(listAccepted(written)))
 })
 
-function serve(text: string, set = []) {
+function serve(text: string) {
   const warnings = []
-  const { cluster } = parseServeConfig(text, { file: 'a.yaml', set, warn: (warning) => warnings.push(warning) })
-  return { config: cluster.config, warnings }
+  parseServeConfig(text, { file: 'a.yaml', warn: (warning) => warnings.push(warning) })
+  return { warnings }
 }
 
 test.each([
-  ['vault', '1.9.4+ent'],
-  ['openbao', '2.4.1'],
-])('a served %s %s keeps its features, and names the setting that ends the warning', (dialect, version) => {
-  const text = JSON.stringify({ dialect, version })
-  const [{ config, warnings }, usual] = [serve(text), serve(`dialect: ${dialect}`)]
-  expect([config, usual.warnings]).toEqual([{ ...usual.config, version }, []])
-  expect(serve(text, [/set (\S+) to (\w+)/.exec(warnings[0]).slice(1)]).warnings).toEqual([])
+  ['{ version: 1.9.4+ent, replication: { allow_forwarding_via_token: new_token } }', 'via_token has no effect'],
+  ['{ version: 1.6.0+ent, replication: { allow_forwarding_via_header: true } }', 'via_header has no effect'],
+])('a served cluster with %s warns that %s', (text, warning) => {
+  expect(serve(text).warnings).toEqual([expect.stringContaining(warning)])
 })
 
-test('a served OpenBao 2.6 warns that it obeys X-Vault-Index', () => {
-  expect(serve('{ dialect: openbao, version: 2.6.2 }').warnings).toEqual([
-    expect.stringContaining('lacks X-Vault-Index'),
-  ])
+const FORWARD = { 'X-Vault-Forward': 'active-node' }
+
+test.each([
+  ['vault', '1.6.0+ent', { hasIndex: false, newToken: 403, index: 404, forward: 404 }],
+  ['vault', '1.9.4+ent', { hasIndex: true, newToken: 403, index: 412, forward: 400 }],
+  ['vault', '1.10.0+ent', { hasIndex: true, newToken: 412, index: 412, forward: 400 }],
+  ['openbao', '2.4.1', { hasIndex: false, newToken: 200, index: 200, forward: 200 }],
+  ['openbao', '2.6.2', { hasIndex: false, newToken: 200, index: 404, forward: 404 }],
+  ['openbao', '2.7.0', { hasIndex: true, newToken: 200, index: 429, forward: 404 }],
+])('a lagging standby of %s %s responds as that version does', async (dialect, version, expected) => {
+  const options = { dialect, config: { version }, lag: '1m', allow: ['failed-requests'] }
+  const seen = await simulate(options, async ({ address, token }) => {
+    const send = async (node, path, headers, body) => {
+      const init = { method: body ? 'POST' : 'GET', body, headers: { 'X-Vault-Token': token, ...headers } }
+      const response = await fetch(`${address(node)}/v1/${path}`, init)
+      return { status: response.status, index: response.headers.get('X-Vault-Index'), ...(await response.json()) }
+    }
+    const { auth } = await send('n0', 'auth/token/create', {}, '{"policies":["default"]}')
+    const { index } = await send('n0', 'secret/data/a', {}, '{"data":{}}')
+    return {
+      hasIndex: index !== null,
+      newToken: (await send('n1', 'auth/token/lookup-self', { 'X-Vault-Token': auth.client_token })).status,
+      index: (await send('n1', 'secret/data/a', { 'X-Vault-Index': index ?? 'made-up' })).status,
+      forward: (await send('n1', 'secret/data/a', FORWARD)).status,
+    }
+  })
+  expect(seen).toEqual(expected)
 })
 
 test.each(['read-your-writes', 'read-your-writes-retry-5', 'agent-retry'])(

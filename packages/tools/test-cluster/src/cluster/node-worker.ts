@@ -10,7 +10,15 @@ import type { DiskOrder, NodeThreadData } from '@fourtwelve/live'
 import type { ThreadReply } from '@fourtwelve/live/borrowed-thread'
 import { hostNode, initDisks, type NodeHost } from '@fourtwelve/live/node-host'
 import { NOT_NEEDED } from '@fourtwelve/live/spare-threads'
-import { callRecord, replyDraft, WARNING_HEADER, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
+import {
+  callRecord,
+  dropUnknownHeaders,
+  replyDraft,
+  WARNING_HEADER,
+  type NodeId,
+  type ServerConfig,
+  type VaultRequest,
+} from '@fourtwelve/protocol'
 import { openTokenLog } from './token-log.ts'
 
 /** What the thread needs in addition to the setup of the node. */
@@ -51,7 +59,7 @@ async function hostNextNode(): Promise<boolean> {
   const { host, port, starts, addresses, tls, hasDebugHeaders, recordsCalls, tokenLog } = extra as WorkerExtra
   const node = await hostNode(setup, parentPort, exitGuard)
   const firstRequest = setup.firstRequest + starts * REQUESTS_PER_START
-  const serve = withLog(setup.id, withRequestIds(node, setup.id, firstRequest, recordsCalls))
+  const serve = withLog(setup.id, withRequestIds(node, setup.config, setup.id, firstRequest, recordsCalls))
   const server = createVaultServer({
     node: setup.id,
     dialect: setup.config.dialect,
@@ -134,12 +142,20 @@ function withTokenLog(file: string, serve: Serve): Serve {
 }
 
 /** Assigns the request ids, and records requests and replies. */
-function withRequestIds(host: NodeHost, node: NodeId, first: number, isRecording: boolean): Serve {
+function withRequestIds(
+  host: NodeHost,
+  config: ServerConfig,
+  node: NodeId,
+  first: number,
+  isRecording: boolean,
+): Serve {
   let next = first
   return (request, done, subscriber) => {
     const id = next++
     if (!isRecording || request.path === UNRECORDED_PATH) return host.serve(request, done, id, subscriber)
-    host.record?.(callRecord(host.clock(), { id, operation: id, attempt: 1, session: 'http', node, request }))
+    // The checker holds the node to every header in the record.
+    const read = dropUnknownHeaders(config, request)
+    host.record?.(callRecord(host.clock(), { id, operation: id, attempt: 1, session: 'http', node, request: read }))
     host.serve(
       request,
       (result) => {

@@ -9,6 +9,7 @@
 import {
   dialectOf,
   encodeIndexState,
+  lacksIndexHeaders,
   isJsonObject,
   NO_INDEX,
   randomUuid,
@@ -34,6 +35,7 @@ export function replyOf(turn: Turn, request: ResolvedRequest, content: Content, 
   const reply = withOwnWarnings(turn, request, content, injectData(request, plainReplyOf(turn, request, content)))
   // A server streams a snapshot, so the headers are sent before an index could be added.
   if (content.kind === 'text' && content.type === SNAPSHOT_TYPE) return reply
+  if (lacksIndexHeaders(turn.node.config)) return reply
   if (dialectOf(turn.node.config).indexOn === 'successes') return withLatestIndex(turn, request, reply)
   // Vault writes plain and text responses before it adds the index (docs/vault/replication.md#index-on-responses).
   const isIndexed = content.kind !== 'plain' && content.kind !== 'text' && showsIndex(turn, request)

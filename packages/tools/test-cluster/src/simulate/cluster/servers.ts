@@ -24,6 +24,7 @@ import {
 } from '@fourtwelve/http'
 import {
   callRecord,
+  dropUnknownHeaders,
   clusterOf,
   isBehind,
   milliseconds,
@@ -125,7 +126,14 @@ export function createServers(cluster: ClusterOfRun, settings: Settings, wake: (
     (node: NodeId, logged: LoggedRequest): VaultServerOptions['serve'] =>
     (request, done) => {
       const id = logged.number
-      const call = callRecord(simulation.now(), { id, operation: id, attempt: 1, session: 'http', node, request })
+      const call = callRecord(simulation.now(), {
+        id,
+        operation: id,
+        attempt: 1,
+        session: 'http',
+        node,
+        request: dropUnknownHeaders(config, request),
+      })
       simulation.record(call)
       simulation.send(node, id, request, (result) => {
         const reply = replyRecord(simulation.now(), { id, request }, result)
