@@ -11,6 +11,8 @@ import { abandonProgram } from './process/scope.ts'
  */
 const UNWIND_STEPS_MAX = 5_000
 const UNWIND_CPU_MS_MAX = 600
+/** These steps are taken on any machine, and suffice for a program that retries until a deadline. */
+const UNWIND_STEPS_MIN = 200
 /** After this many steps, each step doubles the time that the program's clocks skip, so that any deadline passes. */
 const PATIENT_STEPS = 100
 const SKIPPED_MS_MAX = 86_400_000
@@ -56,7 +58,7 @@ async function unwind(run: Run): Promise<boolean> {
   const { sockets, timers, loop, ownServers, status } = run
   const [end, cpuEnd] = [readRealTime() + LAST_WAIT_MAX_MS, readCpuMs() + UNWIND_CPU_MS_MAX]
   const mayGoOn = (steps: number): boolean =>
-    steps < PATIENT_STEPS || (steps < UNWIND_STEPS_MAX && readCpuMs() < cpuEnd)
+    steps < UNWIND_STEPS_MIN || (steps < UNWIND_STEPS_MAX && readCpuMs() < cpuEnd)
   let steps = 0
   for (; mayGoOn(steps); await loop.settle()) {
     const skippedMs = steps < PATIENT_STEPS ? 0 : Math.min(2 ** (steps - PATIENT_STEPS), SKIPPED_MS_MAX)
