@@ -84,9 +84,9 @@ export class CallCopier {
     this.#folders += 1
   }
 
-  /** Returns whether a directory is newer than this run. A file system without times of creation reports 0. */
-  isNew(directory: string): boolean {
-    const [created = 0, started = 0] = [directory, this.#copies.directory].map(
+  /** Returns whether a file or directory is newer than this run. A file system without times of creation reports 0. */
+  isNew(entry: string): boolean {
+    const [created = 0, started = 0] = [entry, this.#copies.directory].map(
       (path) => statSync(path, { throwIfNoEntry: false })?.birthtimeMs,
     )
     return started > 0 && created > started

@@ -3,9 +3,17 @@
 import { resolvePath, type SavedEntry } from './file-snapshot.ts'
 import { showPath } from './messages.ts'
 import { readSavedPlan } from './saved-plan.ts'
-import { isOutside, mayProvision, readState, removeKeys, type Resource } from './state-resources.ts'
-import { listProvisioned, listSettings, readBackend, readInitializedBackend } from './terraform-backend.ts'
+import { isForProvisioners, isOutside, readState, removeKeys, type Resource } from './state-resources.ts'
+import {
+  listBlocks,
+  listFields,
+  listStrings,
+  readBackend,
+  readFiles,
+  readInitializedBackend,
+} from './terraform-backend.ts'
 import { hasFlag, listFlagValues, type TerraformCall } from './terraform-calls.ts'
+import { isWithin, listModules, listProvisioned, readAddress, type Module } from './terraform-modules.ts'
 import { listWrittenPaths, locateDataDirectory } from './written-paths.ts'
 
 type ReadEntry = (path: string) => SavedEntry | undefined
@@ -16,6 +24,8 @@ const UNREADABLE: Resource = { address: 'unreadable', dependencies: [] }
 const OTHER_SERVER = /^https?:\/\/(?!(?:localhost|127\.[\d.]+|\[::1\])(?:[:/]|$))[^$]+$/
 const MODULE = /(?:^|\.)module\.[^.]+$/
 const TEST_FILE = /\.(?:tf|tofu)test\.(?:hcl|json)$/
+/** A file without any of these words has nothing that could make a call harmful. */
+const KEYWORDS = ['backend', 'cloud', 'module', 'provisioner', 'moved', 'import', 'address']
 const WORK_IN_COPY = 'a copy of the configuration without its state'
 
 export class CallGuard {
@@ -30,8 +40,14 @@ export class CallGuard {
   /** Returns why a call must not run and what to do instead, or null if it may run. */
   findObjection(call: TerraformCall, read: ReadEntry): string | null {
     if (!call.changesState) return null
-    const place = showPath(call.directory).replace(/^\.$/, 'this directory')
-    if (call.words[0] === 'test') return findOtherServer(call, place)
+    const place = nameDirectory(call.directory)
+    const modules = listModules(call.directory, locateDataDirectory(call))
+    const bad = listFolders(call, modules)
+      .flatMap(([folder, files]) => readFiles(folder, KEYWORDS, files))
+      .find(({ badLine }) => badLine !== null)
+    if (bad !== undefined)
+      return `fourtwelve cannot parse line ${bad.badLine} of ${showPath(bad.path)}, so it cannot see what the call changes. Correct that line, or write it in another way.`
+    if (call.words[0] === 'test') return findOtherServer(call, modules)
     const plan = readSavedPlan(call)
     if (plan === 'unreadable')
       return 'its saved plan is encrypted, damaged or too large, so fourtwelve cannot see what it changes. Apply without a saved plan.'
@@ -49,16 +65,18 @@ export class CallGuard {
     if (call.words[0] === 'init' && mayMove)
       return `it could migrate the state of ${place} over another state. Use -reconfigure instead, or migrate before you start fourtwelve.`
     if (!changesResources(call)) return null
-    const otherServer = findOtherServer(call, place)
+    const otherServer = findOtherServer(call, modules)
     if (otherServer !== null) return otherServer
-    const provisioned = listProvisioned(call.directory)
+    const provisioned = listProvisioned(modules)
     const resources = this.#listResources(call, read)
     const affected = plan?.changed ?? listAffected(call, resources)
     const isAffected = (address: string): boolean =>
       address === UNREADABLE.address ? affected.some(isOutside) : affected.includes(address)
     const real = resources.find(
       ({ id, address }) =>
-        (isOutside(address) || mayProvision(address, provisioned)) && !this.#created.has(id) && isAffected(address),
+        (isOutside(address) || mayProvision(address, provisioned, modules)) &&
+        !this.#created.has(id) &&
+        isAffected(address),
     )
     if (real === undefined) return null
     if (real.address === UNREADABLE.address)
@@ -80,7 +98,7 @@ export class CallGuard {
 
   /** Lists the resources in the call's states, and those that its `import` blocks would add. */
   #listResources(call: TerraformCall, read: ReadEntry): readonly (Resource & { readonly id: string })[] {
-    const imported = listSettings(call.directory, ['import'], 'to').map(removeKeys)
+    const imported = listBlocks(call.directory, 'import').map((block) => readAddress(block, 'to'))
     return [
       ...listWrittenPaths(call).flatMap((path) => {
         const { lineage, resources } = readState(read(path))
@@ -91,17 +109,41 @@ export class CallGuard {
   }
 }
 
-/**
- * Returns the reason to refuse a call of Terraform whose `provider "vault"` names a server other than the test cluster.
- * It also checks the test files that the call runs.
- */
-function findOtherServer({ words, directory }: TerraformCall, place: string): string | null {
-  const list = (folder: string, files?: RegExp): readonly string[] =>
-    listSettings(resolvePath(directory, folder), ['provider', 'vault'], 'address', files)
+/** Lists the directories whose files a call reads, with the pattern for the names of test files. */
+function listFolders(
+  { words, directory }: TerraformCall,
+  modules: readonly Module[],
+): readonly (readonly [folder: string, files?: RegExp])[] {
   const tests = words[0] === 'test' ? ['', listFlagValues(words, 'test-directory').at(-1) ?? 'tests'] : []
-  const server = [...list(''), ...tests.flatMap((each) => list(each, TEST_FILE))].find((url) => OTHER_SERVER.test(url))
-  if (server === undefined) return null
-  return `a provider "vault" block in ${place} has the address ${server}, so the call could change that server. Remove the address, so that the provider reads VAULT_ADDR.`
+  return [
+    ...[...new Set(modules.flatMap((each) => each.directory ?? []))].map((folder) => [folder] as const),
+    ...tests.map((folder) => [resolvePath(directory, folder), TEST_FILE] as const),
+  ]
+}
+
+/** Returns the reason to refuse a call whose `provider "vault"` names a server other than the test cluster. */
+function findOtherServer(call: TerraformCall, modules: readonly Module[]): string | null {
+  for (const [folder, files] of listFolders(call, modules)) {
+    const server = listBlocks(folder, 'provider', 'address', files)
+      .flatMap((providers) => listFields(providers, 'vault'))
+      .flatMap((provider) => listStrings(provider, 'address'))
+      .find((url) => OTHER_SERVER.test(url))
+    if (server !== undefined)
+      return `a provider "vault" block in ${nameDirectory(folder)} has the address ${server}, so the call could change that server. Remove the address, so that the provider reads VAULT_ADDR.`
+  }
+  return null
+}
+
+const nameDirectory = (path: string): string => showPath(path).replace(/^\.$/, 'this directory')
+
+/**
+ * Returns whether a change of a resource may run a provisioner. The types that exist to run provisioners count whenever
+ * there is a doubt, because such a resource may have been renamed, or its module removed.
+ */
+function mayProvision(address: string, provisioned: readonly string[], modules: readonly Module[]): boolean {
+  if (provisioned.some((each) => isWithin(address, each))) return true
+  const prefix = address.replace(/[^.]+\.[^.]+$/, '')
+  return isForProvisioners(address) && (provisioned.length > 0 || !modules.some((each) => each.prefix === prefix))
 }
 
 const changesResources = ({ words }: TerraformCall): boolean => words[0] === 'apply' || words[0] === 'destroy'
@@ -113,12 +155,14 @@ function listAffected({ words }: TerraformCall, resources: readonly Resource[]):
   const isNarrowed = targets.length > 0 && !targets.some(isOutside) && listFlagValues(words, 'target-file').length === 0
   const isTarget = (address: string): boolean =>
     !isNarrowed ||
-    targets.some((target) =>
-      address === UNREADABLE.address ? MODULE.test(target) : `${address}.`.startsWith(`${target}.`),
-    )
+    targets.some((target) => (address === UNREADABLE.address ? MODULE.test(target) : isWithin(address, target)))
   const destroys = words[0] === 'destroy' || hasFlag(words, 'destroy')
-  return resources.flatMap(({ address, dependencies }) => {
-    if (destroys) return [address, ...dependencies].some(isTarget) ? [address] : []
-    return isTarget(address) ? [address, ...dependencies] : []
-  })
+  // An address with an instance key matches no resource here, because it leaves the other instances affected.
+  const excluded = listFlagValues(words, 'exclude')
+  return resources
+    .flatMap(({ address, dependencies }) => {
+      if (destroys) return [address, ...dependencies].some(isTarget) ? [address] : []
+      return isTarget(address) ? [address, ...dependencies] : []
+    })
+    .filter((address) => !excluded.some((each) => isWithin(address, each)))
 }

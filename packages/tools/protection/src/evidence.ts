@@ -1,5 +1,5 @@
 /**
- * Collects the evidence that a run's commands have written a file: their calls of Terraform, and their tokens. The
+ * Collects the evidence that a run's commands have written a file: their calls of Terraform or Agent, and their tokens. The
  * evidence is kept in the run's directory, so that overlapping runs can read it.
  */
 
@@ -11,7 +11,7 @@ import { readHandOvers } from './hand-overs.ts'
 import { appendPaths, readPaths, readRunFile, RUN_FILES } from './saved-copies.ts'
 import { removeBackupSuffix } from './state-files.ts'
 import type { TerraformCall } from './terraform-calls.ts'
-import { parseReportedCalls } from './wrapper-script.ts'
+import { parseReports, toTerraformCall } from './wrapper-script.ts'
 import { listWrittenPaths, predictWorkspaces } from './written-paths.ts'
 
 /** Returns whether there is evidence that a run's commands wrote `path`, which now has the content `entry`. */
@@ -26,6 +26,7 @@ export class Evidence {
   #expectedCalls: readonly TerraformCall[] = []
   #isIntercepted: IsIntercepted = () => false
   #reportedPaths = new Set<string>()
+  readonly #agentFiles = new Set<string>()
   #takenHandOvers = 0
 
   constructor(directory: string, tokenFiles: readonly string[]) {
@@ -49,6 +50,12 @@ export class Evidence {
     this.#publish(paths)
   }
 
+  /** Adds the files of a Vault Agent or Proxy. They count for the rest of the run, because it can run for that long. */
+  reportAgentFiles(paths: readonly string[]): void {
+    for (const path of paths) this.#agentFiles.add(path)
+    this.#publish(paths)
+  }
+
   /**
    * Returns the evidence from all tokens, from the expected calls, and from the calls and hand-overs since the last
    * `takeNew`.
@@ -62,6 +69,7 @@ export class Evidence {
     const isAssumed = this.#combine([...this.#listExpectedPaths(), ...pathsWithoutId])
     const isPathHandedOver = this.#combine(handOvers.map(({ path }) => path))
     return (path, entry) =>
+      this.#agentFiles.has(path) ||
       isAssumed(path, entry) ||
       (isReported(path, entry) && !this.isReplaced(path, entry)) ||
       (isPathHandedOver(path, entry) && (entry === undefined || this.#isContentHandedOver(path, entry)))
@@ -83,7 +91,9 @@ export class Evidence {
 
   /** Returns the evidence from all tokens and calls since the start of the run. The run may be another process's. */
   readAll(): HasWritten {
-    const logged = parseReportedCalls(readRunFile(this.#directory, RUN_FILES.calls)).flatMap(listWrittenPaths)
+    const logged = parseReports(readRunFile(this.#directory, RUN_FILES.calls))
+      .flatMap((report) => toTerraformCall(report) ?? [])
+      .flatMap(listWrittenPaths)
     return this.#combine([...logged, ...readPaths(this.#directory, RUN_FILES.expected)])
   }
 

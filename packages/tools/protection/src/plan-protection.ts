@@ -1,6 +1,7 @@
 /** Decides, before anything runs, which of the user's files a command could damage. */
 
 import { basename } from 'node:path'
+import { listAgentFiles } from './agent-files.ts'
 import { resolveLinks } from './file-snapshot.ts'
 import { startStateSearch, STATE_FILE, type StateSearch } from './state-files.ts'
 import { readBackend, readBackendConfig } from './terraform-backend.ts'
@@ -11,6 +12,7 @@ import {
   splitArguments,
   type TerraformCall,
 } from './terraform-calls.ts'
+import { loadHclParser } from './terraform-files.ts'
 import {
   findKind,
   INHERITED_PATH,
@@ -31,12 +33,20 @@ interface UserCommands {
 export interface ProtectionPlan {
   /** The calls of Terraform that are known from the text of the commands. */
   readonly parsedCalls: Readonly<Record<keyof UserCommands, readonly TerraformCall[]>>
+  /** The files of the calls of Vault Agent or Proxy that are known from the text of the commands. */
+  readonly agentFiles: readonly string[]
   readonly search: StateSearch
   readonly allowsRemoteState: boolean
 }
 
-/** Works out which Terraform state the user's commands could change. */
-export function planProtection(
+/** Works out which files the user's commands could change. */
+export async function planProtection(...given: Parameters<typeof createPlan>): Promise<ProtectionPlan> {
+  await loadHclParser()
+  return createPlan(...given)
+}
+
+/** Does the work of `planProtection`, once the parser for HCL has been loaded. */
+export function createPlan(
   commands: UserCommands,
   allowsRemoteState: boolean,
   env: Environment,
@@ -64,6 +74,7 @@ export function planProtection(
   const search = startStateSearch(directories.map(resolveLinks), files, env['TF_DATA_DIR'] || '.terraform')
   return {
     parsedCalls: { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) },
+    agentFiles: otherCalls.flatMap((call) => [call, ...listCallsInScript(call)]).flatMap(listAgentFiles),
     search,
     allowsRemoteState,
   }

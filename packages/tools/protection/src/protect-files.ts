@@ -1,5 +1,6 @@
 /**
- * Protects the token file and local Terraform state while the user's commands run (docs/guides/your-files.md).
+ * Protects the token file, local Terraform state and the files of Vault Agent while the user's commands run
+ * (docs/guides/your-files.md).
  * Invariants:
  * - A file is restored or deleted only with evidence that our commands wrote it, and only while it is not locked.
  * - A file is copied to the disk before any command starts, or else before the first wrapped call that can write it.
@@ -11,6 +12,7 @@
 import { UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { listAgentFiles } from './agent-files.ts'
 import { CallCopier } from './call-copier.ts'
 import { CallGuard } from './call-guard.ts'
 import { Evidence } from './evidence.ts'
@@ -38,14 +40,15 @@ import {
 import { listOtherRuns, type OtherRun } from './other-runs.ts'
 import type { ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
-import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
+import { appendPaths, findHome, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
 import { listWithBackups } from './state-files.ts'
+import { createSubstituteHome, keepNewEntries } from './substitute-home.ts'
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
-import { TerraformWrappers, type Preparation } from './terraform-wrapper.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
-import type { Environment } from './user-commands.ts'
-import { listTokenFiles } from './vault-files.ts'
+import { findKind, type Environment, type ProgramCall } from './user-commands.ts'
+import { listTokenFiles, TOKEN_FILE } from './vault-files.ts'
+import { Wrappers, type Preparation } from './wrappers.ts'
 import { listWritablePaths, listWrittenPaths, locateBackendRecord, predictWorkspaces } from './written-paths.ts'
 
 interface ProtectionOptions {
@@ -76,21 +79,28 @@ export function protectFiles(plan: ProtectionPlan, options: ProtectionOptions): 
 class Protection {
   /** The environment for the user's commands. */
   readonly env: Environment
-  /** The variables that wrap a Terraform which the setup has installed. They override the setup's own variables. */
-  wrapperVariables: Environment = {}
+  /**
+   * The variables for the commands after the setup, which override the setup's own. They wrap a program that the setup
+   * has installed, and hide the user's token file.
+   */
+  finalVariables: Environment = {}
   /** The file in which the cluster must record the tokens of the user's commands. */
   readonly tokenLog: string
   readonly #plan: ProtectionPlan
   readonly #options: ProtectionOptions
   readonly #copies: SavedCopies
   readonly #tokenFiles: readonly string[]
+  /** The files of Vault Agent or Proxy that existed before this run. */
+  readonly #agentFiles = new Set<string>()
+  /** The home directory that the main command gets in place of the user's, if it needs one. */
+  #substituteHome: string | null = null
   readonly #evidence: Evidence
   readonly #files: TrackedFiles
   readonly #replacer: Replacer
   readonly #copier: CallCopier
-  readonly #wrappers: TerraformWrappers
+  readonly #wrappers: Wrappers
   readonly #guard: CallGuard
-  /** The error for the first call of Terraform that was refused. */
+  /** The error for the first call that was refused. */
   #refusal: UserError | undefined
   /** The content that every run of the main command starts from. */
   #afterSetup = new Map<string, SavedEntry>()
@@ -104,7 +114,9 @@ class Protection {
     this.#tokenFiles = listTokenFiles(env)
     this.#evidence = new Evidence(directory, this.#tokenFiles)
     this.#copier = new CallCopier(plan.search, copies)
-    const listPaths = (): readonly string[] => [...this.#copier.listPaths(), ...this.#tokenFiles]
+    const listPaths = (): readonly string[] => [
+      ...new Set([...this.#copier.listPaths(), ...this.#tokenFiles, ...this.#agentFiles]),
+    ]
     this.#files = new TrackedFiles({
       listPaths,
       listOtherRuns: () => this.#listOtherRuns(),
@@ -112,10 +124,14 @@ class Protection {
       saveOriginals: (paths, originals) => this.#saveOriginals(paths, originals),
     })
     this.#files.track(listPaths())
+    this.#protectAgentFiles(plan.agentFiles)
     this.#replacer = new Replacer(this.#files.current, copies)
     this.#guard = new CallGuard(plan.allowsRemoteState)
 
-    this.#wrappers = new TerraformWrappers(join(directory, RUN_FILES.wrappers), (call) => this.#prepareCall(call))
+    this.#wrappers = new Wrappers(join(directory, RUN_FILES.wrappers), {
+      terraform: (call) => this.#prepareCall(call),
+      agent: (call) => this.#prepareAgent(call),
+    })
     this.env = {
       ...inheritEnvironment(env, join(directory, RUN_FILES.tokenHelper)),
       ...this.#wrappers.activate(env['PATH']),
@@ -128,17 +144,22 @@ class Protection {
   /**
    * Marks the start of the main command, also if there was no setup. Returns a function that undoes what our commands
    * have done to the Terraform state since then. `variables` are those that the setup passes to the main command.
+   * They have an undefined VAULT_TOKEN if the main command gets no token.
    */
   endSetup(variables: Environment = {}): () => void {
     const { current, users, ours } = this.#files
-    const isOurState = (path: string): boolean => ours.has(path) && !this.#tokenFiles.includes(path)
+    const isOurState = (path: string): boolean =>
+      ours.has(path) && !this.#tokenFiles.includes(path) && !this.#agentFiles.has(path)
     this.throwIfRefused()
     this.#examine()
     // The setup's state is copied now, because it may be the only record of resources outside Vault.
     const written = [...ours].filter(isOurState)
     this.#replacer.copy(written)
     warnOfTemporaryState(written, this.#files.original, this.#options.say)
-    this.wrapperVariables = this.#wrappers.activate(variables['PATH'] ?? this.env['PATH'])
+    this.finalVariables = {
+      ...this.#wrappers.activate(variables['PATH'] ?? this.env['PATH']),
+      ...this.#hideTokenFile(variables),
+    }
     this.#expect(this.#plan.parsedCalls.main, variables)
     const afterSetup = new Map(current)
     this.#afterSetup = afterSetup
@@ -167,11 +188,47 @@ class Protection {
     this.#wrappers.stop()
     try {
       const left = this.#restore()
+      if (this.#substituteHome !== null) keepNewEntries(findHome(this.#options.env), this.#substituteHome)
       this.#copies.close((copy) => left.some((file) => file.copy === copy))
     } catch (error) {
       const message = `error: your files may not be restored: ${describeError(error)}. The copies are in:`
       this.#options.say(message, this.#copies.directory)
       this.#copies.close(() => true)
+    }
+  }
+
+  /** Returns a `HOME` without the token file if the command would otherwise fall back on the user's own token. */
+  #hideTokenFile(variables: Environment): Environment {
+    const home = findHome(this.#options.env)
+    const file = join(home, TOKEN_FILE)
+    const [entry, original] = [readEntry(file), this.#files.original.get(file)]
+    const lacksToken = 'VAULT_TOKEN' in variables && !variables['VAULT_TOKEN']
+    // A token that the setup has stored is meant for the command.
+    const isUsers = typeof entry === 'object' && isSame(entry, original)
+    if (!lacksToken || !isUsers || (variables['HOME'] ?? home) !== home || process.platform === 'win32') return {}
+    this.#substituteHome = join(this.#copies.directory, RUN_FILES.tokenHelper, 'home')
+    createSubstituteHome(home, this.#substituteHome)
+    return { HOME: this.#substituteHome }
+  }
+
+  /** Copies the files that are older than this run. Throws UserError if that fails. */
+  #protectAgentFiles(paths: readonly string[]): void {
+    const { original } = this.#files
+    const isOld = (path: string): boolean =>
+      original.has(path) || (findKind(path) === 'file' && !this.#copier.isNew(path))
+    const old = [...new Set(paths)].filter(isOld)
+    this.#files.track(old.filter((path) => !original.has(path)))
+    for (const path of old) this.#agentFiles.add(path)
+    this.#evidence.reportAgentFiles(old)
+  }
+
+  #prepareAgent(call: ProgramCall): Preparation {
+    try {
+      this.#protectAgentFiles(listAgentFiles(call))
+      return { onEnd: null }
+    } catch (error) {
+      this.#refusal ??= new UserError(`"${call.words[0]}" is refused: ${describeError(error)}`)
+      return { failure: describeError(error) }
     }
   }
 
@@ -183,7 +240,7 @@ class Protection {
   }
 
   #expect(calls: readonly TerraformCall[], variables: Environment): void {
-    const searchPath = this.wrapperVariables['PATH'] ?? variables['PATH'] ?? this.env['PATH'] ?? ''
+    const searchPath = this.finalVariables['PATH'] ?? variables['PATH'] ?? this.env['PATH'] ?? ''
     const isIntercepted = (call: TerraformCall): boolean => this.#wrappers.intercepts(call, searchPath)
     for (const call of predictWorkspaces(calls).filter((each) => !isIntercepted(each))) {
       // A directory without Terraform files was probably parsed wrongly from a command such as `cd "$(pwd)/infra"`.

@@ -19,14 +19,9 @@ const HARMLESS =
 /** Returns whether an address names real infrastructure outside Vault, such as `aws_db_instance.main`. */
 export const isOutside = (address: string): boolean => !HARMLESS.test(address)
 
-/**
- * Returns whether a change of a resource may run a provisioner. `provisioned` comes from the root module only, and
- * lacks former names, so the types that exist to run provisioners count whenever there is a doubt.
- */
-export const mayProvision = (address: string, provisioned: readonly string[]): boolean =>
-  provisioned.includes(address) ||
-  (/^(?:module\.[^.]+\.)*(?:null_resource|terraform_data)\./.test(address) &&
-    (provisioned.length > 0 || address.startsWith('module.')))
+/** Returns whether a resource has one of the types that exist to run provisioners. */
+export const isForProvisioners = (address: string): boolean =>
+  /^(?:module\.[^.]+\.)*(?:null_resource|terraform_data)\./.test(address)
 
 export const removeKeys = (address: string): string => address.replaceAll(/\[(?:"(?:\\.|[^"\\])*"|[^\]])*\]/g, '')
 

@@ -7,6 +7,7 @@ import { findHome } from './saved-copies.ts'
 import { readText } from './terraform-backend.ts'
 import { isExecutable, type Environment } from './user-commands.ts'
 
+export const TOKEN_FILE: string = '.vault-token'
 const COMMANDS = [
   { variable: 'VAULT_CONFIG_PATH', name: '.vault', tokenFile: '$HOME/.vault-token' },
   {
@@ -21,7 +22,7 @@ const TOKEN_LENGTH_MIN = 20
 export function listTokenFiles(env: Environment): readonly string[] {
   // Only OpenBao lets a variable move the token file, and it accepts the variable with either prefix.
   const moved = [env['BAO_TOKEN_PATH'], env['VAULT_TOKEN_PATH']].flatMap((path) => (path ? [resolve(path)] : []))
-  return [join(findHome(env), '.vault-token'), ...moved]
+  return [join(findHome(env), TOKEN_FILE), ...moved]
 }
 
 /** Lists the user's tokens, so that copies of them in variables such as `TF_VAR_token` can be removed. */

@@ -1,5 +1,5 @@
 /**
- * Defines the shell script that wraps `terraform` or `tofu`, and the format in which the script reports a call.
+ * Defines the shell scripts that wrap `terraform`, `tofu`, `vault` or `bao`, and the format in which they report a call.
  *
  * Before a call that can write files, the script creates an empty file in `answers`, and writes the call to a file of
  * the same name in `requests`. It then waits for a line in the first file: `COPIED`, `REPORT_END`, or the reason for a
@@ -7,10 +7,12 @@
  */
 
 import { shellQuote } from '@fourtwelve/text'
+import { AGENT_SUBCOMMANDS } from './agent-files.ts'
 import { findTerraformCall, STATE_CHANGES, type TerraformCall } from './terraform-calls.ts'
+import type { ProgramCall } from './user-commands.ts'
 
 interface WrapperSettings {
-  /** The wrapper's name, which is `terraform` or `tofu`. */
+  /** The wrapper's name, such as `tofu`. */
   readonly name: string
   /** The wrapper's entry in `PATH`. */
   readonly directory: string
@@ -43,7 +45,7 @@ const GUARD_SECONDS = 0.2
 const END_OF_CALL = 'fourtwelve:end'
 
 /** The script's functions run in a subshell, so that their variables do not reach the program. */
-export const formatWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
+export const formatTerraformWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
 ${formatRequestCopies(settings)}
 ${formatPrepareCall(settings)}
 ${formatRunAndReport(settings)}
@@ -56,6 +58,21 @@ case $? in
 esac
 # A plain "init" migrates a state only after a question, and fails if it cannot ask.
 for fourtwelve_word in "$@" $TF_CLI_ARGS; do case $fourtwelve_word in -*) ;; init) export TF_INPUT=0; break ;; *) break ;; esac; done
+${formatRunProgram(settings)}
+`
+
+/** Only a call of Agent or Proxy is reported, so other calls lose no time. */
+export const formatVaultWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
+${formatRequestCopies(settings)}
+prepare_call() {
+  chdir= suffix=
+  request_copies "$@" 2>/dev/null
+  [ "$answer" = ${COPIED} ] && return
+  printf 'fourtwelve: "%s" was not run:\\n  %s\\n' "${settings.name} $1" "$answer" >&2
+  return 1
+}
+case $1 in ${AGENT_SUBCOMMANDS.join(' | ')}) (prepare_call "$@") </dev/null || exit 1 ;; esac
+fourtwelve_run=exec
 ${formatRunProgram(settings)}
 `
 
@@ -172,12 +189,15 @@ esac
 $fourtwelve_run "$fourtwelve_program" "$@"`
 
 /** Parses the calls that wrappers have reported. A call that is still being written is left out. */
-export function parseReportedCalls(text: string): readonly TerraformCall[] {
+export function parseReports(text: string): readonly ProgramCall[] {
   const records = text.split(`\0${END_OF_CALL}\0`).slice(0, -1)
-  return records.flatMap((record) => {
+  return records.map((record) => {
     const [directory = '', workspace, ...fields] = record.split('\0')
     const env = { ...Object.fromEntries(VARIABLES.map((name, at) => [name, fields[at]])), TF_WORKSPACE: workspace }
-    const words = ['terraform', ...fields.slice(VARIABLES.length)]
-    return findTerraformCall({ words, directory, env, followsPath: true }) ?? []
+    return { words: fields.slice(VARIABLES.length), directory, env, followsPath: true }
   })
 }
+
+/** A report lacks the name of the program. */
+export const toTerraformCall = (report: ProgramCall): TerraformCall | null =>
+  findTerraformCall({ ...report, words: ['terraform', ...report.words] })

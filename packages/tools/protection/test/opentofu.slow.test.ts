@@ -75,6 +75,29 @@ test.skipIf(lacks('tofu', 'version'))(
   },
 )
 
+test.skipIf(lacks('tofu', 'version'))(
+  'a provisioner of an existing resource in a child module does not run',
+  async () => {
+    const child = `locals { name = "\${trimsuffix("team/", "/*")}-read" }
+    resource "terraform_data" "a" {
+      triggers_replace = uuid()
+      provisioner "local-exec" { command = "echo ran >> log" }
+    }
+    locals { schedule = "*/5 * * * *" }`
+    const files = { 'main.tf': 'module "m" { source = "./m" }', 'm/main.tf': child }
+    const { env, shell, protect, read } = createProject(files, { PATH: process.env['PATH'], CHECKPOINT_DISABLE: '1' })
+    expect(await shell({ env }, `tofu init; ${APPLY}`)).toMatchObject({ code: 0 })
+    const protection = protect('make')
+    const [refused, allowed] = [await shell(protection, APPLY), await shell(protection, `${APPLY} -exclude=module.m`)]
+    protection.end()
+    expect([refused.err, allowed.code, read('log')]).toEqual([
+      expect.stringContaining('module.m.terraform_data.a'),
+      0,
+      'ran\n',
+    ])
+  },
+)
+
 describe.skipIf(lacks('tofu', 'version'))('all files are restored after', () => {
   test.each(
     sampleRows(3, [

@@ -6,8 +6,11 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { planProtection } from '../dist/plan-protection.js'
+import { createPlan } from '../dist/plan-protection.js'
 import { protectFiles } from '../dist/protect-files.js'
+import { loadHclParser } from '../dist/terraform-files.js'
+
+await loadHclParser()
 
 export const TOKEN_FILE = '../home/.vault-token'
 
@@ -25,7 +28,7 @@ export function createProject(files: Record<string, string | Buffer>, variables:
   const env = { HOME: join(root, 'home'), ...variables }
   const said: string[] = []
   const say = (...lines) => said.push(lines.join('\n'))
-  const plan = (setup, allows = false, main = setup) => planProtection({ setup, main: [main] }, allows, env, at('.'))
+  const plan = (setup, allows = false, main = setup) => createPlan({ setup, main: [main] }, allows, env, at('.'))
   const protect = (setup = 'tofu apply', { main = setup, allows = false } = {}) =>
     protectFiles(plan(setup, allows, main), { env, say })
   /** Starts and ends a run, in which only the text of the command is checked. */
@@ -48,10 +51,10 @@ export function createProject(files: Record<string, string | Buffer>, variables:
     readCopies()
       .map(({ folder, text }) => `${folder} ${text}`)
       .toSorted()
-  /** Installs a script as the `tofu` on `PATH`. */
-  const installTofu = (script: string) => {
-    write('../bin/tofu', `#!/bin/sh\n${script}\n`)
-    fs.chmodSync(at('../bin/tofu'), 0o700)
+  /** Installs a script as the `tofu` on `PATH`, or under another name. */
+  const installTofu = (script: string, name = 'tofu') => {
+    write(`../bin/${name}`, `#!/bin/sh\n${script}\n`)
+    fs.chmodSync(at(`../bin/${name}`), 0o700)
     env.PATH = `${at('../first')}:${at('../bin')}:/usr/bin:/bin`
   }
   /** Runs a command without blocking this thread, which must answer the wrapper. */

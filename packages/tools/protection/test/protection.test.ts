@@ -5,7 +5,7 @@ import { devNull } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { inheritEnvironment } from '../dist/inherited-environment.js'
-import { planProtection } from '../dist/plan-protection.js'
+import { createPlan } from '../dist/plan-protection.js'
 import { protectFiles } from '../dist/protect-files.js'
 import { listVaultVariables } from '../../../fourtwelve/dist/cluster/client-variables.js'
 import { DIALECTS } from '@fourtwelve/protocol'
@@ -312,7 +312,7 @@ describe('local files', () => {
 
   test('a search from the home directory does not take the copies for state', () => {
     const { env, write, at, listCopies } = createProject({ 'terraform.tfstate': state('mine') })
-    const plan = planProtection({ setup: 'tofu -chdir=work apply', main: [] }, false, env, at('..'))
+    const plan = createPlan({ setup: 'tofu -chdir=work apply', main: [] }, false, env, at('..'))
     const protection = protectFiles(plan, { env, say: () => undefined })
     write('terraform.tfstate', state('new'))
     protection.endSetup()()

@@ -31,6 +31,16 @@ const provision = (type: string, name = 'a') => ({
   'terraform.tfstate': formatState(resource(type, 'a')),
 })
 const withAddress = (address: string) => ({ 'main.tf': `provider "vault" {\n address = ${address}\n}` })
+const inModule = (main: string, address = 'module.m') => ({
+  'main.tf': 'module "m" { source = "./m" }',
+  'm/main.tf': main,
+  'terraform.tfstate': formatState(resource('vault_mount', 'a', [], { module: address })),
+})
+const MOUNT = provision('vault_mount')['main.tf']
+const REMOTE = { ...inModule(MOUNT), 'main.tf': 'module "m" { source = "team/m/vault" }' }
+const INSTALLED = { ...REMOTE, '.terraform/modules/modules.json': '{"Modules":[{"Key":"m","Dir":"m"}]}' }
+const MOVE = 'moved {\n from = vault_mount.a\n to = vault_mount.b\n}'
+const NESTED_QUOTES = `locals { a = "\${trimsuffix(var.a, "/*")}" }\n${MOUNT}\nlocals { b = "*/5 * * * *" }`
 
 /** Runs a script that fourtwelve cannot read, and returns the wrapper's message. */
 async function runScript(files: Record<string, string>, script: string, allows = false) {
@@ -64,6 +74,21 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
       { 'terraform.tfstate': formatState(resource('null_resource', 'a', [], { module: 'module.m' })) },
       'module.m.null_resource.a',
     ],
+    ['tofu apply', { ...provision('vault_mount'), 'main.tf': NESTED_QUOTES }, 'vault_mount.a'],
+    ['tofu apply', inModule(MOUNT), 'module.m.vault_mount.a'],
+    ['tofu apply', INSTALLED, 'module.m.vault_mount.a'],
+    ['tofu apply', { ...REMOTE, 'm/main.tf': '' }, 'module.m.vault_mount.a'],
+    [
+      'tofu apply',
+      { ...inModule('module "n" { source = "../n" }', 'module.m.module.n[0]'), 'n/a.tf': MOUNT },
+      'module.n',
+    ],
+    ['tofu apply', inModule(`${provision('vault_mount', 'b')['main.tf']}\n${MOVE}`), 'module.m.vault_mount.a'],
+    ['tofu apply', inModule('removed {\n from = vault_mount.a\n provisioner "local-exec" {}\n}'), 'vault_mount.a'],
+    ['tofu apply', inModule(withAddress('"https://vault.invalid"')['main.tf']), 'm has the address'],
+    ['tofu apply', { 'main.tf': `${MOUNT}\nlocals { a = ( }` }, 'cannot parse line 4'],
+    ['tofu apply -exclude=aws_db_instance.main', MIXED, 'module.vault2.aws_iam_user.ci'],
+    [`tofu apply '-exclude=aws_db_instance.main[0]' -exclude=module.vault2`, MIXED, 'aws_db_instance.main'],
     ['tofu test', withAddress('"https://vault.invalid"'), 'https://vault.invalid'],
     ['tofu test', { 'tests/a.tftest.hcl': withAddress('"http://a.invalid"')['main.tf'] }, 'http://a.invalid'],
     [
@@ -108,6 +133,9 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
       `TF_CLI_ARGS_apply=-target=module.vault tofu apply; tofu apply '-target=module.vault["a.b"].vault_mount.kv'`,
       MIXED,
     ],
+    ['tofu apply -exclude=aws_db_instance.main -exclude module.vault2', MIXED],
+    ['tofu apply', inModule('resource "vault_mount" "a" { description = "no provisioner {}" }')],
+    ['tofu apply', { ...INSTALLED, 'm/main.tf': 'resource "vault_mount" "a" {}' }],
     ['TF_WORKSPACE=test tofu apply', MIXED],
     ['NEXT=next tofu apply; tofu apply; tofu destroy', { next: formatState(DATABASE) }],
     ['NEXT=next tofu apply; tofu destroy', { next: ENCRYPTED['terraform.tfstate'] }],

@@ -31,7 +31,7 @@ The command gets these environment variables:
   FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster
 
 The variables for your real server and login are removed, such as VAULT_NAMESPACE, VAULT_MFA and VAULT_HEADERS.
-What your commands write to ~/.vault-token and to local Terraform state is undone afterwards. A call of Terraform that would change a remote state or an existing resource outside Vault is refused. See docs/guides/your-files.md.
+What your commands write to ~/.vault-token, to local Terraform state and to existing files of Vault Agent is undone afterwards. A call of Terraform that would change a remote state or an existing resource outside Vault is refused. See docs/guides/your-files.md.
 With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.
@@ -86,7 +86,7 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
         const asked = await planServe(flags, io)
         const balancer = asked.listening.balancer ?? chooseDefaultBalancer(asked.served)
         const plan = { ...asked, listening: { ...asked.listening, balancer } }
-        const protection = planProtection({ setup, main: [words] }, allowRemoteState === true, io.env)
+        const protection = await planProtection({ setup, main: [words] }, allowRemoteState === true, io.env)
         prepareThreads(WORKER_ENTRY, nodesOfTopology(plan.served.topology).length)
         const { runWithCluster } = await import('./run-with-cluster.ts')
         finish(await runWithCluster(words, plan, io, { requires412: require412 === true, setup, protection }))

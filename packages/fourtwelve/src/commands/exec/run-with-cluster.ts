@@ -66,7 +66,7 @@ export function runWithCluster(
             await running.cluster.collectRecords()
             tally.forgetRequests()
           }
-          code = await runCommand(words, { ...env, ...setup?.variables, ...files.wrapperVariables }, signal)
+          code = await runCommand(words, { ...env, ...setup?.variables, ...files.finalVariables }, signal)
           files.throwIfRefused()
         } finally {
           await setup?.stop()

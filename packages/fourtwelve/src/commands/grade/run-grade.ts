@@ -77,14 +77,15 @@ async function gradeOnCluster(
         onSetup(variables)
       },
       warn: (warning) => say(io.stderr, warning),
-      saveLocalState: () => files.endSetup(setupVariables),
+      saveLocalState: () =>
+        files.endSetup({ ...(flags.token === false && { VAULT_TOKEN: undefined }), ...setupVariables }),
       tokenLog: files.tokenLog,
       positionsMax: flags.positions ?? POSITIONS_DEFAULT,
       prepareEnvironment: (address, variables) => ({
         ...files.env,
         ...server.listVariables(address),
         ...variables,
-        ...files.wrapperVariables,
+        ...files.finalVariables,
       }),
       only: (flags.only ?? listTrials(plan.served.config.dialect)).filter((name) => !flags.skip?.includes(name)),
       runsAfterFailure: flags.only !== undefined,

@@ -1,39 +1,52 @@
-/** Puts wrappers for Terraform at the front of `PATH`, and answers the calls that they report (`wrapper-script.ts`). */
+/** Puts wrappers for Terraform and Vault at the front of `PATH`, and answers the calls that they report (`wrapper-script.ts`). */
 
 import { showControlCharacters } from '@fourtwelve/text'
 import * as fs from 'node:fs'
 import { delimiter, isAbsolute, join, resolve } from 'node:path'
+import { AGENT_SUBCOMMANDS } from './agent-files.ts'
 import { listNames } from './file-snapshot.ts'
 import { readRunFile } from './saved-copies.ts'
 import type { TerraformCall } from './terraform-calls.ts'
-import { findKind, INHERITED_PATH, isExecutable, type Environment } from './user-commands.ts'
-import { COPIED, ENDED, formatWrapper, parseReportedCalls, REPORT_END } from './wrapper-script.ts'
+import { findKind, INHERITED_PATH, isExecutable, type Environment, type ProgramCall } from './user-commands.ts'
+import {
+  COPIED,
+  ENDED,
+  formatTerraformWrapper,
+  formatVaultWrapper,
+  parseReports,
+  REPORT_END,
+  toTerraformCall,
+} from './wrapper-script.ts'
 
 /** Why a call must not change state, or else the function to run after the call, if there is one. */
 export type Preparation = { readonly failure: string } | { readonly onEnd: (() => void) | null }
 
-/** Copies the files that a call can write. */
-type PrepareCall = (call: TerraformCall) => Preparation
+/** Each function copies the files that a call can write. */
+interface Preparers {
+  readonly terraform: (call: TerraformCall) => Preparation
+  readonly agent: (call: ProgramCall) => Preparation
+}
 
-const PROGRAMS = ['terraform', 'tofu']
+const TERRAFORM_PROGRAMS = ['terraform', 'tofu']
+const PROGRAMS = [...TERRAFORM_PROGRAMS, 'vault', 'bao']
 const INSTALLATION_FOLDERS = ['etc', 'lib', 'libexec', 'plugins', 'share']
 /** The requests are polled, because `fs.watch` misses changes on some file systems. */
 const POLL_INTERVAL_MS = 20
 
-export class TerraformWrappers {
+export class Wrappers {
   readonly #folder: string
   readonly #requests: string
   readonly #answers: string
-  readonly #prepareCall: PrepareCall
+  readonly #prepare: Preparers
   /** Maps the process ID of a wrapper to the function to run when its call has ended. */
   readonly #endListeners = new Map<number, () => void>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(folder: string, prepareCall: PrepareCall) {
+  constructor(folder: string, prepare: Preparers) {
     this.#folder = folder
     this.#requests = join(folder, 'requests')
     this.#answers = join(folder, 'answers')
-    this.#prepareCall = prepareCall
+    this.#prepare = prepare
   }
 
   /**
@@ -79,7 +92,8 @@ export class TerraformWrappers {
     if (program === undefined || program === wrapper) return null
     if (fs.existsSync(wrapper)) return directory
     for (const each of [directory, this.#requests, this.#answers]) fs.mkdirSync(each, { recursive: true, mode: 0o700 })
-    const script = formatWrapper({
+    const format = TERRAFORM_PROGRAMS.includes(name) ? formatTerraformWrapper : formatVaultWrapper
+    const script = format({
       name,
       directory,
       program,
@@ -94,27 +108,34 @@ export class TerraformWrappers {
     return directory
   }
 
-  #answer(id: string, call: TerraformCall): string {
+  #answer(id: string, prepare: () => Preparation): string {
     const pid = Number.parseInt(id, 10)
     if (id.includes(ENDED)) {
       this.#endListeners.get(pid)?.()
       this.#endListeners.delete(pid)
       return COPIED
     }
-    const preparation = this.#prepareCall(call)
+    const preparation = prepare()
     if ('failure' in preparation) return preparation.failure
     if (preparation.onEnd === null) return COPIED
     this.#endListeners.set(pid, preparation.onEnd)
     return REPORT_END
   }
 
+  #choosePreparer(report: ProgramCall): (() => Preparation) | null {
+    if (AGENT_SUBCOMMANDS.includes(report.words[0] ?? '')) return () => this.#prepare.agent(report)
+    const call = toTerraformCall(report)
+    return call === null ? null : () => this.#prepare.terraform(call)
+  }
+
   #answerRequests(): void {
     for (const id of listNames(this.#requests)) {
-      const [call] = parseReportedCalls(readRunFile(this.#requests, id))
-      if (call === undefined) continue
+      const [report] = parseReports(readRunFile(this.#requests, id))
+      const prepare = report === undefined ? null : this.#choosePreparer(report)
+      if (prepare === null) continue
       try {
         fs.rmSync(join(this.#requests, id))
-        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#answer(id, call))}\n`)
+        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#answer(id, prepare))}\n`)
       } catch {
         // A wrapper that gets no answer, as on a full disk, refuses the call at its time limit.
       }

@@ -1,0 +1,53 @@
+/** Finds the files that Vault Agent or Proxy overwrites or deletes, according to its configuration. */
+
+import { parseHcl, parseHclJson, type HclItem } from '@fourtwelve/vault-sdk/formats'
+import { join } from 'node:path'
+import { listNames, resolvePath } from './file-snapshot.ts'
+import { readText } from './terraform-backend.ts'
+import { listFlagValues } from './terraform-calls.ts'
+import { findKind, type ProgramCall } from './user-commands.ts'
+
+/** These subcommands of `vault` and `bao` read the same kind of configuration. */
+export const AGENT_SUBCOMMANDS: readonly string[] = ['agent', 'proxy']
+const CACHE_FILE = 'vault-agent-cache.db'
+
+/** Each pattern matches the names that lead to a setting, and its function lists the files for the setting's value. */
+const SETTINGS: readonly (readonly [RegExp, (value: string) => readonly string[]])[] = [
+  [/^auto_auth sinks? (?:.* )?config path$/, (path) => [path]],
+  // Agent deletes a secret ID, a JWT or a password after reading it.
+  [/^auto_auth method (?:.* )?config (?:secret_id_file_path|path|password_file_path)$/, (path) => [path]],
+  [/^templates? (?:.* )?destination$/, (path) => [path, `${path}.bak`]],
+  [/^cache persist (?:.* )?path$/, (path) => [join(path, CACHE_FILE)]],
+  [/^pid_file$/, (path) => [path]],
+]
+
+/** Returns no files for a call of another program. The program's name is ignored, because it is often a variable. */
+export function listAgentFiles({ words, directory }: Pick<ProgramCall, 'words' | 'directory'>): readonly string[] {
+  const at = words.findIndex((word) => AGENT_SUBCOMMANDS.includes(word))
+  return listFlagValues(at === -1 ? [] : words.slice(at), 'config')
+    .flatMap((path) => listConfigurations(resolvePath(directory, path)))
+    .flatMap(readItems)
+    .flatMap((item) => listPaths(item, []))
+    .map((path) => resolvePath(directory, path))
+}
+
+const listConfigurations = (path: string): readonly string[] =>
+  findKind(path) === 'directory'
+    ? listNames(path).flatMap((name) => (/\.(?:hcl|json)$/.test(name) ? [join(path, name)] : []))
+    : [path]
+
+/** An invalid file names no files, because Agent does not start with it. */
+function readItems(path: string): readonly HclItem[] {
+  const text = readText(path).replaceAll('\r\n', '\n')
+  const document = text.trimStart().startsWith('{') ? parseHclJson(text) : parseHcl(text)
+  return document.kind === 'items' ? document.items : []
+}
+
+function listPaths({ keys, value }: HclItem, outer: readonly string[]): readonly string[] {
+  const names = [...outer, ...keys.map(({ name }) => name.toLowerCase())]
+  return (value.kind === 'list' ? value.elements : [value]).flatMap((node) => {
+    if (node.kind === 'object') return node.items.flatMap((item) => listPaths(item, names))
+    if (node.kind === 'list') return []
+    return SETTINGS.flatMap(([pattern, listFiles]) => (pattern.test(names.join(' ')) ? listFiles(node.value) : []))
+  })
+}

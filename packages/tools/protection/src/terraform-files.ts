@@ -1,0 +1,90 @@
+/** Reads a file of Terraform, in HCL or JSON, into the shape of Terraform's JSON syntax. */
+
+import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { tryJson } from '@fourtwelve/text'
+import { readFileSync } from 'node:fs'
+import { Language, Parser, type Node } from 'web-tree-sitter'
+
+export interface TerraformFile {
+  /** An expression other than a plain string appears as `${EXPRESSION}`. */
+  readonly content: JsonValue
+  /** The first line that could not be parsed, or null. `content` may lack any block if there is such a line. */
+  readonly badLine: number | null
+}
+
+/** Real configurations nest a few blocks, and the settings that matter here are in the first three levels. */
+const BLOCK_LEVELS_MAX = 3
+const CACHED_FILES_MAX = 1_000
+
+let parser: Parser | undefined
+const parsed = new Map<string, TerraformFile>()
+
+/** Must have ended before `parseTerraform` is called. The parser is WebAssembly, which loads only asynchronously. */
+export async function loadHclParser(): Promise<void> {
+  if (parser !== undefined) return
+  await Parser.init()
+  const grammar = new URL(import.meta.resolve('@tree-sitter-grammars/tree-sitter-hcl/tree-sitter-hcl.wasm'))
+  parser = new Parser().setLanguage(await Language.load(readFileSync(grammar)))
+}
+
+export function parseTerraform(name: string, text: string): TerraformFile {
+  if (name.endsWith('.json')) return { content: tryJson(text) ?? null, badLine: null }
+  const file = parsed.get(text) ?? parseHcl(text)
+  if (parsed.size < CACHED_FILES_MAX) parsed.set(text, file)
+  return file
+}
+
+function parseHcl(text: string): TerraformFile {
+  const tree = parser?.parse(text)
+  if (tree == null) throw new Error('loadHclParser must be called first')
+  try {
+    const badRows: number[] = []
+    for (let node = tree.rootNode; node.hasError;) {
+      const inner = node.children.find(({ hasError }) => hasError)
+      if (inner === undefined) badRows.push(node.startPosition.row)
+      if (inner === undefined) break
+      node = inner
+    }
+    const content = convertBody(tree.rootNode, 0, badRows)
+    return { content, badLine: badRows[0] === undefined ? null : badRows[0] + 1 }
+  } finally {
+    tree.delete()
+  }
+}
+
+const listChildren = (node: Node, ...types: readonly string[]): readonly Node[] =>
+  node.namedChildren.filter(({ type }) => types.includes(type))
+
+function convertBody(parent: Node, level: number, badRows: number[]): JsonObject {
+  const fields = new Map<string, JsonValue[]>()
+  let endOfAttribute = -1
+  for (const item of listChildren(parent, 'body').flatMap((body) => listChildren(body, 'attribute', 'block'))) {
+    // The grammar ignores line breaks, so it would take the end of a value that it misreads for the next item's name.
+    if (item.startPosition.row === endOfAttribute) badRows.push(endOfAttribute)
+    const [name = '', ...labels] = listChildren(item, 'identifier', 'string_lit').map(({ text }) => unquote(text))
+    const [expression] = listChildren(item, 'expression')
+    if (expression !== undefined) endOfAttribute = item.endPosition.row
+    const value =
+      expression !== undefined
+        ? convertExpression(expression)
+        : labels.reduceRight<JsonValue>(
+            (inner, label) => ({ [label]: inner }),
+            level < BLOCK_LEVELS_MAX ? convertBody(item, level + 1, badRows) : {},
+          )
+    fields
+      .set(name, fields.get(name) ?? [])
+      .get(name)
+      ?.push(value)
+  }
+  return Object.fromEntries(fields)
+}
+
+const convertExpression = ({ text, namedChildren }: Node): string =>
+  namedChildren.length === 1 && namedChildren[0]?.firstNamedChild?.type === 'string_lit' && text.startsWith('"')
+    ? unquote(text)
+    : `\${${text}}`
+
+function unquote(text: string): string {
+  const value = tryJson(text)
+  return typeof value === 'string' ? value : text
+}

@@ -1,0 +1,74 @@
+/** The files of Vault Agent, and the token file. The stand-in for Vault contacts nothing. */
+
+import { describe, expect, test } from 'vitest'
+import { lacksOnWindows } from '../../../../test/kit/skip.ts'
+import { createProject, TOKEN_FILE } from './project.ts'
+
+const HCL = `
+auto_auth {
+  method "approle" { config = { role_id_file_path = "role-id", secret_id_file_path = "secret-id" } }
+  sink "file" { config = { path = "sink" } }
+}
+cache { persist "kubernetes" { path = "cache" } }
+template { destination = "app.env" }
+template { destination = "new.env" }`
+const JSON_TEXT = JSON.stringify({
+  auto_auth: {
+    method: [{ type: 'approle', config: { secret_id_file_path: 'secret-id' } }],
+    sinks: [{ sink: { type: 'file', config: { path: 'sink' } } }],
+  },
+  cache: { persist: { type: 'kubernetes', path: 'cache' } },
+  template: [{ destination: 'app.env' }, { destination: 'new.env' }],
+})
+const MINE = ['secret-id', 'sink', 'cache/vault-agent-cache.db', 'app.env']
+const FILES = { ...Object.fromEntries(MINE.map((path) => [path, 'mine'])), 'a.hcl': HCL, 'conf/a.json': JSON_TEXT }
+const AGENT =
+  'rm -f secret-id; for file in sink cache/vault-agent-cache.db app.env new.env; do printf test > $file; done'
+
+describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
+  test.each([
+    ['../bin/vault agent -config a.hcl', '../bin/vault agent -config a.hcl'],
+    ['make', 'vault agent -config=a.hcl; vault agent -config=a.hcl'],
+    ['make', 'vault proxy -config conf'],
+  ])('the earlier files are restored, if %s runs %s', async (command, script) => {
+    const { installTofu, protect, shell, read, said } = createProject(FILES)
+    installTofu(AGENT, 'vault')
+    const protection = protect(command)
+    const reset = protection.endSetup()
+    expect(await shell(protection, script)).toMatchObject({ code: 0 })
+    reset()
+    expect(read('app.env')).toBe('test')
+    protection.end()
+    expect([...MINE, 'new.env'].map(read)).toEqual([...MINE.map(() => 'mine'), 'test'])
+    expect(said[0]).toContain('restored your')
+  })
+})
+
+describe.skipIf(lacksOnWindows('symbolic links'))('the home directory', () => {
+  const HOME = { [TOKEN_FILE]: 'mine', '../home/settings': 'old' }
+
+  test('of a command without a token lacks only the token file, and keeps what the command writes', async () => {
+    const { protect, shell, read } = createProject(HOME, { PATH: '/usr/bin:/bin' })
+    const protection = protect('make')
+    protection.endSetup({ VAULT_TOKEN: undefined })
+    const script =
+      'cd; cat settings; ! [ -e .vault-token ]; printf test > .vault-token; mkdir a; printf new > a/b; cp a/b c; mv c settings'
+    const result = await shell({ env: { ...protection.env, ...protection.finalVariables } }, script)
+    protection.end()
+    expect(result).toEqual({ code: 0, out: 'old', err: '' })
+    expect([TOKEN_FILE, '../home/a/b', '../home/settings'].map(read)).toEqual(['mine', 'new', 'new'])
+  })
+
+  test.each([
+    ['the command has a token', HOME, {}, false],
+    ['there is no token file', {}, { VAULT_TOKEN: undefined }, false],
+    ['the setup has logged in', HOME, { VAULT_TOKEN: undefined }, true],
+  ])('stays if %s', (_, files, variables, logsIn) => {
+    const { protect, logIn } = createProject(files)
+    const protection = protect('make')
+    if (logsIn) logIn(protection, 'test')
+    protection.endSetup(variables)
+    protection.end()
+    expect(protection.finalVariables).toEqual({})
+  })
+})
