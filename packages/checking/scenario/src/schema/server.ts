@@ -169,7 +169,7 @@ export const serverShape: { readonly [K in SharedKey]: z.ZodType<GivenServerConf
     })
     .optional()
     .describe(
-      'The server version that sys/health reports, as a quoted string such as "1.19.0+ent". A scenario runs without the features that this version lacks.',
+      'The server version that sys/health reports, as a quoted string such as "1.19.0+ent". The server runs without the features that this version lacks.',
     ),
 }
 
