@@ -33,7 +33,7 @@ test('shows the requests, the fix and the command of a failure in every form, an
     `Repeat: npx fourtwelve grade --only new-token --config ${shellQuote(CONFIG)} --standbys 1 --client hvac --`,
   )
   expect(out.split('\n').filter((line) => line.length > 80 && !line.includes('Repeat: '))).toEqual([])
-  expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0" skipped="1"')
+  expect(readFileSync(junit, 'utf8')).toContain('tests="4" failures="2" errors="0" skipped="1"')
   expect(readFileSync(page, 'utf8')).toContain('<h1 class="sentence">The client fails 1 of 2 trials')
   for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
 })
@@ -44,6 +44,12 @@ test.each([[[]], [['--verbose']]])('the text with %j masks a secret in the outpu
   const { out } = await startGrade(['--standbys', '0', ...flags], words).ended
   expect(out).toContain('sending REDACTED')
   expect(out).not.toContain('made-up-81723')
+})
+
+test('the error of a setup that fails masks a secret in its output', async () => {
+  const setup = 'DB_PASSWORD=made-up-81723; echo "sending $DB_PASSWORD"; exit 1'
+  const { code, err } = await startGrade(['--standbys', '0', '--setup', setup], ['true']).ended
+  expect([code, err]).toEqual([4, expect.stringContaining('sending REDACTED')])
 })
 
 test.each([

@@ -57,16 +57,27 @@ interface SecretSources {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
+/** The shell's variable PWD is a directory, although its name looks like that of a password. */
+const listNamed = ({ given, variables, env }: SecretSources): unknown => [given, variables, { ...env, PWD: undefined }]
+
+/** Masks the message of an error, which can quote the output of the setup. */
+export const maskMessage = (
+  message: string,
+  words: readonly string[],
+  flags: GradeFlags,
+  sources: SecretSources,
+): string => createMask(listRepeatWords(words, flags, ['baseline']), listNamed(sources)).maskText(message)
+
 /** Returns the report with its secrets masked. */
 export function maskReport(
   report: GradeReport,
   words: readonly string[],
   flags: GradeFlags,
-  { given, variables, env }: SecretSources,
+  sources: SecretSources,
 ): GradeReport {
+  const { given, variables } = sources
   const command = listRepeatWords(words, flags, ['baseline'])
-  // The shell's variable PWD is a directory, although its name looks like that of a password.
-  const named = [given, variables, { ...env, PWD: undefined }]
+  const named = listNamed(sources)
   const { maskWords, maskText } = createMask(command, named)
   // Any variable from the setup and any field of a stored secret may be sensitive, whatever its name. These values are
   // masked only in the command's output, because one of them may also be a mount name that the rest of the report must

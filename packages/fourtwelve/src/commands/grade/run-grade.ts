@@ -5,6 +5,7 @@ import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
 import { gradeJunit, gradeMarkdown, gradeText, listTrials, SLOW_TRIALS, type GradeReport } from '@fourtwelve/report'
+import { UserError } from '@fourtwelve/text'
 import { writeReport } from '../../page/write-page.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
 import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
@@ -12,7 +13,7 @@ import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
 import { say } from '../../terminal/say.ts'
 import type { WithServer } from './grade-server.ts'
-import { dropUnshownOutput, maskReport } from './mask-report.ts'
+import { dropUnshownOutput, maskMessage, maskReport } from './mask-report.ts'
 import { POSITIONS_DEFAULT, TIMEOUT_MS_DEFAULT, joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
 type Words = readonly [file: string, ...rest: string[]]
@@ -27,13 +28,17 @@ export async function runGrade(
 ): Promise<ExitCode> {
   const variables: Record<string, string> = {}
   const onSetup: GradeOptions['onSetup'] = (found) => void Object.assign(variables, found)
-  const grades = await gradeOnCluster(words, flags, plan, withServer, protection, io, onSetup).finally(endSpareThreads)
+  const secrets = { given: plan.served.given, variables, env: io.env }
+  const grades = await gradeOnCluster(words, flags, plan, withServer, protection, io, onSetup)
+    .catch((error: unknown) => {
+      const isOfSetup = error instanceof UserError && error.message.startsWith('--setup ')
+      throw isOfSetup ? new UserError(maskMessage(error.message, words, flags, secrets)) : error
+    })
+    .finally(endSpareThreads)
   if (grades === null) return EXIT.interrupted
   const real = flags.realServer === undefined ? {} : { real_server: flags.realServer }
   const report: GradeReport = { version: 1, command: joinWords(words), ...real, ...grades }
-  const shown = dropUnshownOutput(
-    maskReport(report, words, flags, { given: plan.served.given, variables, env: io.env }),
-  )
+  const shown = dropUnshownOutput(maskReport(report, words, flags, secrets))
   if (flags.json === true) io.stdout.write(`${JSON.stringify(shown, null, 2)}\n`)
   else
     io.stdout.write(
