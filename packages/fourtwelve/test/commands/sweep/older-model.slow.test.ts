@@ -21,7 +21,7 @@ it('a continued part gets format 14, and only its saved point is marked', async 
   const { out } = await command(words)
   expect(out).toMatch(/^active-only +\?+!+$[^]*above 143 jobs[^]*The load of 1 point comes from an older model/m)
   const { version, points } = JSON.parse(readFileSync(file, 'utf8'))
-  expect([version, points[0], points[1].rows[0].model]).toEqual([14, older.points[0], 10])
+  expect([version, points[0], points[1].rows[0].model]).toEqual([14, older.points[0], 11])
   expect((await command(words)).out).toBe(out)
 })
 

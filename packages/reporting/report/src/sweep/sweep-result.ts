@@ -22,6 +22,7 @@ export interface SweepJson {
    * Format 13 has rows of model 10, in which an unchanged role is not outdated. The swept lag replaces a file's links.
    * It adds `why_invalid`, and the `replaces_links` of points.
    * Format 14 adds sweeps over any path: `axes`, `answers`, the `values` of points, and the `run` of rows.
+   * It has rows of model 11, in which `java-retry` repeats no rejected login.
    */
   readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 13 | 14
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
