@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
+import { leaveToLong } from '../../../../../test/kit/long-tests.ts'
 import { runs } from '../../../../../test/kit/random-runs.ts'
 import { command } from '../../memory-io.ts'
 import { PAUSE, RETRIES, RETRYING, sweep, writeDeploy } from './deploy.ts'
@@ -24,11 +25,13 @@ it('finds the retries that an unlucky job needs at each lag, on one screen', asy
   expect(out.split('\n').filter((line) => line.length > 80)).toEqual([])
 })
 
-it('finds the pause for the highest lag of a range', async () => {
-  const { text } = await sweep(writeDeploy(), `--over ${PAUSE}=0s..2s --lag 50ms..440ms`)
-  expect(text).toContain(`${PAUSE} works from 440ms. At 439ms, a job gets a 412`)
-  expect(text).toContain('The answer holds for a lag of 50ms to 440ms, and has no margin for a stall.')
-})
+leaveToLong(() =>
+  it('finds the pause for the highest lag of a range', async () => {
+    const { text } = await sweep(writeDeploy(), `--over ${PAUSE}=0s..2s --lag 50ms..440ms`)
+    expect(text).toContain(`${PAUSE} works from 440ms. At 439ms, a job gets a 412`)
+    expect(text).toContain('The answer holds for a lag of 50ms to 440ms, and has no margin for a stall.')
+  }),
+)
 
 it('finds a narrow window between the harm and a threshold', async () => {
   const { text } = await sweep(writeDeploy('', limitTime('300ms')), `--over ${PAUSE}=0s..2s`)
@@ -60,22 +63,25 @@ it('is UNKNOWN if the jobs fail even without lag at every value', async () => {
   expect(swept).toMatchObject({ code: 0, text: expect.stringContaining(`${path} works at pw. At wrong,`) })
 })
 
-it('finds the highest lag for each listed value, and judges each mitigation of --only', async () => {
-  const { out } = await sweep(
-    writeDeploy(RETRYING),
-    `--over lag=0s..200ms --over ${RETRIES}=4 --only none,active-only --json`,
-  )
-  const [plain, mitigated] = JSON.parse(out).answers
-  expect(plain).toMatchObject({ mitigation: 'none', values: { [RETRIES]: 4 }, works: [{ from: 0 }] })
-  expect(plain.works[0].to).toBeGreaterThanOrEqual(100)
-  expect(plain.works[0].to).toBeLessThan(110)
-  expect(mitigated).toMatchObject({ mitigation: 'active-only', works: [{ from: 0, to: 200 }] })
-})
+leaveToLong(() =>
+  it('finds the highest lag for each listed value, and judges each mitigation of --only', async () => {
+    const { out } = await sweep(
+      writeDeploy(RETRYING),
+      `--over lag=0s..200ms --over ${RETRIES}=4 --only none,active-only --json`,
+    )
+    const [plain, mitigated] = JSON.parse(out).answers
+    expect(plain).toMatchObject({ mitigation: 'none', values: { [RETRIES]: 4 }, works: [{ from: 0 }] })
+    expect(plain.works[0].to).toBeGreaterThanOrEqual(100)
+    expect(plain.works[0].to).toBeLessThan(110)
+    expect(mitigated).toMatchObject({ mitigation: 'active-only', works: [{ from: 0, to: 200 }] })
+  }),
+)
 
 it('gives the same result in all formats, on several machines, and when it is continued', async () => {
   const file = writeDeploy(RETRYING)
-  const flags = `--over ${RETRIES}=4..7 --over clients.deploy.routing=random,active`
+  const flags = `--over ${RETRIES}=4..7 --over clients.deploy.routing=random,active-only`
   const whole = await sweep(file, `${flags} --json --report a.html`)
+  expect(whole.code).toBe(0)
   const files: Record<string, string> = {}
   for (const part of [1, 2, 3]) files[part] = (await sweep(file, `${flags} --json --shard ${part}/3`)).out
   const merge = (...more: string[]) => command(['merge', '3', '2', '1', ...more], { files })
@@ -99,9 +105,9 @@ it('gives the same result in all formats, on several machines, and when it is co
 })
 
 it('prints a sweep over the lag as Markdown', async () => {
-  const { out } = await sweep(writeDeploy(), '--over lag=0s,1s --only none,active-only --markdown')
+  const { out } = await sweep(writeDeploy(), '--over lag=100ms,1s --only none,active-only --markdown')
   expect(out).toMatch(/^\*\*No job failed .* with: active-only\*\*/)
-  expect(out).toContain('| none | jobs begin to fail between 0s and 1s of lag |')
+  expect(out).toContain('| none | jobs fail at 100ms of lag already |')
   expect(out).toMatch(/^\| 1s \| \d+% \| 0% \|/m)
 })
 
