@@ -8,7 +8,8 @@ import {
   type TrialName,
 } from '@fourtwelve/report'
 import { truncate } from '@fourtwelve/text'
-import { findLongestRetries, type Exchange } from './gateway/exchanges.ts'
+import { type Exchange } from './gateway/exchanges.ts'
+import { findLongestRetries } from './trials/longest-retries.ts'
 import type { CompletedTrial } from './run-trial-plan.ts'
 import { measureDelay } from './trials/delays.ts'
 

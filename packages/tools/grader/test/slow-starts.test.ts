@@ -1,6 +1,6 @@
 /** Judges scripts that start a process for each request, with given times in place of measured ones. */
 
-import { dialectOf } from '@fourtwelve/protocol'
+import { DEFAULT_SERVER_CONFIG, dialectOf } from '@fourtwelve/protocol'
 import { expect, test } from 'vitest'
 import { ExchangeLog } from '../dist/gateway/exchanges.js'
 import { measureLag } from '../dist/measure.js'
@@ -18,7 +18,7 @@ async function judgeLoop(
   const dialect = dialectOf({})
   const position = { number: 1, occurrence: 1, usual: { key: 'GET kv/0', served: {} } }
   const log = new ExchangeLog(dialect, { take: (key) => (key === position.usual.key ? position : null) })
-  const stage = { dialect, standbys: ['n1'], hold: () => Promise.resolve() }
+  const stage = { dialect, config: DEFAULT_SERVER_CONFIG, standbys: ['n1'], hold: () => Promise.resolve() }
   const plan = trial({ stage, positions: [position], baselineMs: 0 })
   const run = await plan.start({ targets: new Set([position]), endAfter: () => undefined })
   for (let pid = 0; pid < commands; pid++) {

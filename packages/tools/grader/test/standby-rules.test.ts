@@ -19,7 +19,7 @@ import {
 } from '@fourtwelve/protocol'
 import { describe, expect, test } from 'vitest'
 import { givenUser, NodeGroup, post, tokenIn, withConfig } from '../../../vault/node/test/node-group.ts'
-import { decideOnNode, type NodeDecision } from '../dist/real-server/standby-rules.js'
+import { decideOnNode, type NodeDecision } from '../dist/gateway/standby-rules.js'
 
 const calm = (config: ServerConfig): ServerConfig => ({ ...config, election_timeout: withConfig({}).election_timeout })
 const vault = (replication: Partial<ServerConfig['replication']>): ServerConfig =>

@@ -1,6 +1,6 @@
 /**
- * Collects the evidence that a run's commands have written a file: their calls of Terraform or Agent, and their tokens. The
- * evidence is kept in the run's directory, so that overlapping runs can read it.
+ * Collects the evidence that a run's commands have written a file: their calls of Terraform or Agent, and their
+ * tokens. The evidence is kept in the run's directory, so that overlapping runs can read it.
  */
 
 import { isInTokenLog } from '@fourtwelve/test-cluster'
@@ -9,10 +9,10 @@ import { CallResults, identifyContent } from './call-results.ts'
 import { resolveLinks, type SavedEntry } from './file-snapshot.ts'
 import { readHandOvers } from './hand-overs.ts'
 import { appendPaths, readPaths, readRunFile, RUN_FILES } from './saved-copies.ts'
-import { removeBackupSuffix } from './state-files.ts'
+import { listWithBackups, removeBackupSuffix } from './state-files.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import { parseReports, toTerraformCall } from './wrapper-script.ts'
-import { listWrittenPaths, predictWorkspaces } from './written-paths.ts'
+import { listWritablePaths, listWrittenPaths, locateBackendRecord, predictWorkspaces } from './written-paths.ts'
 
 /** Returns whether there is evidence that a run's commands wrote `path`, which now has the content `entry`. */
 export type HasWritten = (path: string, entry: SavedEntry | undefined) => boolean
@@ -48,6 +48,19 @@ export class Evidence {
   report(paths: readonly string[]): void {
     for (const path of paths) this.#reportedPaths.add(path)
     this.#publish(paths)
+  }
+
+  /** Returns the function to run when the call has ended, or null if the call's result does not matter. */
+  watchCall(call: TerraformCall, written: readonly string[]): (() => void) | null {
+    const { results } = this
+    const hasLateCopy = written.flatMap(listWithBackups).some((path) => results.hasLateCopy(path))
+    if (call.words[0] !== 'init') return hasLateCopy ? results.watch(written) : null
+    const finish = results.watch(listWritablePaths(call))
+    return () => {
+      const changed = finish()
+      // An `init` that has changed the backend may have emptied the states that the new backend already has.
+      if (changed.includes(locateBackendRecord(call))) this.report(changed)
+    }
   }
 
   /** Adds the files of a Vault Agent or Proxy. They count for the rest of the run, because it can run for that long. */

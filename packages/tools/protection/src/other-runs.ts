@@ -2,7 +2,7 @@
 
 import { dirname, join } from 'node:path'
 import { Evidence, type HasWritten } from './evidence.ts'
-import { readEntry, type SavedEntry } from './file-snapshot.ts'
+import { hasSameContent, readEntry, type SavedEntry, type FileSnapshot } from './file-snapshot.ts'
 import { appendHandOver } from './hand-overs.ts'
 import { locateCopy, ORIGINALS, readPaths, readPhase, RUN_FILES, UPDATED, type SavedCopies } from './saved-copies.ts'
 
@@ -43,4 +43,25 @@ function readRun(directory: string, tokenFiles: readonly string[]): OtherRun {
     // still running here will see the path.
     handOver: (path, entry) => appendHandOver(directory, path, entry) && readPhase(directory) === 'running',
   }
+}
+
+/**
+ * Leaves each path that another run still uses to that run. Such a path is disputed if that run would restore other
+ * content than we would, because the user has changed the file between the starts of the two runs.
+ */
+export function handOverPaths(
+  paths: readonly string[],
+  { users, current }: Record<'users' | 'current', FileSnapshot>,
+  runs: readonly OtherRun[],
+): Record<'handedOver' | 'disputed', readonly string[]> {
+  const handedOver: string[] = []
+  const disputed: string[] = []
+  for (const path of paths) {
+    const entry = current.get(path)
+    const takers = runs.filter((run) => run.uses(path, entry) && run.handOver(path, entry))
+    if (takers.length > 0) handedOver.push(path)
+    if (takers.some((run) => !hasSameContent(run.readUsersEntry(path) ?? undefined, users.get(path))))
+      disputed.push(path)
+  }
+  return { handedOver, disputed }
 }

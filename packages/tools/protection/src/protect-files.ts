@@ -16,15 +16,7 @@ import { listAgentFiles } from './agent-files.ts'
 import { CallCopier } from './call-copier.ts'
 import { CallGuard } from './call-guard.ts'
 import { Evidence } from './evidence.ts'
-import {
-  hasSameContent,
-  isSame,
-  listChanges,
-  readEntry,
-  resolveLinks,
-  type FileSnapshot,
-  type SavedEntry,
-} from './file-snapshot.ts'
+import { isSame, listChanges, readEntry, resolveLinks, type FileSnapshot, type SavedEntry } from './file-snapshot.ts'
 import { inheritEnvironment } from './inherited-environment.ts'
 import {
   createRefusal,
@@ -37,19 +29,18 @@ import {
   type LeftFile,
   type Say,
 } from './messages.ts'
-import { listOtherRuns, type OtherRun } from './other-runs.ts'
+import { handOverPaths, listOtherRuns, type OtherRun } from './other-runs.ts'
 import type { ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
-import { appendPaths, findHome, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
-import { listWithBackups } from './state-files.ts'
-import { createSubstituteHome, keepNewEntries } from './substitute-home.ts'
+import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
+import { SubstituteHome } from './substitute-home.ts'
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
 import { findKind, type Environment, type ProgramCall } from './user-commands.ts'
-import { listTokenFiles, TOKEN_FILE } from './vault-files.ts'
+import { listTokenFiles } from './vault-files.ts'
 import { Wrappers, type Preparation } from './wrappers.ts'
-import { listWritablePaths, listWrittenPaths, locateBackendRecord, predictWorkspaces } from './written-paths.ts'
+import { listWritablePaths, listWrittenPaths, predictWorkspaces } from './written-paths.ts'
 
 interface ProtectionOptions {
   readonly env: Environment
@@ -92,8 +83,7 @@ class Protection {
   readonly #tokenFiles: readonly string[]
   /** The files of Vault Agent or Proxy that existed before this run. */
   readonly #agentFiles = new Set<string>()
-  /** The home directory that the main command gets in place of the user's, if it needs one. */
-  #substituteHome: string | null = null
+  readonly #home: SubstituteHome
   readonly #evidence: Evidence
   readonly #files: TrackedFiles
   readonly #replacer: Replacer
@@ -112,6 +102,7 @@ class Protection {
     this.#options = options
     this.#copies = copies
     this.#tokenFiles = listTokenFiles(env)
+    this.#home = new SubstituteHome(env, join(directory, RUN_FILES.tokenHelper, 'home'))
     this.#evidence = new Evidence(directory, this.#tokenFiles)
     this.#copier = new CallCopier(plan.search, copies)
     const listPaths = (): readonly string[] => [
@@ -121,7 +112,7 @@ class Protection {
       listPaths,
       listOtherRuns: () => this.#listOtherRuns(),
       evidence: this.#evidence,
-      saveOriginals: (paths, originals) => this.#saveOriginals(paths, originals),
+      saveOriginals: (paths, originals) => copies.saveOriginals(paths, originals),
     })
     this.#files.track(listPaths())
     this.#protectAgentFiles(plan.agentFiles)
@@ -158,7 +149,7 @@ class Protection {
     warnOfTemporaryState(written, this.#files.original, this.#options.say)
     this.finalVariables = {
       ...this.#wrappers.activate(variables['PATH'] ?? this.env['PATH']),
-      ...this.#hideTokenFile(variables),
+      ...this.#home.activate(variables, this.#files.original),
     }
     this.#expect(this.#plan.parsedCalls.main, variables)
     const afterSetup = new Map(current)
@@ -188,27 +179,13 @@ class Protection {
     this.#wrappers.stop()
     try {
       const left = this.#restore()
-      if (this.#substituteHome !== null) keepNewEntries(findHome(this.#options.env), this.#substituteHome)
+      this.#home.keepNewEntries()
       this.#copies.close((copy) => left.some((file) => file.copy === copy))
     } catch (error) {
       const message = `error: your files may not be restored: ${describeError(error)}. The copies are in:`
       this.#options.say(message, this.#copies.directory)
       this.#copies.close(() => true)
     }
-  }
-
-  /** Returns a `HOME` without the token file if the command would otherwise fall back on the user's own token. */
-  #hideTokenFile(variables: Environment): Environment {
-    const home = findHome(this.#options.env)
-    const file = join(home, TOKEN_FILE)
-    const [entry, original] = [readEntry(file), this.#files.original.get(file)]
-    const lacksToken = 'VAULT_TOKEN' in variables && !variables['VAULT_TOKEN']
-    // A token that the setup has stored is meant for the command.
-    const isUsers = typeof entry === 'object' && isSame(entry, original)
-    if (!lacksToken || !isUsers || (variables['HOME'] ?? home) !== home || process.platform === 'win32') return {}
-    this.#substituteHome = join(this.#copies.directory, RUN_FILES.tokenHelper, 'home')
-    createSubstituteHome(home, this.#substituteHome)
-    return { HOME: this.#substituteHome }
   }
 
   /** Copies the files that are older than this run. Throws UserError if that fails. */
@@ -230,13 +207,6 @@ class Protection {
       this.#refusal ??= new UserError(`"${call.words[0]}" is refused: ${describeError(error)}`)
       return { failure: describeError(error) }
     }
-  }
-
-  #saveOriginals(paths: readonly string[], originals: FileSnapshot): void {
-    const { directory } = this.#copies
-    this.#copies.write(ORIGINALS, originals, originals.keys())
-    appendPaths(directory, RUN_FILES.saved, [...originals.keys()])
-    appendPaths(directory, RUN_FILES.protected, paths)
   }
 
   #expect(calls: readonly TerraformCall[], variables: Environment): void {
@@ -264,7 +234,7 @@ class Protection {
       if (objection !== null) throw new UserError(objection)
       this.#makeFirstCopies(call, written)
       if (call.changesState) this.#copier.copyChanges(written)
-      const listeners = [this.#watchCall(call, written), this.#guard.watch(call, readEntry)].filter(
+      const listeners = [this.#evidence.watchCall(call, written), this.#guard.watch(call, readEntry)].filter(
         (each) => each !== null,
       )
       this.#evidence.report(written)
@@ -300,19 +270,6 @@ class Protection {
     }
   }
 
-  /** Returns the function to run when the call has ended, or null if the call's result does not matter. */
-  #watchCall(call: TerraformCall, written: readonly string[]): (() => void) | null {
-    const { results } = this.#evidence
-    const hasLateCopy = written.flatMap(listWithBackups).some((path) => results.hasLateCopy(path))
-    if (call.words[0] !== 'init') return hasLateCopy ? results.watch(written) : null
-    const finish = results.watch(listWritablePaths(call))
-    return () => {
-      const changed = finish()
-      // An `init` that has changed the backend may have emptied the states that the new backend already has.
-      if (changed.includes(locateBackendRecord(call))) this.#evidence.report(changed)
-    }
-  }
-
   /**
    * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
    */
@@ -323,7 +280,7 @@ class Protection {
     this.#copier.releaseTemporary(this.#files)
     this.#files.examine()
     const restorable = listChanges(users, current).filter((path) => ours.has(path))
-    const { handedOver, disputed } = this.#handOver(restorable)
+    const { handedOver, disputed } = handOverPaths(restorable, this.#files, this.#listOtherRuns())
     const failures = this.#replacer.replace(
       restorable.filter((path) => !handedOver.includes(path)),
       users,
@@ -349,25 +306,6 @@ class Protection {
     }
     reportOutcome(outcome, directory, this.#options.say)
     return left
-  }
-
-  /**
-   * Leaves each path that another run still uses to that run. Such a path is disputed if that run would restore other
-   * content than we would, because the user has changed the file between the starts of the two runs.
-   */
-  #handOver(paths: readonly string[]): Record<'handedOver' | 'disputed', readonly string[]> {
-    const { users, current } = this.#files
-    const runs = this.#listOtherRuns()
-    const handedOver: string[] = []
-    const disputed: string[] = []
-    for (const path of paths) {
-      const entry = current.get(path)
-      const takers = runs.filter((run) => run.uses(path, entry) && run.handOver(path, entry))
-      if (takers.length > 0) handedOver.push(path)
-      if (takers.some((run) => !hasSameContent(run.readUsersEntry(path) ?? undefined, users.get(path))))
-        disputed.push(path)
-    }
-    return { handedOver, disputed }
   }
 
   /** Describes a file that stays as it is, and makes sure that its content in `earlier` has a copy on the disk. */

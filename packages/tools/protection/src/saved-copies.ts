@@ -95,6 +95,13 @@ export class SavedCopies {
     }
   }
 
+  /** Makes the first copies of newly protected `paths`. `originals` has those of them that exist. */
+  saveOriginals(paths: readonly string[], originals: FileSnapshot): void {
+    this.write(ORIGINALS, originals, originals.keys())
+    appendPaths(this.directory, RUN_FILES.saved, [...originals.keys()])
+    appendPaths(this.directory, RUN_FILES.protected, paths)
+  }
+
   /** Returns whether this run has a copy with this content on the disk. */
   hasCopyOf(bytes: Buffer): boolean {
     const wanted = computeDigest(bytes)

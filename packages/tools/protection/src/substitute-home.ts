@@ -5,22 +5,45 @@
 
 import { cpSync, lstatSync, mkdirSync, readlinkSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { listNames } from './file-snapshot.ts'
+import { isSame, listNames, readEntry, type FileSnapshot } from './file-snapshot.ts'
+import { findHome } from './saved-copies.ts'
+import type { Environment } from './user-commands.ts'
 import { TOKEN_FILE } from './vault-files.ts'
 
 const listEntries = (home: string): readonly string[] => listNames(home).filter((name) => name !== TOKEN_FILE)
 
-export function createSubstituteHome(home: string, substitute: string): void {
-  mkdirSync(substitute, { recursive: true, mode: 0o700 })
-  for (const name of listEntries(home)) symlinkSync(join(home, name), join(substitute, name))
-}
+export class SubstituteHome {
+  readonly #home: string
+  readonly #substitute: string
 
-/** Copies to the real home directory what a command has created in the substitute, or has put in a link's place. */
-export function keepNewEntries(home: string, substitute: string): void {
-  for (const name of listEntries(substitute)) {
-    const [entry, real] = [join(substitute, name), join(home, name)]
-    if (lstatSync(entry).isSymbolicLink() && readlinkSync(entry) === real) continue
-    const isCopyable = (path: string): boolean => !lstatSync(path).isSocket() && !lstatSync(path).isFIFO()
-    cpSync(entry, real, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter: isCopyable })
+  /** The directory `substitute` is created only if it is needed. */
+  constructor(env: Environment, substitute: string) {
+    this.#home = findHome(env)
+    this.#substitute = substitute
+  }
+
+  /**
+   * Returns `HOME` if a command with these variables would otherwise fall back on the user's own token. `original` has
+   * the token file from before the run, because a token that the setup has stored is meant for the command.
+   */
+  activate(variables: Environment, original: FileSnapshot): Environment {
+    const [home, file] = [this.#home, join(this.#home, TOKEN_FILE)]
+    const lacksToken = 'VAULT_TOKEN' in variables && !variables['VAULT_TOKEN']
+    const isUsers = typeof original.get(file) === 'object' && isSame(readEntry(file), original.get(file))
+    if (!lacksToken || !isUsers || (variables['HOME'] ?? home) !== home || process.platform === 'win32') return {}
+    mkdirSync(this.#substitute, { recursive: true, mode: 0o700 })
+    for (const name of listEntries(home)) symlinkSync(join(home, name), join(this.#substitute, name))
+    return { HOME: this.#substitute }
+  }
+
+  /** Copies to the real home directory what a command has created in the substitute, or has put in a link's place. */
+  keepNewEntries(): void {
+    for (const name of listEntries(this.#substitute)) {
+      const [entry, real] = [join(this.#substitute, name), join(this.#home, name)]
+      if (lstatSync(entry).isSymbolicLink() && readlinkSync(entry) === real) continue
+      cpSync(entry, real, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter: isCopyable })
+    }
   }
 }
+
+const isCopyable = (path: string): boolean => !lstatSync(path).isSocket() && !lstatSync(path).isFIFO()

@@ -1,5 +1,5 @@
 /**
- * Defines the shell scripts that wrap `terraform`, `tofu`, `vault` or `bao`, and the format in which they report a call.
+ * Defines the shell scripts that wrap Terraform and Vault, and the format in which they report a call.
  *
  * Before a call that can write files, the script creates an empty file in `answers`, and writes the call to a file of
  * the same name in `requests`. It then waits for a line in the first file: `COPIED`, `REPORT_END`, or the reason for a

@@ -1,4 +1,4 @@
-/** Puts wrappers for Terraform and Vault at the front of `PATH`, and answers the calls that they report (`wrapper-script.ts`). */
+/** Puts the wrappers of `wrapper-script.ts` at the front of `PATH`, and answers the calls that they report. */
 
 import { showControlCharacters } from '@fourtwelve/text'
 import * as fs from 'node:fs'

@@ -376,18 +376,6 @@ export function listAttempts(last: Exchange): readonly Exchange[] {
   return attempts.toReversed()
 }
 
-/** The attempts of the request that was repeated most often after one of these failures. */
-export function findLongestRetries(all: readonly Exchange[], failures: readonly Exchange[]): readonly Exchange[] {
-  const descended = new Set(failures)
-  let longest = failures[0]
-  for (const each of all) {
-    if (each.previous === null || !descended.has(each.previous)) continue
-    descended.add(each)
-    if (each.attempt > (longest?.attempt ?? 0)) longest = each
-  }
-  return longest === undefined ? [] : listAttempts(longest)
-}
-
 export function findHeader(headers: readonly string[], name: string): string | undefined {
   const at = headers.findIndex((text, place) => place % 2 === 0 && text.toLowerCase() === name)
   return at === -1 ? undefined : headers[at + 1]

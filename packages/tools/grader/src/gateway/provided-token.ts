@@ -5,7 +5,7 @@
 
 import { jsonResponse, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'
 import { NO_INDEX, type ClusterId, type ForwardCause, type ServerConfig } from '@fourtwelve/protocol'
-import { decideOnNode, type EmulatedNode } from '../real-server/standby-rules.ts'
+import { decideOnNode, type EmulatedNode } from './standby-rules.ts'
 import type { Arrival } from './exchanges.ts'
 import type { Stage } from './stage.ts'
 

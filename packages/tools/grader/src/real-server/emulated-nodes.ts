@@ -27,7 +27,7 @@ import { isOutdated } from './old-answer.ts'
 import { omitHeaders, type ServerRequest } from './server-api.ts'
 import type { ServerProcess } from './server-process.ts'
 import type { OldState, Servers } from './servers.ts'
-import { decideOnNode, type EmulatedNode } from './standby-rules.ts'
+import { decideOnNode, type EmulatedNode } from '../gateway/standby-rules.ts'
 
 export type NodeCondition = Parameters<Stage['setCondition']>[1] | 'killed'
 

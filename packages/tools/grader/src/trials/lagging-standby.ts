@@ -5,7 +5,8 @@
 
 import type { NodeId } from '@fourtwelve/protocol'
 import { formatWait, LONG_LAG_MS } from '@fourtwelve/report'
-import { findLongestRetries, isAnswered, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { isAnswered, isFailure, type Arrival, type Exchange } from '../gateway/exchanges.ts'
+import { findLongestRetries } from './longest-retries.ts'
 import { noticesNewTokens } from '../gateway/provided-token.ts'
 import { doubtBackoff } from './delays.ts'
 import { HASTY_RETRIES_MAX, isHammering } from './hammering.ts'

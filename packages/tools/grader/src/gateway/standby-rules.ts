@@ -1,7 +1,7 @@
 /**
  * Decides whether a node rejects, forwards or serves a request, before it looks at its data
  * (docs/vault/requests.md#request-order, docs/openbao.md#headers). The gateway has to decide this for a real
- * server, because a single server has no standbys.
+ * server, because a single server has no standbys, and for a provided token, because every node has that token.
  *
  * Invariant: the decisions match those of the simulated node. `standby-rules.test.ts` sends the same requests to both.
  */
@@ -21,7 +21,7 @@ import {
   type WalIndex,
 } from '@fourtwelve/protocol'
 import { checkConsistencyHeaders, isAmong } from '@fourtwelve/vault-node'
-import { fieldOf, parseBody } from '../gateway/exchanges.ts'
+import { fieldOf, parseBody } from './exchanges.ts'
 import { findPathTraits, type PathTraits } from './path-traits.ts'
 
 /** The state of a cluster node that the gateway imitates in front of a real server. */
