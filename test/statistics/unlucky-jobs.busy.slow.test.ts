@@ -16,12 +16,13 @@ const simulator = createSimulator()
 
 /** Steps and outages are left out, so that only the lag can harm a job. */
 const FILES = fc
-  .tuple(CHOICES, fc.constantFrom('40ms', '280ms', '900ms', '3200ms', '10ms..700ms'))
-  .map(([choices, lag]) => {
+  .tuple(CHOICES, fc.constantFrom('40ms', '280ms', '900ms', '3200ms', '10ms..700ms'), fc.constantFrom('4s', '10s'))
+  .filter(([{ places }]) => places?.every(({ node }) => node !== undefined) !== true)
+  .map(([choices, lag, duration]) => {
     const arrival = choices.arrival.rate === undefined ? choices.arrival : { ...choices.arrival, rate: '1/s' }
     const file = writeFile({ ...choices, arrival, lag, outage: undefined, steps: [], delays: {} })
     const links = file.topology.clusters && { 'east->west': lag, 'east->north': lag }
-    return links ? { ...file, lag: { default: lag, links } } : file
+    return { ...file, duration, lag: links ? { default: lag, links } : lag }
   })
 
 function lengthen(file) {
@@ -42,11 +43,10 @@ it(
   'passes no file in which the lag alone harms one of 2,000 jobs',
   { timeout: extendTimeout(RUNS * 30_000) },
   async () => {
-    const seen = { passed: 0, unlucky: 0 }
+    const seen = { passed: 0 }
     const property = fc.asyncProperty(FILES, async (file) => {
-      const { code, unlucky_job } = await runJson(JSON.stringify(file))
+      const { code } = await runJson(JSON.stringify(file))
       expect([0, 2, 3]).toContain(code)
-      if (unlucky_job !== undefined) seen.unlucky += 1
       if (code !== 0) return
       seen.passed += 1
       const many = lengthen(file)

@@ -7,8 +7,11 @@
 import {
   canSwitchNodes,
   findCluster,
+  findSharedReads,
   fixDelays,
   followsActiveNode,
+  keepsIndex,
+  listFixedPaths,
   listNamedStandbys,
   listQuickestJobs,
   listRoutes,
@@ -18,7 +21,7 @@ import {
   removeLag,
   type Route,
 } from '@fourtwelve/comparison'
-import { linkId, micros, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
+import { isReadMethod, linkId, micros, milliseconds, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
 import { constantLag, lagOfLink, type LagModel, type LagPlan } from '@fourtwelve/runtime-contract'
 import {
   findHighestTried,
@@ -26,6 +29,7 @@ import {
   measureLead,
   statesRetry,
   type ClientLoad,
+  type FlowRequest,
   type Scenario,
 } from '@fourtwelve/scenario'
 
@@ -37,8 +41,11 @@ export interface Plan {
   readonly standby: number | null
 }
 
-/** A forced route gets a client's first job, which can differ from all others, and one that follows it. */
 const FORCED_JOBS = 2
+/** A closed loop with up to this many sessions gets a job in each, so that a further job can follow them. */
+const SESSIONS_MAX = 8
+/** The requests of a job take about this long at most, apart from their pauses and the lag. */
+const JOB_TIME: Micros = milliseconds(200)
 /** A spike is tried at no more than this many times within a job. */
 const SPIKE_STARTS_MAX = 4
 
@@ -72,16 +79,19 @@ export function routeClient({ topology }: Scenario, client: ClientLoad, route: R
 
 /**
  * A 412 for an earlier write can hide a stale read, because the retry outlasts both. The further routes therefore begin
- * on the standby, which gets it up to date, and return to it for one later request.
+ * on the standby, which gets it up to date, leave it for a write, and return to it for one later request.
  */
 function listAllRoutes(client: ClientLoad): readonly Route[] {
   if (!isBalanced(client)) return [ON_ACTIVE]
-  const positions = [...client.flow.keys()]
-  const returning = (canSwitchNodes(client) ? positions : []).flatMap((last) =>
-    positions.slice(1, last).map(
-      (leaves): Route =>
+  const mayWrite = ({ method, save }: FlowRequest): boolean => !isReadMethod(method) || save.length > 0
+  const writes = canSwitchNodes(client)
+    ? client.flow.flatMap((request, at) => (at > 0 && mayWrite(request) ? at : []))
+    : []
+  const returning = writes.flatMap((write) =>
+    [...client.flow.keys()].slice(write + 1).map(
+      (last): Route =>
         (at) =>
-          at < leaves || at === last ? 1 : null,
+          at < write || at === last ? 1 : null,
     ),
   )
   const listNodes = (route: Route): string => client.flow.map(({ node }, at) => node ?? route(at)).join()
@@ -145,6 +155,29 @@ const limitJobs = (client: ClientLoad, jobsMax: number): ClientLoad => ({
   hasShortestWaits: true,
 })
 
+/**
+ * Reduces a client to its first job and a later one. The later job starts when the standbys have applied the first,
+ * because a standby that lacks a user's first login may forward requests that it would otherwise answer.
+ */
+function keepFirstAndLater({ lag, duration }: Scenario, client: ClientLoad): ClientLoad {
+  const { arrival, flow, flowsMax, sessions } = client
+  const highest = Math.max(...[lag.default, ...lag.links.map((row) => row.lag)].map(findHighestTried))
+  const settled = Math.min(2 * highest + sumBy(flow, ({ pause }) => pause) + JOB_TIME, (duration ?? 0) - 1)
+  if (arrival.kind === 'closed') {
+    const think = micros(Math.max(arrival.think, Math.floor(settled / 2)))
+    return limitJobs({ ...client, arrival: { ...arrival, think } }, Math.min(sessions ?? 1, SESSIONS_MAX) + 1)
+  }
+  if (!('per' in arrival)) return limitJobs(client, FORCED_JOBS)
+  const { burst = 1, count, per } = arrival
+  const interval = (burst * per) / count
+  const lastStart = Math.floor(((flowsMax ?? Infinity) - 1) / burst) * interval
+  const gap = micros(Math.ceil(Math.max(interval, Math.min(settled, lastStart))))
+  return limitJobs(
+    { ...client, arrival: { ...arrival, kind: 'constant-rate', count: 1, per: gap, burst: 1 } },
+    FORCED_JOBS,
+  )
+}
+
 const prepare = (file: Scenario, spikeStart: number | null): Scenario => ({
   ...removeFaults(file),
   lag: raiseLags(file.lag, spikeStart),
@@ -165,24 +198,33 @@ export function* listForcedPlans(file: Scenario): Generator<Plan> {
   const quickest = file.clients.map(listQuickest)
   const countLongest = (lists: readonly (readonly unknown[])[]): number =>
     Math.max(...lists.map(({ length }) => length))
-  const bases = [null, ...listSpikeStarts(file)].flatMap((spikeStart) =>
-    Array.from({ length: countLongest(quickest) }, (_, nth): Scenario => {
-      const clients = file.clients.map((client, at) =>
-        limitJobs(quickest[at]?.[nth] ?? quickest[at]?.[0] ?? client, FORCED_JOBS),
-      )
-      return { ...fixDelays(prepare(file, spikeStart))[0], clients }
-    }),
-  )
+  const bases = [null, ...listSpikeStarts(file)].map((spikeStart) => fixDelays(prepare(file, spikeStart))[0])
   for (let nth = 0; nth < countLongest(routes); nth += 1)
-    for (const depth of new Set(depths.filter((_, at) => routes[at]?.[nth] !== undefined)))
-      for (const base of bases)
-        for (const standby of listDistinctStandbys(base)) {
-          const clients = base.clients.map((client, at) =>
-            routeClient(base, client, (depths[at] === depth ? routes[at]?.[nth] : undefined) ?? ON_ACTIVE, standby),
+    for (const depth of new Set(depths)) {
+      const tested = routes.map((own, at) => (depths[at] === depth ? own[nth] : undefined))
+      const variants = countLongest(quickest.map((jobs, at) => (tested[at] === undefined ? [] : jobs)))
+      for (let variant = 0; variant < variants; variant += 1)
+        for (const base of bases) {
+          const jobs = file.clients.map((client, at) =>
+            keepFirstAndLater(file, quickest[at]?.[variant] ?? quickest[at]?.[0] ?? client),
           )
-          yield { scenario: { ...base, clients }, createControl: () => createControl(base), standby }
+          for (const standby of listDistinctStandbys(base)) {
+            const clients = jobs.map((client, at) => routeClient(base, client, tested[at] ?? ON_ACTIVE, standby))
+            yield {
+              scenario: { ...base, clients },
+              createControl: () => createControl({ ...base, clients: jobs }),
+              standby,
+            }
+          }
         }
+    }
 }
+
+/** Returns whether a job can depend on the writes of jobs other than those that it waits for. */
+export const sharesData = (file: Scenario): boolean =>
+  file.clients.some(
+    (client) => keepsIndex(client) || listFixedPaths(file, client).length + findSharedReads(file, client).length > 0,
+  )
 
 /**
  * Returns a plan with up to `jobsMax` jobs of each client, for the harm that takes several jobs on different nodes.

@@ -18,7 +18,7 @@ import {
   type Threshold,
 } from '@fourtwelve/scenario'
 import { countLoadEvents, startRun, type Listeners } from '@fourtwelve/scenario/simulated'
-import { createRandomPlan, listForcedPlans, type Plan } from './plans.ts'
+import { createRandomPlan, listForcedPlans, sharesData, type Plan } from './plans.ts'
 
 export interface UnluckyJobs {
   /** This flag is false if the budget has ended, or a feature was not simulated, before all routes were tried. */
@@ -50,8 +50,8 @@ export interface UnluckyHarm {
  * that every machine gets the same verdict.
  */
 const FORCED_EVENTS_MAX = { factor: 2, spare: 300_000 }
-/** The random routes only add to the forced ones, so they get few events. */
-const RANDOM_EVENTS_MAX = { factor: 0.2, spare: 6_000 }
+/** Random routes add little to the forced ones, unless jobs share data. */
+const RANDOM_EVENTS_MAX = { factor: 0.1, spare: 1_000, spareIfShared: 12_000 }
 /** The random routes get up to this many jobs of each client, from up to this many seeds. */
 const RANDOM_MAX = { jobs: 200, seeds: 20 }
 
@@ -81,7 +81,8 @@ export function tryUnluckyJobs(file: Scenario, first: Measurements, firstEvents:
     isComplete &&= tried?.isComplete === true
     if (tried === null) break
   }
-  search.eventsLeft = RANDOM_EVENTS_MAX.factor * firstEvents + RANDOM_EVENTS_MAX.spare
+  const { factor, spare, spareIfShared } = RANDOM_EVENTS_MAX
+  search.eventsLeft = factor * firstEvents + (sharesData(file) ? spareIfShared : spare)
   const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
   const seeds = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
   for (let nth = 0; nth < seeds && search.eventsLeft > 0; nth += 1) {

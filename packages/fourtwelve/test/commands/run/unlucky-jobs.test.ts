@@ -119,6 +119,16 @@ describe('an unlucky job', () => {
     expect(out).toMatch(/failed on n1, at a lag of 1s\. .* its retries end after 250ms\. To allow some/)
   })
 
+  test('is found after the first login, which a standby still forwards', async () => {
+    const given = {
+      ...JSON.parse(write({})).given,
+      users: { ci: { password: 'pw', token_policies: ['app'], token_type: 'batch' } },
+    }
+    const client = { routing: 'sticky', sessions: 1, arrival: { rate: '20/s' }, flow: [LOGIN, WRITE, READ_BACK] }
+    const result = await runJson(write({ dialect: 'openbao', duration: '3s', given }, client))
+    expect([result.counters.wrong_jobs, result.code]).toEqual([0, 3])
+  })
+
   test('can miss a limit on the maximum', async () => {
     const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
     expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')
