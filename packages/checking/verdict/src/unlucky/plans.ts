@@ -2,6 +2,7 @@
  * Plans the runs in which a file's jobs have no luck with the load balancer, or with their waits between retries.
  *
  * Invariant: a plan chooses only among what the file leaves to chance, so its jobs could run the same way for real.
+ * The only exception is a plan with `real`.
  */
 
 import {
@@ -39,6 +40,8 @@ export interface Plan {
   readonly createControl: () => Scenario
   /** The forced routes use the standby with this number. It is null if the routes are random. */
   readonly standby: number | null
+  /** A plan with `real` has shorter pauses than any job. If it shows harm, these plans decide in its place. */
+  readonly real?: readonly Plan[]
 }
 
 const FORCED_JOBS = 2
@@ -136,18 +139,41 @@ function listDistinctStandbys(scenario: Scenario): readonly number[] {
   return distinct.length > 0 && scenario.clients.some(isBalanced) ? distinct : [1]
 }
 
-/** Lists a client's jobs with the shortest pauses, for the earliest and the latest start before their writer. */
-function listQuickest(client: ClientLoad): readonly ClientLoad[] {
-  const aheads: readonly Micros[] = 'ahead' in client.arrival ? client.arrival.ahead : []
-  const ends = aheads.length === 0 ? [undefined] : [...new Set([Math.max(...aheads), Math.min(...aheads)])]
-  return ends.flatMap((ahead) =>
-    listQuickestJobs(client, ahead).map(({ arrival, flow, ...job }) => ({
-      ...job,
-      arrival: 'ahead' in arrival && ahead !== undefined ? { ...arrival, ahead: [micros(ahead)] } : arrival,
-      flow: flow.map((request) => ({ ...request, longerPauses: undefined })),
-    })),
-  )
+const listAheads = ({ arrival }: ClientLoad): readonly Micros[] => ('ahead' in arrival ? arrival.ahead : [])
+
+/** Takes the shortest entry of each list of pauses, and a single time by which a reader starts before its writer. */
+const fixPauses = ({ arrival, flow, ...client }: ClientLoad, ahead: number): ClientLoad => ({
+  ...client,
+  arrival: 'ahead' in arrival && arrival.ahead.length > 0 ? { ...arrival, ahead: [micros(ahead)] } : arrival,
+  flow: flow.map((request) => ({ ...request, longerPauses: undefined })),
+})
+
+/** `bound` has the shortest of each pause. No real job may have them all, and `real` then has the quickest that exist. */
+interface QuickJobs {
+  readonly bound: readonly ClientLoad[]
+  readonly real: readonly (readonly ClientLoad[])[]
 }
+
+/** Lists the quickest jobs of all clients, for the earliest and for the latest start of readers. */
+function listQuickJobs(file: Scenario): readonly QuickJobs[] {
+  const hasAheads = file.clients.some((client) => new Set(listAheads(client)).size > 1)
+  return (hasAheads ? [Math.max, Math.min] : [Math.min]).map((choose) => {
+    const choices = file.clients.map((client) => {
+      const ahead = choose(...listAheads(client))
+      const [bound = client, ...real] = [client, ...listQuickestJobs(client, ahead)].map((job) =>
+        keepFirstAndLater(file, fixPauses(job, ahead)),
+      )
+      return { bound, real }
+    })
+    const real = Array.from({ length: countLongest(choices.map((one) => one.real)) }, (_, nth) =>
+      choices.map((one) => one.real[nth] ?? one.real[0] ?? one.bound),
+    )
+    const [only = []] = real
+    return real.length === 1 ? { bound: only, real: [] } : { bound: choices.map((one) => one.bound), real }
+  })
+}
+
+const countLongest = (lists: readonly (readonly unknown[])[]): number => Math.max(...lists.map(({ length }) => length))
 
 const limitJobs = (client: ClientLoad, jobsMax: number): ClientLoad => ({
   ...client,
@@ -195,29 +221,21 @@ const createControl = (scenario: Scenario): Scenario =>
 export function* listForcedPlans(file: Scenario): Generator<Plan> {
   const depths = file.clients.map((client) => listChain(client, file.clients).length)
   const routes = file.clients.map(listAllRoutes)
-  const quickest = file.clients.map(listQuickest)
-  const countLongest = (lists: readonly (readonly unknown[])[]): number =>
-    Math.max(...lists.map(({ length }) => length))
+  const quickJobs = listQuickJobs(file)
   const bases = [null, ...listSpikeStarts(file)].map((spikeStart) => fixDelays(prepare(file, spikeStart))[0])
+  const places = bases.flatMap((base) => listDistinctStandbys(base).map((standby) => ({ base, standby })))
   for (let nth = 0; nth < countLongest(routes); nth += 1)
-    for (const depth of new Set(depths)) {
-      const tested = routes.map((own, at) => (depths[at] === depth ? own[nth] : undefined))
-      const variants = countLongest(quickest.map((jobs, at) => (tested[at] === undefined ? [] : jobs)))
-      for (let variant = 0; variant < variants; variant += 1)
-        for (const base of bases) {
-          const jobs = file.clients.map((client, at) =>
-            keepFirstAndLater(file, quickest[at]?.[variant] ?? quickest[at]?.[0] ?? client),
-          )
-          for (const standby of listDistinctStandbys(base)) {
-            const clients = jobs.map((client, at) => routeClient(base, client, tested[at] ?? ON_ACTIVE, standby))
-            yield {
-              scenario: { ...base, clients },
-              createControl: () => createControl({ ...base, clients: jobs }),
-              standby,
-            }
-          }
-        }
-    }
+    for (const depth of new Set(depths.filter((_, at) => routes[at]?.[nth] !== undefined)))
+      for (const { base, standby } of places) {
+        const findRoute = (at: number): Route => (depths[at] === depth ? routes[at]?.[nth] : undefined) ?? ON_ACTIVE
+        const plan = (jobs: readonly ClientLoad[]): Plan => ({
+          scenario: { ...base, clients: jobs.map((client, at) => routeClient(base, client, findRoute(at), standby)) },
+          createControl: () => createControl({ ...base, clients: jobs }),
+          standby,
+        })
+        for (const { bound, real } of quickJobs)
+          yield { ...plan(bound), ...(real.length > 0 && { real: real.map(plan) }) }
+      }
 }
 
 /** Returns whether a job can depend on the writes of jobs other than those that it waits for. */

@@ -74,23 +74,29 @@ export function tryUnluckyJobs(file: Scenario, first: Measurements, firstEvents:
     eventsLeft: FORCED_EVENTS_MAX.factor * firstEvents + FORCED_EVENTS_MAX.spare,
   }
   const { doubts } = search
-  let isComplete = true
-  for (const plan of listForcedPlans(file)) {
-    const tried = search.eventsLeft > 0 ? tryPlan(plan, search) : null
-    if (tried?.harm != null) return { isComplete, harm: tried.harm, doubts }
-    isComplete &&= tried?.isComplete === true
-    if (tried === null) break
-  }
+  const forced = tryPlans(listForcedPlans(file), search)
+  if (forced.harm !== null) return { ...forced, doubts }
   const { factor, spare, spareIfShared } = RANDOM_EVENTS_MAX
   search.eventsLeft = factor * firstEvents + (sharesData(file) ? spareIfShared : spare)
   const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
   const seeds = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
-  for (let nth = 0; nth < seeds && search.eventsLeft > 0; nth += 1) {
-    const seed = (file.seed % (Number.MAX_SAFE_INTEGER - RANDOM_MAX.seeds)) + nth
-    const { harm } = tryPlan(createRandomPlan(file, seed, RANDOM_MAX.jobs), search)
-    if (harm !== null) return { isComplete, harm, doubts }
+  const firstSeed = file.seed % (Number.MAX_SAFE_INTEGER - RANDOM_MAX.seeds)
+  const plans = Array.from({ length: seeds }, (_, nth) => createRandomPlan(file, firstSeed + nth, RANDOM_MAX.jobs))
+  return { isComplete: forced.isComplete, harm: tryPlans(plans, search).harm, doubts }
+}
+
+type Tried = Pick<UnluckyJobs, 'harm' | 'isComplete'>
+
+/** Stops at the first harm, or when no events are left. */
+function tryPlans(plans: Iterable<Plan>, search: Search): Tried {
+  let isComplete = true
+  for (const plan of plans) {
+    if (search.eventsLeft <= 0) return { harm: null, isComplete: false }
+    const tried = tryPlan(plan, search)
+    if (tried.harm !== null) return tried
+    isComplete &&= tried.isComplete
   }
-  return { isComplete, harm: null, doubts }
+  return { harm: null, isComplete }
 }
 
 const countJobs = (measurements: Measurements, client: string): number =>
@@ -117,16 +123,15 @@ function simulate(scenario: Scenario, search: Search, eventsMax: number, observe
   return { measurements, jobs, isComplete: run !== null || jobs.length >= jobsMax }
 }
 
-function tryPlan(plan: Plan, search: Search): Pick<UnluckyJobs, 'harm' | 'isComplete'> {
+function tryPlan(plan: Plan, search: Search): Tried {
   const { scenario, standby } = plan
   const eventsMax = search.eventsLeft
   const { measurements, jobs, isComplete } = simulate(scenario, search, eventsMax)
   if (measurements.unsupported().length > 0) return { harm: null, isComplete: false }
-  const known = search.doubts.map(({ limit }) => limit)
-  search.doubts.push(
-    ...listDoubted(search, measurements).flatMap((limit) => (known.includes(limit) ? [] : { limit, standby })),
-  )
+  const doubted = listDoubted(search, measurements).filter((one) => search.doubts.every(({ limit }) => limit !== one))
   const suspects = listSuspects(scenario, measurements)
+  if (plan.real !== undefined && doubted.length + suspects.length > 0) return tryPlans(plan.real, search)
+  search.doubts.push(...doubted.map((limit) => ({ limit, standby })))
   if (suspects.length === 0) return { harm: null, isComplete }
   // The control gets more events, so that it reaches at least the jobs that the plan has ended.
   const control = simulate(plan.createControl(), search, 2 * eventsMax)

@@ -129,6 +129,17 @@ describe('an unlucky job', () => {
     expect([result.counters.wrong_jobs, result.code]).toEqual([0, 3])
   })
 
+  test('takes its pauses from the same place in each list', async () => {
+    const pausing = (pause) => write({}, { flow: [LOGIN, { get: READ.get, pause: ['0s', '1s'] }, { ...READ, pause }] })
+    const results = await Promise.all(
+      [
+        ['1s', '0s'],
+        ['900ms', '0s'],
+      ].map((pause) => runJson(pausing(pause))),
+    )
+    expect(results.map(({ code }) => code)).toEqual([0, 3])
+  })
+
   test('can miss a limit on the maximum', async () => {
     const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
     expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')
