@@ -69,6 +69,7 @@ test.each([
   const json = await startGrade([...flags, '--json', '--junit', junit, '--report', page], words).ended
   const text = await startGrade(flags, words).ended
   const markdown = await startGrade([...flags, '--markdown'], words).ended
+  expect(markdown.err).toMatch(new RegExp(`^${['PASS', 'FAIL', 'UNKNOWN'][code]} `, 'm'))
   const report = JSON.parse(json.out)
   expect([report.verdict, json.code, text.code, markdown.code]).toEqual([verdict, code, code, code])
   expect(report.findings.map((finding) => finding.code)).toEqual(expect.arrayContaining(codes))

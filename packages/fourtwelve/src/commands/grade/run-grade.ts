@@ -4,7 +4,16 @@ import { protectFiles } from '@fourtwelve/protection'
 import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
-import { gradeJunit, gradeMarkdown, gradeText, listTrials, SLOW_TRIALS, type GradeReport } from '@fourtwelve/report'
+import {
+  formatResult,
+  gradeJunit,
+  gradeMarkdown,
+  gradeText,
+  listTrials,
+  SLOW_TRIALS,
+  writeGradeHeadline,
+  type GradeReport,
+} from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/text'
 import { writeReport } from '../../page/write-page.ts'
 import type { ServePlan } from '../../cluster/plan.ts'
@@ -43,6 +52,10 @@ export async function runGrade(
   else
     io.stdout.write(
       flags.markdown === true ? gradeMarkdown(shown) : gradeText(shown, textStyle(io.stdout, io.env), flags.verbose),
+    )
+  if (flags.markdown === true && !io.stdout.isTerminal)
+    io.stderr.write(
+      `${formatResult(shown, writeGradeHeadline(shown), textStyle(io.stderr, io.env)).verdict.join('\n')}\n`,
     )
   if (flags.junit !== undefined) io.results.write(flags.junit, gradeJunit(shown))
   writeReport(flags.report, io, () => ({ view: 'grade', report: shown }))
