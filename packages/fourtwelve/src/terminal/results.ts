@@ -10,9 +10,11 @@
 import { UserError } from '@fourtwelve/text'
 import type { IfExists, Machine, Results, TextSink } from './io.ts'
 
+type OpenFile = ReturnType<Results['open']>
+
 export function trackResults({ createFile }: Machine): Results & { end(): readonly string[] } {
   const problems = new Map<string, string>()
-  const sinks: TextSink[] = []
+  const unfinished = new Set<TextSink>()
   const attempt = (path: string, write: () => void): string | null => {
     try {
       write()
@@ -24,10 +26,16 @@ export function trackResults({ createFile }: Machine): Results & { end(): readon
       return error.message
     }
   }
-  const create = (path: string, ifExists: IfExists): TextSink => {
+  const create = (path: string, ifExists: IfExists): OpenFile => {
     const sink = createFile(path, ifExists)
-    sinks.push(sink)
-    return sink
+    unfinished.add(sink)
+    return {
+      write: (part) => sink.write(part),
+      close() {
+        sink.close()
+        unfinished.delete(sink)
+      },
+    }
   }
   return {
     attempt,
@@ -38,7 +46,7 @@ export function trackResults({ createFile }: Machine): Results & { end(): readon
         sink.close()
       }),
     open(path) {
-      let sink: TextSink | undefined
+      let sink: OpenFile | undefined
       let problem = attempt(path, () => void (sink = create(path, 'replace')))
       return {
         write: (part) => void (problem ??= attempt(path, () => sink?.write(part))),
@@ -46,7 +54,7 @@ export function trackResults({ createFile }: Machine): Results & { end(): readon
       }
     },
     end() {
-      for (const sink of sinks) sink.discard()
+      for (const sink of unfinished) sink.discard()
       return [...problems.values()]
     },
   }
