@@ -2,21 +2,21 @@
 
 import { formatDuration, micros, sumBy } from '@fourtwelve/protocol'
 import type { CountedCause, JobGroup, Measurements } from '@fourtwelve/scenario'
-import { formatNumber } from '@fourtwelve/text'
+import { formatNumber, joinWords } from '@fourtwelve/text'
 
 /** The time of a client's retries is shown with this many digits. */
 const TIME_DIGITS = 2
 
 const MISSING_WRITE = 'a lagging node answered without a write that the job needs'
 
-function explain({ kind, client, status, took }: CountedCause): string {
+function explain({ kind, client, statuses, took }: CountedCause): string {
   const time = formatDuration(micros(Number(took.toPrecision(TIME_DIGITS))))
-  const error = status === 0 ? 'a lost connection' : `a ${status}`
+  const errors = joinWords(statuses.map((status) => (status === 0 ? 'a lost connection' : `a ${status}`)))
   switch (kind) {
     case 'not-retried':
-      return `${client} does not retry ${error}`
+      return `${client} does not retry ${errors}`
     case 'retries-ended':
-      return `${client} retries ${error}, but its retries end after ${time}`
+      return `${client} retries ${errors}, but its retries end after ${time}`
     case 'timed-out':
       return `${client} gives up at its timeout of ${time}`
     case 'missing-write':

@@ -19,28 +19,37 @@ export interface FailureCause {
   readonly took: Micros
 }
 
-/** This many jobs of a client have failed for the same cause. `took` is the shortest time among them. */
+/** This many jobs of a client have failed for the same cause. `took` is the shortest time among them, and `status` is that of the latest. */
 export interface CountedCause extends FailureCause {
   readonly client: string
   readonly jobs: number
+  readonly statuses: readonly number[]
 }
 
 /** These statuses mean that the same request can succeed later. The status 0 stands for a lost connection. */
 const TEMPORARY_STATUSES: ReadonlySet<number> = new Set([0, 429, 502, 503, 504])
 
-/** `writes` are the writes that the job depends on. Returns null if the cause is another, such as a wrong password. */
+interface Circumstances {
+  /** The job depends on these writes. */
+  readonly writes: readonly Exchange[]
+  /** A standby returns 500 while no node is active, so that status is temporary too in a run with faults. */
+  readonly hasFaults: boolean
+}
+
+/** Returns null if the cause is another, such as a wrong password. */
 export function findFailureCause(
   session: Session,
   request: VaultRequest,
   { began, ended, last }: OperationEnd,
-  writes: readonly Exchange[],
+  { writes, hasFaults }: Circumstances,
 ): FailureCause | null {
   const took = micros(ended - began)
   if (last === null) return { kind: 'timed-out', status: 0, took }
   const response = last.kind === 'reply' ? last.value : null
   const status = response?.reply.status ?? 0
   const lacksWrite = response !== null && writes.some((write) => missesWrite(response.served, write.served))
-  const isTemporary = TEMPORARY_STATUSES.has(status) || (response !== null && isBehind(response.reply))
+  const isTemporary =
+    TEMPORARY_STATUSES.has(status) || (status === 500 && hasFaults) || (response !== null && isBehind(response.reply))
   if (!isTemporary && !lacksWrite) return null
   const policy = policyFor(session.policy, request)
   const isRetried = decide(policy, { number: 1, elapsed: micros(0), status: status || 'lost' }, 0).kind !== 'done'
@@ -51,9 +60,15 @@ export class FailureCauses {
   readonly #causes = new Map<string, CountedCause>()
 
   add(client: string, cause: FailureCause): void {
-    const key = `${client} ${cause.kind} ${cause.status}`
-    const { jobs = 0, took = Infinity } = this.#causes.get(key) ?? {}
-    this.#causes.set(key, { ...cause, client, jobs: jobs + 1, took: micros(Math.min(took, cause.took)) })
+    const key = `${client} ${cause.kind}`
+    const { jobs = 0, took = Infinity, statuses = [] } = this.#causes.get(key) ?? {}
+    this.#causes.set(key, {
+      ...cause,
+      client,
+      jobs: jobs + 1,
+      statuses: statuses.includes(cause.status) ? statuses : [...statuses, cause.status],
+      took: micros(Math.min(took, cause.took)),
+    })
   }
 
   /** Returns the cause that has made the most jobs of these clients fail, or null if no cause is known. */

@@ -120,7 +120,13 @@ export function runJob(
         const isSuccess = isAsExpected && missing.length === 0
         if (!isAsExpected && expect !== null) job.explainFailure(failures.join('; '))
         if (isAsExpected && !isSuccess) job.explainFailure(`the response has no ${missing.join(', ')} to save`)
-        if (!isAsExpected) job.noteCause(findFailureCause(sender, request, result, job.listWrites()))
+        if (!isAsExpected)
+          job.noteCause(
+            findFailureCause(sender, request, result, {
+              writes: job.listWrites(),
+              hasFaults: measurements.counts().faults > 0,
+            }),
+          )
         measurements.operation(load.name, result, isSuccess)
         const missed = findMissedLimit(expect, result, cluster)
         if (missed !== null) measurements.flowSteps.recordMissedLimit(load.name, at, missed)

@@ -231,6 +231,13 @@ test.each([
   expect(await readText(text)).toContain(`FAIL 1 of 1 job failed. The cause is that ${cause}. To allow some`)
 })
 
+test('the errors of a failover count as one cause', async () => {
+  const keys = { lag: '0s', duration: '4s', faults: [{ at: '0s', for: '20s', do: 'kill', target: 'active' }] }
+  expect(
+    await readText(write(keys, { mitigation: 'go', routing: 'random', arrival: { rate: '4/s' }, flow: [LOGIN] })),
+  ).toMatch(/The cause is that ci retries (a 500 and a lost connection|a lost connection and a 500), but/)
+})
+
 test('a failure names no cause for a wrong password', async () => {
   const text = write({}, { mitigation: 'go', flow: [{ ...LOGIN, body: { password: 'wrong' } }, READ] })
   expect(await readText(text)).toContain('failed. To allow some')
