@@ -115,7 +115,10 @@ it(
         seen.add(missed.length > 0 ? 'missed' : 'met')
       },
     )
-    await fc.assert(property, { seed: 1, numRuns: runs(12, 80) })
+    // No mitigation meets the threshold of this example.
+    const plain = { ...EXAMPLES[0][0], outage: undefined }
+    const examples = [[plain, 2, [['jobs', ['count>=500']]], LAGS[2]]]
+    await fc.assert(property, { seed: 1, numRuns: examples.length + runs(4, 80), examples })
     expect(seen).toEqual(new Set(['met', 'missed']))
   },
 )
