@@ -43,8 +43,8 @@ export const FAST_RETRY: RetryPolicy = retryWithDoubling(40, milliseconds(50), s
 
 /**
  * Models `withRetries(5, 1000)` in vault-java-driver, which repeats a call five times, 1 s apart. The model has only
- * the retries that both 6.2.1 and 7.0.0 make for every call (docs/reference/clients.md#java-retries). The driver follows
- * no redirect.
+ * the retries that both 6.2.1 and 7.0.0 make for every call (docs/reference/clients.md#java-retries). The driver
+ * follows no redirect.
  */
 export const JAVA_RETRIES: Pick<ClientPolicy, 'retry' | 'followRedirects'> = {
   retry: {

@@ -177,8 +177,6 @@ function readRows(text: string, { line: first, offset, delimiter, columns, at }:
         const line = nextLine
         nextLine = first + lines
         if (line === first || record.every((field) => field.trim() === '')) return null
-        // With `relax_quotes`, a quote that was never closed takes in all rows up to the next quote.
-        if (record.some((field) => field.startsWith('"') && field.includes('\n'))) throw new LineError(line, OPEN_QUOTE)
         if (record.length < columns || record.slice(columns).some((field) => field !== ''))
           throw new LineError(line, `${record.length} fields, but the header has ${columns}`)
         const place = record.findIndex((field, column) => column !== at && field.trim() !== '')
@@ -189,8 +187,10 @@ function readRows(text: string, { line: first, offset, delimiter, columns, at }:
     })
   } catch (error) {
     if (!(error instanceof CsvError)) throw error
+    // A quote that was never closed takes in all rows up to the next quote.
+    const isOpen = error.code === 'CSV_QUOTE_NOT_CLOSED' || first + Number(error['lines']) - 1 > nextLine
     // The library's own message would quote the file.
-    throw new LineError(nextLine, error.code === 'CSV_QUOTE_NOT_CLOSED' ? OPEN_QUOTE : AFTER_QUOTE)
+    throw new LineError(nextLine, isOpen ? OPEN_QUOTE : AFTER_QUOTE)
   }
   return rows
 }

@@ -126,7 +126,7 @@ const nameOf = ({ path }: Setting): string =>
     .replace(/^(?:storage|backend)\.([^.]*)/, (_, type: string) => `storage.${readStorageType(type)}`)
     .replace(/^listener\.[^.]+\.(?=consistency_)/, 'listener.')
 
-/** Returns the name of the setting or block if only OpenBao has it. Vault has no `audit` or `initialize` blocks, and no PebbleDB. */
+/** Returns the name of a setting, block or storage that only OpenBao has, such as `audit` or `pebbledb`. */
 const findSign = (name: string): string | undefined =>
   Object.hasOwn(OF_OPENBAO, name) ? name : /^(?:audit|initialize)(?=\.)|(?<=^storage\.)pebbledb\b/.exec(name)?.[0]
 

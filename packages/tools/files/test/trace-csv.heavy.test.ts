@@ -111,7 +111,7 @@ describe('an invalid trace', () => {
       ['a,w_ms\n1,2\n3', 'w_ms', /^line 3: 1 fields, but the header has 2$/],
       ['a,w_ms\n1,2,3', 'w_ms', /^line 2: 3 fields, but the header has 2$/],
       ['w_ms\n"1', 'w_ms', /^line 2: unbalanced double quotes/],
-      ['w_ms\n"1"2', 'w_ms', /^line 2: invalid time/],
+      ['w_ms\n"1"2', 'w_ms', /^line 2: text follows the closing quote/],
       ['a,w_ms\n"x" y,1', 'w_ms', /^line 2: text follows the closing quote/],
       ['a,w_ms\nx,1\n\n"y,2\nz,3\nz,4\n', 'w_ms', /^line 4: unbalanced/],
       ['w_ms,a\n1,x\n2,"y\n3,z\n4,"z\n5,z', 'w_ms', /^line 3: unbalanced/],

@@ -83,7 +83,7 @@ export interface ClusterFacts {
   readonly dialect?: DialectName
 }
 
-/** Describes the cluster's most serious problem. A paused node comes first, because it can make other nodes look late. */
+/** Describes the cluster's most serious problem. A paused node comes first, because it can make others look late. */
 export function tellState({ figures, nodes, hasRequests, forwardsTokens, dialect }: ClusterFacts): StateSentence {
   const does = (verb: 'refuse' | 'refuses'): string => {
     if (dialect !== 'openbao') return ` and ${forwardsTokens ? verb.replace('refuse', 'forward') : verb} new tokens.`
